@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.Timers;
 import java.lang.management.ManagementFactory;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -97,9 +98,20 @@ class TimerThreadTest {
   }
 
   @Test
-  void afterTheStopNothingRunsAndNothingFails() {
-    timers.after(DAYS.toNanos(1), () -> {});
+  void afterTheStopNothingRunsAndNothingFails() throws Exception {
+    AtomicInteger runs = new AtomicInteger();
+    CompletableFuture<Void> stopped = new CompletableFuture<>();
+    // Blocks the thread, so that the next timer is due but still queued at the stop.
+    timers.after(0, stopped::join);
+    timers.after(0, runs::incrementAndGet);
+    timers.after(DAYS.toNanos(1), runs::incrementAndGet);
+
     timers.stop();
-    timers.after(0, () -> {}).cancel();
+    Timers.Timer late = timers.after(0, runs::incrementAndGet);
+    stopped.complete(null);
+
+    assertTrue(Objects.requireNonNull(thread.get()).join(Duration.ofSeconds(30)));
+    assertEquals(0, runs.get());
+    late.cancel();
   }
 }

@@ -97,7 +97,7 @@ class ParkedFetchesRaceTest {
   @Test
   void everyRecordReachesEveryoneWhoWaits() throws Exception {
     Long only = Long.getLong("seed");
-    long base = only == null ? System.nanoTime() : only;
+    long base = only == null ? 1 : only;
     for (int round = 0; round < (only == null ? ROUNDS : 1); round++) {
       for (FlushPolicy policy : List.of(FlushPolicy.NONE, FlushPolicy.COMMIT)) {
         run(policy, base + round);

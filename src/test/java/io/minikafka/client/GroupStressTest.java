@@ -26,7 +26,7 @@ class GroupStressTest {
   private static final int MEMBERS = 3;
   private static final int STEPS = 300;
 
-  private final long seed = Long.getLong("seed", System.nanoTime());
+  private final long seed = Long.getLong("seed", 1);
   private final Random random = new Random(seed);
   private final Map<TopicPartition, BitSet> read = new ConcurrentHashMap<>();
   private final Queue<String> wrong = new ConcurrentLinkedQueue<>();

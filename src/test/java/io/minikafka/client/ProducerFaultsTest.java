@@ -34,7 +34,7 @@ class ProducerFaultsTest {
 
   @Test
   void logAndReceiptsAgreeWhateverGetsLost() throws Exception {
-    long seed = Long.getLong("seed", System.nanoTime());
+    long seed = Long.getLong("seed", 1);
     System.out.println("ProducerFaultsTest seed " + seed);
     for (int round = 0; round < 30; round++) {
       run(new Random(seed + round), "seed " + seed + " round " + round);

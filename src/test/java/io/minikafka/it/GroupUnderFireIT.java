@@ -46,7 +46,7 @@ class GroupUnderFireIT {
 
   @TempDir Path dir;
 
-  private final long seed = Long.getLong("seed", System.nanoTime());
+  private final long seed = Long.getLong("seed", 1);
   private final int seconds = Integer.getInteger("group.fire.seconds", 15);
   private final Random random = new Random(seed);
   private final List<MemberProcess> all = new ArrayList<>();

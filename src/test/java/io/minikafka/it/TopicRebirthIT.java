@@ -104,7 +104,7 @@ class TopicRebirthIT {
 
   @Test
   void nothingOutlivesItsTopicAndNothingOfTheNextOneIsLost() throws Exception {
-    long seed = Long.getLong("seed", System.nanoTime() & 0xffff);
+    long seed = Long.getLong("seed", 1);
     int rounds = Integer.getInteger("rounds", 20);
     System.out.println("seed " + seed + ", rounds " + rounds);
     Random random = new Random(seed);

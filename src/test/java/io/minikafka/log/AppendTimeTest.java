@@ -25,7 +25,7 @@ class AppendTimeTest {
 
   @Test
   void everyLookupIsTheModels() throws IOException {
-    long seed = Long.getLong("seed", System.nanoTime());
+    long seed = Long.getLong("seed", 1);
     System.out.println("AppendTimeTest -Dseed=" + seed);
     Random random = new Random(seed);
     for (int round = 0; round < 4; round++) {

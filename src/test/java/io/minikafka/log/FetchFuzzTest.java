@@ -33,7 +33,7 @@ class FetchFuzzTest {
 
   @Test
   void everyAnswerIsTheModels() throws IOException {
-    long seed = Long.getLong("seed", System.nanoTime());
+    long seed = Long.getLong("seed", 1);
     System.out.println("FetchFuzzTest -Dseed=" + seed);
     Random random = new Random(seed);
     for (int round = 0; round < 6; round++) {

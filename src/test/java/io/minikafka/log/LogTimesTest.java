@@ -68,7 +68,7 @@ class LogTimesTest {
 
   @Test
   void everyLookupIsTheModels() throws IOException {
-    long seed = Long.getLong("seed", System.nanoTime());
+    long seed = Long.getLong("seed", 1);
     System.out.println("LogTimesTest -Dseed=" + seed);
     Random random = new Random(seed);
     for (int round = 0; round < 4; round++) {

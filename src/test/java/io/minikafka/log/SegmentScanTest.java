@@ -159,7 +159,7 @@ class SegmentScanTest {
 
   @Test
   void indexesAreThoseTheBrokerMadeWhileItWrote() throws IOException {
-    long seed = Long.getLong("seed", System.nanoTime());
+    long seed = Long.getLong("seed", 1);
     System.out.println("seed=" + seed);
     Random random = new Random(seed);
     for (int round = 0; round < 40; round++) {

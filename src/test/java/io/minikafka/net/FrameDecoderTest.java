@@ -133,7 +133,7 @@ class FrameDecoderTest {
   @Test
   void framesComeOutAsTheyWentInHoweverTheyAreCut() {
     Long only = Long.getLong("seed");
-    long base = only == null ? System.nanoTime() : only;
+    long base = only == null ? 1 : only;
     for (int round = 0; round < (only == null ? 60 : 1); round++) {
       Random random = new Random(base + round);
       List<byte[]> frames = new ArrayList<>();

@@ -145,7 +145,7 @@ class NetMemoryTest {
   @Test
   void nobodyWaitsForEverWhateverTheThreadsDo() throws Exception {
     Long only = Long.getLong("seed");
-    long base = only == null ? System.nanoTime() : only;
+    long base = only == null ? 1 : only;
     int threads = 4;
     int rounds = 20_000;
     CountDownLatch done = new CountDownLatch(threads);

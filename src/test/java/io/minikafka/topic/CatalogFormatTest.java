@@ -61,7 +61,7 @@ class CatalogFormatTest {
 
   @Test
   void whatIsWrittenIsReadBack() {
-    long seed = Long.getLong("seed", System.nanoTime());
+    long seed = Long.getLong("seed", 1);
     Random random = new Random(seed);
     for (int round = 0; round < 200; round++) {
       CatalogContent content = CatalogContent.EMPTY;

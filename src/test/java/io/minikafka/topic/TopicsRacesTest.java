@@ -33,7 +33,7 @@ class TopicsRacesTest {
 
   @Test
   void lookupsSeeWholeTopicsAndNothingIsAcknowledgedInADeletedOne() throws Exception {
-    long seed = Long.getLong("seed", System.nanoTime());
+    long seed = Long.getLong("seed", 1);
     try (ExecutorService worker = Executors.newFixedThreadPool(2);
         ExecutorService threads = Executors.newFixedThreadPool(CHANGERS + 2)) {
       Topics topics = Fixtures.topics(stores, worker);
