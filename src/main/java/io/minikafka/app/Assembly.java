@@ -68,6 +68,7 @@ final class Assembly {
 
   private final BrokerSettings settings;
   private final Around around;
+  private final MemoryBudget budget = MemoryBudget.ofThisProcess();
   private final NodeThreads threads;
   private final Observers observers;
   private final PartitionMeters partitionMeters;
@@ -150,7 +151,7 @@ final class Assembly {
     try {
       return LogDirectory.open(
           directory(),
-          EngineSettings.directory(settings),
+          EngineSettings.directory(settings, budget),
           new LogDirectory.Surroundings(
               around.disk,
               InstantSource.system(),
@@ -227,7 +228,7 @@ final class Assembly {
   Coordinator makeCoordinator(Topics topics) {
     Coordinator made =
         new Coordinator(
-            EngineSettings.groups(settings),
+            EngineSettings.groups(settings, budget),
             new Surroundings(
                 InstantSource.system(),
                 threads.timers(),

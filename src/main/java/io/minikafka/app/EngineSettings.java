@@ -1,6 +1,7 @@
 package io.minikafka.app;
 
 import com.sun.management.OperatingSystemMXBean;
+import io.minikafka.app.MemoryBudget.Share;
 import io.minikafka.broker.BrokerLimits;
 import io.minikafka.coordinator.CoordinatorSettings;
 import io.minikafka.group.GroupLimits;
@@ -33,9 +34,22 @@ final class EngineSettings {
   /** A start reads the log from its beginning: a tombstone need not wait for slow readers. */
   private static final long OFFSETS_TOMBSTONE_MS = 60_000;
 
+  private static final System.Logger LOG = System.getLogger(EngineSettings.class.getName());
+
   private EngineSettings() {}
 
-  static DirectorySettings directory(BrokerSettings settings) {
+  /** Lowers a configured value to what the memory allows, and logs that it did. */
+  static long atMost(long limit, String setting, long configured) {
+    if (configured > limit) {
+      LOG.log(
+          System.Logger.Level.INFO,
+          "Lowered minikafka.%s from %d to %d to fit the available memory"
+              .formatted(setting, configured, limit));
+    }
+    return Math.min(configured, limit);
+  }
+
+  static DirectorySettings directory(BrokerSettings settings, MemoryBudget budget) {
     StorageSettings storage = settings.storage();
     Descriptors descriptors = Descriptors.of(settings);
     return new DirectorySettings(
@@ -45,12 +59,18 @@ final class EngineSettings {
         storage.retentionCheckIntervalMs(),
         storage.checkpointIntervalMs(),
         storage.openSealedSegments(),
-        storage.indexCacheBytes(),
+        atMost(
+            budget.bytes(Share.INDEX_CACHE),
+            "storage.index-cache-bytes",
+            storage.indexCacheBytes()),
         storage.hotBytes() == 0 ? hotBytes() : storage.hotBytes(),
         descriptors.limit(),
         descriptors.notForLogs(),
         storage.quarantineBytes(),
-        storage.compactionMemoryBytes(),
+        atMost(
+            budget.bytes(Share.COMPACTION),
+            "storage.compaction-memory-bytes",
+            storage.compactionMemoryBytes()),
         storage.compactionBytesPerSecond());
   }
 
@@ -91,7 +111,7 @@ final class EngineSettings {
                 .formatted(name, wanted, affordable));
   }
 
-  static CoordinatorSettings groups(BrokerSettings settings) {
+  static CoordinatorSettings groups(BrokerSettings settings, MemoryBudget budget) {
     GroupSettings group = settings.group();
     return new CoordinatorSettings(
         new GroupLimits(
@@ -105,7 +125,9 @@ final class EngineSettings {
             group.joinWindowMs(),
             group.offsetsRetentionMs(),
             group.rebalancesKept(),
-            group.maxBytes() == 0 ? Runtime.getRuntime().maxMemory() / 4 : group.maxBytes()),
+            group.maxBytes() == 0
+                ? budget.bytes(Share.GROUPS)
+                : atMost(budget.bytes(Share.GROUPS), "group.max-bytes", group.maxBytes())),
         group.offsetsCheckIntervalMs());
   }
 

@@ -1,8 +1,11 @@
 package io.minikafka.app;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.minikafka.app.MemoryBudget.Share;
 import java.nio.file.Path;
+import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 
 class EngineSettingsTest {
@@ -15,5 +18,24 @@ class EngineSettingsTest {
         30_092,
         EngineSettings.advertisedPort(TestSettings.of(data, "advertised-port", "30092"), () -> 4711)
             .getAsInt());
+  }
+
+  @Test
+  void defaultsAreLoweredToFitASmallHeap() {
+    var budget = new MemoryBudget(64 << 20);
+    var directory = EngineSettings.directory(TestSettings.of(Path.of("data")), budget);
+
+    assertEquals(budget.bytes(Share.COMPACTION), directory.compactionMemoryBytes());
+    assertEquals(budget.bytes(Share.INDEX_CACHE), directory.indexCacheBytes());
+    assertTrue(Arrays.stream(Share.values()).mapToLong(budget::bytes).sum() < 44 << 20);
+  }
+
+  @Test
+  void aValueWithinItsShareIsKept() {
+    var settings = TestSettings.of(Path.of("data"), "storage.compaction-memory-bytes", "4096");
+
+    assertEquals(
+        4096,
+        EngineSettings.directory(settings, new MemoryBudget(64 << 20)).compactionMemoryBytes());
   }
 }

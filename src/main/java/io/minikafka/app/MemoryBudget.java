@@ -1,0 +1,49 @@
+package io.minikafka.app;
+
+/**
+ * Divides the heap among everything that grows with data, metadata or requests. The engine receives
+ * each share as a plain number. Immutable.
+ *
+ * <p>The shares add up to 90% of the heap beyond {@link #BASE_BYTES}; the rest is for short-lived
+ * objects. Network buffers are direct memory and have their own limit.
+ *
+ * @param heapBytes the maximum heap size
+ */
+record MemoryBudget(long heapBytes) {
+  /** An idle broker retains 11 MiB; the rest covers fixed I/O buffers. */
+  private static final long BASE_BYTES = 16 << 20;
+
+  /** What the heap is used for. */
+  enum Share {
+    /** Topics and open partitions; sized so that a 128 MiB heap holds 10,000 partitions. */
+    METADATA(38),
+    /** The key map of the running compaction. */
+    COMPACTION(14),
+    /** Group members and committed offsets. */
+    GROUPS(12),
+    /** Connections, decoded requests, parked fetches and responses of the data port. */
+    REQUESTS(8),
+    /** Per-partition and per-group time series. */
+    METRICS(6),
+    /** Cached segment indexes. */
+    INDEX_CACHE(4),
+    /** Unsent gRPC responses, reset plans and lag caches. */
+    ADMIN(4),
+    /** Reserved for the state of idempotent and transactional producers. */
+    PRODUCERS(4);
+
+    private final int percent;
+
+    Share(int percent) {
+      this.percent = percent;
+    }
+  }
+
+  static MemoryBudget ofThisProcess() {
+    return new MemoryBudget(Runtime.getRuntime().maxMemory());
+  }
+
+  long bytes(Share share) {
+    return Math.max(heapBytes - BASE_BYTES, heapBytes / 4) / 100 * share.percent;
+  }
+}
