@@ -25,7 +25,7 @@ final class Ladder {
   private static final String ANYTHING = "";
   private static final String[] WORDS = {ROOT, "codec"};
   private static final String[] FORMATS = {ROOT, "codec", "record", "protocol"};
-  private static final String[] STORE = {ROOT, "codec", "record", "protocol", "storage"};
+  private static final String[] STORE = {ROOT, "codec", "text", "record", "protocol", "storage"};
   private static final String[] GRPC = {"io.grpc.", "com.google.protobuf.", "com.google.common."};
   private static final String[] CDI = {"jakarta.", "io.quarkus.", "org.eclipse.microprofile."};
 
@@ -34,6 +34,7 @@ final class Ladder {
       List.of(
           rung(ROOT),
           rung("codec"),
+          rung("text"),
           rung("record").on(WORDS),
           rung("protocol").on(WORDS),
           rung("storage").on(WORDS),
@@ -76,7 +77,7 @@ final class Ladder {
           rung("client").on(WORDS).on("record", "protocol"),
           rung("bench")
               .on(WORDS)
-              .on("record", "protocol", "client")
+              .on("record", "protocol", "client", "text")
               .using("org.HdrHistogram.", "com.sun.management."),
           // In a process of its own, with java.desktop; nobody imports it.
           rung("bench.report").on(WORDS).on("bench").using("org.knowm.xchart."),
@@ -84,7 +85,7 @@ final class Ladder {
               .on(STORE)
               .on("partition", "log", "client", "bench", STUBS)
               .using(GRPC)
-              .using("picocli.", "com.fasterxml.jackson.core.", "com.google.rpc."),
+              .using("picocli.", "com.fasterxml.jackson.", "com.google.rpc."),
           rung("main")
               .on(STORE)
               .on("partition", "log", "group", "topic", "coordinator", "broker", "net", "admin")

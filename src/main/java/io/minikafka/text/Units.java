@@ -1,0 +1,92 @@
+package io.minikafka.text;
+
+import java.math.BigDecimal;
+import java.time.DateTimeException;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Parses durations and sizes that have units, in any letter case. */
+public final class Units {
+  private static final String NUMBER = "(\\d{1,18}(?:\\.\\d{1,9})?) ?";
+  private static final Pattern DURATION =
+      Pattern.compile(
+          ("(?:#(?:d|days?) ?)?(?:#(?:h|hours?) ?)?(?:#(?:m|mins?|minutes?) ?)?"
+                  + "(?:#(?:s|secs?|seconds?) ?)?(?:#ms)?")
+              .replace("#", NUMBER));
+  private static final long[] UNIT_MS = {86_400_000, 3_600_000, 60_000, 1_000, 1};
+  private static final Pattern SIZE = Pattern.compile(NUMBER + "(?:b|([kmgtpe])(b|ib?))");
+
+  private Units() {}
+
+  /**
+   * Parses {@code 90s}, {@code 1h30m}, {@code 7 days} or {@code PT1H}, rounded down to
+   * milliseconds.
+   *
+   * @return empty for a bare number, a negative duration or anything else; also for {@code 6M},
+   *     because reading months as minutes would make retention delete data
+   */
+  public static Optional<Duration> duration(String text) {
+    String lower = text.strip().toLowerCase(Locale.ROOT);
+    try {
+      if (lower.startsWith("p")) {
+        return Optional.of(Duration.ofMillis(Duration.parse(lower).toMillis()))
+            .filter(duration -> !duration.isNegative());
+      }
+      Matcher parts = DURATION.matcher(lower);
+      if (lower.isEmpty() || !parts.matches() || text.strip().matches(NUMBER + "M")) {
+        return Optional.empty();
+      }
+      long ms = 0;
+      for (int unit = 0; unit < UNIT_MS.length; unit++) {
+        String number = parts.group(unit + 1);
+        ms = Math.addExact(ms, number == null ? 0 : multiply(number, UNIT_MS[unit]));
+      }
+      return Optional.of(Duration.ofMillis(ms));
+    } catch (DateTimeException | ArithmeticException e) {
+      return Optional.empty();
+    }
+  }
+
+  /**
+   * Parses {@code 64MiB} or {@code 64Mi} (powers of 1,024) and {@code 64MB} (powers of 1,000).
+   *
+   * @return empty for a bare number or anything else; also for {@code 64M}, which the JVM and
+   *     Kubernetes read differently
+   */
+  public static OptionalLong bytes(String text) {
+    Matcher size = SIZE.matcher(text.strip().toLowerCase(Locale.ROOT));
+    if (!size.matches()) {
+      return OptionalLong.empty();
+    }
+    int power = size.group(2) == null ? 0 : 1 + "kmgtpe".indexOf(size.group(2));
+    long base = "b".equals(size.group(3)) ? 1000 : 1024;
+    try {
+      return OptionalLong.of(multiply(size.group(1), Math.powExact(base, power)));
+    } catch (ArithmeticException e) {
+      return OptionalLong.empty();
+    }
+  }
+
+  /**
+   * Converts a value with a unit to a plain number if the setting's name ends in {@code ms} or
+   * {@code bytes}. Any other value is only stripped, and left to the setting's own validation.
+   */
+  public static String normalize(String name, String value) {
+    if (name.endsWith(".ms") || name.endsWith("-ms")) {
+      return duration(value).map(time -> Long.toString(time.toMillis())).orElse(value.strip());
+    }
+    OptionalLong bytes = name.endsWith("bytes") ? bytes(value) : OptionalLong.empty();
+    return bytes.isPresent() ? Long.toString(bytes.getAsLong()) : value.strip();
+  }
+
+  private static long multiply(String number, long unit) {
+    return new BigDecimal(number)
+        .multiply(BigDecimal.valueOf(unit))
+        .toBigInteger()
+        .longValueExact();
+  }
+}

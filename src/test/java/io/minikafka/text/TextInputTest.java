@@ -1,0 +1,55 @@
+package io.minikafka.text;
+
+import static java.nio.charset.StandardCharsets.UTF_16;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.nio.charset.Charset;
+import java.util.HexFormat;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class TextInputTest {
+  private static String read(byte[] bytes) throws IOException {
+    return TextInput.read("f", new ByteArrayInputStream(bytes));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE", "windows-1252"})
+  void detectsTheEncodingAndNormalizesLineEndings(Charset charset) throws IOException {
+    assertEquals("café\n€\nb\n", read("café\r\n€\rb\n".getBytes(charset)));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
+  void dropsByteOrderMarks(Charset charset) throws IOException {
+    assertEquals("é\nb", read("\uFEFFé\n\uFEFFb".getBytes(charset)));
+  }
+
+  @Test
+  void keepsSurrogatePairsAcrossBufferBoundaries() throws IOException {
+    String text = "a😀".repeat(30_000);
+    assertEquals(text, read(text.getBytes(UTF_16)));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "ff", "efbb", "efbb00", "6100ff0d0a"})
+  void streamWithoutByteOrderMarkIsUnchanged(String hex) throws IOException {
+    byte[] bytes = HexFormat.of().parseHex(hex);
+    assertArrayEquals(bytes, TextInput.asUtf8(new ByteArrayInputStream(bytes)).readAllBytes());
+  }
+
+  @Test
+  void rejectsBinaryFilesAndTruncatedUtf16() {
+    assertEquals(
+        "f is not a text file; save it as UTF-8 text or CSV",
+        assertThrows(IOException.class, () -> read(new byte[] {'P', 'K', 3, 0})).getMessage());
+    assertEquals(
+        "f: input has a UTF-16 byte-order mark but is not valid UTF-16",
+        assertThrows(IOException.class, () -> read(new byte[] {-1, -2, 'a'})).getMessage());
+  }
+}
