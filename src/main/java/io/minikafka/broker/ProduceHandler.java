@@ -39,6 +39,22 @@ final class ProduceHandler {
       Produce.Request request,
       Session session,
       Consumer<Reply<Produce.Response>> done) {
+    produce(request, 0, session, done);
+  }
+
+  void produceVersion2(
+      Caller caller,
+      Produce.RequestV2 request,
+      Session session,
+      Consumer<Reply<Produce.Response>> done) {
+    produce(request.request(), Integer.toUnsignedLong(request.precedingBytes()), session, done);
+  }
+
+  private void produce(
+      Produce.Request request,
+      long precedingBytes,
+      Session session,
+      Consumer<Reply<Produce.Response>> done) {
     if (request.durability() >= DURABILITIES.length) {
       done.accept(
           Reply.failure(
@@ -52,7 +68,7 @@ final class ProduceHandler {
     append(
         located,
         request.epoch(),
-        request.batch().length(),
+        Math.max(request.batch().length(), precedingBytes),
         () -> BatchCheck.version1(request.batch()),
         wanted,
         session,

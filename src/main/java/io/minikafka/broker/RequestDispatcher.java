@@ -97,6 +97,7 @@ public final class RequestDispatcher {
     on(Metadata.V1, metadata::metadata);
     on(Produce.V0, produce::produceVersion0);
     on(Produce.V1, produce::produce);
+    on(Produce.V2, produce::produceVersion2);
     on(Fetch.V0, fetch::fetchVersion0);
     on(Fetch.V1, fetch::fetch);
     on(ListOffsets.V0, offsets::rangeVersion0);

@@ -13,6 +13,7 @@ public final class Calls {
           Metadata.V1,
           Produce.V0,
           Produce.V1,
+          Produce.V2,
           Fetch.V0,
           Fetch.V1,
           ListOffsets.V0,
@@ -29,7 +30,7 @@ public final class Calls {
           LeaveGroup.V1,
           Hello.V1);
 
-  private static final Call<?, ?>[][] TABLE = new Call<?, ?>[256][2];
+  private static final Call<?, ?>[][] TABLE = new Call<?, ?>[256][3];
 
   static {
     ALL.forEach(call -> TABLE[call.api().code()][call.version()] = call);

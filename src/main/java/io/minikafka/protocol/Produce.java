@@ -25,6 +25,13 @@ public final class Produce {
   public record Request(UUID topic, int partition, int epoch, int durability, Bytes batch) {}
 
   /**
+   * A batch pipelined after larger ones, which it must not overtake if they are rejected.
+   *
+   * @param precedingBytes the request fails with MESSAGE_TOO_LARGE if a batch of this size would
+   */
+  public record RequestV2(int precedingBytes, Request request) {}
+
+  /**
    * @param durable all below it is on stable storage
    * @param appendTime the broker's clock, ms
    * @param reached 1 written, 2 flushed
@@ -71,6 +78,22 @@ public final class Produce {
               field("epoch", Codecs.U32, Response::epoch),
               field("reached", Codecs.U8, Response::reached),
               field("duplicate", Codecs.BOOL, Response::duplicate)));
+
+  public static final Call<RequestV2, Response> V2 =
+      new Call<>(
+          Api.PRODUCE,
+          2,
+          Messages.of(
+              (precedingBytes, topic, partition, epoch, durability, batch) ->
+                  new RequestV2(
+                      precedingBytes, new Request(topic, partition, epoch, durability, batch)),
+              field("precedingBytes", Codecs.U32, RequestV2::precedingBytes),
+              field("topic", Codecs.ID, v2 -> v2.request().topic()),
+              field("partition", Codecs.U32, v2 -> v2.request().partition()),
+              field("epoch", Codecs.U32, v2 -> v2.request().epoch()),
+              field("durability", Codecs.U8, v2 -> v2.request().durability()),
+              field("batch", Codecs.BYTES, v2 -> v2.request().batch())),
+          V1.response());
 
   private Produce() {}
 }

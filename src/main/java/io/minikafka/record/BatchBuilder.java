@@ -83,6 +83,15 @@ public final class BatchBuilder {
     return this;
   }
 
+  /** Copies the record at {@code at} in another builder's {@link #version0} entries. */
+  public BatchBuilder appendEntry(ByteBuffer entries, int at) {
+    int bytes = Entry.bytes(entries, at);
+    room(bytes).put(entries.slice(at, bytes));
+    count++;
+    maxTimestamp = Math.max(maxTimestamp, Entry.timestamp(entries, at));
+    return this;
+  }
+
   /** The blob of a version 1 produce: marker and entries. A view, valid until the next change. */
   public ByteBuffer version1() {
     long hash = EntriesHash.start(count);

@@ -123,6 +123,11 @@ final class FrameExamples {
         request(Produce.V1, 9, new Produce.Request(ID, 1, 3, 2, records("batch-produced", 0))),
         response(Produce.V1, 9, new Produce.Response(1000, 1002, 990, TIME + 100, 3, 2, false)),
         request(
+            Produce.V2,
+            9,
+            new Produce.RequestV2(65536, new Produce.Request(ID, 1, 3, 2, Bytes.EMPTY))),
+        response(Produce.V2, 9, new Produce.Response(1000, 1002, 990, TIME + 100, 3, 2, false)),
+        request(
             Fetch.V1,
             10,
             new Fetch.Request(
