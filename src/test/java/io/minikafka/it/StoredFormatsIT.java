@@ -1,0 +1,65 @@
+package io.minikafka.it;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Opens the data directories that {@code formats/write-fixtures.sh} wrote with earlier builds. */
+@Timeout(240)
+class StoredFormatsIT {
+  private static final ObjectMapper JSON = new ObjectMapper();
+
+  @TempDir Path dir;
+
+  static List<Path> fixtures() throws IOException {
+    try (Stream<Path> files = Files.walk(Path.of("src/test/resources/formats").toAbsolutePath())) {
+      return files.filter(file -> file.toString().endsWith(".tar.gz")).sorted().toList();
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource("fixtures")
+  void opensWholeAndAcceptsWrites(Path fixture) throws Exception {
+    List<String> unpack = List.of("tar", "-xzf", fixture.toString(), "-C", dir.toString());
+    assertEquals(0, Launcher.runCommand(Map.of(), unpack).exitCode());
+
+    try (CommandLineRig rig = new CommandLineRig(dir)) {
+      assertTranscript(rig, fixture.resolveSibling("expected.txt"));
+      rig.ok("group", "undo", "audit", "--yes");
+      rig.ok("log", "append", "orders", "0", "--value", "after upgrade");
+
+      rig.broker().kill();
+      rig.startAgain();
+
+      assertEquals("after upgrade\n", rig.ok("consume", "orders", "--group", "audit"));
+      rig.ok("log", "verify");
+    }
+  }
+
+  /** Compares only the recorded fields, because later builds may print more. */
+  private static void assertTranscript(CommandLineRig rig, Path transcript) throws Exception {
+    for (String step : Files.readString(transcript).substring(2).split("\n\\$ ", -1)) {
+      List<String> expected = step.lines().toList();
+      String command = expected.getFirst();
+      List<String> actual = rig.ok((command + " --output json").split(" ", -1)).lines().toList();
+      assertEquals(expected.size() - 1, actual.size(), command);
+      for (int i = 0; i < actual.size(); i++) {
+        JsonNode row = JSON.readTree(actual.get(i));
+        for (var field : JSON.readTree(expected.get(i + 1)).properties()) {
+          assertEquals(field.getValue(), row.get(field.getKey()), command + ": " + field.getKey());
+        }
+      }
+    }
+  }
+}

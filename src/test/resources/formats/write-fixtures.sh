@@ -1,0 +1,67 @@
+#!/usr/bin/env bash
+# Usage: write-fixtures.sh LAUNCHER OUTPUT_DIR
+# Writes the fixtures of a format version with the build that introduced it: a data directory after
+# SIGKILL, the same one after a clean shutdown, and what that build reads from them (expected.txt).
+# StoredFormatsIT opens every fixture. Never regenerate those of a released version.
+set -euo pipefail
+m=$(realpath "$1")
+mkdir -p "$2"
+out=$(realpath "$2")
+work=$(mktemp -d)
+trap 'kill "$broker" 2>/dev/null || :; rm -rf "$work"' EXIT
+cd "$work"
+
+start() {
+  : >broker.out
+  "$m" serve --host 127.0.0.1 --port 0 --http-port 0 --data-dir data >broker.out 2>&1 &
+  broker=$!
+  until [[ $(<broker.out) =~ data\ port\ ([0-9]+),\ HTTP\ port\ ([0-9]+) ]]; do
+    kill -0 "$broker"
+    sleep 0.2
+  done
+  export MINIKAFKA_BROKER=127.0.0.1:${BASH_REMATCH[1]} MINIKAFKA_ADMIN=127.0.0.1:${BASH_REMATCH[2]}
+}
+stop() { # signal, fixture name
+  kill "-$1" "$broker"
+  wait "$broker" || :
+  tar --owner=0 --group=0 --numeric-owner -czf "$out/$2.tar.gz" data
+}
+create() { "$m" topic create "$@" --config retention.ms=-1 --config segment.bytes=1024; }
+expect() { printf '$ %s\n' "$*" && "$m" "$@" --output json; }
+
+start
+create orders --partitions 2
+seq 12 | sed 's/.*/key&:order &/' | "$m" produce orders --key-separator :
+"$m" log append orders 0 --key gone --null-value --header reason=test
+"$m" topic delete-records orders 1 --before 2
+
+create users --config cleanup.policy=compact --config min.cleanable.dirty.ratio=0.01
+for n in 1 2 3; do
+  printf 'only%s:x\nada:%0400d\nbob:%0400d\n' $n $n $n | "$m" produce users --key-separator :
+done
+until [ "$("$m" consume users | wc -l)" -le 7 ]; do sleep 1; done
+# The contents must not change as the fixture ages.
+"$m" topic alter users --set min.compaction.lag.ms=36500d
+
+create repaired
+for n in 1 2 3; do printf 'batch-%s-%0600d\n' $n 0 | "$m" produce repaired; done
+printf X | dd of="$(grep -rl batch-2- data)" bs=1 seek=300 conv=notrunc
+"$m" log verify repaired || :
+"$m" log repair repaired 0 --skip 1 --yes
+
+"$m" consume orders --group billing --max 3
+"$m" consume orders --group audit
+"$m" group reset audit --to-earliest --yes
+stop KILL killed
+start
+stop TERM clean
+
+start
+{
+  expect consume orders --partition 0
+  expect consume orders --partition 1
+  expect consume users
+  expect consume repaired
+  expect offsets orders --group billing
+  expect offsets orders --group audit
+} >"$out/expected.txt"
