@@ -69,6 +69,7 @@ final class GroupCall<R> implements Consumer<GroupReply> {
       case NOT_OWNER -> ErrorCode.NOT_OWNER;
       case FENCED_INSTANCE -> ErrorCode.FENCED_INSTANCE;
       case LIMIT_REACHED -> ErrorCode.LIMIT_REACHED;
+      case PARTITION_OFFLINE -> ErrorCode.STORAGE_FAILED;
       // The last four answer the control plane only.
       case INVALID_REQUEST, UNKNOWN_GROUP, GROUP_IN_USE, STATE_MOVED, NOTHING_TO_UNDO ->
           ErrorCode.INVALID_REQUEST;

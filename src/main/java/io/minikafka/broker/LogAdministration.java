@@ -289,7 +289,7 @@ public final class LogAdministration {
   }
 
   private static boolean isDirty(PartitionStore.Snapshot now) {
-    return now.durable() < now.end();
+    return !now.readable() || now.durable() < now.end();
   }
 
   private static CompletableFuture<FlushedPartition> flush(Target target) {
@@ -301,7 +301,7 @@ public final class LogAdministration {
             ended -> {
               PartitionStore.Snapshot now = target.partition().snapshot();
               String error =
-                  now.durable() >= end
+                  now.readable() && now.durable() >= end
                       ? ""
                       : now.isOffline() ? now.offline() : "the partition was closed";
               return new FlushedPartition(

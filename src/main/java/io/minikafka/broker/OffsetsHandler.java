@@ -42,9 +42,12 @@ final class OffsetsHandler {
     switch (locator.locate(request.topic(), request.partition())) {
       case Missing missing -> done.accept(missing.reply());
       case Found found -> {
-        long start = found.partition().snapshot().start();
+        PartitionStore.Snapshot now = found.partition().snapshot();
         done.accept(
-            Reply.answer(new ListOffsets.ResponseV0(start, found.partition().highWatermark())));
+            now.readable()
+                ? Reply.answer(
+                    new ListOffsets.ResponseV0(now.start(), found.partition().highWatermark()))
+                : Reply.failure(ErrorCode.STORAGE_FAILED, now.offline()));
       }
     }
   }
@@ -85,10 +88,12 @@ final class OffsetsHandler {
   private ListOffsets.Answer answer(ListOffsets.Query query) {
     Located located = locator.locate(query.topic(), query.partition());
     if (!(located instanceof Found found)) {
-      return new ListOffsets.Answer(
-          query.topic(), query.partition(), ErrorCode.UNKNOWN_TOPIC.code(), 0, 0, -1, -1, 0);
+      return failed(query, ErrorCode.UNKNOWN_TOPIC);
     }
     Partition partition = found.partition();
+    if (!partition.snapshot().readable()) {
+      return failed(query, ErrorCode.STORAGE_FAILED);
+    }
     ErrorCode error = ErrorCode.NONE;
     TimeLookup result = TimeLookup.NONE;
     try {
@@ -121,5 +126,9 @@ final class OffsetsHandler {
         offset,
         result.timestamp(),
         now.epoch());
+  }
+
+  private static ListOffsets.Answer failed(ListOffsets.Query query, ErrorCode error) {
+    return new ListOffsets.Answer(query.topic(), query.partition(), error.code(), 0, 0, -1, -1, 0);
   }
 }

@@ -100,6 +100,11 @@ final class RecordAppends {
       if (objection.isPresent()) {
         return now(Result.refused(refusal(lot, objection.get())));
       }
+      String offline = lot.partition.snapshot().offline();
+      if (validateOnly && !offline.isEmpty()) {
+        var failed = new AppendResult.Refused(AppendResult.Reason.STORAGE_FAILED, offline);
+        return now(Result.refused(refusal(lot, failed)));
+      }
       batches.put(lot, batch);
     }
     AppendedRecord[] answers = new AppendedRecord[records.size()];

@@ -67,6 +67,13 @@ final class RecordDeletion {
             TopicError.invalid(
                 "partitions", "partition %d is named twice".formatted(next.partition())));
       }
+      String offline = partition.get().snapshot().offline();
+      if (!offline.isEmpty()) {
+        return Optional.of(
+            TopicError.of(
+                ErrorCode.STORAGE_FAILED,
+                "%s-%d is offline: %s".formatted(topic.name(), next.partition(), offline)));
+      }
       long highWatermark = partition.get().highWatermark();
       if (next.offset() < LogStart.HIGH_WATERMARK) {
         return Optional.of(

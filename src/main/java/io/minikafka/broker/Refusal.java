@@ -94,6 +94,7 @@ public record Refusal(Kind kind, String reason, String message, List<FieldError>
           REBALANCE_IN_PROGRESS,
           NOT_OWNER,
           FENCED_INSTANCE,
+          PARTITION_OFFLINE,
           GROUP_IN_USE,
           STATE_MOVED,
           NOTHING_TO_UNDO ->

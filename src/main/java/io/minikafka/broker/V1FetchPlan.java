@@ -211,7 +211,7 @@ final class V1FetchPlan implements FetchPlan<Fetch.Response> {
 
   private Fetch.Answer answer(Fetch.Partition part, Partition partition) {
     PartitionStore.Snapshot now = partition.snapshot();
-    if (Integer.compareUnsigned(part.lastEpoch(), now.epoch()) > 0) {
+    if (now.readable() && Integer.compareUnsigned(part.lastEpoch(), now.epoch()) > 0) {
       // It has read from a log that went further than this one ever did.
       return failed(part, partition, ErrorCode.LOG_TRUNCATED, now.epoch(), now.end());
     }

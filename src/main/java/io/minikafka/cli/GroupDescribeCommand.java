@@ -121,13 +121,6 @@ final class GroupDescribeCommand implements Callable<Integer> {
       out.println();
       rebalances(answer.getRebalancesList()).print(out);
     }
-    answer.getPartitionsList().stream()
-        .filter(lag -> !lag.getOfflineReason().isEmpty())
-        .forEach(
-            lag ->
-                out.println(
-                    "%s-%d is offline: %s"
-                        .formatted(lag.getTopic(), lag.getPartition(), lag.getOfflineReason())));
   }
 
   private static Table members(List<Member> members) {
@@ -181,8 +174,8 @@ final class GroupDescribeCommand implements Callable<Integer> {
           lag.getTopic(),
           lag.getPartition(),
           GroupWords.orDash(lag.hasCommittedOffset(), lag.getCommittedOffset()),
-          lag.getLogStartOffset(),
-          lag.getHighWatermark(),
+          GroupWords.orDash(lag.getOfflineReason().isEmpty(), lag.getLogStartOffset()),
+          GroupWords.orDash(lag.getOfflineReason().isEmpty(), lag.getHighWatermark()),
           GroupWords.orDash(lag.hasLagRecords(), lag.getLagRecords()),
           GroupWords.orDash(lag.hasLagTime(), GroupWords.seconds(lag.getLagTime())),
           lag.getDeletedUnreadRecords(),

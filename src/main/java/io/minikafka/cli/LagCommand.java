@@ -207,7 +207,7 @@ final class LagCommand implements Callable<Integer> {
             lag.getTopic(),
             lag.getPartition(),
             GroupWords.orDash(lag.hasCommittedOffset(), lag.getCommittedOffset()),
-            lag.getHighWatermark(),
+            GroupWords.orDash(lag.getOfflineReason().isEmpty(), lag.getHighWatermark()),
             GroupWords.orDash(lag.hasLagRecords(), lag.getLagRecords()),
             GroupWords.orDash(lag.hasLagTime(), GroupWords.seconds(lag.getLagTime())),
             lag.getDeletedUnreadRecords(),

@@ -4,10 +4,13 @@ import io.minikafka.Counted;
 import io.minikafka.admin.v1.PartitionLag;
 import java.io.PrintWriter;
 import java.math.BigDecimal;
+import java.util.LinkedHashSet;
+import java.util.Set;
 
 /** The lag of partitions for people, and in the last line all of it together. One thread. */
 final class LagTable {
   private final Table table;
+  private final Set<String> offline = new LinkedHashSet<>();
   private int partitions;
   private int unknown;
   private long records;
@@ -20,6 +23,11 @@ final class LagTable {
   void row(PartitionLag lag, Object... cells) {
     table.row(cells);
     partitions++;
+    if (!lag.getOfflineReason().isEmpty()) {
+      offline.add(
+          "%s-%d is offline: %s"
+              .formatted(lag.getTopic(), lag.getPartition(), lag.getOfflineReason()));
+    }
     if (lag.hasLagRecords()) {
       records += lag.getLagRecords();
     } else {
@@ -42,5 +50,6 @@ final class LagTable {
                   seconds,
                   unknown == 0 ? "" : "; not known of " + Counted.of(unknown, "partition")));
     }
+    offline.forEach(out::println);
   }
 }

@@ -65,6 +65,11 @@ final class TopicDescribeCommand implements Callable<Integer> {
         new Table(
             "PARTITION", "START", "DURABLE", "HIGH-WATERMARK", "END", "SIZE", "SEGMENTS", "EPOCH");
     for (Partition partition : answer.getPartitionsList()) {
+      if (!partition.getOfflineReason().isEmpty() && !partition.hasSizeBytes()) {
+        // The log is unreadable, so its offsets are unknown.
+        partitions.row(partition.getPartition(), "-", "-", "-", "-", "-", "-", "-");
+        continue;
+      }
       partitions.row(
           partition.getPartition(),
           partition.getLogStartOffset(),

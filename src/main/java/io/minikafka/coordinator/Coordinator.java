@@ -8,8 +8,10 @@ import io.minikafka.group.GroupEvent.LogEnds;
 import io.minikafka.group.GroupEvent.LogStarts;
 import io.minikafka.group.Groups;
 import io.minikafka.group.GroupsPart;
+import io.minikafka.partition.Partition;
 import java.lang.System.Logger.Level;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
@@ -185,7 +187,22 @@ public final class Coordinator {
 
   /** Where the logs of partitions end, as far as consumers can see; asked when it matters. */
   public LogEnds logEnds() {
-    return around::logEnd;
+    return new LogEnds() {
+      @Override
+      public OptionalLong end(PartitionId partition) {
+        return around.logEnd(partition);
+      }
+
+      @Override
+      public Optional<String> failure(PartitionId partition) {
+        return around
+            .topics()
+            .partition(partition)
+            .map(Partition::snapshot)
+            .filter(log -> !log.readable())
+            .map(log -> log.offline());
+      }
+    };
   }
 
   /**

@@ -1,8 +1,8 @@
 package io.minikafka.group;
 
 /**
- * Why a request was refused. The protocol has a number for the first nine; the others are answers
- * of the control plane.
+ * Why a request was refused. The protocol has a number for the first ten; the others are answers of
+ * the control plane.
  */
 public enum GroupError {
   /** No such topic, or no such partition of it. */
@@ -23,6 +23,8 @@ public enum GroupError {
   FENCED_INSTANCE,
   /** A bound of the broker; the message names it. */
   LIMIT_REACHED,
+  /** The log of the partition cannot be read, so the offset cannot be validated. */
+  PARTITION_OFFLINE,
   /** No group of that name. */
   UNKNOWN_GROUP,
   /** The group has members, and the act needs it to be empty or to be forced. */

@@ -243,6 +243,11 @@ public sealed interface GroupEvent {
   interface LogEnds {
     /** The log end offset; empty if it is not known now because the partition is offline. */
     OptionalLong end(PartitionId partition);
+
+    /** Why the log cannot be read; empty if it can. */
+    default Optional<String> failure(PartitionId partition) {
+      return Optional.empty();
+    }
   }
 
   /** Where logs start, asked while old commits are looked for. */

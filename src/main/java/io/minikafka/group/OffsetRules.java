@@ -30,7 +30,14 @@ final class OffsetRules {
     List<PartOutcome> outcomes = new ArrayList<>();
     String message = "";
     for (CommitPart part : commit.parts()) {
-      Optional<Refused> refusal = check(member, part, commit.ends());
+      Optional<Refused> refusal =
+          check(member, part, commit.ends())
+              .or(
+                  () ->
+                      member.isPresent()
+                          ? Optional.empty()
+                          : offline(
+                              commit.group(), part.partition(), part.offset(), commit.ends()));
       if (message.isEmpty() && refusal.isPresent()) {
         message = refusal.get().message();
       }
@@ -112,6 +119,23 @@ final class OffsetRules {
     return range(partition, part.offset(), ends).or(() -> Checks.metadata(part.metadata(), limits));
   }
 
+  /**
+   * Refuses to move an offset in a log that cannot be read. Members are exempt: they commit what
+   * they read before the failure, and a refusal would also block their healthy partitions.
+   */
+  Optional<Refused> offline(
+      String group, PartitionId partition, long offset, GroupEvent.LogEnds ends) {
+    Optional<CommittedOffset> current =
+        turn.table.group(group).flatMap(found -> found.commits.of(partition));
+    return ends.failure(partition)
+        .filter(reason -> current.isEmpty() || current.get().offset() != offset)
+        .map(
+            reason ->
+                new Refused(
+                    GroupError.PARTITION_OFFLINE,
+                    "%s is offline: %s".formatted(turn.table.topics.title(partition), reason)));
+  }
+
   /** Refuses an offset that no reader can have come to. */
   static Optional<Refused> range(PartitionId partition, long offset, GroupEvent.LogEnds ends) {
     if (offset < 0) {
@@ -151,6 +175,11 @@ final class OffsetRules {
         member
             .flatMap(found -> owner0(found, partition.get(), commit.generation()))
             .or(() -> range(partition.get(), commit.offset(), commit.ends()))
+            .or(
+                () ->
+                    member.isPresent()
+                        ? Optional.empty()
+                        : offline(commit.group(), partition.get(), commit.offset(), commit.ends()))
             .or(
                 () ->
                     Checks.memory(
@@ -233,18 +262,11 @@ final class OffsetRules {
 
   void on(GroupEvent.FetchOffset0 fetch) {
     Optional<PartitionId> partition = turn.table.topics.partition(fetch.topic(), fetch.partition());
-    if (partition.isEmpty()) {
-      turn.refuse(
-          fetch.ticket(),
-          GroupError.UNKNOWN_TOPIC,
-          "no partition %s-%s"
-              .formatted(fetch.topic(), Integer.toUnsignedString(fetch.partition())));
-      return;
-    }
+
     Optional<ByPartition<CommittedOffset>> commits =
         turn.table.group(fetch.group()).map(group -> group.commits);
     turn.answer(
-        fetch.ticket(), new GroupResult.Offsets(fetched(commits, List.of(partition.get()))));
+        fetch.ticket(), new GroupResult.Offsets(fetched(commits, partition.stream().toList())));
   }
 
   static List<FetchedOffset> fetched(

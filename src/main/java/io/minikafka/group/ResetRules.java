@@ -226,7 +226,15 @@ final class ResetRules {
                     inWords(reset.previous())));
       }
       Optional<Refused> refusal =
-          reset.previous().flatMap(commit -> below(partition, commit.offset(), undo.ends()));
+          reset
+              .previous()
+              .flatMap(
+                  commit ->
+                      below(partition, commit.offset(), undo.ends())
+                          .or(
+                              () ->
+                                  offsets.offline(
+                                      group.name, partition, commit.offset(), undo.ends())));
       if (refusal.isPresent()) {
         return refusal;
       }

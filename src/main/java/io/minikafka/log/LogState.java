@@ -125,7 +125,7 @@ record LogState(
 
   PartitionStore.Snapshot snapshot() {
     return new PartitionStore.Snapshot(
-        epoch.number, start, durable, content.end, content.lastAppendTime, offline);
+        epoch.number, start, durable, content.end, content.lastAppendTime, offline, readable);
   }
 
   LogState withContent(Content changed) {

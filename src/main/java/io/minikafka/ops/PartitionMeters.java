@@ -11,6 +11,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.function.BiFunction;
+import java.util.function.DoubleSupplier;
 
 /**
  * Metrics of each partition, for at most so many partitions: whoever watches pays for every series.
@@ -85,15 +87,18 @@ public final class PartitionMeters implements TopicListener {
 
   private List<Meter> register(String topic, Partition partition) {
     String number = String.valueOf(partition.id().partition());
+    // The offsets and sizes of a log that could not be recovered are unknown, not zero.
+    boolean readable = partition.snapshot().readable();
+    BiFunction<MeterNames, DoubleSupplier, Meter> gauge =
+        (name, value) ->
+            meters.gauge(name, () -> readable ? value.getAsDouble() : Double.NaN, topic, number);
     return List.of(
-        meters.gauge(MeterNames.LOG_SIZE_BYTES, () -> bytes(partition), topic, number),
-        meters.gauge(MeterNames.SEGMENTS, () -> segments(partition), topic, number),
-        meters.gauge(
-            MeterNames.LOG_START_OFFSET, () -> partition.snapshot().start(), topic, number),
-        meters.gauge(MeterNames.LOG_END_OFFSET, () -> partition.snapshot().end(), topic, number),
-        meters.gauge(
-            MeterNames.DURABLE_OFFSET, () -> partition.snapshot().durable(), topic, number),
-        meters.gauge(MeterNames.HIGH_WATERMARK, partition::highWatermark, topic, number));
+        gauge.apply(MeterNames.LOG_SIZE_BYTES, () -> bytes(partition)),
+        gauge.apply(MeterNames.SEGMENTS, () -> segments(partition)),
+        gauge.apply(MeterNames.LOG_START_OFFSET, () -> partition.snapshot().start()),
+        gauge.apply(MeterNames.LOG_END_OFFSET, () -> partition.snapshot().end()),
+        gauge.apply(MeterNames.DURABLE_OFFSET, () -> partition.snapshot().durable()),
+        gauge.apply(MeterNames.HIGH_WATERMARK, partition::highWatermark));
   }
 
   private static double bytes(Partition partition) {

@@ -177,24 +177,34 @@ public final class Partition {
 
   /**
    * Reads below the high watermark; see {@link PartitionStore#read}. An offset between the high
-   * watermark and the log end gives an empty answer.
+   * watermark and the log end gives an empty answer. An offline partition serves the records it
+   * still can, and then reports its failure instead of the end of the log.
    */
   public ReadResult read(long offset, int maxBytes, boolean atLeastOne) throws IOException {
     long limit = highWatermark.get();
-    return offset > limit ? above(limit, offset) : store.read(offset, maxBytes, atLeastOne, limit);
+    return isPastVisible(limit, offset)
+        ? above(limit, offset)
+        : store.read(offset, maxBytes, atLeastOne, limit);
   }
 
   /** {@link #read} on an event loop; see {@link PartitionStore#readHere}. */
   public Optional<ReadResult> readHere(long offset, int maxBytes, boolean atLeastOne)
       throws IOException {
     long limit = highWatermark.get();
-    return offset > limit
+    return isPastVisible(limit, offset)
         ? Optional.of(above(limit, offset))
         : store.readHere(offset, maxBytes, atLeastOne, limit);
   }
 
+  private boolean isPastVisible(long limit, long offset) {
+    return offset > limit || (offset == limit && snapshot().isOffline());
+  }
+
   private ReadResult above(long limit, long offset) {
-    PartitionStore.Snapshot now = store.snapshot();
+    PartitionStore.Snapshot now = snapshot();
+    if (now.isOffline()) {
+      return new ReadResult.Offline(now.offline());
+    }
     return offset <= now.end()
         ? new ReadResult.Entries(Bytes.EMPTY, offset)
         : new ReadResult.OutOfRange(now.start(), limit);
@@ -224,7 +234,7 @@ public final class Partition {
 
   /** See {@link PartitionStore#stats}. */
   public Optional<LogStats> stats() {
-    return store.stats();
+    return store.snapshot().readable() ? store.stats() : Optional.empty();
   }
 
   /** See {@link PartitionStore#damage}. */

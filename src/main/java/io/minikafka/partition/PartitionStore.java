@@ -185,16 +185,29 @@ public interface PartitionStore extends Closeable {
    * @param end log end offset: the next to be assigned
    * @param lastAppendTime of the newest batch, ms; {@code Long.MIN_VALUE} if the log is empty
    * @param offline empty, or why nothing can be appended any more
+   * @param readable false if recovery failed: nothing can be read, and the epoch and the offsets
+   *     are only those of the last checkpoint
    */
   record Snapshot(
-      int epoch, long start, long durable, long end, long lastAppendTime, String offline) {
+      int epoch,
+      long start,
+      long durable,
+      long end,
+      long lastAppendTime,
+      String offline,
+      boolean readable) {
+    public Snapshot(
+        int epoch, long start, long durable, long end, long lastAppendTime, String offline) {
+      this(epoch, start, durable, end, lastAppendTime, offline, true);
+    }
+
     public boolean isOffline() {
       return !offline.isEmpty();
     }
 
     /** The same, of a partition that takes no more appends. */
     Snapshot withOffline(String reason) {
-      return new Snapshot(epoch, start, durable, end, lastAppendTime, reason);
+      return new Snapshot(epoch, start, durable, end, lastAppendTime, reason, readable);
     }
   }
 

@@ -26,6 +26,9 @@ final class EngineBench implements AutoCloseable {
 
   final SteeredDisk disk = new SteeredDisk();
 
+  /** The metrics of the newest engine. */
+  SimpleMeterRegistry registry = new SimpleMeterRegistry();
+
   /** What the engines said was fatal. */
   final List<String> fatal = Collections.synchronizedList(new ArrayList<>());
 
@@ -35,11 +38,10 @@ final class EngineBench implements AutoCloseable {
   }
 
   Engine engine(BrokerSettings settings) {
+    registry = new SimpleMeterRegistry();
     Engine engine =
         new Engine(
-            settings,
-            new Assembly.Around("test", vertx, disk, new SimpleMeterRegistry(), List.of()),
-            fatal::add);
+            settings, new Assembly.Around("test", vertx, disk, registry, List.of()), fatal::add);
     engines.add(engine);
     return engine;
   }

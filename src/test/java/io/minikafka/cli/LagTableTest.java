@@ -55,6 +55,15 @@ class LagTableTest {
   }
 
   @Test
+  void anOfflinePartitionIsReportedOnce() {
+    PartitionLag lag =
+        PartitionLag.newBuilder().setTopic("t").setOfflineReason("I/O error").build();
+    table.row(lag, "t", "-");
+    table.row(lag, "t", "-");
+    assertEquals(1, printed().lines().filter("t-0 is offline: I/O error"::equals).count());
+  }
+
+  @Test
   void oneRowIsItsOwnTotal() {
     row(5, 10);
     assertEquals(2, printed().lines().count());
