@@ -41,7 +41,7 @@ for n in 1 2 3; do
 done
 until [ "$("$m" consume users | wc -l)" -le 7 ]; do sleep 1; done
 # The contents must not change as the fixture ages.
-"$m" topic alter users --set min.compaction.lag.ms=36500d
+"$m" topic alter users --config min.compaction.lag.ms=36500d
 
 create repaired
 for n in 1 2 3; do printf 'batch-%s-%0600d\n' $n 0 | "$m" produce repaired; done
