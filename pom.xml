@@ -28,6 +28,7 @@
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <xchart.version>3.8.8</xchart.version>
     <archunit.version>1.5.0</archunit.version>
+    <japicmp.version>0.27.0</japicmp.version>
     <errorprone.version>2.52.0</errorprone.version>
     <nullaway.version>0.14.3</nullaway.version>
     <google-java-format.version>1.35.0</google-java-format.version>
@@ -85,6 +86,11 @@
       <groupId>io.netty</groupId>
       <artifactId>netty-transport-native-epoll</artifactId>
       <classifier>linux-x86_64</classifier>
+    </dependency>
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-transport-native-epoll</artifactId>
+      <classifier>linux-aarch_64</classifier>
     </dependency>
     <!-- Plain picocli, not the Quarkus extension: a command line must not boot the service. -->
     <dependency>
@@ -150,6 +156,19 @@
       <artifactId>archunit-junit5</artifactId>
       <version>${archunit.version}</version>
       <scope>test</scope>
+    </dependency>
+    <!-- Compares the client API with the released jar. Only its XML reports need JAXB. -->
+    <dependency>
+      <groupId>com.github.siom79.japicmp</groupId>
+      <artifactId>japicmp</artifactId>
+      <version>${japicmp.version}</version>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>org.glassfish.jaxb</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <!-- The Kubernetes model, to parse deploy/k8s strictly. -->
     <dependency>

@@ -1,0 +1,92 @@
+package io.minikafka.build;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import japicmp.cmp.JApiCmpArchive;
+import japicmp.cmp.JarArchiveComparator;
+import japicmp.cmp.JarArchiveComparatorOptions;
+import japicmp.model.JApiClass;
+import japicmp.model.JApiCompatibility;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.jar.JarEntry;
+import java.util.jar.JarOutputStream;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import javassist.ClassPool;
+import javassist.CtClass;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The public client API stays source and binary compatible with the released jar. */
+class ClientApiTest {
+  private static final Path RELEASED = Path.of("src/test/resources/released/minikafka-client-a090840.jar");
+  private static final Path CLASSES = Path.of("target/classes");
+  private static final Pattern CLIENT_CLASS =
+      Pattern.compile("io/minikafka/((codec|record|protocol|client)/.+|[^/]+)\\.class");
+
+  @TempDir Path dir;
+
+  @Test
+  void isCompatibleWithTheRelease() throws IOException {
+    assertEquals("", incompatibilities(currentJar()));
+  }
+
+  @Test
+  void detectsARemovedRecordConstructor() throws Exception {
+    CtClass type = new ClassPool(true).get("io.minikafka.TopicPartition");
+    type.removeConstructor(type.getConstructor("(Ljava/lang/String;I)V"));
+    Path jar = currentJar();
+    try (FileSystem entries = FileSystems.newFileSystem(jar)) {
+      Files.write(entries.getPath("io/minikafka/TopicPartition.class"), type.toBytecode());
+    }
+
+    String found = incompatibilities(jar);
+
+    assertTrue(found.contains("io.minikafka.TopicPartition: CONSTRUCTOR_REMOVED"), found);
+  }
+
+  private Path currentJar() throws IOException {
+    Path jar = dir.resolve("client.jar");
+    try (Stream<Path> files = Files.walk(CLASSES);
+        JarOutputStream out = new JarOutputStream(Files.newOutputStream(jar))) {
+      for (Path file : files.toList()) {
+        String name = CLASSES.relativize(file).toString().replace(File.separatorChar, '/');
+        if (CLIENT_CLASS.matcher(name).matches()) {
+          out.putNextEntry(new JarEntry(name));
+          Files.copy(file, out);
+        }
+      }
+    }
+    return jar;
+  }
+
+  private static String incompatibilities(Path jar) {
+    List<JApiClass> types =
+        new JarArchiveComparator(new JarArchiveComparatorOptions())
+            .compare(new JApiCmpArchive(RELEASED.toFile(), "released"), new JApiCmpArchive(jar.toFile(), "current"));
+    StringBuilder report = new StringBuilder();
+    for (JApiClass type : types) {
+      List<JApiCompatibility> parts = new ArrayList<>(List.of(type, type.getSuperclass()));
+      parts.addAll(type.getInterfaces());
+      parts.addAll(type.getConstructors());
+      parts.addAll(type.getMethods());
+      parts.addAll(type.getFields());
+      for (JApiCompatibility part : parts) {
+        for (var change : part.getCompatibilityChanges()) {
+          if (!change.isBinaryCompatible() || !change.isSourceCompatible()) {
+            report.append("%s: %s in %s%n".formatted(type.getFullyQualifiedName(), change.getType(), part));
+          }
+        }
+      }
+    }
+    return report.toString();
+  }
+}
