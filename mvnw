@@ -18,12 +18,9 @@ say() { [ "${MVNW_VERBOSE:-}" != true ] || printf 'mvnw: %s\n' "$*" >&2; }
 want=$(property javaVersion)
 
 java_version() { # JDK home -> feature version; nothing when it is no JDK
-  [ -x "$1/bin/javac" ] || return 0
-  if [ -r "$1/release" ]; then
-    sed -n 's/^JAVA_VERSION="\([0-9]*\).*/\1/p' "$1/release"
-  else
-    "$1/bin/java" -version 2>&1 | sed -n 's/.* version "\([0-9]*\).*/\1/p'
-  fi
+  # On macOS /usr has stubs for java and javac, but no release file.
+  [ -x "$1/bin/javac" ] && [ -r "$1/release" ] || return 0
+  sed -n 's/^JAVA_VERSION="\([0-9]*\).*/\1/p' "$1/release"
 }
 
 fits() { # JDK home, "exactly" or "or-newer"
@@ -33,9 +30,14 @@ fits() { # JDK home, "exactly" or "or-newer"
 }
 
 java_on_path() {
-  java=$(command -v java 2>/dev/null) || return 0
-  real=$(readlink -f "$java" 2>/dev/null) || real=$java
-  printf '%s\n' "${real%/bin/java}"
+  found=$(command -v java 2>/dev/null) || return 0
+  real=$(readlink -f "$found" 2>/dev/null) || real=$found
+  if [ -f "${real%/bin/java}/release" ]; then
+    printf '%s\n' "${real%/bin/java}"
+  else
+    # macOS's /usr/bin/java and the shims of version managers only forward to a JDK.
+    (unset JAVA_HOME && "$found" -XshowSettings:properties -version 2>&1 </dev/null) | sed -n 's/^ *java\.home = //p'
+  fi
 }
 
 find_jdk() {
@@ -46,7 +48,8 @@ find_jdk() {
   for how in exactly or-newer; do
     for home in "$(java_on_path)" /usr/lib/jvm/* /opt/java/* /opt/jdk* /usr/local/lib/jvm/* \
       "${HOME:-/}"/.sdkman/candidates/java/* "${HOME:-/}"/.jdks/* \
-      /Library/Java/JavaVirtualMachines/*/Contents/Home; do
+      /Library/Java/JavaVirtualMachines/*/Contents/Home "${HOME:-/}"/Library/Java/JavaVirtualMachines/*/Contents/Home \
+      /opt/homebrew/opt/openjdk*/libexec/openjdk.jdk/Contents/Home; do
       if [ -d "$home" ] && fits "$home" "$how"; then
         printf '%s\n' "$home"
         return
@@ -59,7 +62,7 @@ jdk=$(find_jdk)
 [ -n "$jdk" ] || die "no JDK $want or newer found (JAVA_HOME is ${JAVA_HOME:-not set}, java on the PATH is" \
   "$(command -v java || echo missing)); install one or set JAVA_HOME"
 if [ -n "${JAVA_HOME:-}" ] && [ "$JAVA_HOME" != "$jdk" ]; then
-  printf 'mvnw: JAVA_HOME (%s) is no JDK %s; using %s\n' "$JAVA_HOME" "$want" "$jdk" >&2
+  printf 'mvnw: JAVA_HOME (%s) is not a JDK %s; using %s\n' "$JAVA_HOME" "$want" "$jdk" >&2
 fi
 JAVA_HOME=$jdk
 export JAVA_HOME
@@ -75,7 +78,7 @@ version=$(property mavenVersion)
 kept=${MAVEN_USER_HOME:-${HOME:-/tmp}/.m2}/wrapper/dists/apache-maven-$version/minikafka
 
 maven_version() { # mvn command -> version
-  "$1" -v 2>/dev/null | sed 's/\x1b\[[0-9;]*m//g' | sed -n 's/^Apache Maven \([0-9][0-9.]*\).*/\1/p' | head -n 1
+  "$1" -B -v 2>/dev/null | sed -n 's/.*Apache Maven \([0-9][0-9.]*\).*/\1/p' | head -n 1
 }
 
 at_least() { # version, least version
@@ -96,8 +99,9 @@ fetch() { # fetches the distribution into $kept
     die "neither curl nor wget is here to fetch $url"
   fi
   sum=$(property distributionSha512Sum)
-  printf '%s  %s\n' "$sum" "$tmp/maven.tar.gz" | sha512sum -c - >/dev/null 2>&1 \
-    || die "what $url gave has not the SHA-512 of .mvn/wrapper/maven-wrapper.properties"
+  if command -v shasum >/dev/null 2>&1; then check='shasum -a 512'; else check=sha512sum; fi
+  printf '%s  %s\n' "$sum" "$tmp/maven.tar.gz" | $check -c - >/dev/null 2>&1 \
+    || die "$url does not match the SHA-512 in .mvn/wrapper/maven-wrapper.properties"
   tar -xzf "$tmp/maven.tar.gz" -C "$tmp"
   [ -d "$kept" ] || mv "$tmp/apache-maven-$version" "$kept"
   trap - EXIT

@@ -22,6 +22,8 @@ class BuildTest {
   @ParameterizedTest
   @ValueSource(strings = {"x86_64", "aarch_64"})
   void nativeEpollIsIncluded(String architecture) {
-    assertNotNull(BuildTest.class.getResource("/META-INF/native/libnetty_transport_native_epoll_" + architecture + ".so"));
+    assertNotNull(
+        BuildTest.class.getResource(
+            "/META-INF/native/libnetty_transport_native_epoll_" + architecture + ".so"));
   }
 }

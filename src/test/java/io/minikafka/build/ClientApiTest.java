@@ -27,7 +27,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The public client API stays source and binary compatible with the released jar. */
 class ClientApiTest {
-  private static final Path RELEASED = Path.of("src/test/resources/released/minikafka-client-a090840.jar");
+  private static final Path RELEASED =
+      Path.of("src/test/resources/released/minikafka-client-a090840.jar");
   private static final Path CLASSES = Path.of("target/classes");
   private static final Pattern CLIENT_CLASS =
       Pattern.compile("io/minikafka/((codec|record|protocol|client)/.+|[^/]+)\\.class");
@@ -71,7 +72,9 @@ class ClientApiTest {
   private static String incompatibilities(Path jar) {
     List<JApiClass> types =
         new JarArchiveComparator(new JarArchiveComparatorOptions())
-            .compare(new JApiCmpArchive(RELEASED.toFile(), "released"), new JApiCmpArchive(jar.toFile(), "current"));
+            .compare(
+                new JApiCmpArchive(RELEASED.toFile(), "released"),
+                new JApiCmpArchive(jar.toFile(), "current"));
     StringBuilder report = new StringBuilder();
     for (JApiClass type : types) {
       List<JApiCompatibility> parts = new ArrayList<>(List.of(type, type.getSuperclass()));
@@ -82,7 +85,8 @@ class ClientApiTest {
       for (JApiCompatibility part : parts) {
         for (var change : part.getCompatibilityChanges()) {
           if (!change.isBinaryCompatible() || !change.isSourceCompatible()) {
-            report.append("%s: %s in %s%n".formatted(type.getFullyQualifiedName(), change.getType(), part));
+            report.append(
+                "%s: %s in %s%n".formatted(type.getFullyQualifiedName(), change.getType(), part));
           }
         }
       }

@@ -54,6 +54,14 @@ class AotCacheIT {
     assertTrue(ours.getFirst().contains("source: shared objects file"), ours::getFirst);
   }
 
+  @Test
+  void trainingCachesNoMachineCode() throws Exception {
+    for (String cache : List.of("cli.aot", "broker.aot")) {
+      String log = version("-Xlog:aot+codecache* -XX:AOTCache=" + APP.resolve(cache)).out();
+      assertTrue(log.contains("AOT Code Cache is empty"), log);
+    }
+  }
+
   /** Elsewhere Java would have to rewrite all of it first, and elsewhere again each time. */
   @Test
   void whatWasTrainedStandsWhereItWasMadeFor() throws Exception {

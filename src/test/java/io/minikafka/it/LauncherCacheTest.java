@@ -1,6 +1,7 @@
 package io.minikafka.it;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.it.Launcher.Result;
 import java.io.IOException;
@@ -64,6 +65,11 @@ class LauncherCacheTest {
     Result result = launch("");
     assertEquals(List.of("-XX:AOTCache=" + cache), given(result));
     assertEquals("", result.err());
+  }
+
+  @Test
+  void cachedMachineCodeIsDisabled() throws Exception {
+    assertTrue(launch("").out().lines().anyMatch("-XX:-AOTAdapterCaching"::equals));
   }
 
   @Test

@@ -12,8 +12,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class LauncherIT {
   @TempDir Path dir;
@@ -68,6 +72,24 @@ class LauncherIT {
       assertEquals(0, result.exitCode(), result::err);
       assertTrue(result.out().contains(expected.getValue()), result::out);
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"-XX:MaxRAM=256m, 64", "-XX:MaxRAM=512m, 128", "-XX:MaxRAM=1g, 256", "-Xmx64m, 64"})
+  void oldGenerationGetsTwoThirdsOfASmallHeap(String limit, long heapMib) throws Exception {
+    String flags =
+        Launcher.runCommand(
+                Map.of("JAVA_OPTS", limit + " -XX:+PrintFlagsFinal -version"),
+                List.of(Launcher.path().toString(), "serve"))
+            .out();
+    assertEquals(heapMib << 20, flag(flags, "MaxHeapSize"));
+    assertTrue(flag(flags, "MaxNewSize") <= (heapMib << 20) / 3);
+  }
+
+  private static long flag(String flags, String name) {
+    Matcher value = Pattern.compile(" " + name + " += (\\d+)").matcher(flags);
+    assertTrue(value.find(), flags);
+    return Long.parseLong(value.group(1));
   }
 
   /** Java reads these as well; a heap that begins with more than it may have does not begin. */
