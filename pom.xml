@@ -231,7 +231,7 @@
             <includes>
               <include>src/main/java/**/*.java</include>
               <include>src/test/java/**/*.java</include>
-              <include>src/bench/java/**/*.java</include>
+              <include>src/bench/**/*.java</include>
             </includes>
             <googleJavaFormat>
               <version>${google-java-format.version}</version>
@@ -492,29 +492,14 @@
         <train.skip>true</train.skip>
       </properties>
     </profile>
-    <!-- Measuring what is no part of the product: JMH for single pieces, and Apache Kafka beside us. -->
+    <!-- JMH microbenchmarks. The comparison with Kafka is src/bench/kafka/run. -->
     <profile>
       <id>bench</id>
       <properties>
-        <kafka.version>4.4.0</kafka.version>
         <jmh.version>1.37</jmh.version>
-        <!-- io.minikafka.bench.CompareWithKafka, or org.openjdk.jmh.Main -->
-        <bench.main>io.minikafka.bench.CompareWithKafka</bench.main>
         <bench.args/>
       </properties>
       <dependencies>
-        <dependency>
-          <groupId>org.apache.kafka</groupId>
-          <artifactId>kafka-clients</artifactId>
-          <version>${kafka.version}</version>
-          <scope>test</scope>
-        </dependency>
-        <dependency>
-          <groupId>org.apache.kafka</groupId>
-          <artifactId>kafka_2.13</artifactId>
-          <version>${kafka.version}</version>
-          <scope>test</scope>
-        </dependency>
         <dependency>
           <groupId>org.openjdk.jmh</groupId>
           <artifactId>jmh-core</artifactId>
@@ -573,7 +558,7 @@
                 <configuration>
                   <executable>${java.home}/bin/java</executable>
                   <classpathScope>test</classpathScope>
-                  <commandlineArgs>${jvm.flags} -classpath %classpath ${bench.main} ${bench.args}</commandlineArgs>
+                  <commandlineArgs>${jvm.flags} -classpath %classpath org.openjdk.jmh.Main ${bench.args}</commandlineArgs>
                 </configuration>
               </execution>
             </executions>

@@ -19,7 +19,7 @@ final class KafkaConsume implements Load {
 
   KafkaConsume(
       KafkaClients clients, String topic, int fetchBytes, int recordBytes, long endOffset) {
-    this.consumer = clients.consumer(fetchBytes);
+    this.consumer = clients.consumer(fetchBytes, KafkaClients.NO_FETCH_WAIT);
     this.partition = new TopicPartition(topic, 0);
     this.recordBytes = recordBytes;
     this.endOffset = endOffset;
@@ -28,7 +28,7 @@ final class KafkaConsume implements Load {
 
   @Override
   public Work run(Limit limit) throws IOException {
-    consumer.seekToBeginning(List.of(partition));
+    consumer.seek(partition, 0);
     long began = System.nanoTime();
     long records = 0;
     int empty = 0;
@@ -41,7 +41,7 @@ final class KafkaConsume implements Load {
         throw new IOException("polls bring no records");
       }
       if (consumer.position(partition) >= endOffset) {
-        consumer.seekToBeginning(List.of(partition));
+        consumer.seek(partition, 0);
       }
     }
     return new Work(

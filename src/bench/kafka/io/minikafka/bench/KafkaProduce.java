@@ -1,6 +1,7 @@
 package io.minikafka.bench;
 
 import java.io.IOException;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.kafka.clients.producer.Callback;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -18,7 +19,7 @@ final class KafkaProduce implements Load {
 
   KafkaProduce(KafkaClients clients, String topic, int partition, ProduceShape shape) {
     this.shape = shape;
-    this.producer = clients.producer(shape, lingerMs(shape), ApiProduce.bufferedBytes(shape));
+    this.producer = clients.producer(settings(shape));
     this.record =
         new ProducerRecord<>(topic, partition, null, RecordValues.value(shape.recordBytes()));
     this.callback =
@@ -29,8 +30,9 @@ final class KafkaProduce implements Load {
         };
   }
 
-  static int lingerMs(ProduceShape shape) {
-    return shape.batchRecords() == 1 ? 0 : LINGER_MS;
+  static Map<String, Object> settings(ProduceShape shape) {
+    return KafkaClients.producerSettings(
+        shape, shape.batchRecords() == 1 ? 0 : LINGER_MS, ApiProduce.bufferedBytes(shape));
   }
 
   @Override

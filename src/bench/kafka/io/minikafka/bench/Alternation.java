@@ -16,20 +16,23 @@ final class Alternation {
   static List<Tally> ofProducers(Point.Produce point, List<Side> sides, Effort effort)
       throws IOException, InterruptedException {
     List<Tally> tallies = new ArrayList<>();
-    for (int i = 0; i < sides.size(); i++) {
+    for (Side side : sides) {
+      // Warm up by time. The byte limit only caps the size of each topic.
+      for (long left = effort.warmUpNanos(); left > 0; ) {
+        try (Crew crew = side.producers(point, effort)) {
+          left -= crew.run(new Limit(left, effort.perRep().wireBytes())).nanos();
+        }
+        side.removeTopics();
+      }
       tallies.add(new Tally());
     }
-    for (int rep = effort.warmUpNanos() > 0 ? -1 : 0; rep < effort.reps(); rep++) {
+    for (int rep = 0; rep < effort.reps(); rep++) {
       for (int i = 0; i < sides.size(); i++) {
         Side side = sides.get(i);
         Writeback.finish();
         try (Crew crew = side.producers(point, effort)) {
-          if (rep < 0) {
-            crew.run(ProduceRun.warmUp(point.shape(), effort));
-          } else {
-            crew.begin();
-            tallies.get(i).add(crew, side::usage, effort.perRep());
-          }
+          crew.begin();
+          tallies.get(i).add(crew, side::usage, effort.perRep());
         }
         side.removeTopics();
       }
@@ -42,15 +45,18 @@ final class Alternation {
       throws IOException, InterruptedException {
     List<Tally> tallies = new ArrayList<>();
     for (Crew crew : crews) {
-      if (effort.warmUpNanos() > 0) {
-        crew.run(effort.warmUp());
-      }
+      crew.run(new Limit(effort.warmUpNanos(), Long.MAX_VALUE));
       tallies.add(new Tally());
     }
     for (int rep = 0; rep < effort.reps(); rep++) {
       for (int i = 0; i < crews.size(); i++) {
         Writeback.finish();
-        tallies.get(i).add(crews.get(i), sides.get(i)::usage, effort.perRep());
+        tallies
+            .get(i)
+            .add(
+                crews.get(i),
+                sides.get(i)::usage,
+                new Limit(effort.perRep().nanos(), Long.MAX_VALUE));
       }
     }
     return List.copyOf(tallies);

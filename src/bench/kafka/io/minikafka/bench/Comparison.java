@@ -4,7 +4,10 @@ import java.io.IOException;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 
 /**
  * minikafka beside Apache Kafka, on one machine, in alternation, through both Java clients, at the
@@ -19,12 +22,15 @@ final class Comparison {
   private static final int IN_FLIGHT = 5;
   private static final int DURABLE_PRODUCERS = 16;
   private static final int RATE_PER_S = 10_000;
+  private static final int MAX_PERF_TOOL_RECORDS = 2_000_000;
+  private static final ProduceShape SMALL_RECORDS = new ProduceShape(100, 1_000, IN_FLIGHT);
+  private static final ProduceShape LARGE_RECORDS = new ProduceShape(1_000, 125, IN_FLIGHT);
 
   private final Effort effort;
   private final Conditions conditions;
   private final InstantSource clock;
   private final RowFile rows;
-  private final Floors floors;
+  private final KafkaSide kafka;
   private final List<Side> sides;
 
   Comparison(
@@ -32,22 +38,21 @@ final class Comparison {
       Conditions conditions,
       InstantSource clock,
       RowFile rows,
-      Floors floors,
       Side ours,
-      Side kafka) {
+      KafkaSide kafka) {
     this.effort = effort;
     this.conditions = conditions;
     this.clock = clock;
     this.rows = rows;
-    this.floors = floors;
+    this.kafka = kafka;
     this.sides = List.of(kafka, ours);
   }
 
   /** What is compared. */
   static List<Point> points() {
     return List.of(
-        produce(100, 1_000),
-        produce(1_000, 125),
+        produce(SMALL_RECORDS),
+        produce(LARGE_RECORDS),
         new Point.Consume(ClientKind.API, 100, FETCH_BYTES, 1, false),
         new Point.Consume(ClientKind.API, 1_000, FETCH_BYTES, 1, false),
         new Point.Latency(RATE_PER_S, new ProduceShape(100, 1, IN_FLIGHT), Policy.NONE),
@@ -55,8 +60,7 @@ final class Comparison {
         durable(DURABLE_PRODUCERS, DURABLE_PRODUCERS));
   }
 
-  private static Point produce(int recordBytes, int batchRecords) {
-    ProduceShape shape = new ProduceShape(recordBytes, batchRecords, IN_FLIGHT);
+  private static Point produce(ProduceShape shape) {
     return Point.Produce.apart("produce", ClientKind.API, shape, 1, Policy.NONE);
   }
 
@@ -65,17 +69,23 @@ final class Comparison {
     return new Point.Produce("flush", ClientKind.API, shape, producers, partitions, Policy.COMMIT);
   }
 
-  void run() throws IOException, InterruptedException {
+  void run() throws Exception {
+    Set<Class<?>> warmed = new HashSet<>();
     for (Point point : points()) {
       System.err.println(point.inWords());
-      if (point.floor().isPresent() && floors.known(point.floor().get()).isEmpty()) {
-        Writeback.finish();
-        write(floors.measure(point.floor().get()));
-      }
+      // Later points of a kind run code that is already compiled.
+      long warmUpNanos = effort.warmUpNanos() / (warmed.add(point.getClass()) ? 1 : 4);
+      Effort pointEffort =
+          new Effort(
+              effort.reps(),
+              effort.perRep(),
+              warmUpNanos,
+              effort.latencyNanos(),
+              effort.patienceNanos());
       switch (point) {
         case Point.Produce produce ->
-            compare(produce, Alternation.ofProducers(produce, sides, effort));
-        case Point.Consume consume -> consume(consume);
+            compare(produce, Alternation.ofProducers(produce, sides, pointEffort));
+        case Point.Consume consume -> consume(consume, pointEffort);
         case Point.Latency latency -> latency(latency);
         case Point.Floor _, Point.Idle _, Point.Parked _, Point.Tail _, Point.Start _ ->
             throw new AssertionError(point);
@@ -87,9 +97,31 @@ final class Comparison {
     for (Side side : sides) {
       write(process(side));
     }
+    crossCheck(SMALL_RECORDS);
+    crossCheck(LARGE_RECORDS);
   }
 
-  private void consume(Point.Consume point) throws IOException, InterruptedException {
+  /** Measures Kafka again with its own tools and the same client settings. */
+  private void crossCheck(ProduceShape shape) throws Exception {
+    System.err.println("Kafka's perf tools: %d B records".formatted(shape.recordBytes()));
+    long records =
+        Math.min(MAX_PERF_TOOL_RECORDS, effort.perRep().wireBytes() / shape.recordBytes());
+    Map<String, Object> producer = KafkaProduce.settings(shape);
+    PerfTools tools =
+        new PerfTools(
+            shape.recordBytes(),
+            records,
+            1,
+            Map.of(),
+            producer,
+            KafkaClients.consumerSettings(FETCH_BYTES, KafkaClients.NO_FETCH_WAIT));
+    for (Row row : tools.measure(Map.of(kafka.system(), kafka.bootstrap()), 1, effort.reps())) {
+      write(row);
+    }
+  }
+
+  private void consume(Point.Consume point, Effort effort)
+      throws IOException, InterruptedException {
     List<Crew> crews = new ArrayList<>();
     for (Side side : sides) {
       crews.add(side.consumers(point, effort));
@@ -108,10 +140,7 @@ final class Comparison {
       Throughput result = results.get(i);
       result.fill(row);
       row.text(Column.DURABILITY, tallies.get(i).durability());
-      point
-          .floor()
-          .flatMap(floors::known)
-          .ifPresent(floor -> floor.compareRate(row, result.wireMbPerSecond()));
+
       if (i > 0) {
         row.measured(
             Column.KAFKA_RATIO, result.spread(Work::recordsPerSecond).median() / kafkaRate);
@@ -123,27 +152,31 @@ final class Comparison {
   private void latency(Point.Latency point) throws IOException, InterruptedException {
     List<LatencyTally> tallies = List.of(new LatencyTally(), new LatencyTally());
     for (Side side : sides) {
-      WarmPipe.run(side.pipe(point), point.shape(), effort);
+      try (Pipe pipe = side.pipe(point)) {
+        new LatencyRun(pipe, point.shape())
+            .run(2 * point.recordsPerSecond(), 0, effort.warmUpNanos());
+      }
     }
     for (int rep = 0; rep < effort.reps(); rep++) {
       for (int i = 0; i < sides.size(); i++) {
         try (Pipe pipe = sides.get(i).pipe(point)) {
           LatencyRun run = new LatencyRun(pipe, point.shape());
-          run.run(point.recordsPerSecond(), effort.warmUpNanos(), effort.latencyNanos());
+          run.run(point.recordsPerSecond(), effort.latencyNanos() / 4, effort.latencyNanos());
           tallies.get(i).add(run);
         }
       }
     }
-    Latencies kafka = tallies.getFirst().scheduled();
+    Latencies baseline = tallies.getFirst().scheduled();
     for (int i = 0; i < sides.size(); i++) {
       Latencies scheduled = tallies.get(i).scheduled();
       Row.Builder row =
           point.row().text(Column.SYSTEM, sides.get(i).system()).count(Column.REPS, effort.reps());
       tallies.get(i).fill(row);
-      point.floor().flatMap(floors::known).ifPresent(floor -> floor.compareLatency(row, scheduled));
+
       if (i > 0) {
-        row.measured(Column.KAFKA_RATIO, scheduled.percentileUs(50) / kafka.percentileUs(50))
-            .measured(Column.KAFKA_P99_RATIO, scheduled.percentileUs(99) / kafka.percentileUs(99));
+        row.measured(Column.KAFKA_RATIO, scheduled.percentileUs(50) / baseline.percentileUs(50))
+            .measured(
+                Column.KAFKA_P99_RATIO, scheduled.percentileUs(99) / baseline.percentileUs(99));
       }
       write(row.build());
     }
@@ -155,6 +188,7 @@ final class Comparison {
         Row.builder()
             .text(Column.EXPERIMENT, "process")
             .text(Column.SYSTEM, side.system())
+            .text(Column.VARIANT, side.heap())
             .measured(Column.READY_MS, side.readyNanos() / 1e6);
     ProcessRow.fill(row, new LinuxProcess(side.handle().pid()));
     return row.build();

@@ -6,10 +6,12 @@ import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerConfig;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
@@ -23,6 +25,15 @@ final class KafkaClients {
 
   /** Kafka's default. */
   static final int PIPE_BATCH_BYTES = 16 << 10;
+
+  /** Lets the kernel size socket buffers; Kafka's fixed defaults are smaller than one fetch. */
+  static final int AUTOTUNED = -1;
+
+  /**
+   * For consumers that rewind at the log end. The client has already prefetched there, and would
+   * wait for that long poll to expire before it fetches from the start.
+   */
+  static final int NO_FETCH_WAIT = 0;
 
   private final String bootstrap;
 
@@ -43,6 +54,7 @@ final class KafkaClients {
     settings.put(ProducerConfig.MAX_IN_FLIGHT_REQUESTS_PER_CONNECTION, shape.inFlight());
     settings.put(ProducerConfig.MAX_REQUEST_SIZE_CONFIG, 32 << 20);
     settings.put(ProducerConfig.BUFFER_MEMORY_CONFIG, bufferBytes);
+    settings.put(ProducerConfig.SEND_BUFFER_CONFIG, AUTOTUNED);
     return settings;
   }
 
@@ -55,12 +67,14 @@ final class KafkaClients {
     return settings;
   }
 
-  static Map<String, Object> consumerSettings(int fetchBytes) {
+  static Map<String, Object> consumerSettings(int fetchBytes, int maxWaitMs) {
     Map<String, Object> settings = new HashMap<>();
     settings.put(ConsumerConfig.FETCH_MAX_BYTES_CONFIG, fetchBytes);
     settings.put(ConsumerConfig.MAX_PARTITION_FETCH_BYTES_CONFIG, fetchBytes);
     settings.put(ConsumerConfig.MAX_POLL_RECORDS_CONFIG, Integer.MAX_VALUE);
     settings.put(ConsumerConfig.FETCH_MIN_BYTES_CONFIG, 1);
+    settings.put(ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG, maxWaitMs);
+    settings.put(ConsumerConfig.RECEIVE_BUFFER_CONFIG, AUTOTUNED);
     settings.put(ConsumerConfig.CHECK_CRCS_CONFIG, true);
     settings.put(ConsumerConfig.ENABLE_AUTO_COMMIT_CONFIG, false);
     return settings;
@@ -70,31 +84,36 @@ final class KafkaClients {
     return policy == Policy.COMMIT ? Map.of("flush.messages", "1") : Map.of();
   }
 
-  KafkaProducer<byte[], byte[]> producer(ProduceShape shape, int lingerMs, long bufferBytes) {
-    return producer(producerSettings(shape, lingerMs, bufferBytes));
-  }
-
   /** A producer for a pipe. */
   KafkaProducer<byte[], byte[]> pipe(ProduceShape shape) {
     return producer(pipeSettings(shape));
   }
 
-  private KafkaProducer<byte[], byte[]> producer(Map<String, Object> settings) {
+  KafkaProducer<byte[], byte[]> producer(Map<String, Object> settings) {
     settings.put(ProducerConfig.BOOTSTRAP_SERVERS_CONFIG, bootstrap);
     return new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer());
   }
 
-  KafkaConsumer<byte[], byte[]> consumer(int fetchBytes) {
-    Map<String, Object> settings = consumerSettings(fetchBytes);
+  KafkaConsumer<byte[], byte[]> consumer(int fetchBytes, int maxWaitMs) {
+    Map<String, Object> settings = consumerSettings(fetchBytes, maxWaitMs);
     settings.put(ConsumerConfig.BOOTSTRAP_SERVERS_CONFIG, bootstrap);
     return new KafkaConsumer<>(settings, new ByteArrayDeserializer(), new ByteArrayDeserializer());
   }
 
-  void create(String topic, int partitions, Policy policy)
+  void create(String topic, int partitions, Map<String, String> config)
       throws InterruptedException, ExecutionException {
     try (Admin admin = admin()) {
-      NewTopic made = new NewTopic(topic, partitions, (short) 1).configs(topicSettings(policy));
+      NewTopic made = new NewTopic(topic, partitions, (short) 1).configs(config);
       admin.createTopics(List.of(made)).all().get();
+      // Wait for the leaders, or the first produce request would pay for a retry.
+      Map<TopicPartition, OffsetSpec> ends = new HashMap<>();
+      for (int i = 0; i < partitions; i++) {
+        ends.put(new TopicPartition(topic, i), OffsetSpec.latest());
+      }
+      while (!admin.listTopics().names().get().contains(topic)) {
+        Thread.sleep(10);
+      }
+      admin.listOffsets(ends).all().get();
     }
   }
 

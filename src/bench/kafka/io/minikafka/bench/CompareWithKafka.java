@@ -2,7 +2,7 @@ package io.minikafka.bench;
 
 import io.minikafka.client.ClientSettings;
 import io.minikafka.client.ServerAddress;
-import java.io.IOException;
+import io.minikafka.interop.KafkaNode;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -11,16 +11,13 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /** Starts both brokers, compares them, writes the settings of both beside the rows. */
 @Command(
     name = "compare",
-    mixinStandardHelpOptions = true,
-    sortOptions = false,
-    description = "minikafka beside Apache Kafka on this machine; docs/BENCHMARKS.md says how.")
+    description = "Compare minikafka with Apache Kafka, each through its own Java client.")
 final class CompareWithKafka implements Callable<Integer> {
   private static final long BYTES_PER_REP = 512_000_000;
   private static final long QUICK_BYTES_PER_REP = 8_000_000;
@@ -29,23 +26,31 @@ final class CompareWithKafka implements Callable<Integer> {
   private static final ClientSettings ANYWHERE =
       ClientSettings.of(new ServerAddress("localhost", 9092));
 
-  @Option(names = "--out", description = "Where the rows go (bench-results).")
+  @Option(names = "--out", description = "Directory for results and temporary data.")
   Path out = Path.of("bench-results");
 
-  @Option(names = "--program", description = "The packaged program (target/minikafka).")
+  @Option(names = "--program", description = "The minikafka launcher.")
   Path program = Path.of("target/minikafka");
 
-  @Option(names = "--quick", description = "A moment of each: to see that it works.")
+  @Option(names = "--quick", description = "Smoke test; the figures are not meaningful.")
   boolean quick;
 
-  private CompareWithKafka() {}
+  @Option(names = "--reps", description = "Repetitions per broker and point.")
+  int reps = 3;
 
-  public static void main(String[] args) {
-    System.exit(new CommandLine(new CompareWithKafka()).execute(args));
-  }
+  @Option(
+      names = "--warm-up-seconds",
+      description = "Warm-up per broker before produce, consume and latency.")
+  int warmUpSeconds = 10;
+
+  @Option(names = "--heap", description = "Heap options of minikafka.")
+  String heap = "-Xmx1g";
+
+  @Option(names = "--kafka-heap", description = "Heap options of Kafka.")
+  String kafkaHeap = KafkaSide.DEFAULT_HEAP;
 
   @Override
-  public Integer call() throws IOException, InterruptedException {
+  public Integer call() throws Exception {
     Files.createDirectories(out);
     InstantSource clock = InstantSource.system();
     String run = clock.instant().truncatedTo(ChronoUnit.SECONDS).toString();
@@ -54,17 +59,17 @@ final class CompareWithKafka implements Callable<Integer> {
     Conditions conditions = Conditions.of(run, effort, Revision.at(home == null ? out : home));
     Files.write(out.resolve("compare-settings.md"), settings());
     try (RowFile rows = RowFile.open(out);
-        OurSide ours = OurSide.start(program.toAbsolutePath(), out, out.resolve("broker.log"));
-        KafkaSide kafka = KafkaSide.start(out, out.resolve("kafka.log"))) {
-      Floors floors = new Floors(out, effort);
-      new Comparison(effort, conditions, clock, rows, floors, ours, kafka).run();
+        OurSide ours = OurSide.start(program.toAbsolutePath(), out, heap);
+        KafkaSide kafka = KafkaSide.start(out, kafkaHeap)) {
+
+      new Comparison(effort, conditions, clock, rows, ours, kafka).run();
     }
     System.err.println("rows of run %s: %s".formatted(run, out.resolve("rows.csv")));
     return 0;
   }
 
-  private static Effort full() {
-    return effort(5, 1_000, 2_000, 5_000, BYTES_PER_REP);
+  private Effort full() {
+    return effort(reps, 1_000, 1_000 * warmUpSeconds, 2_000, BYTES_PER_REP);
   }
 
   private static Effort effort(int reps, int timeMs, int warmUpMs, int latencyMs, long bytes) {
@@ -77,33 +82,28 @@ final class CompareWithKafka implements Callable<Integer> {
   }
 
   /** All that differs from the defaults of either. */
-  static List<String> settings() {
+  private List<String> settings() {
     List<String> lines = new ArrayList<>();
     lines.add("# Settings of the comparison");
     lines.add("");
-    lines.add(
-        "Kafka, node: `"
-            + String.join(" ", KafkaNode.JAVA_OPTIONS)
-            + "`, `"
-            + String.join("`, `", KafkaNode.settings())
-            + "`.");
+    lines.add("- minikafka, JVM: the launcher's options and " + heap);
+    lines.add("- Kafka, JVM: %s %s; log level INFO".formatted(kafkaHeap, KafkaSide.GC_OPTIONS));
+    lines.add("- Kafka, broker: %s %s".formatted(KafkaNode.SINGLE_NODE_CONFIG, KafkaSide.CONFIG));
     lines.add("");
     for (Point point : Comparison.points()) {
       lines.add("- " + point.inWords());
       switch (point) {
         case Point.Produce produce -> {
           lines.add("  - Kafka, topic: " + KafkaClients.topicSettings(produce.policy()));
-          lines.add(
-              "  - Kafka, producer: "
-                  + KafkaClients.producerSettings(
-                      produce.shape(),
-                      KafkaProduce.lingerMs(produce.shape()),
-                      ApiProduce.bufferedBytes(produce.shape())));
+          lines.add("  - Kafka, producer: " + KafkaProduce.settings(produce.shape()));
           lines.add("  - minikafka, topic: flush.policy=" + produce.policy().title());
           lines.add("  - minikafka, producer: " + ApiProduce.settings(ANYWHERE, produce.shape()));
         }
         case Point.Consume consume -> {
-          lines.add("  - Kafka, consumer: " + KafkaClients.consumerSettings(consume.fetchBytes()));
+          lines.add(
+              "  - Kafka, consumer: "
+                  + KafkaClients.consumerSettings(
+                      consume.fetchBytes(), KafkaClients.NO_FETCH_WAIT));
           lines.add(
               "  - minikafka, consumer: fetchMaxBytes=partitionMaxBytes=" + consume.fetchBytes());
         }

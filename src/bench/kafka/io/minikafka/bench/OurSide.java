@@ -16,15 +16,15 @@ import java.util.Optional;
 /** minikafka, as packaged, with its Java client. */
 final class OurSide implements Side {
   private final OwnBroker broker;
-  private final long readyNanos;
+
   private final ClientSettings client;
   private final Target target;
   private final Topics topics;
   private final List<List<Lane>> made = new ArrayList<>();
 
-  private OurSide(OwnBroker broker, long readyNanos) {
+  private OurSide(OwnBroker broker) {
     this.broker = broker;
-    this.readyNanos = readyNanos;
+
     this.client = ClientSettings.of(broker.data());
     this.target = Target.of(broker, OurSide::remove);
     this.topics = new Topics(target, client, "compare");
@@ -33,13 +33,16 @@ final class OurSide implements Side {
   /**
    * @param program {@code target/minikafka}
    */
-  static OurSide start(Path program, Path parent, Path log)
+  static OurSide start(Path program, Path parent, String heap)
       throws IOException, InterruptedException {
     OwnBroker.Command command =
-        new OwnBroker.Command(List.of(program.toString()), List.of(), Optional.empty());
-    long began = System.nanoTime();
-    OwnBroker broker = OwnBroker.start(command, parent, log);
-    return new OurSide(broker, System.nanoTime() - began);
+        new OwnBroker.Command(List.of(program.toString()), List.of(), Optional.of(heap));
+    return new OurSide(OwnBroker.start(command, parent, parent.resolve("broker.log")));
+  }
+
+  @Override
+  public String heap() {
+    return broker.command().javaOpts().orElseThrow();
   }
 
   @Override
@@ -130,7 +133,7 @@ final class OurSide implements Side {
 
   @Override
   public long readyNanos() {
-    return readyNanos;
+    return broker.readyNanos();
   }
 
   @Override

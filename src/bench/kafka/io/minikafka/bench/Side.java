@@ -27,6 +27,9 @@ interface Side extends AutoCloseable {
 
   ProcessHandle handle();
 
+  /** The heap options of the broker. */
+  String heap();
+
   /** From the broker's launch until it was ready. */
   long readyNanos();
 

@@ -1,29 +1,67 @@
 package io.minikafka.bench;
 
+import io.minikafka.interop.KafkaNode;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalDouble;
 import java.util.concurrent.ExecutionException;
+import java.util.stream.Stream;
 
 /** Apache Kafka, with its Java clients. */
 final class KafkaSide implements Side {
   private static final int BATCH_BYTES = 1 << 20;
   private static final int IN_FLIGHT = 5;
 
+  private static final long DELETE_TIMEOUT_NANOS = 10_000_000_000L;
+
+  /** The heap that Kafka's start script sets. */
+  static final String DEFAULT_HEAP = "-Xms1g -Xmx1g";
+
+  /** The garbage collector options that Kafka's start script sets. */
+  static final String GC_OPTIONS =
+      "-XX:+UseG1GC -XX:MaxGCPauseMillis=20 -XX:InitiatingHeapOccupancyPercent=35"
+          + " -XX:+ExplicitGCInvokesConcurrent";
+
+  static final Map<String, String> CONFIG =
+      Map.of(
+          "socket.send.buffer.bytes",
+          "" + KafkaClients.AUTOTUNED,
+          "socket.receive.buffer.bytes",
+          "" + KafkaClients.AUTOTUNED,
+          // Free a deleted topic's page cache at once, as minikafka does, not during a later run.
+          "log.initial.task.delay.ms",
+          "100",
+          "log.segment.delete.delay.ms",
+          "100");
+
   private final KafkaNode node;
+  private final String heap;
   private final KafkaClients clients;
   private final List<String> made = new ArrayList<>();
   private int count;
 
-  private KafkaSide(KafkaNode node) {
+  private KafkaSide(KafkaNode node, String heap) {
+    this.heap = heap;
     this.node = node;
     this.clients = new KafkaClients(node.bootstrap());
   }
 
-  static KafkaSide start(Path parent, Path log) throws IOException, InterruptedException {
-    return new KafkaSide(KafkaNode.start(parent, log));
+  static KafkaSide start(Path parent, String heap) throws IOException, InterruptedException {
+    return new KafkaSide(
+        KafkaNode.start(parent, CONFIG, List.of((heap + " " + GC_OPTIONS).split(" +"))), heap);
+  }
+
+  String bootstrap() {
+    return node.bootstrap();
+  }
+
+  @Override
+  public String heap() {
+    return heap;
   }
 
   @Override
@@ -68,7 +106,7 @@ final class KafkaSide implements Side {
     count++;
     String topic = "compare-" + count;
     try {
-      clients.create(topic, partitions, policy);
+      clients.create(topic, partitions, KafkaClients.topicSettings(policy));
     } catch (ExecutionException e) {
       throw new IOException("Kafka did not create a topic: " + e.getCause(), e);
     }
@@ -81,12 +119,21 @@ final class KafkaSide implements Side {
     try {
       for (String topic : made) {
         clients.delete(topic);
-        node.awaitRemoval(topic);
+        long began = System.nanoTime();
+        while (hasFiles(topic) && System.nanoTime() - began < DELETE_TIMEOUT_NANOS) {
+          Thread.sleep(10);
+        }
       }
     } catch (ExecutionException e) {
       throw new IOException("Kafka did not delete a topic: " + e.getCause(), e);
     }
     made.clear();
+  }
+
+  private boolean hasFiles(String topic) throws IOException {
+    try (Stream<Path> partitions = Files.list(node.dataDirectory())) {
+      return partitions.anyMatch(path -> path.getFileName().toString().startsWith(topic + "-"));
+    }
   }
 
   /** Nothing that can be asked from outside counts what it allocates. */

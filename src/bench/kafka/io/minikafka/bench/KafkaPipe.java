@@ -4,6 +4,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
+import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -22,7 +23,7 @@ final class KafkaPipe implements Pipe {
 
   KafkaPipe(KafkaClients clients, String topic, ProduceShape shape) {
     this.producer = clients.pipe(shape);
-    this.consumer = clients.consumer(FETCH_BYTES);
+    this.consumer = clients.consumer(FETCH_BYTES, ConsumerConfig.DEFAULT_FETCH_MAX_WAIT_MS);
     this.partition = new TopicPartition(topic, 0);
   }
 

@@ -1,0 +1,26 @@
+package io.minikafka.bench;
+
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.slf4j.LoggerFactory;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+
+/** The entry point of {@code src/bench/kafka/run}. */
+@Command(
+    name = "run",
+    mixinStandardHelpOptions = true,
+    showDefaultValues = true,
+    sortOptions = false,
+    scope = CommandLine.ScopeType.INHERIT,
+    subcommands = {CompareWithKafka.class, PerfToolsCommand.class})
+final class KafkaBench {
+  private KafkaBench() {}
+
+  public static void main(String[] args) {
+    if (LoggerFactory.getLogger(KafkaProducer.class).isDebugEnabled()) {
+      throw new IllegalStateException(
+          "Debug logging would slow Kafka's clients; start with src/bench/kafka/run");
+    }
+    System.exit(new CommandLine(new KafkaBench()).execute(args));
+  }
+}
