@@ -183,8 +183,8 @@ final class V1FetchPlan implements FetchPlan<Fetch.Response> {
       }
       throw e;
     }
-    for (Watch watch : watches) {
-      watch.bytes = 0;
+    for (int i = 0; i < count && !complete; i++) {
+      watches.get(i).bytes = answers[i].entries().length();
     }
     return new Attempt<>(
         new Fetch.Response(Arrays.asList(answers)), complete || bytes >= minBytes, records, bytes);

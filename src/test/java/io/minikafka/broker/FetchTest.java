@@ -374,6 +374,17 @@ class FetchTest {
   }
 
   @Test
+  void minBytesIncludesWhatOtherPartitionsHeldBeforeTheFetch() {
+    append(0, 10);
+    send(5000, 2 * (OVERHEAD_BYTES + 10), 5000, part(0, 0, 5000), part(1, 0, 5000));
+    assertTrue(replies.isEmpty());
+    append(1, 10);
+    peer.run();
+    assertEquals(1, replies.size());
+    assertEquals("[135, 135]", Arrays.toString(lengths(lastAnswers())));
+  }
+
+@Test
   void moreThanCanComeIsNotWaitedFor() {
     append(0, 1000);
     append(0, 1000);
