@@ -51,6 +51,7 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
+import org.eclipse.microprofile.config.ConfigProvider;
 
 /**
  * Makes the objects of the engine and knows how they hang together; when each is made, and what
@@ -108,7 +109,9 @@ final class Assembly {
     this.parkedFetches = new ParkedFetches(settings.net().maxParkedFetches());
     this.httpConnections =
         new HttpConnections(EngineSettings.http(settings), threads.timers(), observers);
-    this.memory = new NetMemory(EngineSettings.netMemoryBytes(settings));
+    this.memory =
+        new NetMemory(
+            EngineSettings.netMemoryBytes(settings), budget.bytes(MemoryBudget.Share.REQUESTS));
     EngineSettings.lowered(settings).forEach(line -> LOG.log(System.Logger.Level.INFO, line));
   }
 
@@ -330,12 +333,13 @@ final class Assembly {
                 threads.timers(), threads.worker(), memory, groupClients, observers));
     return new DataServer(
         around.vertx,
-        EngineSettings.net(settings),
+        EngineSettings.net(settings, budget),
         memory,
         dispatcher,
         threads.timers(),
         observers,
-        InstantSource.system());
+        InstantSource.system(),
+        () -> ConfigProvider.getConfig().getValue("quarkus.http.port", Integer.class));
   }
 
   private BrokerIdentity identity(IntSupplier port) {

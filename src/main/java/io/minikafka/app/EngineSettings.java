@@ -36,6 +36,9 @@ final class EngineSettings {
 
   private static final System.Logger LOG = System.getLogger(EngineSettings.class.getName());
 
+  /** Heap that one idle connection retains. */
+  private static final int CONNECTION_HEAP_BYTES = 4 << 10;
+
   private EngineSettings() {}
 
   /** Lowers a configured value to what the memory allows, and logs that it did. */
@@ -141,14 +144,18 @@ final class EngineSettings {
             String.valueOf(SettingKey.MAX_MESSAGE_BYTES.max())));
   }
 
-  static io.minikafka.net.NetSettings net(BrokerSettings settings) {
+  static io.minikafka.net.NetSettings net(BrokerSettings settings, MemoryBudget budget) {
     NetSettings net = settings.net();
     return new io.minikafka.net.NetSettings(
         settings.host(),
         settings.port(),
         net.eventLoops() == 0 ? Runtime.getRuntime().availableProcessors() : net.eventLoops(),
         maxFrameBytes(settings),
-        Descriptors.of(settings).connections(),
+        (int)
+            atMost(
+                budget.bytes(Share.CONNECTIONS) / CONNECTION_HEAP_BYTES,
+                "net.max-connections",
+                Descriptors.of(settings).connections()),
         net.idleTimeoutMs(),
         net.frameTimeoutMs(),
         net.sendTimeoutMs(),

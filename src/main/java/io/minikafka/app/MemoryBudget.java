@@ -4,7 +4,7 @@ package io.minikafka.app;
  * Divides the heap among everything that grows with data, metadata or requests. The engine receives
  * each share as a plain number. Immutable.
  *
- * <p>The shares add up to 90% of the heap beyond {@link #BASE_BYTES}; the rest is for short-lived
+ * <p>The shares add up to 95% of the heap beyond {@link #BASE_BYTES}; the rest is for short-lived
  * objects. Network buffers are direct memory and have their own limit.
  *
  * @param heapBytes the maximum heap size
@@ -21,8 +21,10 @@ record MemoryBudget(long heapBytes) {
     COMPACTION(14),
     /** Group members and committed offsets. */
     GROUPS(12),
-    /** Connections, decoded requests, parked fetches and responses of the data port. */
+    /** Decoded requests, parked fetches and responses of the data port. */
     REQUESTS(8),
+    /** Open connections of the data port. */
+    CONNECTIONS(5),
     /** Per-partition and per-group time series. */
     METRICS(6),
     /** Cached segment indexes. */

@@ -101,10 +101,9 @@ public interface NetSettings {
   int sendfileMinBytes();
 
   /**
-   * Bytes of answers that the kernel holds for a connection until its client takes them; 0 leaves
-   * it to the kernel. More: fewer turns for large answers, and a faster client far away. Less: what
-   * is sent is still in the processor's cache when it is read.
+   * Socket send buffer (SO_SNDBUF) of each connection. With 0 the kernel sizes it automatically.
+   * Any other value turns autotuning off, and Linux caps it at net.core.wmem_max.
    */
-  @WithDefault("524288")
+  @WithDefault("0")
   int sendBufferBytes();
 }

@@ -8,7 +8,9 @@ import io.minikafka.protocol.Metadata;
 import io.minikafka.topic.Topic;
 import io.minikafka.topic.Topics;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Consumer;
@@ -72,12 +74,14 @@ final class MetadataHandler {
     Metadata.Node node = identity.node().get();
     List<Metadata.Topic> answers = new ArrayList<>(Math.max(names.size(), all.size()));
     all.forEach(topic -> answers.add(answer(topic, node)));
+    // A name may be repeated; its partitions are built once.
+    Map<String, Metadata.Topic> built = new HashMap<>();
     for (String name : names) {
       Optional<Topic> topic = topics.topic(name);
       answers.add(
           topic.isEmpty()
               ? new Metadata.Topic(ErrorCode.UNKNOWN_TOPIC.code(), name, NO_ID, 0, List.of())
-              : answer(topic.get(), node));
+              : built.computeIfAbsent(name, _ -> answer(topic.get(), node)));
     }
     done.accept(Reply.answer(new Metadata.Response(identity.clusterId(), List.of(node), answers)));
   }

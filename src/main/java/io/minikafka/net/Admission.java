@@ -31,6 +31,9 @@ final class Admission implements FrameDecoder.Gate {
 
     void close(CloseReason reason);
 
+    /** See {@link FrameDecoder.Gate#accepts}. */
+    boolean accepts(int firstFour, int fifth);
+
     /** The client has ended. */
     void clientGone();
   }
@@ -40,6 +43,18 @@ final class Admission implements FrameDecoder.Gate {
     this.memory = memory;
     this.room = room;
     this.client = client;
+  }
+
+  /** The connection has closed. */
+  void end() {
+    if (held) {
+      memory.connectionPaused(false);
+    }
+  }
+
+  @Override
+  public boolean accepts(int firstFour, int fifth) {
+    return client.accepts(firstFour, fifth);
   }
 
   @Override
@@ -64,6 +79,7 @@ final class Admission implements FrameDecoder.Gate {
   private boolean hold(boolean admitted) {
     if (admitted == held) {
       held = !admitted;
+      memory.connectionPaused(held);
       client.held(held);
     }
     return admitted;
@@ -76,7 +92,7 @@ final class Admission implements FrameDecoder.Gate {
 
   @Override
   public boolean isMemoryShort() {
-    return memory.isShort();
+    return memory.isShort() || memory.hasManyPaused(FrameReads.MOST_BYTES);
   }
 
   @Override

@@ -4,6 +4,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPromise;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.RejectedExecutionException;
@@ -21,7 +22,11 @@ final class Answers {
   /** So much is handed to the socket before the end of a burst. */
   private static final long FLUSH_BYTES = 1 << 20;
 
+  /** Responses that may wait for an earlier one before the connection stops reading. */
+  private static final int MAX_QUEUED = 256;
+
   private final ChannelHandlerContext socket;
+  private final NetMemory memory;
   private final ResponseEncoder encoder;
   private final Listener listener;
   private final Runnable deliverTask;
@@ -36,6 +41,7 @@ final class Answers {
   private final Deque<Pending> ordered = new ArrayDeque<>();
   private @Nullable Pending deferred;
   private @Nullable Runnable startDeferred;
+  private int queued;
   private boolean inBurst;
   private boolean flushScheduled;
   private boolean closeWhenSent;
@@ -64,10 +70,12 @@ final class Answers {
    */
   Answers(
       ChannelHandlerContext socket,
+      NetMemory memory,
       ResponseEncoder encoder,
       Listener listener,
       Consumer<Runnable> watch) {
     this.socket = socket;
+    this.memory = memory;
     this.encoder = encoder;
     this.listener = listener;
     Runnable deliver = this::deliverArrived;
@@ -100,7 +108,7 @@ final class Answers {
 
   /**
    * Starts a request at once, or when all before it that keep order are answered. At most one can
-   * be deferred; see {@link #isDeferring}.
+   * be deferred; see {@link #isBlocked}.
    */
   void startInTurn(Pending request, Runnable start) {
     if (ordered.peek() == request) {
@@ -111,8 +119,9 @@ final class Answers {
     }
   }
 
-  boolean isDeferring() {
-    return deferred != null;
+  /** Whether the oldest request must complete before another is read. */
+  boolean isBlocked() {
+    return deferred != null || queued >= MAX_QUEUED || (queued > 0 && memory.hasManyAnswers());
   }
 
   /** Until {@link #endBurst} nothing is flushed, unless it is much. */
@@ -168,10 +177,15 @@ final class Answers {
     try {
       if (closed) {
         outcome.discard();
-      } else if (request.keepsOrder()) {
+      } else if (!request.keepsOrder()) {
+        send(request, outcome);
+      } else if (ordered.peek() == request) {
+        send(ordered.remove(), outcome);
         sendInOrder();
       } else {
-        send(request, outcome);
+        queued++;
+        request.queuedBytes = Connection.REQUEST_BYTES + outcome.heapBytes();
+        memory.addAnswers(request.queuedBytes);
       }
     } finally {
       // Afterwards: a connection with nothing under way and nothing to send may be closed.
@@ -185,9 +199,9 @@ final class Answers {
       if (head == null) {
         return;
       }
-      if (head.outcome != null) {
+      if (head.queuedBytes > 0) {
         ordered.remove();
-        send(head, head.outcome);
+        send(head, dequeue(head));
       } else if (head == deferred && startDeferred != null) {
         Runnable start = startDeferred;
         deferred = null;
@@ -197,6 +211,12 @@ final class Answers {
         return;
       }
     }
+  }
+
+  private Outcome dequeue(Pending request) {
+    queued--;
+    memory.releaseAnswers(request.queuedBytes);
+    return Objects.requireNonNull(request.outcome);
   }
 
   private void send(Pending request, Outcome outcome) {
@@ -260,8 +280,8 @@ final class Answers {
     closed = true;
     encoder.dropAll();
     for (Pending request : ordered) {
-      if (request.outcome != null) {
-        request.outcome.discard();
+      if (request.queuedBytes > 0) {
+        dequeue(request).discard();
       }
     }
     ordered.clear();

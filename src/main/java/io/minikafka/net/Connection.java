@@ -37,7 +37,7 @@ import java.util.concurrent.RejectedExecutionException;
  *
  * <p><b>Back-pressure.</b> No frame is let in while requests and unsent answers exceed the bound,
  * while a partition is under pressure, while all connections together use up their memory, or while
- * a fetch of version 0 waits for its turn.
+ * too much waits for an earlier request of version 0.
  *
  * <p><b>Threads.</b> The channel's event loop, except for {@link #execute} and the answers.
  */
@@ -45,6 +45,12 @@ final class Connection extends ChannelInboundHandlerAdapter
     implements Admission.Client, Answers.Listener, Session.Peer {
   /** What a request counts besides its frame: small ones are not free. */
   static final int REQUEST_BYTES = 1024;
+
+  /** Estimated heap that a decoded message retains per byte on the wire. */
+  static final int HEAP_PER_BYTE = 4;
+
+  /** Requests in flight whose responses may be far larger than they are. */
+  private static final int MAX_LARGE_RESPONSES = 4;
 
   private static final System.Logger LOG = System.getLogger(Connection.class.getName());
 
@@ -57,12 +63,14 @@ final class Connection extends ChannelInboundHandlerAdapter
   private final Session session;
   private final Watch watch;
   private final FrameRoom room;
+  private final Admission admission;
   private final String peer;
   private final Instant openedAt;
 
   // Touched only by the event loop.
   private long inFlightBytes;
   private int inFlight;
+  private int largeResponses;
   private long requests;
 
   /** Of the last request; −1 before the first. */
@@ -87,12 +95,11 @@ final class Connection extends ChannelInboundHandlerAdapter
     this.settings = port.settings();
     this.socket = socket;
     this.room = new FrameRoom(port.memory(), this::execute, this::resumeLater);
-    this.decoder =
-        new FrameDecoder(
-            settings.maxFrameBytes(), new Admission(settings, port.memory(), room, this));
+    this.admission = new Admission(settings, port.memory(), room, this);
+    this.decoder = new FrameDecoder(settings.maxFrameBytes(), admission);
     ResponseEncoder encoder =
         new ResponseEncoder(socket.alloc(), port.memory(), settings.sendfileMinBytes());
-    this.answers = new Answers(socket, encoder, this, port::watched);
+    this.answers = new Answers(socket, port.memory(), encoder, this, port::watched);
     this.session = port.dispatcher().open(caller, this);
     this.watch = new Watch(settings, decoder, port.nanoTime());
     this.peer = peer;
@@ -112,6 +119,20 @@ final class Connection extends ChannelInboundHandlerAdapter
   }
 
   // What comes in.
+
+  @Override
+  public boolean accepts(int firstFour, int fifth) {
+    WrongProtocol wrong = port.wrongProtocol();
+    Optional<CloseReason> reason = wrong.detect(firstFour, fifth);
+    if (reason.isPresent() && fifth >= 0) {
+      wrong.log(reason.get(), peer);
+      if (reason.get() == CloseReason.HTTP_CLIENT) {
+        var _ = socket.writeAndFlush(wrong.httpResponse());
+      }
+      close(reason.get());
+    }
+    return reason.isEmpty();
+  }
 
   @Override
   public void channelRead(ChannelHandlerContext context, Object message) {
@@ -142,6 +163,17 @@ final class Connection extends ChannelInboundHandlerAdapter
             .nioBuffer(0, frame.writerIndex())
             .order(ByteOrder.LITTLE_ENDIAN)
             .position(frame.readerIndex() + Frames.REQUEST_HEADER_BYTES);
+    long heapBytes = heapBytes(call, body);
+    if (heapBytes > 0 && !port.memory().tryReserveHeap(heapBytes, call.api() == Api.FETCH)) {
+      String message =
+          "Not enough broker heap for a request of %d bytes. Retry, send a smaller request or give the broker more memory"
+              .formatted(body.remaining());
+      settle(call, request, Reply.failure(ErrorCode.LIMIT_REACHED, message));
+      return;
+    }
+    request.heapBytes = heapBytes;
+    request.largeResponse = call.api() == Api.OFFSET_FETCH && call.version() > 0;
+    largeResponses += request.largeResponse ? 1 : 0;
     Q decoded;
     try {
       // Version 0 never minded what follows a request.
@@ -157,6 +189,21 @@ final class Connection extends ChannelInboundHandlerAdapter
     } else {
       session.request(call, decoded, reply -> settle(call, request, reply));
     }
+  }
+
+  /** Heap to reserve before decoding; 0 if back-pressure on frames already limits the request. */
+  private static long heapBytes(Call<?, ?> call, ByteBuffer body) {
+    long bytes = body.remaining();
+    if (call.api() == Api.FETCH) {
+      return REQUEST_BYTES + HEAP_PER_BYTE * bytes;
+    }
+    if (call.api() == Api.PRODUCE) {
+      // Records stay in the frame; only the topic name of version 0 is copied.
+      boolean named = call.version() == 0 && bytes >= Integer.BYTES;
+      bytes = named ? Math.min(bytes, body.getInt(body.position())) : 0;
+    }
+    // Twice: the response has an element for each element of the request.
+    return HEAP_PER_BYTE * bytes <= REQUEST_BYTES ? 0 : 2 * HEAP_PER_BYTE * bytes;
   }
 
   private <R> void settle(Call<?, R> call, Pending request, Reply<R> reply) {
@@ -197,7 +244,7 @@ final class Connection extends ChannelInboundHandlerAdapter
 
   @Override
   public boolean takesNone() {
-    return stopping || slowed || answers.isDeferring();
+    return stopping || slowed || answers.isBlocked() || largeResponses >= MAX_LARGE_RESPONSES;
   }
 
   @Override
@@ -217,6 +264,10 @@ final class Connection extends ChannelInboundHandlerAdapter
     request.frame.release();
     inFlightBytes -= request.bytes;
     inFlight--;
+    largeResponses -= request.largeResponse ? 1 : 0;
+    if (request.heapBytes > 0) {
+      port.memory().releaseHeap(request.heapBytes);
+    }
     port.memory().release(request.bytes);
     if (!closed) {
       resumeLater();
@@ -388,6 +439,7 @@ final class Connection extends ChannelInboundHandlerAdapter
     try {
       session.close();
     } finally {
+      admission.end();
       room.end();
       port.ended(this);
     }

@@ -58,6 +58,10 @@ final class DataPort extends AbstractVerticle {
     return server.dispatcher();
   }
 
+  WrongProtocol wrongProtocol() {
+    return server.wrongProtocol();
+  }
+
   long nanoTime() {
     return server.timers().nanoTime();
   }

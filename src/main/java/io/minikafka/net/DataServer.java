@@ -15,6 +15,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.IntSupplier;
 
 /**
  * The data port.
@@ -39,6 +40,7 @@ public final class DataServer {
   private final EngineObserver observer;
   private final InstantSource clock;
   private final ConnectionTable table;
+  private final WrongProtocol wrongProtocol;
 
   private final List<DataPort> ports = new CopyOnWriteArrayList<>();
   private final AtomicInteger connections = new AtomicInteger();
@@ -50,6 +52,7 @@ public final class DataServer {
   /**
    * @param memory also the pool that {@code dispatcher} borrows from
    * @param clock wall clock, for the times at which connections were opened
+   * @param httpPort named to HTTP and gRPC clients that connect to the data port
    */
   public DataServer(
       Vertx vertx,
@@ -58,7 +61,8 @@ public final class DataServer {
       RequestDispatcher dispatcher,
       Timers timers,
       EngineObserver observer,
-      InstantSource clock) {
+      InstantSource clock,
+      IntSupplier httpPort) {
     this.vertx = vertx;
     this.settings = settings;
     this.memory = memory;
@@ -66,6 +70,7 @@ public final class DataServer {
     this.timers = timers;
     this.observer = observer;
     this.clock = clock;
+    this.wrongProtocol = new WrongProtocol(httpPort, settings.maxFrameBytes(), timers);
     this.table = new ConnectionTable(this::connections, settings.maxConnections());
   }
 
@@ -136,6 +141,10 @@ public final class DataServer {
   /** The connections for those who look at them. */
   public Connections openConnections() {
     return table;
+  }
+
+  WrongProtocol wrongProtocol() {
+    return wrongProtocol;
   }
 
   ConnectionTable table() {

@@ -50,6 +50,7 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
   /** The gate said no. */
   private boolean held;
 
+  private boolean accepted;
   private boolean decoding;
   private boolean ended;
 
@@ -75,6 +76,17 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
 
   /** Who decides what comes in. */
   interface Gate {
+    /**
+     * Whether to decode a connection that starts with these bytes. If not, the gate has either
+     * closed it or needs the fifth byte.
+     *
+     * @param firstFour big-endian
+     * @param fifth -1 if it has not arrived
+     */
+    default boolean accepts(int firstFour, int fifth) {
+      return true;
+    }
+
     /**
      * Whether a frame of so many bytes may come in now.
      *
@@ -237,7 +249,7 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
 
   private void decode(ChannelHandlerContext socket, ByteBuf in) {
     while (!ended) {
-      if (lengthBytes < Frames.LENGTH_BYTES && !readLength(in)) {
+      if ((lengthBytes < Frames.LENGTH_BYTES || !accepted) && !readLength(in)) {
         return;
       }
       if (firstBytes == 0) {
@@ -291,6 +303,13 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
     }
     if (lengthBytes < Frames.LENGTH_BYTES) {
       return false;
+    }
+    if (!accepted) {
+      int fifth = in.isReadable() ? in.getUnsignedByte(in.readerIndex()) : -1;
+      accepted = gate.accepts(Integer.reverseBytes(length), fifth);
+      if (!accepted) {
+        return false;
+      }
     }
     // Above 2^31-1 it is negative.
     if (length < Frames.REQUEST_HEADER_BYTES || length > maxFrameBytes) {

@@ -19,7 +19,7 @@ final class FrameReads implements RecvByteBufAllocator {
   private static final int LEAST_BYTES = 64 << 10;
 
   private static final int FIRST_BYTES = 256 << 10;
-  private static final int MOST_BYTES = 1 << 20;
+  static final int MOST_BYTES = 1 << 20;
 
   /** Then other connections have their turn, and what came is written. */
   private static final int READS_PER_BURST = 4;

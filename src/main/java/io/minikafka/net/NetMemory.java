@@ -47,6 +47,9 @@ public final class NetMemory implements BufferPool {
 
   private final long limitBytes;
   private final long largeLimitBytes;
+  private final long heapLimitBytes;
+  private final AtomicLong heap = new AtomicLong();
+  private final AtomicLong pausedConnections = new AtomicLong();
 
   /** Of frames, without what is beyond the limit. */
   private final AtomicLong frames = new AtomicLong();
@@ -75,7 +78,12 @@ public final class NetMemory implements BufferPool {
     return Math.max(most / 16, (most - POOLING_BYTES) / 4);
   }
 
-  public NetMemory(long limitBytes) {
+  /**
+   * @param limitBytes direct memory for frames and responses
+   * @param heapLimitBytes heap for decoded requests
+   */
+  public NetMemory(long limitBytes, long heapLimitBytes) {
+    this.heapLimitBytes = heapLimitBytes;
     this.limitBytes = limitBytes;
     this.largeLimitBytes = sixteenths(LARGE_PROVEN);
     this.small = new FrameQueue(this::takeWithin, limitBytes, sixteenths(SMALL_UNPROVEN));
@@ -89,6 +97,29 @@ public final class NetMemory implements BufferPool {
   /** Bytes in use now. */
   public long usedBytes() {
     return frames.get() + small.overdrawnBytes() + large.overdrawnBytes() + answers.get();
+  }
+
+  /**
+   * Reserves heap for a decoded request, or returns false. Requests that may park can fill only
+   * three quarters of the limit, so that idle consumers cannot lock out commits.
+   */
+  boolean tryReserveHeap(long bytes, boolean mayPark) {
+    long limit = mayPark ? heapLimitBytes / 4 * 3 : heapLimitBytes;
+    return heap.getAndUpdate(used -> used + bytes <= limit ? used + bytes : used) + bytes <= limit;
+  }
+
+  void releaseHeap(long bytes) {
+    heap.addAndGet(-bytes);
+  }
+
+  /** A connection stopped or resumed reading. While paused it keeps its last read buffer. */
+  void connectionPaused(boolean paused) {
+    pausedConnections.addAndGet(paused ? 1 : -1);
+  }
+
+  /** Whether read buffers of this size, kept by all paused connections, would exceed the limit. */
+  boolean hasManyPaused(int readBytes) {
+    return pausedConnections.get() * readBytes > limitBytes;
   }
 
   /** How many wait for room. */

@@ -2,6 +2,7 @@ package io.minikafka.net;
 
 import io.minikafka.broker.Reply;
 import io.minikafka.codec.Bytes;
+import io.minikafka.codec.LengthSink;
 import io.minikafka.protocol.Api;
 import io.minikafka.protocol.Call;
 import io.minikafka.protocol.ErrorCode;
@@ -18,6 +19,11 @@ sealed interface Outcome {
 
   /** Whether the connection ends with it. */
   boolean closes();
+
+  /** Estimated heap that it retains until it is encoded. */
+  default long heapBytes() {
+    return 0;
+  }
 
   /** The frame's api or version is unknown: an error without a body, whatever the version. */
   record Unknown(int version, ErrorCode code) implements Outcome {
@@ -63,6 +69,13 @@ sealed interface Outcome {
           }
         }
       }
+    }
+
+    @Override
+    public long heapBytes() {
+      return reply instanceof Reply.Answer<R>(R response)
+          ? Connection.HEAP_PER_BYTE * LengthSink.of(call.response(), response)
+          : 0;
     }
 
     /** Others have a bound of their own, or tell a few numbers only. */

@@ -18,6 +18,15 @@ final class Pending {
   /** Set once, by whoever answers, before the event loop is told. */
   @Nullable Outcome outcome;
 
+  /** Heap reserved for the decoded request. */
+  long heapBytes;
+
+  /** The response may be far larger than the request. */
+  boolean largeResponse;
+
+  /** Memory counted while the response waits for earlier ones; 0 unless it waits. */
+  long queuedBytes;
+
   Pending(int version, int correlationId, ByteBuf frame, long bytes) {
     this.version = version;
     this.correlationId = correlationId;

@@ -384,7 +384,7 @@ class FetchTest {
     assertEquals("[135, 135]", Arrays.toString(lengths(lastAnswers())));
   }
 
-@Test
+  @Test
   void moreThanCanComeIsNotWaitedFor() {
     append(0, 1000);
     append(0, 1000);

@@ -101,15 +101,21 @@ public abstract class DataPortHarness {
     return new BrokerLimits(settings().maxFrameBytes(), 4 << 20, 60_000, 100, 1_000);
   }
 
+  protected long requestHeapBytes() {
+    return 256 << 20;
+  }
+
   protected FlushPolicy policy() {
     return FlushPolicy.NONE;
   }
 
   @BeforeEach
   void startPort() throws Exception {
-    memory = new NetMemory(settings().totalInFlightBytes());
+    memory = new NetMemory(settings().totalInFlightBytes(), requestHeapBytes());
     broker = new TestBroker(directory, policy(), limits(), timers, worker, memory, observed);
-    server = new DataServer(vertx, settings(), memory, broker.dispatcher, timers, observed, CLOCK);
+    server =
+        new DataServer(
+            vertx, settings(), memory, broker.dispatcher, timers, observed, CLOCK, () -> 8123);
     port = server.start().get(20, TimeUnit.SECONDS);
     broker.boundTo(port);
   }

@@ -107,7 +107,8 @@ class LimitsTest extends DataPortHarness {
     io.vertx.core.Vertx other = io.vertx.core.Vertx.vertx();
     try {
       DataServer second =
-          new DataServer(other, taken, memory, broker.dispatcher, timers, observed, CLOCK);
+          new DataServer(
+              other, taken, memory, broker.dispatcher, timers, observed, CLOCK, () -> 8123);
       ExecutionException failure =
           assertThrows(ExecutionException.class, () -> second.start().get(20, TimeUnit.SECONDS));
       assertTrue(failure.getCause() instanceof BindException, String.valueOf(failure.getCause()));

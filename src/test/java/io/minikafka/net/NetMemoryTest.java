@@ -21,7 +21,7 @@ class NetMemoryTest {
   private static final int LIMIT = 16_000;
   private static final int MOST_BYTES = 9_000;
 
-  private final NetMemory memory = new NetMemory(LIMIT);
+  private final NetMemory memory = new NetMemory(LIMIT, 1 << 20);
   private final List<Integer> granted = new ArrayList<>();
 
   private static IncomingFrame proven(int bytes) {
@@ -113,7 +113,7 @@ class NetMemoryTest {
 
   @Test
   void oneAnswerLeavesRoomForOthers() {
-    NetMemory large = new NetMemory(8 << 20);
+    NetMemory large = new NetMemory(8 << 20, 1 << 20);
     assertEquals(512 << 10, large.room());
     large.addAnswers(2 << 20);
     assertEquals(256 << 10, large.room());

@@ -38,7 +38,7 @@ final class PortProcess {
     NetSettings settings =
         new NetSettings(
             "127.0.0.1", 0, 2, 1 << 20, 10_000, 0, 10_000, 10_000, 1 << 20, 8 << 20, 1 << 14, 0);
-    NetMemory memory = new NetMemory(settings.totalInFlightBytes());
+    NetMemory memory = new NetMemory(settings.totalInFlightBytes(), 1 << 20);
     TestBroker broker =
         new TestBroker(
             Path.of(args[0]),
@@ -59,7 +59,8 @@ final class PortProcess {
             broker.dispatcher,
             timers,
             EngineObserver.NONE,
-            java.time.InstantSource.system());
+            java.time.InstantSource.system(),
+            () -> 0);
     System.out.println("port " + server.start().get());
   }
 }

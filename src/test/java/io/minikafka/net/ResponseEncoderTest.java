@@ -49,7 +49,7 @@ class ResponseEncoderTest {
 
   @TempDir Path directory;
 
-  private final NetMemory memory = new NetMemory(64 << 20);
+  private final NetMemory memory = new NetMemory(64 << 20, 1 << 20);
   private final EmbeddedChannel channel = new EmbeddedChannel(new ChannelInboundHandlerAdapter());
   private final ChannelHandlerContext socket = channel.pipeline().firstContext();
   private final ResponseEncoder encoder =

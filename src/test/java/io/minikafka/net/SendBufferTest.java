@@ -49,7 +49,14 @@ class SendBufferTest extends DataPortHarness {
   private int sendBufferBytes(int wanted) throws Exception {
     DataServer server =
         new DataServer(
-            vertx, with(settings(), wanted), memory, broker.dispatcher, timers, observed, CLOCK);
+            vertx,
+            with(settings(), wanted),
+            memory,
+            broker.dispatcher,
+            timers,
+            observed,
+            CLOCK,
+            () -> 8123);
     DataPort port = new DataPort(server, 0);
     try (ServerSocketChannel listener = listen();
         SocketChannel client = SocketChannel.open(listener.getLocalAddress())) {

@@ -1,0 +1,76 @@
+package io.minikafka.net;
+
+import io.minikafka.Timers;
+import io.minikafka.protocol.Api;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import java.lang.System.Logger.Level;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.IntSupplier;
+
+/** Recognizes HTTP, gRPC and TLS clients on the data port and explains the mistake. Any thread. */
+final class WrongProtocol {
+  private static final System.Logger LOG = System.getLogger(WrongProtocol.class.getName());
+
+  private final IntSupplier httpPort;
+  private final int maxFrameBytes;
+  private final Timers timers;
+  private final Map<CloseReason, Long> loggedAtNanos = new EnumMap<>(CloseReason.class);
+
+  WrongProtocol(IntSupplier httpPort, int maxFrameBytes, Timers timers) {
+    this.httpPort = httpPort;
+    this.maxFrameBytes = maxFrameBytes;
+    this.timers = timers;
+  }
+
+  /** What a connection's first bytes look like, unless they can start a valid native request. */
+  Optional<CloseReason> detect(int firstFour, int fifth) {
+    if (Api.of(fifth).isPresent()
+        && Integer.compareUnsigned(Integer.reverseBytes(firstFour), maxFrameBytes) <= 0) {
+      return Optional.empty();
+    }
+    // A handshake record of TLS 1.0 to 1.2; TLS 1.3 uses the same numbers.
+    if (firstFour >>> 8 >= 0x160301 && firstFour >>> 8 <= 0x160303) {
+      return Optional.of(CloseReason.TLS_CLIENT);
+    }
+    byte[] bytes = ByteBuffer.allocate(Integer.BYTES).putInt(firstFour).array();
+    return switch (new String(bytes, StandardCharsets.US_ASCII)) {
+      case "PRI " -> Optional.of(CloseReason.GRPC_CLIENT);
+      case "GET ", "HEAD", "POST", "PUT ", "DELE", "OPTI", "PATC", "CONN", "TRAC" ->
+          Optional.of(CloseReason.HTTP_CLIENT);
+      default -> Optional.empty();
+    };
+  }
+
+  /** Logs at most once a minute per reason: misconfigured clients and probes retry forever. */
+  synchronized void log(CloseReason reason, String peer) {
+    long now = timers.nanoTime();
+    Long last = loggedAtNanos.get(reason);
+    if (last == null || now - last >= TimeUnit.MINUTES.toNanos(1)) {
+      loggedAtNanos.put(reason, now);
+      LOG.log(
+          Level.WARNING,
+          "Closed connection from %s (%s). %s Logged at most once a minute."
+              .formatted(peer, reason.text(), advice(reason)));
+    }
+  }
+
+  ByteBuf httpResponse() {
+    String body = advice(CloseReason.HTTP_CLIENT) + "\n";
+    String head = "HTTP/1.1 400 Bad Request\r\nContent-Type: text/plain\r\nConnection: close\r\n";
+    return Unpooled.copiedBuffer(
+        head + "Content-Length: " + body.length() + "\r\n\r\n" + body, StandardCharsets.US_ASCII);
+  }
+
+  private String advice(CloseReason reason) {
+    return reason == CloseReason.TLS_CLIENT
+        ? "The data port does not use TLS. Configure the client for plaintext."
+        : "This is the minikafka data port. Use port %s for gRPC, health checks and metrics."
+            .formatted(httpPort.getAsInt());
+  }
+}
