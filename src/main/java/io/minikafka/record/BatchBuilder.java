@@ -95,9 +95,9 @@ public final class BatchBuilder {
   /** The blob of a version 1 produce: marker and entries. A view, valid until the next change. */
   public ByteBuffer version1() {
     long hash = EntriesHash.start(count);
-    int limit = buffer.position();
-    for (int at = BatchMarker.BYTES; at < limit; at += Entry.bytes(buffer, at)) {
-      hash = EntriesHash.add(hash, Entry.lengthAndCrc(buffer, at));
+    RecordCursor records = new RecordCursor(buffer, BatchMarker.BYTES, buffer.position());
+    while (records.nextTrusted()) {
+      hash = EntriesHash.add(hash, Entry.lengthAndCrc(buffer, records.position()));
     }
     BatchMarker.produced(maxTimestamp, entriesBytes(), count, EntriesHash.finish(hash))
         .write(buffer, 0);

@@ -1,6 +1,5 @@
 package io.minikafka.record;
 
-import io.minikafka.record.Entry.Problem;
 import java.nio.ByteBuffer;
 
 /**
@@ -65,12 +64,10 @@ public final class EntriesHash {
     int flags = Entry.flags(Entry.kword(in, markerAt));
     long hash = start(in.getInt(markerAt + BatchMarker.SPAN));
     long next = in.getLong(markerAt + BatchMarker.BASE_OFFSET);
-    int at = markerAt + BatchMarker.BYTES;
-    while (at < limit && Entry.problem(in, at, limit) == Problem.NONE) {
-      long offset = Entry.offset(in, at);
-      hash = add(hash, flags, offset - next, Entry.lengthAndCrc(in, at));
-      next = offset + Entry.span(in, at);
-      at += Entry.bytes(in, at);
+    RecordCursor entries = new RecordCursor(in, markerAt + BatchMarker.BYTES, limit);
+    while (entries.next()) {
+      hash = add(hash, flags, entries.offset() - next, Entry.lengthAndCrc(in, entries.position()));
+      next = entries.nextOffset();
     }
     return finish(hash);
   }

@@ -24,13 +24,9 @@ final class EntryWalk {
     this.limit = limit;
     long hash = EntriesHash.start(span);
     Crc32c checksum = new Crc32c();
-    int next = at;
-    while (next < limit) {
-      Problem problem = Entry.problem(in, next, limit);
-      if (problem != Problem.NONE) {
-        refusal = refuse(problem.text());
-        return;
-      }
+    RecordCursor entries = new RecordCursor(in, at, limit);
+    while (entries.next()) {
+      int next = entries.position();
       int kword = Entry.kword(in, next);
       if (kword < 0) {
         boolean legal =
@@ -57,11 +53,12 @@ final class EntryWalk {
       }
       hash = EntriesHash.add(hash, Entry.lengthAndCrc(in, next));
       maxTimestamp = Math.max(maxTimestamp, Entry.timestamp(in, next));
-      next += Entry.bytes(in, next);
       count++;
     }
     entriesHash = EntriesHash.finish(hash);
-    if (count == 0) {
+    if (entries.problem() != Problem.NONE) {
+      refusal = refuse(entries.problem().text());
+    } else if (count == 0) {
       refusal = new Refused("a batch without records");
     }
   }

@@ -1,6 +1,7 @@
 package io.minikafka.record;
 
 import io.minikafka.record.Entry.Problem;
+import io.minikafka.record.RecordCursor.EntryType;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -34,7 +35,7 @@ public final class RecordReader {
   private final int limit;
   private final long fromOffset;
   private final LostOffsets lost;
-  private int at;
+  private final RecordCursor cursor;
   private long nextOffset = -1;
 
   /** Behind a marker whose batch was compacted, up to the next one or a gap: offsets may skip. */
@@ -73,7 +74,7 @@ public final class RecordReader {
     this.in = entries;
     this.insideCompacted = fromOffset < batchEnd;
     this.batchEnd = insideCompacted ? batchEnd : Long.MAX_VALUE;
-    this.at = entries.position();
+    this.cursor = new RecordCursor(entries, entries.position(), entries.limit());
     this.limit = entries.limit();
     this.fromOffset = fromOffset;
     this.lost = lost;
@@ -85,69 +86,63 @@ public final class RecordReader {
    * @throws CorruptEntryException if the bytes are not what the format says
    */
   public @Nullable RecordView next() {
-    while (true) {
-      if (limit - at < Entry.HEADER_BYTES + 12) {
-        return null;
-      }
-      Problem problem = Entry.problem(in, at, limit);
-      if (problem == Problem.SHORT && Entry.payloadBytes(in, at) <= Entry.MAX_PAYLOAD_BYTES) {
-        return null;
-      }
-      if (problem != Problem.NONE) {
-        throw new CorruptEntryException(expected(), problem.text());
-      }
-      if (!Entry.checksumHolds(in, at, checksum)) {
-        throw new CorruptEntryException(expected(), "its checksum does not match its bytes");
-      }
-      int kind = Entry.kind(Entry.kword(in, at));
-      long offset = Entry.offset(in, at);
-      int span = Entry.span(in, at);
-      if (offset < 0 || offset + span < 0) {
-        throw new CorruptEntryException(expected(), "an impossible offset " + offset);
-      }
-      // The first entry may lie before fromOffset (a batch, a span) or behind it (compaction).
-      boolean isOfBatch = kind != Entry.KIND_MARKER && kind != Entry.KIND_GAP;
-      if ((nextOffset >= 0 && !follows(offset, isOfBatch))
-          || (isOfBatch && offset > batchEnd - span)
-          || (kind == Entry.KIND_MARKER && offset != in.getLong(at + BatchMarker.BASE_OFFSET))) {
-        throw new CorruptEntryException(
-            skippedAt >= 0 ? skippedAt : expected(),
-            "the entry found there carries offset " + offset);
-      }
-      if (isOfBatch && skippedAt < 0 && offset > expected()) {
-        skippedAt = expected();
-      }
-      boolean isRecord = kind == Entry.PLAIN || kind == Entry.KIND_ATTRIBUTED;
-      if (!isRecord && kind != Entry.KIND_MARKER && kind != Entry.KIND_GAP) {
-        throw new CorruptEntryException(
-            offset, "an entry of kind %d, unknown here".formatted(kind));
-      }
-      if (kind == Entry.KIND_MARKER) {
-        markerAt = at;
-        batchEnd = in.getLong(at + BatchMarker.BASE_OFFSET) + in.getInt(at + BatchMarker.SPAN);
-        skippedAt = -1;
-        insideCompacted = BatchMarker.isCompacted(in, at);
-        if (!EntriesHash.holesHold(in, at, limit)) {
-          throw new CorruptEntryException(
-              Math.max(offset, fromOffset), "offsets of its batch are not what was written");
+    while (cursor.next()) {
+      try {
+        if (accept(cursor.position()) == EntryType.RECORD && cursor.offset() >= fromOffset) {
+          return new RecordView(in, cursor.position());
         }
-      }
-      if (kind == Entry.KIND_GAP) {
-        insideCompacted = false;
-        batchEnd = Long.MAX_VALUE;
-      }
-      int here = at;
-      at += Entry.bytes(in, at);
-      nextOffset = offset + span;
-      if (kind == Entry.KIND_GAP
-          && (Entry.flags(Entry.kword(in, here)) & Entry.FLAG_LOST) != 0
-          && nextOffset > fromOffset) {
-        lost.passed(Math.max(offset, fromOffset), nextOffset);
-      }
-      if (isRecord && offset >= fromOffset) {
-        return new RecordView(in, here);
+      } catch (CorruptEntryException e) {
+        // Another call must fail again instead of skipping the entry.
+        cursor.unread();
+        throw e;
       }
     }
+    Problem problem = cursor.problem();
+    if (problem != Problem.NONE && problem != Problem.SHORT) {
+      throw new CorruptEntryException(nextOffset(), problem.text());
+    }
+    return null;
+  }
+
+  /** Verifies the current entry and moves the expected offset past it. */
+  private EntryType accept(int at) {
+    if (!Entry.checksumHolds(in, at, checksum)) {
+      throw new CorruptEntryException(nextOffset(), "its checksum does not match its bytes");
+    }
+    long offset = cursor.offset();
+    long end = cursor.nextOffset();
+    if (offset < 0 || end < 0) {
+      throw new CorruptEntryException(nextOffset(), "an impossible offset " + offset);
+    }
+    EntryType type = cursor.type();
+    // The first entry may lie before fromOffset (a batch, a span) or behind it (compaction).
+    if ((nextOffset >= 0 && !follows(offset, type == EntryType.RECORD))
+        || (type == EntryType.RECORD && end > batchEnd)
+        || (type == EntryType.BATCH_HEADER && offset != in.getLong(at + BatchMarker.BASE_OFFSET))) {
+      throw new CorruptEntryException(
+          skippedAt >= 0 ? skippedAt : nextOffset(),
+          "the entry found there carries offset " + offset);
+    }
+    if (type == EntryType.BATCH_HEADER) {
+      markerAt = at;
+      batchEnd = offset + in.getInt(at + BatchMarker.SPAN);
+      skippedAt = -1;
+      insideCompacted = BatchMarker.isCompacted(in, at);
+      if (!EntriesHash.holesHold(in, at, limit)) {
+        throw new CorruptEntryException(
+            Math.max(offset, fromOffset), "offsets of its batch are not what was written");
+      }
+    } else if (type == EntryType.GAP) {
+      insideCompacted = false;
+      batchEnd = Long.MAX_VALUE;
+    } else if (skippedAt < 0 && offset > nextOffset()) {
+      skippedAt = nextOffset();
+    }
+    nextOffset = end;
+    if (type == EntryType.GAP && cursor.isLostGap() && end > fromOffset) {
+      lost.passed(Math.max(offset, fromOffset), end);
+    }
+    return type;
   }
 
   /** The offset behind the last entry that was walked over; {@code fromOffset} before the first. */
@@ -157,7 +152,7 @@ public final class RecordReader {
 
   /** Bytes that no whole entry has taken; not 0 after the last if that was cut off. */
   public int remaining() {
-    return limit - at;
+    return limit - cursor.end();
   }
 
   /** Whether what follows the last entry walked over may begin at a larger offset. */
@@ -175,9 +170,5 @@ public final class RecordReader {
     return offset == nextOffset
         || (maySkip && offset > nextOffset)
         || (insideCompacted && offset == batchEnd);
-  }
-
-  private long expected() {
-    return nextOffset();
   }
 }

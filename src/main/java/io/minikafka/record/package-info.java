@@ -3,6 +3,7 @@
  * draws it.
  *
  * <p>Doors: {@link io.minikafka.record.Entry} (fields of an entry in a buffer), {@link
+ * io.minikafka.record.RecordCursor} (iteration over entries), {@link
  * io.minikafka.record.BatchMarker} (what stands before a batch), {@link
  * io.minikafka.record.BatchCheck} (is this produce whole and legal), {@link
  * io.minikafka.record.BatchBuilder} (write one), {@link io.minikafka.record.RecordReader} (read

@@ -200,7 +200,7 @@ class RecordReaderTest {
     for (int kind : new int[] {2, 3, 5, 126}) {
       assertCorrupt(
           11,
-          "corrupt entry at offset 11: an entry of kind %d, unknown here".formatted(kind),
+          "corrupt entry at offset 11: unknown entry kind %d".formatted(kind),
           Raw.plain(10, "", ""),
           Raw.spanning(11, kind, 5));
     }
