@@ -2,7 +2,6 @@ package io.minikafka.log;
 
 import static io.minikafka.codec.Codecs.I64;
 import static io.minikafka.codec.Codecs.ID;
-import static io.minikafka.codec.Codecs.U16;
 import static io.minikafka.codec.Codecs.U32;
 import static io.minikafka.codec.Codecs.U64;
 import static io.minikafka.codec.Codecs.list;
@@ -13,7 +12,7 @@ import io.minikafka.codec.Codec;
 import io.minikafka.codec.MalformedException;
 import io.minikafka.codec.Messages;
 import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
+import java.nio.file.Path;
 import java.util.List;
 
 /**
@@ -31,16 +30,8 @@ import java.util.List;
  * @param entries one a log, in no order
  */
 record Checkpoint(long number, boolean clean, List<CheckpointEntry> entries) {
-  /** "MKC1" read as a little-endian word. */
-  static final int MAGIC = 'M' | 'K' << 8 | 'C' << 16 | '1' << 24;
-
-  static final int VERSION = 1;
-
+  private static final MetadataEnvelope ENVELOPE = new MetadataEnvelope("MKC1", 1);
   private static final int FLAG_CLEAN = 1;
-  private static final int VERSION_AT = 4;
-
-  /** Of one without entries. */
-  private static final int LEAST_BYTES = 24;
 
   private static final Codec<CheckpointEntry> ENTRY =
       Messages.of(
@@ -64,57 +55,25 @@ record Checkpoint(long number, boolean clean, List<CheckpointEntry> entries) {
           field("endPosition", U32, CheckpointEntry::endPosition),
           field("lastMarkerCrc", U32, CheckpointEntry::lastMarkerCrc));
 
-  private record Content(
-      int magic, int version, int flags, long number, List<CheckpointEntry> entries) {}
-
-  private static final Codec<Content> CONTENT =
-      Messages.of(
-          Content::new,
-          field("magic", U32, Content::magic),
-          field("version", U16, Content::version),
-          field("flags", U16, Content::flags),
-          field("number", I64, Content::number),
-          field("entries", list(ENTRY), Content::entries));
-
-  /** What a file that should be a checkpoint turned out to be. */
-  sealed interface Decoded {
-    record Valid(Checkpoint checkpoint) implements Decoded {}
-
-    record Damaged(String what) implements Decoded {}
-
-    /** The checksum is right, so this is no damage: a newer broker wrote it. */
-    record NewerVersion(int version) implements Decoded {}
+  private static Codec<Checkpoint> body(boolean clean) {
+    return Messages.of(
+        (number, entries) -> new Checkpoint(number, clean, entries),
+        field("number", I64, Checkpoint::number),
+        field("entries", list(ENTRY), Checkpoint::entries));
   }
 
   ByteBuffer encode() {
-    return TrailingCrc.seal(
-        CONTENT, new Content(MAGIC, VERSION, clean ? FLAG_CLEAN : 0, number, entries));
+    return ENVELOPE.encode(clean ? FLAG_CLEAN : 0, body(clean), this);
   }
 
-  static Decoded decode(ByteBuffer file) {
-    ByteBuffer in = file.slice().order(ByteOrder.LITTLE_ENDIAN);
-    if (in.remaining() < LEAST_BYTES) {
-      return new Decoded.Damaged("%d bytes are too few".formatted(in.remaining()));
+  /** Throws {@link MalformedException} if the bytes are corrupt. */
+  static Checkpoint decode(Path file, ByteBuffer bytes) throws NewerVersionException {
+    MetadataEnvelope.Contents contents = ENVELOPE.decode(file, bytes);
+    Checkpoint checkpoint = body((contents.flags() & FLAG_CLEAN) != 0).readAll(contents.body());
+    if (!checkpoint.entries.stream().allMatch(Checkpoint::isPossible)) {
+      throw new MalformedException("an entry has a negative value");
     }
-    if (in.getInt(0) != MAGIC) {
-      return new Decoded.Damaged("it does not begin with MKC1");
-    }
-    if (!TrailingCrc.holds(in)) {
-      return new Decoded.Damaged("its checksum does not match its bytes");
-    }
-    int version = in.getShort(VERSION_AT) & 0xffff;
-    if (version != VERSION) {
-      return new Decoded.NewerVersion(version);
-    }
-    try {
-      Content content = CONTENT.readAll(TrailingCrc.body(in));
-      boolean clean = (content.flags & FLAG_CLEAN) != 0;
-      return content.entries.stream().allMatch(Checkpoint::isPossible)
-          ? new Decoded.Valid(new Checkpoint(content.number, clean, content.entries))
-          : new Decoded.Damaged("an entry has an impossible number");
-    } catch (MalformedException e) {
-      return new Decoded.Damaged(String.valueOf(e.getMessage()));
-    }
+    return checkpoint;
   }
 
   private static boolean isPossible(CheckpointEntry entry) {

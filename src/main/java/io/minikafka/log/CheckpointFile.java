@@ -1,7 +1,7 @@
 package io.minikafka.log;
 
 import io.minikafka.PartitionId;
-import io.minikafka.log.Checkpoint.Decoded;
+import io.minikafka.codec.MalformedException;
 import io.minikafka.storage.AtomicFile;
 import io.minikafka.storage.Disk;
 import io.minikafka.storage.DiskFile;
@@ -154,17 +154,12 @@ final class CheckpointFile {
     if (content.isEmpty()) {
       return Optional.empty();
     }
-    return switch (Checkpoint.decode(content.get())) {
-      case Decoded.Valid valid -> Optional.of(valid.checkpoint());
-      case Decoded.Damaged damaged -> {
-        problems.add("%s is damaged: %s".formatted(from, damaged.what()));
-        yield Optional.empty();
-      }
-      case Decoded.NewerVersion newer ->
-          throw new NewerVersionException(
-              "%s has version %d, this broker knows version %d"
-                  .formatted(from, newer.version(), Checkpoint.VERSION));
-    };
+    try {
+      return Optional.of(Checkpoint.decode(from, content.get()));
+    } catch (MalformedException e) {
+      problems.add("%s is damaged: %s".formatted(from, e.getMessage()));
+      return Optional.empty();
+    }
   }
 
   private static Optional<Checkpoint> newer(Optional<Checkpoint> a, Optional<Checkpoint> b) {

@@ -1,8 +1,6 @@
 package io.minikafka.log;
 
 import static io.minikafka.codec.Codecs.I64;
-import static io.minikafka.codec.Codecs.U16;
-import static io.minikafka.codec.Codecs.U32;
 import static io.minikafka.codec.Codecs.U64;
 import static io.minikafka.codec.Codecs.list;
 import static io.minikafka.codec.Field.field;
@@ -14,7 +12,6 @@ import io.minikafka.storage.AtomicFile;
 import io.minikafka.storage.Disk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -31,13 +28,8 @@ import java.util.Optional;
  * and the log is compacted from its start, and nothing else is lost. Stateless.
  */
 final class CompactionFile {
-  /** "MKH1" read as a little-endian word. */
-  static final int MAGIC = 'M' | 'K' << 8 | 'H' << 16 | '1' << 24;
-
-  static final int VERSION = 1;
-
-  private static final int LEAST_BYTES = 16;
-  private static final int MOST_BYTES = LEAST_BYTES + 32 * CompactionHistory.MOST_RUNS;
+  private static final MetadataEnvelope ENVELOPE = new MetadataEnvelope("MKH1", 1);
+  private static final int MOST_BYTES = 16 + 32 * CompactionHistory.MOST_RUNS;
 
   private static final Codec<CompactionHistory.Run> RUN =
       Messages.of(
@@ -46,16 +38,6 @@ final class CompactionFile {
           field("firstMs", I64, CompactionHistory.Run::firstMs),
           field("lastMs", I64, CompactionHistory.Run::lastMs),
           field("tombstones", U64, CompactionHistory.Run::tombstones));
-
-  private record Content(int magic, int version, int flags, List<CompactionHistory.Run> runs) {}
-
-  private static final Codec<Content> CONTENT =
-      Messages.of(
-          Content::new,
-          field("magic", U32, Content::magic),
-          field("version", U16, Content::version),
-          field("flags", U16, Content::flags),
-          field("runs", list(RUN), Content::runs));
 
   private CompactionFile() {}
 
@@ -75,18 +57,16 @@ final class CompactionFile {
     if (content.isEmpty()) {
       return Optional.of(CompactionHistory.NONE);
     }
-    return decode(content.get().slice().order(ByteOrder.LITTLE_ENDIAN));
+    return decode(file, content.get());
   }
 
-  static Optional<CompactionHistory> decode(ByteBuffer in) {
-    if (in.limit() < LEAST_BYTES || in.getInt(0) != MAGIC || !TrailingCrc.holds(in)) {
-      return Optional.empty();
-    }
+  static Optional<CompactionHistory> decode(Path file, ByteBuffer bytes) {
     try {
-      Content content = CONTENT.readAll(TrailingCrc.body(in));
-      boolean known = content.version == VERSION && content.flags == 0 && rise(content.runs);
-      return known ? Optional.of(new CompactionHistory(content.runs)) : Optional.empty();
-    } catch (MalformedException e) {
+      MetadataEnvelope.Contents contents = ENVELOPE.decode(file, bytes);
+      List<CompactionHistory.Run> runs = list(RUN).readAll(contents.body());
+      boolean valid = contents.flags() == 0 && rise(runs);
+      return valid ? Optional.of(new CompactionHistory(runs)) : Optional.empty();
+    } catch (MalformedException | NewerVersionException e) {
       return Optional.empty();
     }
   }
@@ -103,7 +83,7 @@ final class CompactionFile {
   }
 
   static ByteBuffer encode(CompactionHistory history) {
-    return TrailingCrc.seal(CONTENT, new Content(MAGIC, VERSION, 0, history.runs()));
+    return ENVELOPE.encode(0, list(RUN), history.runs());
   }
 
   /** From now on no compaction has seen anything. Durable when this returns. */

@@ -2,7 +2,6 @@ package io.minikafka.log;
 
 import static io.minikafka.codec.Codecs.I64;
 import static io.minikafka.codec.Codecs.STR;
-import static io.minikafka.codec.Codecs.U16;
 import static io.minikafka.codec.Codecs.U32;
 import static io.minikafka.codec.Codecs.U64;
 import static io.minikafka.codec.Codecs.list;
@@ -15,7 +14,6 @@ import io.minikafka.storage.AtomicFile;
 import io.minikafka.storage.Disk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -34,16 +32,8 @@ import java.util.Optional;
  * <p>A damaged one is no loss: whoever cannot read it reads the whole log again. Stateless.
  */
 final class DamageFile {
-  /** "MKD1" read as a little-endian word. */
-  static final int MAGIC = 'M' | 'K' << 8 | 'D' << 16 | '1' << 24;
-
-  static final int VERSION = 2;
-
-  private static final int WITHOUT_TIMES = 1;
-
+  private static final MetadataEnvelope ENVELOPE = new MetadataEnvelope("MKD1", 2);
   private static final int FLAG_END_REFUSED = 1;
-  private static final int VERSION_AT = 4;
-  private static final int LEAST_BYTES = 16;
 
   /** Of one that is believed: more ranges are dearer to remember than to find again. */
   private static final int MOST_BYTES = 16 << 20;
@@ -69,20 +59,6 @@ final class DamageFile {
           field("toPosition", U32, DamageRange::toPosition),
           field("what", STR, DamageRange::what));
 
-  private record Content(int magic, int version, int flags, List<DamageRange> ranges) {}
-
-  private static final Codec<Content> CONTENT = content(RANGE);
-  private static final Codec<Content> CONTENT_WITHOUT_TIMES = content(RANGE_WITHOUT_TIME);
-
-  private static Codec<Content> content(Codec<DamageRange> range) {
-    return Messages.of(
-        Content::new,
-        field("magic", U32, Content::magic),
-        field("version", U16, Content::version),
-        field("flags", U16, Content::flags),
-        field("ranges", list(range), Content::ranges));
-  }
-
   private DamageFile() {}
 
   /**
@@ -104,19 +80,11 @@ final class DamageFile {
     if (content.isEmpty()) {
       return Optional.of(DamageRanges.NONE);
     }
-    ByteBuffer in = content.get().slice().order(ByteOrder.LITTLE_ENDIAN);
-    if (in.limit() < LEAST_BYTES || in.getInt(0) != MAGIC || !TrailingCrc.holds(in)) {
-      return Optional.empty();
-    }
-    int version = in.getShort(VERSION_AT) & 0xffff;
-    if (version != VERSION && version != WITHOUT_TIMES) {
-      throw new IOException(
-          "%s has version %d, this broker knows %d".formatted(file, version, VERSION));
-    }
     try {
-      Codec<Content> codec = version == VERSION ? CONTENT : CONTENT_WITHOUT_TIMES;
-      Content ranges = codec.readAll(TrailingCrc.body(in));
-      return Optional.of(new DamageRanges(ranges.ranges, (ranges.flags & FLAG_END_REFUSED) != 0));
+      MetadataEnvelope.Contents contents = ENVELOPE.decode(file, content.get());
+      List<DamageRange> ranges =
+          list(contents.version() == 1 ? RANGE_WITHOUT_TIME : RANGE).readAll(contents.body());
+      return Optional.of(new DamageRanges(ranges, (contents.flags() & FLAG_END_REFUSED) != 0));
     } catch (MalformedException e) {
       return Optional.empty();
     }
@@ -133,7 +101,6 @@ final class DamageFile {
       return;
     }
     int flags = ranges.endRefused() ? FLAG_END_REFUSED : 0;
-    Content content = new Content(MAGIC, VERSION, flags, ranges.ranges());
-    AtomicFile.replace(disk, file, TrailingCrc.seal(CONTENT, content));
+    AtomicFile.replace(disk, file, ENVELOPE.encode(flags, list(RANGE), ranges.ranges()));
   }
 }

@@ -1,12 +1,17 @@
 package io.minikafka.log;
 
+import io.minikafka.codec.Bytes;
+import io.minikafka.codec.Codec;
+import io.minikafka.codec.Codecs;
+import io.minikafka.codec.Field;
+import io.minikafka.codec.MalformedException;
+import io.minikafka.codec.Messages;
 import io.minikafka.partition.MetaStore;
 import io.minikafka.storage.AtomicFile;
 import io.minikafka.storage.Disk;
 import io.minikafka.storage.ForceFailedException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.BiConsumer;
@@ -21,11 +26,12 @@ import java.util.function.BiConsumer;
  * <p>Any thread; one replacement at a time.
  */
 final class LocalMeta implements MetaStore {
-  /** "MKM1" read as a little-endian word. */
-  static final int MAGIC = 'M' | 'K' << 8 | 'M' << 16 | '1' << 24;
-
-  private static final int LAYOUT_VERSION = 1;
-  private static final int HEAD_BYTES = 20;
+  private static final MetadataEnvelope ENVELOPE = new MetadataEnvelope("MKM1", 1);
+  private static final Codec<Versioned> BODY =
+      Messages.of(
+          (version, value) -> new Versioned(value.buffer(), version),
+          Field.field("version", Codecs.I64, Versioned::version),
+          Field.field("value", Codecs.BYTES, (Versioned stored) -> Bytes.of(stored.value())));
 
   private final Disk disk;
   private final Path directory;
@@ -74,7 +80,7 @@ final class LocalMeta implements MetaStore {
       return false;
     }
     disk.createDirectories(directory);
-    ByteBuffer content = encode(value, version + 1);
+    ByteBuffer content = ENVELOPE.encode(0, BODY, new Versioned(value, version + 1));
     try {
       way.run(() -> AtomicFile.replace(disk, file(name), content.duplicate()));
     } catch (ForceFailedException e) {
@@ -96,41 +102,11 @@ final class LocalMeta implements MetaStore {
     return directory.resolve(name);
   }
 
-  private static ByteBuffer encode(ByteBuffer value, long version) {
-    int length = value.remaining();
-    ByteBuffer out =
-        ByteBuffer.allocate(HEAD_BYTES + length + TrailingCrc.BYTES).order(ByteOrder.LITTLE_ENDIAN);
-    out.putInt(MAGIC)
-        .putShort((short) LAYOUT_VERSION)
-        .putShort((short) 0)
-        .putLong(version)
-        .putInt(length)
-        .put(value.duplicate());
-    return TrailingCrc.seal(out);
-  }
-
   private static Versioned decode(Path file, ByteBuffer content) throws IOException {
-    ByteBuffer in = content.slice().order(ByteOrder.LITTLE_ENDIAN);
-    int bytes = in.remaining();
-    if (bytes < HEAD_BYTES + TrailingCrc.BYTES) {
-      throw new IOException("%s is damaged: %d bytes are too few".formatted(file, bytes));
+    try {
+      return BODY.readAll(ENVELOPE.decode(file, content).body());
+    } catch (MalformedException e) {
+      throw new IOException("%s is damaged: %s".formatted(file, e.getMessage()), e);
     }
-    if (in.getInt(0) != MAGIC) {
-      throw new IOException("%s is damaged: it does not begin with MKM1".formatted(file));
-    }
-    if (!TrailingCrc.holds(in)) {
-      throw new IOException("%s is damaged: its checksum does not match".formatted(file));
-    }
-    int layout = in.getShort(4) & 0xffff;
-    if (layout != LAYOUT_VERSION) {
-      throw new IOException(
-          "%s has layout version %d, this broker knows %d: a newer broker wrote it"
-              .formatted(file, layout, LAYOUT_VERSION));
-    }
-    int length = in.getInt(16);
-    if (length != bytes - HEAD_BYTES - TrailingCrc.BYTES) {
-      throw new IOException("%s is damaged: its length does not match".formatted(file));
-    }
-    return new Versioned(in.slice(HEAD_BYTES, length), in.getLong(8));
   }
 }

@@ -1,24 +1,13 @@
 package io.minikafka.log;
 
-import io.minikafka.codec.BufferSink;
-import io.minikafka.codec.Codec;
 import io.minikafka.record.Crc32c;
 import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 
 /** The small files end with a u32 crc32c of all before it. Stateless. */
 final class TrailingCrc {
   static final int BYTES = 4;
 
   private TrailingCrc() {}
-
-  /** A whole file: the value and its checksum. */
-  static <T> ByteBuffer seal(Codec<T> codec, T value) {
-    BufferSink out = new BufferSink(256);
-    codec.write(value, out);
-    out.u32(Crc32c.of(out.toBuffer(), 0, out.length()));
-    return out.toBuffer();
-  }
 
   /** Appends the checksum of all that was put into {@code out}, and makes it ready to be read. */
   static ByteBuffer seal(ByteBuffer out) {
@@ -33,10 +22,5 @@ final class TrailingCrc {
   static boolean holds(ByteBuffer file) {
     int at = file.limit() - BYTES;
     return at >= 0 && Crc32c.of(file, 0, at) == file.getInt(at);
-  }
-
-  /** A view of all but the checksum, little-endian. */
-  static ByteBuffer body(ByteBuffer file) {
-    return file.slice(0, file.limit() - BYTES).order(ByteOrder.LITTLE_ENDIAN);
   }
 }

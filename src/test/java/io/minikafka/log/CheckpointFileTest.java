@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.PartitionId;
+import io.minikafka.codec.MalformedException;
 import io.minikafka.record.Crc32c;
 import io.minikafka.storage.Disk;
 import io.minikafka.storage.LocalDisk;
@@ -188,9 +189,14 @@ class CheckpointFileTest {
   @Test
   void magicAndVersionAreTwoErrors() throws IOException {
     ByteBuffer newer = ByteBuffer.allocate(24).order(ByteOrder.LITTLE_ENDIAN);
-    newer.putInt(Checkpoint.MAGIC).putShort((short) 2).putShort((short) 0).putLong(1).putInt(0);
+    newer
+        .put(new byte[] {'M', 'K', 'C', '1'})
+        .putShort((short) 2)
+        .putShort((short) 0)
+        .putLong(1)
+        .putInt(0);
     newer.putInt(Crc32c.of(newer, 0, 20)).flip();
-    assertEquals(new Checkpoint.Decoded.NewerVersion(2), Checkpoint.decode(newer));
+    assertThrows(NewerVersionException.class, () -> Checkpoint.decode(data, newer));
     Files.write(LogFiles.checkpoint(data), newer.array());
     IOException refused =
         assertThrows(IOException.class, () -> new CheckpointFile(disk, data).load());
@@ -198,15 +204,20 @@ class CheckpointFileTest {
 
     newer.putInt(0, 0x12345678).putInt(20, Crc32c.of(newer, 0, 20));
     assertEquals(
-        new Checkpoint.Decoded.Damaged("it does not begin with MKC1"), Checkpoint.decode(newer));
+        "it does not begin with MKC1",
+        assertThrows(MalformedException.class, () -> Checkpoint.decode(data, newer)).getMessage());
   }
 
   @Test
   void aCountBeyondTheBytesIsDamage() {
     ByteBuffer file = ByteBuffer.allocate(24).order(ByteOrder.LITTLE_ENDIAN);
-    file.putInt(Checkpoint.MAGIC).putShort((short) 1).putShort((short) 0).putLong(1).putInt(-1);
+    file.put(new byte[] {'M', 'K', 'C', '1'})
+        .putShort((short) 1)
+        .putShort((short) 0)
+        .putLong(1)
+        .putInt(-1);
     file.putInt(Crc32c.of(file, 0, 20)).flip();
-    assertTrue(Checkpoint.decode(file) instanceof Checkpoint.Decoded.Damaged);
+    assertThrows(MalformedException.class, () -> Checkpoint.decode(data, file));
   }
 
   private void writeTwo(boolean clean) throws IOException {

@@ -9,6 +9,7 @@ import io.minikafka.log.CompactionHistory.Run;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -41,7 +42,8 @@ class CompactionHistoryTest {
   }
 
   private static Optional<CompactionHistory> decoded(byte[] bytes) {
-    return CompactionFile.decode(ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN));
+    return CompactionFile.decode(
+        Path.of("compaction"), ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN));
   }
 
   @Test

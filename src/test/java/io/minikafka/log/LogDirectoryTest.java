@@ -86,7 +86,11 @@ class LogDirectoryTest {
     Path newer = data.resolve("newer");
     Files.createDirectory(newer);
     ByteBuffer checkpoint = ByteBuffer.allocate(24).order(ByteOrder.LITTLE_ENDIAN);
-    checkpoint.putInt(Checkpoint.MAGIC).putShort((short) 7).putShort((short) 0).putLong(1);
+    checkpoint
+        .put(new byte[] {'M', 'K', 'C', '1'})
+        .putShort((short) 7)
+        .putShort((short) 0)
+        .putLong(1);
     checkpoint.putInt(0).putInt(Crc32c.of(checkpoint, 0, 20));
     Files.write(LogFiles.checkpoint(newer), checkpoint.array());
 
@@ -204,7 +208,7 @@ class LogDirectoryTest {
 
   private Checkpoint checkpoint() throws IOException {
     ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(LogFiles.checkpoint(data)));
-    return ((Checkpoint.Decoded.Valid) Checkpoint.decode(bytes)).checkpoint();
+    return Checkpoint.decode(LogFiles.checkpoint(data), bytes);
   }
 
   @Test

@@ -149,7 +149,7 @@ class RecoveryOfflineTest {
   void aListOfDamageOfANewerVersionIsNotOverwritten() throws IOException {
     log.fill(3);
     ByteBuffer newer = ByteBuffer.allocate(16).order(ByteOrder.LITTLE_ENDIAN);
-    newer.putInt(DamageFile.MAGIC).putShort((short) 3).putShort((short) 0).putInt(0);
+    newer.put(new byte[] {'M', 'K', 'D', '1'}).putShort((short) 3).putShort((short) 0).putInt(0);
     newer.putInt(Crc32c.of(newer, 0, 12));
     Files.write(LogFiles.damage(log.directory), newer.array());
     TreeMap<String, List<Byte>> image = rig.image();
