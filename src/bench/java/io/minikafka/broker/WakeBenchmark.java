@@ -2,6 +2,9 @@ package io.minikafka.broker;
 
 import io.minikafka.EngineObserver;
 import io.minikafka.HandTimers;
+import io.minikafka.broker.api.BrokerLimits;
+import io.minikafka.broker.api.Reply;
+import io.minikafka.broker.data.Session;
 import io.minikafka.codec.Bytes;
 import io.minikafka.partition.FlushPolicy;
 import io.minikafka.partition.Partition;

@@ -9,10 +9,8 @@ import io.minikafka.admin.v1.BrokerServiceDescribeResponse;
 import io.minikafka.admin.v1.BrokerServiceListConnectionsRequest;
 import io.minikafka.admin.v1.BrokerServiceListConnectionsResponse;
 import io.minikafka.broker.BrokerAdministration;
-import io.minikafka.broker.ConnectionPage;
-import io.minikafka.broker.Refusal;
-import io.minikafka.broker.Result;
-import io.minikafka.topic.Outcome;
+import io.minikafka.broker.api.ConnectionPage;
+import io.minikafka.topic.Result;
 import io.quarkus.grpc.GrpcService;
 import io.smallrye.mutiny.Uni;
 import java.util.concurrent.CompletableFuture;
@@ -44,10 +42,9 @@ public class BrokerGrpcService implements BrokerService {
     return ask(
         (broker, caller) ->
             switch (CONNECTIONS.number(request.getPageToken())) {
-              case Outcome.Refused<Long>(var error) ->
-                  CompletableFuture.completedFuture(
-                      Result.<ConnectionPage>refused(Refusal.of(error)));
-              case Outcome.Done<Long>(Long after) ->
+              case Result.Refused<Long>(var error) ->
+                  CompletableFuture.completedFuture(Result.<ConnectionPage>refused(error));
+              case Result.Done<Long>(Long after) ->
                   broker.connections(caller, request.getPageSize(), after);
             },
         page ->

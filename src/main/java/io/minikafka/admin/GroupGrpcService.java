@@ -19,9 +19,7 @@ import io.minikafka.admin.v1.GroupServiceUndoOffsetResetResponse;
 import io.minikafka.admin.v1.GroupServiceWatchLagRequest;
 import io.minikafka.admin.v1.GroupServiceWatchLagResponse;
 import io.minikafka.broker.ControlPlane;
-import io.minikafka.broker.Refusal;
-import io.minikafka.broker.Result;
-import io.minikafka.topic.Outcome;
+import io.minikafka.topic.Result;
 import io.quarkus.grpc.GrpcService;
 import io.smallrye.mutiny.Multi;
 import io.smallrye.mutiny.Uni;
@@ -50,9 +48,9 @@ public class GroupGrpcService implements GroupService {
     return ask(
         (controls, caller) ->
             switch (LIST.name(request.getPageToken())) {
-              case Outcome.Refused<String>(var error) ->
-                  CompletableFuture.completedFuture(Result.refused(Refusal.of(error)));
-              case Outcome.Done<String>(String after) ->
+              case Result.Refused<String>(var error) ->
+                  CompletableFuture.completedFuture(Result.refused(error));
+              case Result.Done<String>(String after) ->
                   controls.groups().list(caller, request.getPageSize(), after);
             },
         page ->

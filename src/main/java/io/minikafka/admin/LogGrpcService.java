@@ -16,14 +16,13 @@ import io.minikafka.admin.v1.LogServiceTailRequest;
 import io.minikafka.admin.v1.LogServiceTailResponse;
 import io.minikafka.admin.v1.LogServiceVerifyRequest;
 import io.minikafka.admin.v1.LogServiceVerifyResponse;
-import io.minikafka.broker.AppendedRecord;
-import io.minikafka.broker.LogAdministration;
-import io.minikafka.broker.Refusal;
-import io.minikafka.broker.Result;
-import io.minikafka.broker.SegmentPage;
-import io.minikafka.broker.Tail;
+import io.minikafka.broker.logs.AppendedRecord;
+import io.minikafka.broker.logs.LogAdministration;
+import io.minikafka.broker.logs.SegmentPage;
+import io.minikafka.broker.logs.Tail;
 import io.minikafka.partition.Durability;
-import io.minikafka.topic.Outcome;
+import io.minikafka.topic.Refusal;
+import io.minikafka.topic.Result;
 import io.quarkus.grpc.GrpcService;
 import io.smallrye.common.annotation.Blocking;
 import io.smallrye.mutiny.Multi;
@@ -57,8 +56,8 @@ public class LogGrpcService implements LogService {
     return ask(
         (logs, caller) ->
             switch (page.number(request.getPageToken())) {
-              case Outcome.Refused<Long>(var error) -> refused(Refusal.of(error));
-              case Outcome.Done<Long>(Long from) ->
+              case Result.Refused<Long>(var error) -> refused(error);
+              case Result.Done<Long>(Long from) ->
                   logs.segments(
                       caller,
                       request.getTopic(),

@@ -1,8 +1,8 @@
 package io.minikafka.admin;
 
-import io.minikafka.broker.Feed;
-import io.minikafka.broker.Refusal;
-import io.minikafka.broker.Result;
+import io.minikafka.broker.api.Feed;
+import io.minikafka.topic.Refusal;
+import io.minikafka.topic.Result;
 import io.smallrye.mutiny.subscription.MultiEmitter;
 import java.util.ArrayList;
 import java.util.List;

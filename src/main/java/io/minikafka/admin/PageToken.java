@@ -1,7 +1,7 @@
 package io.minikafka.admin;
 
-import io.minikafka.topic.Outcome;
-import io.minikafka.topic.TopicError;
+import io.minikafka.topic.Refusal;
+import io.minikafka.topic.Result;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -58,9 +58,9 @@ final class PageToken {
   /**
    * The name after which to go on; empty for the beginning; refused if the list did not give it.
    */
-  Outcome<String> name(String token) {
+  Result<String> name(String token) {
     if (token.isEmpty()) {
-      return Outcome.done("");
+      return Result.done("");
     }
     byte[] bytes;
     try {
@@ -73,18 +73,18 @@ final class PageToken {
     }
     byte[] text = Arrays.copyOfRange(bytes, CRC_BYTES, bytes.length);
     return ByteBuffer.wrap(bytes).getInt() == crc(text)
-        ? Outcome.done(new String(text, StandardCharsets.UTF_8))
+        ? Result.done(new String(text, StandardCharsets.UTF_8))
         : refused();
   }
 
   /** The number to go on from; 0 for the beginning. */
-  Outcome<Long> number(String token) {
+  Result<Long> number(String token) {
     return switch (name(token)) {
-      case Outcome.Refused<String>(TopicError error) -> Outcome.refused(error);
-      case Outcome.Done<String>(String number) when number.isEmpty() -> Outcome.done(0L);
-      case Outcome.Done<String>(String number) -> {
+      case Result.Refused<String>(Refusal error) -> Result.refused(error);
+      case Result.Done<String>(String number) when number.isEmpty() -> Result.done(0L);
+      case Result.Done<String>(String number) -> {
         try {
-          yield Outcome.done(Long.valueOf(number));
+          yield Result.done(Long.valueOf(number));
         } catch (NumberFormatException e) {
           yield refused();
         }
@@ -92,9 +92,9 @@ final class PageToken {
     };
   }
 
-  private static <T> Outcome<T> refused() {
-    return Outcome.refused(
-        TopicError.invalid(
+  private static <T> Result<T> refused() {
+    return Result.refused(
+        Refusal.invalid(
             "page_token",
             "page_token is none that this list gave; pass next_page_token on as it is, with the same"
                 + " choice of what is listed, or leave it out for the first page"));

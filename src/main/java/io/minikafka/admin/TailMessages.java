@@ -8,13 +8,13 @@ import io.minikafka.admin.v1.OffsetGap;
 import io.minikafka.admin.v1.Payload;
 import io.minikafka.admin.v1.TailedHeader;
 import io.minikafka.admin.v1.TailedRecord;
-import io.minikafka.broker.Refusal;
-import io.minikafka.broker.Result;
-import io.minikafka.broker.Tail;
-import io.minikafka.broker.TailItem;
-import io.minikafka.broker.TailStart;
+import io.minikafka.broker.logs.Tail;
+import io.minikafka.broker.logs.TailItem;
+import io.minikafka.broker.logs.TailStart;
 import io.minikafka.codec.Bytes;
 import io.minikafka.record.Header;
+import io.minikafka.topic.Refusal;
+import io.minikafka.topic.Result;
 import java.util.List;
 
 /** Requests to look at records, and what there is to see, as messages. Stateless. */

@@ -16,10 +16,9 @@ import io.minikafka.admin.v1.TopicServiceListRequest;
 import io.minikafka.admin.v1.TopicServiceListResponse;
 import io.minikafka.admin.v1.TopicServiceUpdateConfigRequest;
 import io.minikafka.admin.v1.TopicServiceUpdateConfigResponse;
-import io.minikafka.broker.LogStart;
-import io.minikafka.broker.Result;
-import io.minikafka.broker.TopicAdministration;
-import io.minikafka.topic.Outcome;
+import io.minikafka.broker.topics.LogStart;
+import io.minikafka.broker.topics.TopicAdministration;
+import io.minikafka.topic.Result;
 import io.quarkus.grpc.GrpcService;
 import io.smallrye.common.annotation.Blocking;
 import io.smallrye.mutiny.Uni;
@@ -70,8 +69,8 @@ public class TopicGrpcService implements TopicService {
         (topics, caller) ->
             CompletableFuture.completedFuture(
                 switch (page.name(request.getPageToken())) {
-                  case Outcome.Refused<String>(var error) -> Outcome.refused(error);
-                  case Outcome.Done<String>(String after) ->
+                  case Result.Refused<String>(var error) -> Result.refused(error);
+                  case Result.Done<String>(String after) ->
                       topics.list(
                           caller, request.getPageSize(), after, request.getIncludeInternal());
                 }),
@@ -167,10 +166,13 @@ public class TopicGrpcService implements TopicService {
   }
 
   private <T, A> Uni<A> ask(
-      BiFunction<TopicAdministration, Caller, CompletableFuture<Outcome<T>>> question,
+      BiFunction<TopicAdministration, Caller, CompletableFuture<Result<T>>> question,
       UnaryOperator<String> path,
       Function<T, A> answer) {
     return calls.ask(
-        (controls, caller) -> question.apply(controls.topics(), caller), Result::of, path, answer);
+        (controls, caller) -> question.apply(controls.topics(), caller),
+        result -> result,
+        path,
+        answer);
   }
 }

@@ -4,7 +4,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.minikafka.admin.BrokerAccess;
 import io.minikafka.broker.HttpUse;
 import io.minikafka.coordinator.Status;
-import io.minikafka.net.HttpBounds;
+import io.minikafka.net.http.HttpBounds;
 import io.minikafka.ops.NodeState;
 import io.minikafka.ops.NodeStatus;
 import io.minikafka.storage.LocalDisk;

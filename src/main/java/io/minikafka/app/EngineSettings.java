@@ -2,11 +2,11 @@ package io.minikafka.app;
 
 import com.sun.management.OperatingSystemMXBean;
 import io.minikafka.app.MemoryBudget.Share;
-import io.minikafka.broker.BrokerLimits;
+import io.minikafka.broker.api.BrokerLimits;
 import io.minikafka.coordinator.CoordinatorSettings;
 import io.minikafka.group.GroupLimits;
 import io.minikafka.log.DirectorySettings;
-import io.minikafka.net.NetMemory;
+import io.minikafka.net.memory.NetMemory;
 import io.minikafka.topic.SettingChange;
 import io.minikafka.topic.SettingKey;
 import java.lang.management.ManagementFactory;
@@ -165,9 +165,9 @@ final class EngineSettings {
         net.sendBufferBytes());
   }
 
-  static io.minikafka.net.HttpSettings http(BrokerSettings settings) {
+  static io.minikafka.net.http.HttpSettings http(BrokerSettings settings) {
     HttpSettings http = settings.http();
-    return new io.minikafka.net.HttpSettings(
+    return new io.minikafka.net.http.HttpSettings(
         Descriptors.of(settings).httpConnections(),
         http.requestTimeoutMs(),
         http.idleTimeoutMs(),

@@ -1,6 +1,6 @@
 package io.minikafka.app;
 
-import io.minikafka.broker.BrokerLimits;
+import io.minikafka.broker.api.BrokerLimits;
 import io.minikafka.topic.SettingKey;
 import java.util.ArrayList;
 import java.util.List;

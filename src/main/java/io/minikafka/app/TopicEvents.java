@@ -1,6 +1,6 @@
 package io.minikafka.app;
 
-import io.minikafka.broker.ParkedFetches;
+import io.minikafka.broker.data.ParkedFetches;
 import io.minikafka.ops.PartitionMeters;
 import io.minikafka.partition.Partition;
 import io.minikafka.topic.Topic;

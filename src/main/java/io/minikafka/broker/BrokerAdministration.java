@@ -2,9 +2,14 @@ package io.minikafka.broker;
 
 import io.minikafka.Caller;
 import io.minikafka.Timers;
+import io.minikafka.broker.api.ConnectionDescription;
+import io.minikafka.broker.api.ConnectionPage;
+import io.minikafka.broker.api.Connections;
 import io.minikafka.coordinator.Coordinator;
 import io.minikafka.coordinator.Status;
 import io.minikafka.partition.Partition;
+import io.minikafka.topic.Refusal;
+import io.minikafka.topic.Result;
 import io.minikafka.topic.Topic;
 import io.minikafka.topic.Topics;
 import java.time.Duration;

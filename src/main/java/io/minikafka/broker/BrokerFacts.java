@@ -1,5 +1,6 @@
 package io.minikafka.broker;
 
+import io.minikafka.broker.api.BrokerIdentity;
 import io.minikafka.partition.FlushPolicy;
 import java.time.Instant;
 import java.util.List;

@@ -1,5 +1,12 @@
 package io.minikafka.broker;
 
+import io.minikafka.broker.api.StopSignal;
+import io.minikafka.broker.groups.GroupInspection;
+import io.minikafka.broker.logs.LogAdministration;
+import io.minikafka.broker.offsets.GroupDeletion;
+import io.minikafka.broker.offsets.OffsetResets;
+import io.minikafka.broker.topics.TopicAdministration;
+
 /**
  * All that an operator can ask the broker, one part for each service.
  *

@@ -1,5 +1,9 @@
 package io.minikafka.net;
 
+import io.minikafka.net.memory.FrameRoom;
+import io.minikafka.net.memory.IncomingFrame;
+import io.minikafka.net.memory.NetMemory;
+
 /**
  * Which frames of a connection come in now, and with how much room: none while it has too much
  * under way, or others have all the memory. On the connection's event loop.

@@ -1,5 +1,6 @@
 package io.minikafka.net;
 
+import io.minikafka.net.memory.NetMemory;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPromise;
 import java.util.ArrayDeque;

@@ -2,10 +2,11 @@ package io.minikafka.net;
 
 import io.minikafka.Caller;
 import io.minikafka.Pressure;
-import io.minikafka.broker.ConnectionDescription;
-import io.minikafka.broker.Reply;
-import io.minikafka.broker.Session;
+import io.minikafka.broker.api.ConnectionDescription;
+import io.minikafka.broker.api.Reply;
+import io.minikafka.broker.data.Session;
 import io.minikafka.codec.MalformedException;
+import io.minikafka.net.memory.FrameRoom;
 import io.minikafka.protocol.Api;
 import io.minikafka.protocol.Call;
 import io.minikafka.protocol.Calls;

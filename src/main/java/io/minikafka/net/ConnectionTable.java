@@ -2,8 +2,8 @@ package io.minikafka.net;
 
 import static java.util.stream.Collectors.groupingBy;
 
-import io.minikafka.broker.ConnectionDescription;
-import io.minikafka.broker.Connections;
+import io.minikafka.broker.api.ConnectionDescription;
+import io.minikafka.broker.api.Connections;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;

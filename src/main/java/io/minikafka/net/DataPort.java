@@ -2,7 +2,9 @@ package io.minikafka.net;
 
 import io.minikafka.Caller;
 import io.minikafka.Timers;
-import io.minikafka.broker.RequestDispatcher;
+import io.minikafka.broker.wire.RequestDispatcher;
+import io.minikafka.net.http.HttpBounds;
+import io.minikafka.net.memory.NetMemory;
 import io.vertx.core.AbstractVerticle;
 import io.vertx.core.Promise;
 import io.vertx.core.net.NetServer;

@@ -2,8 +2,9 @@ package io.minikafka.net;
 
 import io.minikafka.EngineObserver;
 import io.minikafka.Timers;
-import io.minikafka.broker.Connections;
-import io.minikafka.broker.RequestDispatcher;
+import io.minikafka.broker.api.Connections;
+import io.minikafka.broker.wire.RequestDispatcher;
+import io.minikafka.net.memory.NetMemory;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Vertx;
 import java.time.InstantSource;

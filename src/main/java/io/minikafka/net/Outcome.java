@@ -1,6 +1,6 @@
 package io.minikafka.net;
 
-import io.minikafka.broker.Reply;
+import io.minikafka.broker.api.Reply;
 import io.minikafka.codec.Bytes;
 import io.minikafka.codec.LengthSink;
 import io.minikafka.protocol.Api;

@@ -6,6 +6,8 @@ import io.minikafka.codec.Chain;
 import io.minikafka.codec.Codec;
 import io.minikafka.codec.LengthSink;
 import io.minikafka.codec.Sink;
+import io.minikafka.net.memory.NetMemory;
+import io.minikafka.net.memory.PooledLoan;
 import io.minikafka.protocol.ErrorCode;
 import io.minikafka.protocol.Frames;
 import io.minikafka.storage.FileSlice;

@@ -2,8 +2,8 @@ package io.minikafka.ops;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.minikafka.Caller;
-import io.minikafka.broker.GroupInspection;
-import io.minikafka.broker.GroupLag;
+import io.minikafka.broker.groups.GroupInspection;
+import io.minikafka.broker.groups.GroupLag;
 import io.minikafka.coordinator.Coordinator;
 import io.minikafka.coordinator.Status;
 import java.util.concurrent.CompletableFuture;

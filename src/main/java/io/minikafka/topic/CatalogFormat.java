@@ -145,8 +145,8 @@ final class CatalogFormat {
             .map(setting -> SettingChange.set(setting.key, setting.value))
             .toList();
     return switch (TopicSettings.NONE.with(changes)) {
-      case Outcome.Done<TopicSettings>(TopicSettings settings) -> settings;
-      case Outcome.Refused<TopicSettings>(TopicError error) ->
+      case Result.Done<TopicSettings>(TopicSettings settings) -> settings;
+      case Result.Refused<TopicSettings>(Refusal error) ->
           throw new MalformedException("topic '%s': %s".formatted(row.name, error.message()));
     };
   }

@@ -42,7 +42,7 @@ final class MissingCatalog {
         "the topic catalog {0} is missing; records of {1} topics are set aside, as was asked for",
         catalog.place(),
         found);
-    Optional<TopicError> error = catalog.replace(CatalogContent.EMPTY);
+    Optional<Refusal> error = catalog.replace(CatalogContent.EMPTY);
     if (error.isPresent()) {
       throw new IOException(error.get().message());
     }

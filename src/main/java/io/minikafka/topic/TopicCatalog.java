@@ -26,7 +26,7 @@ final class TopicCatalog {
   private final MetaStore meta;
   private CatalogContent content;
   private long version;
-  private @Nullable TopicError unsure;
+  private @Nullable Refusal unsure;
 
   private TopicCatalog(MetaStore meta, CatalogContent content, long version) {
     this.meta = meta;
@@ -69,7 +69,7 @@ final class TopicCatalog {
   }
 
   /** Present once a write failed so that its outcome shows only at the next start. */
-  Optional<TopicError> unsure() {
+  Optional<Refusal> unsure() {
     return Optional.ofNullable(unsure);
   }
 
@@ -77,12 +77,12 @@ final class TopicCatalog {
    * @return empty when {@code next} is durable and {@link #content}; otherwise why not, and {@link
    *     #content} is what it was
    */
-  Optional<TopicError> replace(CatalogContent next) {
+  Optional<Refusal> replace(CatalogContent next) {
     return replace(next, meta::replace);
   }
 
   /** The same for a change that lets room be made: it succeeds on a full disk too. */
-  Optional<TopicError> replaceFromReserve(CatalogContent next) {
+  Optional<Refusal> replaceFromReserve(CatalogContent next) {
     return replace(next, meta::replaceFromReserve);
   }
 
@@ -90,7 +90,7 @@ final class TopicCatalog {
     boolean replace(String name, ByteBuffer value, long expectedVersion) throws IOException;
   }
 
-  private Optional<TopicError> replace(CatalogContent next, Way way) {
+  private Optional<Refusal> replace(CatalogContent next, Way way) {
     if (unsure != null) {
       return Optional.of(unsure);
     }
@@ -114,21 +114,21 @@ final class TopicCatalog {
     }
   }
 
-  private TopicError unchanged(IOException e) {
+  private Refusal unchanged(IOException e) {
     boolean full = e instanceof DiskFullException || e instanceof NoRoomException;
     return full
-        ? TopicError.of(
+        ? Refusal.of(
             ErrorCode.DISK_FULL,
             "no room on the broker's disk for the topic catalog; nothing was changed")
-        : TopicError.of(
+        : Refusal.of(
             ErrorCode.STORAGE_FAILED,
             "the topic catalog could not be written (%s); nothing was changed"
                 .formatted(e.getMessage()));
   }
 
-  private Optional<TopicError> fail(String reason) {
+  private Optional<Refusal> fail(String reason) {
     unsure =
-        TopicError.of(
+        Refusal.of(
             ErrorCode.STORAGE_FAILED,
             "writing the topic catalog failed (%s) and whether the last change holds shows at the"
                     .formatted(reason)

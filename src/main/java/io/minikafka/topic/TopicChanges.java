@@ -63,12 +63,12 @@ final class TopicChanges {
   /**
    * @param draft its id does not count
    */
-  CompletableFuture<Outcome<TopicEntry>> create(TopicEntry draft, boolean validateOnly) {
-    Optional<TopicError> error = catalog.unsure();
+  CompletableFuture<Result<TopicEntry>> create(TopicEntry draft, boolean validateOnly) {
+    Optional<Refusal> error = catalog.unsure();
     if (error.isEmpty() && published.now().topic(draft.name()).isPresent()) {
       error =
           Optional.of(
-              TopicError.of(
+              Refusal.of(
                   ErrorCode.TOPIC_EXISTS, "topic '%s' exists already".formatted(draft.name())));
     }
     error = error.or(() -> limitError(draft.partitions()));
@@ -81,52 +81,51 @@ final class TopicChanges {
         0,
         partitions -> {
           published.created(new Topic(entry, published.settings(entry), partitions));
-          return now(Outcome.done(entry));
+          return now(Result.done(entry));
         });
   }
 
-  CompletableFuture<Outcome<TopicEntry>> alter(
+  CompletableFuture<Result<TopicEntry>> alter(
       String name, List<SettingChange> changes, boolean validateOnly) {
     return withTopic(
         name,
         topic ->
             switch (topic.entry().own().with(changes)) {
-              case Outcome.Refused<TopicSettings>(TopicError error) -> now(Outcome.refused(error));
-              case Outcome.Done<TopicSettings>(TopicSettings own) ->
-                  alter(topic, own, validateOnly);
+              case Result.Refused<TopicSettings>(Refusal error) -> now(Result.refused(error));
+              case Result.Done<TopicSettings>(TopicSettings own) -> alter(topic, own, validateOnly);
             });
   }
 
-  private CompletableFuture<Outcome<TopicEntry>> alter(
+  private CompletableFuture<Result<TopicEntry>> alter(
       Topic before, TopicSettings own, boolean validateOnly) {
     TopicEntry entry = before.entry();
     TopicEntry changed = new TopicEntry(entry.name(), entry.id(), entry.partitions(), own);
     if (validateOnly) {
-      return now(Outcome.done(changed));
+      return now(Result.done(changed));
     }
     // Shorter retention is what an operator turns to when the disk is full.
-    Optional<TopicError> error = catalog.replaceFromReserve(catalog.content().with(changed));
+    Optional<Refusal> error = catalog.replaceFromReserve(catalog.content().with(changed));
     if (error.isPresent()) {
-      return now(Outcome.refused(error.get()));
+      return now(Result.refused(error.get()));
     }
     Topic after = new Topic(changed, published.settings(changed), before.partitions());
-    return published.changed(before, after).thenApply(done -> Outcome.done(changed));
+    return published.changed(before, after).thenApply(done -> Result.done(changed));
   }
 
-  CompletableFuture<Outcome<TopicEntry>> addPartitions(
+  CompletableFuture<Result<TopicEntry>> addPartitions(
       String name, int partitions, boolean validateOnly) {
     return withTopic(name, topic -> addPartitions(topic, partitions, validateOnly));
   }
 
-  private CompletableFuture<Outcome<TopicEntry>> addPartitions(
+  private CompletableFuture<Result<TopicEntry>> addPartitions(
       Topic before, int partitions, boolean validateOnly) {
     int present = before.partitions().size();
     TopicEntry entry = new TopicEntry(before.name(), before.id(), partitions, before.entry().own());
-    Optional<TopicError> error =
+    Optional<Refusal> error =
         partitions > present
             ? limitError(partitions - present)
             : Optional.of(
-                TopicError.invalid(
+                Refusal.invalid(
                     "partitions",
                     "partition count %d must be more than the %d there are; partitions cannot be taken away"
                         .formatted(partitions, present)));
@@ -140,44 +139,44 @@ final class TopicChanges {
           List<Partition> all = new ArrayList<>(before.partitions());
           all.addAll(added);
           Topic after = new Topic(entry, before.settings(), all);
-          return published.changed(before, after).thenApply(done -> Outcome.done(entry));
+          return published.changed(before, after).thenApply(done -> Result.done(entry));
         });
   }
 
   /** What a deletion leaves to be done outside of the queue. */
   record Deleted(TopicEntry entry, CompletableFuture<Void> closed) {}
 
-  CompletableFuture<Outcome<Deleted>> delete(String name, boolean validateOnly) {
+  CompletableFuture<Result<Deleted>> delete(String name, boolean validateOnly) {
     return withTopic(
         name,
         topic -> {
           if (validateOnly) {
             CompletableFuture<Void> nothing = CompletableFuture.completedFuture(null);
-            return now(Outcome.done(new Deleted(topic.entry(), nothing)));
+            return now(Result.done(new Deleted(topic.entry(), nothing)));
           }
-          Optional<TopicError> error =
+          Optional<Refusal> error =
               catalog.replaceFromReserve(catalog.content().deleting(topic.entry()));
           if (error.isEmpty()) {
-            return now(Outcome.done(new Deleted(topic.entry(), published.deleted(topic))));
+            return now(Result.done(new Deleted(topic.entry(), published.deleted(topic))));
           }
           if (catalog.unsure().isPresent()) {
             // The next start may find it deleted: nothing more may be acknowledged in it.
             published.deleted(topic);
           }
-          return now(Outcome.refused(error.get()));
+          return now(Result.refused(error.get()));
         });
   }
 
   /** The bytes of these topics are gone. */
-  CompletableFuture<Outcome<Integer>> forget(List<UUID> gone) {
-    Optional<TopicError> error = catalog.replaceFromReserve(catalog.content().forgetting(gone));
+  CompletableFuture<Result<Integer>> forget(List<UUID> gone) {
+    Optional<Refusal> error = catalog.replaceFromReserve(catalog.content().forgetting(gone));
     return now(answer(error, gone.size()));
   }
 
-  private CompletableFuture<Outcome<TopicEntry>> open(
+  private CompletableFuture<Result<TopicEntry>> open(
       TopicEntry entry,
       int from,
-      Function<List<Partition>, CompletableFuture<Outcome<TopicEntry>>> whenDurable) {
+      Function<List<Partition>, CompletableFuture<Result<TopicEntry>>> whenDurable) {
     PartitionSettings settings = published.settings(entry);
     List<PartitionOpener.Wanted> wanted =
         IntStream.range(from, entry.partitions())
@@ -186,43 +185,42 @@ final class TopicChanges {
             .toList();
     return opener
         .open(wanted, new AtomicInteger(), () -> false)
-        .thenApply(Outcome::done)
-        .exceptionally(failure -> Outcome.refused(openError(failure)))
+        .thenApply(Result::done)
+        .exceptionally(failure -> Result.refused(openError(failure)))
         .thenCompose(
             outcome ->
                 switch (outcome) {
-                  case Outcome.Refused<List<Partition>>(TopicError error) ->
-                      now(Outcome.refused(error));
-                  case Outcome.Done<List<Partition>>(List<Partition> partitions) -> {
-                    Optional<TopicError> error = catalog.replace(catalog.content().with(entry));
+                  case Result.Refused<List<Partition>>(Refusal error) -> now(Result.refused(error));
+                  case Result.Done<List<Partition>>(List<Partition> partitions) -> {
+                    Optional<Refusal> error = catalog.replace(catalog.content().with(entry));
                     yield error.isEmpty()
                         ? whenDurable.apply(partitions)
                         : PartitionOpener.close(partitions)
-                            .handle((closed, ignored) -> Outcome.refused(error.get()));
+                            .handle((closed, ignored) -> Result.refused(error.get()));
                   }
                 });
   }
 
-  private <T> CompletableFuture<Outcome<T>> withTopic(
-      String name, Function<Topic, CompletableFuture<Outcome<T>>> change) {
-    Optional<TopicError> unsure = catalog.unsure();
+  private <T> CompletableFuture<Result<T>> withTopic(
+      String name, Function<Topic, CompletableFuture<Result<T>>> change) {
+    Optional<Refusal> unsure = catalog.unsure();
     if (unsure.isPresent()) {
-      return now(Outcome.refused(unsure.get()));
+      return now(Result.refused(unsure.get()));
     }
     return published
         .now()
         .topic(name)
         .map(change)
-        .orElseGet(() -> now(Outcome.refused(TopicError.unknownTopic(name))));
+        .orElseGet(() -> now(Result.refused(Refusal.unknownTopic(name))));
   }
 
-  private Optional<TopicError> limitError(int more) {
+  private Optional<Refusal> limitError(int more) {
     return stores
         .limitError(published.now().partitions() + more)
-        .map(limit -> TopicError.of(ErrorCode.LIMIT_REACHED, limit));
+        .map(limit -> Refusal.of(ErrorCode.LIMIT_REACHED, limit));
   }
 
-  private static TopicError openError(Throwable failure) {
+  private static Refusal openError(Throwable failure) {
     Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
     ErrorCode code =
         switch (cause) {
@@ -231,12 +229,12 @@ final class TopicChanges {
           case null, default -> ErrorCode.STORAGE_FAILED;
         };
     String reason = cause == null ? "unknown" : String.valueOf(cause.getMessage());
-    return TopicError.of(
+    return Refusal.of(
         code, "the partitions could not be opened (%s); nothing was changed".formatted(reason));
   }
 
-  private static <T> Outcome<T> answer(Optional<TopicError> error, T value) {
-    return error.<Outcome<T>>map(Outcome::refused).orElseGet(() -> Outcome.done(value));
+  private static <T> Result<T> answer(Optional<Refusal> error, T value) {
+    return error.<Result<T>>map(Result::refused).orElseGet(() -> Result.done(value));
   }
 
   private static <T> CompletableFuture<T> now(T value) {

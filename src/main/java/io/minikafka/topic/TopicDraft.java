@@ -1,7 +1,7 @@
 package io.minikafka.topic;
 
 import io.minikafka.Names;
-import io.minikafka.topic.TopicError.FieldError;
+import io.minikafka.topic.Refusal.FieldError;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
@@ -13,34 +13,34 @@ final class TopicDraft {
   private TopicDraft() {}
 
   /** As a client may ask; the error names every field that is wrong. */
-  static Outcome<TopicEntry> of(String name, long partitions, List<SettingChange> settings) {
+  static Result<TopicEntry> of(String name, long partitions, List<SettingChange> settings) {
     List<FieldError> errors = new ArrayList<>();
     Names.topicNameError(name).ifPresent(error -> errors.add(new FieldError("name", error)));
     return checked(name, partitions, settings, errors);
   }
 
   /** As only the broker may. */
-  static Outcome<TopicEntry> internal(String name, int partitions, List<SettingChange> settings) {
+  static Result<TopicEntry> internal(String name, int partitions, List<SettingChange> settings) {
     if (!Names.isInternal(name)) {
       throw new IllegalArgumentException(name + " is no internal name");
     }
     return checked(name, partitions, settings, new ArrayList<>());
   }
 
-  private static Outcome<TopicEntry> checked(
+  private static Result<TopicEntry> checked(
       String name, long partitions, List<SettingChange> settings, List<FieldError> errors) {
     Names.partitionCountError(partitions)
         .ifPresent(error -> errors.add(new FieldError("partitions", error)));
     TopicSettings own =
         switch (TopicSettings.NONE.with(settings)) {
-          case Outcome.Done<TopicSettings>(TopicSettings legal) -> legal;
-          case Outcome.Refused<TopicSettings>(TopicError error) -> {
+          case Result.Done<TopicSettings>(TopicSettings legal) -> legal;
+          case Result.Refused<TopicSettings>(Refusal error) -> {
             errors.addAll(error.fields());
             yield TopicSettings.NONE;
           }
         };
     return errors.isEmpty()
-        ? Outcome.done(new TopicEntry(name, NO_ID, Math.toIntExact(partitions), own))
-        : Outcome.refused(TopicError.invalid(errors));
+        ? Result.done(new TopicEntry(name, NO_ID, Math.toIntExact(partitions), own))
+        : Result.refused(Refusal.invalid(errors));
   }
 }

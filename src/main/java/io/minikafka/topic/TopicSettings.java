@@ -6,7 +6,7 @@ import io.minikafka.partition.FlushPolicy;
 import io.minikafka.partition.PartitionSettings;
 import io.minikafka.partition.StoreSettings;
 import io.minikafka.protocol.ErrorCode;
-import io.minikafka.topic.TopicError.FieldError;
+import io.minikafka.topic.Refusal.FieldError;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -48,7 +48,7 @@ public final class TopicSettings {
    * @return refused with {@link ErrorCode#INVALID_REQUEST} and one field error for each change that
    *     is not legal
    */
-  public Outcome<TopicSettings> with(List<SettingChange> changes) {
+  public Result<TopicSettings> with(List<SettingChange> changes) {
     Map<SettingKey, String> changed = new EnumMap<>(SettingKey.class);
     changed.putAll(values);
     Set<String> seen = new HashSet<>();
@@ -72,8 +72,8 @@ public final class TopicSettings {
       }
     }
     return errors.isEmpty()
-        ? Outcome.done(new TopicSettings(changed))
-        : Outcome.refused(TopicError.invalid(errors));
+        ? Result.done(new TopicSettings(changed))
+        : Result.refused(Refusal.invalid(errors));
   }
 
   /** The topic's own values by key, in the order of the table. */

@@ -39,7 +39,7 @@ import java.util.stream.Stream;
  * time on the worker, which may be a single thread. A change is durable, and seen by every lookup,
  * before its answer completes. Cancelling the answer withdraws a change that has not begun.
  *
- * <p><b>Errors.</b> What is refused is a value ({@link Outcome.Refused}); an answer that completes
+ * <p><b>Errors.</b> What is refused is a value ({@link Result.Refused}); an answer that completes
  * exceptionally is a bug, except for {@link #start} and {@link #close}.
  */
 public final class Topics {
@@ -226,11 +226,11 @@ public final class Topics {
    * @param partitions whatever was asked; see {@link Names#partitionCountError}
    * @return with an id of zeros if only validated
    */
-  public CompletableFuture<Outcome<TopicEntry>> create(
+  public CompletableFuture<Result<TopicEntry>> create(
       String name, long partitions, List<SettingChange> settings, boolean validateOnly) {
     return switch (TopicDraft.of(name, partitions, settings)) {
-      case Outcome.Refused<TopicEntry> refused -> CompletableFuture.completedFuture(refused);
-      case Outcome.Done<TopicEntry>(TopicEntry draft) ->
+      case Result.Refused<TopicEntry> refused -> CompletableFuture.completedFuture(refused);
+      case Result.Done<TopicEntry>(TopicEntry draft) ->
           change(running -> running.create(draft, validateOnly));
     };
   }
@@ -240,21 +240,21 @@ public final class Topics {
    *
    * @throws IllegalArgumentException if the name is not internal
    */
-  public CompletableFuture<Outcome<TopicEntry>> ensureInternal(
+  public CompletableFuture<Result<TopicEntry>> ensureInternal(
       String name, int partitions, List<SettingChange> settings) {
     return switch (TopicDraft.internal(name, partitions, settings)) {
-      case Outcome.Refused<TopicEntry> refused -> CompletableFuture.completedFuture(refused);
-      case Outcome.Done<TopicEntry>(TopicEntry draft) ->
+      case Result.Refused<TopicEntry> refused -> CompletableFuture.completedFuture(refused);
+      case Result.Done<TopicEntry>(TopicEntry draft) ->
           change(
               running ->
                   topic(name)
-                      .map(there -> CompletableFuture.completedFuture(Outcome.done(there.entry())))
+                      .map(there -> CompletableFuture.completedFuture(Result.done(there.entry())))
                       .orElseGet(() -> running.create(draft, false)));
     };
   }
 
   /** Changes settings of a topic, all or none. */
-  public CompletableFuture<Outcome<TopicEntry>> alter(
+  public CompletableFuture<Result<TopicEntry>> alter(
       String name, List<SettingChange> settings, boolean validateOnly) {
     return change(running -> running.alter(name, settings, validateOnly));
   }
@@ -264,13 +264,13 @@ public final class Topics {
    *
    * @param partitions how many there shall be in all
    */
-  public CompletableFuture<Outcome<TopicEntry>> addPartitions(
+  public CompletableFuture<Result<TopicEntry>> addPartitions(
       String name, long partitions, boolean validateOnly) {
     return Names.partitionCountError(partitions)
         .map(
             error ->
                 CompletableFuture.completedFuture(
-                    Outcome.<TopicEntry>refused(TopicError.invalid("partitions", error))))
+                    Result.<TopicEntry>refused(Refusal.invalid("partitions", error))))
         .orElseGet(
             () -> change(running -> running.addPartitions(name, (int) partitions, validateOnly)));
   }
@@ -279,10 +279,10 @@ public final class Topics {
    * Deletes a topic: at once for everybody, then its bytes. Bytes that cannot be deleted now are
    * deleted at the next start; the topic is gone all the same.
    */
-  public CompletableFuture<Outcome<TopicEntry>> delete(String name, boolean validateOnly) {
-    CompletableFuture<Outcome<TopicChanges.Deleted>> gone =
+  public CompletableFuture<Result<TopicEntry>> delete(String name, boolean validateOnly) {
+    CompletableFuture<Result<TopicChanges.Deleted>> gone =
         change(running -> running.delete(name, validateOnly));
-    CompletableFuture<Outcome<TopicEntry>> answer = new CompletableFuture<>();
+    CompletableFuture<Result<TopicEntry>> answer = new CompletableFuture<>();
     answer.whenComplete(
         (outcome, failure) -> {
           if (answer.isCancelled()) {
@@ -292,13 +292,13 @@ public final class Topics {
     gone.thenCompose(
             outcome ->
                 switch (outcome) {
-                  case Outcome.Refused<TopicChanges.Deleted>(TopicError error) ->
-                      CompletableFuture.completedFuture(Outcome.<TopicEntry>refused(error));
-                  case Outcome.Done<TopicChanges.Deleted>(TopicChanges.Deleted deleted) ->
+                  case Result.Refused<TopicChanges.Deleted>(Refusal error) ->
+                      CompletableFuture.completedFuture(Result.<TopicEntry>refused(error));
+                  case Result.Done<TopicChanges.Deleted>(TopicChanges.Deleted deleted) ->
                       (validateOnly
                               ? deleted.closed()
                               : deletions.delete(deleted.entry().id(), deleted.closed()))
-                          .thenApply(done -> Outcome.done(deleted.entry()));
+                          .thenApply(done -> Result.done(deleted.entry()));
                 })
         .whenComplete(
             (outcome, failure) -> {
@@ -311,12 +311,12 @@ public final class Topics {
     return answer;
   }
 
-  private CompletableFuture<Outcome<Integer>> forget(List<UUID> gone) {
+  private CompletableFuture<Result<Integer>> forget(List<UUID> gone) {
     return change(running -> running.forget(gone));
   }
 
-  private <T> CompletableFuture<Outcome<T>> change(
-      Function<TopicChanges, CompletableFuture<Outcome<T>>> work) {
+  private <T> CompletableFuture<Result<T>> change(
+      Function<TopicChanges, CompletableFuture<Result<T>>> work) {
     return queue.submit(
         () ->
             changes
@@ -324,7 +324,7 @@ public final class Topics {
                 .orElseGet(
                     () ->
                         CompletableFuture.completedFuture(
-                            Outcome.refused(
+                            Result.refused(
                                 ErrorCode.SHUTTING_DOWN, "the broker is starting or stopping"))));
   }
 

@@ -1,7 +1,7 @@
 package io.minikafka.admin;
 
-import io.minikafka.broker.ConnectionDescription;
-import io.minikafka.broker.Connections;
+import io.minikafka.broker.api.ConnectionDescription;
+import io.minikafka.broker.api.Connections;
 import java.time.Instant;
 import java.util.List;
 import java.util.NavigableMap;

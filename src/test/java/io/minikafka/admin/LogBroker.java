@@ -4,18 +4,18 @@ import io.minikafka.EngineObserver;
 import io.minikafka.HandTimers;
 import io.minikafka.PartitionId;
 import io.minikafka.broker.BrokerAdministration;
-import io.minikafka.broker.BrokerLimits;
 import io.minikafka.broker.ControlPlane;
-import io.minikafka.broker.GroupClients;
-import io.minikafka.broker.GroupDeletion;
-import io.minikafka.broker.GroupInspection;
-import io.minikafka.broker.GroupTopics;
 import io.minikafka.broker.HttpUse;
-import io.minikafka.broker.LogAdministration;
-import io.minikafka.broker.OffsetResets;
-import io.minikafka.broker.ParkedFetches;
-import io.minikafka.broker.StopSignal;
-import io.minikafka.broker.TopicAdministration;
+import io.minikafka.broker.api.BrokerLimits;
+import io.minikafka.broker.api.GroupClients;
+import io.minikafka.broker.api.StopSignal;
+import io.minikafka.broker.data.ParkedFetches;
+import io.minikafka.broker.groups.GroupInspection;
+import io.minikafka.broker.groups.GroupTopics;
+import io.minikafka.broker.logs.LogAdministration;
+import io.minikafka.broker.offsets.GroupDeletion;
+import io.minikafka.broker.offsets.OffsetResets;
+import io.minikafka.broker.topics.TopicAdministration;
 import io.minikafka.coordinator.Coordinator;
 import io.minikafka.coordinator.CoordinatorSettings;
 import io.minikafka.coordinator.GroupReply;
@@ -33,7 +33,7 @@ import io.minikafka.partition.PartitionSettings;
 import io.minikafka.partition.StoreSettings;
 import io.minikafka.storage.LocalDisk;
 import io.minikafka.topic.Fixtures;
-import io.minikafka.topic.Outcome;
+import io.minikafka.topic.Result;
 import io.minikafka.topic.SettingChange;
 import io.minikafka.topic.Topic;
 import io.minikafka.topic.TopicEntry;
@@ -226,8 +226,8 @@ public class LogBroker implements BrokerAccess {
     done(live.orElseThrow().topics.delete(topic, false).join());
   }
 
-  private static void done(Outcome<TopicEntry> outcome) {
-    if (!(outcome instanceof Outcome.Done<TopicEntry>)) {
+  private static void done(Result<TopicEntry> outcome) {
+    if (!(outcome instanceof Result.Done<TopicEntry>)) {
       throw new AssertionError(outcome);
     }
   }

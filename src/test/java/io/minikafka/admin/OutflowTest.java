@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.grpc.Status;
-import io.minikafka.broker.Feed;
-import io.minikafka.broker.Refusal;
-import io.minikafka.broker.Result;
+import io.minikafka.broker.api.Feed;
+import io.minikafka.topic.Refusal;
+import io.minikafka.topic.Result;
 import io.smallrye.mutiny.Multi;
 import io.smallrye.mutiny.subscription.Cancellable;
 import java.util.ArrayDeque;

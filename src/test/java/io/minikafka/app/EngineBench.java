@@ -2,7 +2,7 @@ package io.minikafka.app;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.minikafka.Caller;
-import io.minikafka.topic.Outcome;
+import io.minikafka.topic.Result;
 import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -63,8 +63,8 @@ final class EngineBench implements AutoCloseable {
             .topics()
             .create(Caller.BROKER, name, partitions, List.of(), false)
             .get();
-    if (outcome instanceof Outcome.Refused<?> refused) {
-      throw new AssertionError(refused.error());
+    if (outcome instanceof Result.Refused<?> refused) {
+      throw new AssertionError(refused.refusal());
     }
   }
 

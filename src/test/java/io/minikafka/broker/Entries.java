@@ -20,10 +20,10 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /** Batches to be appended, and what there is in a fetched blob. */
-final class Entries {
+public final class Entries {
   private Entries() {}
 
-  static Bytes batch(String... values) {
+  public static Bytes batch(String... values) {
     BatchBuilder builder = new BatchBuilder(256);
     for (String value : values) {
       builder.append(1234, bytes("k"), value.getBytes(StandardCharsets.UTF_8), List.of());
@@ -31,25 +31,25 @@ final class Entries {
     return copy(builder.version1());
   }
 
-  static byte[] bytes(String text) {
+  public static byte[] bytes(String text) {
     return text.getBytes(StandardCharsets.UTF_8);
   }
 
-  static Bytes copy(ByteBuffer bytes) {
+  public static Bytes copy(ByteBuffer bytes) {
     ByteBuffer copy = ByteBuffer.allocate(bytes.remaining()).put(bytes.duplicate());
     return Bytes.of(copy.flip());
   }
 
-  static void append(Partition partition, Bytes batch) {
+  public static void append(Partition partition, Bytes batch) {
     append(partition, batch, result -> {});
   }
 
-  static void append(Partition partition, Bytes batch, Consumer<AppendResult> done) {
+  public static void append(Partition partition, Bytes batch, Consumer<AppendResult> done) {
     partition.append((CheckedBatch) BatchCheck.version1(batch), Durability.TOPIC, done);
   }
 
   /** A copy of the blob's bytes, little-endian; releases it. */
-  static ByteBuffer take(Blob blob) {
+  public static ByteBuffer take(Blob blob) {
     try {
       ByteBuffer copy = ByteBuffer.allocate(blob.length()).order(ByteOrder.LITTLE_ENDIAN);
       blob.copyTo(copy);
@@ -62,7 +62,7 @@ final class Entries {
   }
 
   /** "offset:value" of each record. */
-  static List<String> records(Blob blob) {
+  public static List<String> records(Blob blob) {
     RecordReader reader = new RecordReader(take(blob), 0);
     List<String> found = new ArrayList<>();
     for (RecordView next = reader.next(); next != null; next = reader.next()) {

@@ -1,14 +1,15 @@
 package io.minikafka.broker;
 
 import io.minikafka.Pressure;
+import io.minikafka.broker.data.Session;
 import java.util.ArrayDeque;
 import java.util.Queue;
 
 /** A connection whose thread is the test: what is to run there waits for {@link #run}. */
-final class HandPeer implements Session.Peer {
+public final class HandPeer implements Session.Peer {
   private final Queue<Runnable> tasks = new ArrayDeque<>();
 
-  boolean congested;
+  public boolean congested;
   int slowedDown;
 
   @Override
@@ -27,7 +28,7 @@ final class HandPeer implements Session.Peer {
   }
 
   /** Runs all there is to run, also what comes of it. */
-  void run() {
+  public void run() {
     while (true) {
       Runnable next;
       synchronized (this) {

@@ -1,5 +1,6 @@
 package io.minikafka.broker;
 
+import io.minikafka.broker.api.BufferPool;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.concurrent.atomic.AtomicBoolean;

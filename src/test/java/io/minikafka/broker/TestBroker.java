@@ -4,6 +4,14 @@ import io.minikafka.Caller;
 import io.minikafka.EngineObserver;
 import io.minikafka.PartitionId;
 import io.minikafka.Timers;
+import io.minikafka.broker.api.BrokerIdentity;
+import io.minikafka.broker.api.BrokerLimits;
+import io.minikafka.broker.api.BufferPool;
+import io.minikafka.broker.api.GroupClients;
+import io.minikafka.broker.data.ParkedFetches;
+import io.minikafka.broker.groups.GroupTopics;
+import io.minikafka.broker.topics.TopicAdministration;
+import io.minikafka.broker.wire.RequestDispatcher;
 import io.minikafka.coordinator.Coordinator;
 import io.minikafka.coordinator.CoordinatorSettings;
 import io.minikafka.coordinator.Surroundings;
@@ -13,7 +21,7 @@ import io.minikafka.partition.Partition;
 import io.minikafka.partition.PartitionSettings;
 import io.minikafka.partition.StoreSettings;
 import io.minikafka.protocol.Metadata;
-import io.minikafka.topic.Outcome;
+import io.minikafka.topic.Result;
 import io.minikafka.topic.Topic;
 import io.minikafka.topic.TopicListener;
 import io.minikafka.topic.Topics;
@@ -123,8 +131,8 @@ public final class TestBroker implements AutoCloseable {
   /** Creates a topic. */
   public Topic create(String name, int partitions) throws Exception {
     var outcome = topics.create(name, partitions, List.of(), false).get(10, TimeUnit.SECONDS);
-    if (outcome instanceof Outcome.Refused<?> refused) {
-      throw new AssertionError(refused.error());
+    if (outcome instanceof Result.Refused<?> refused) {
+      throw new AssertionError(refused.refusal());
     }
     return topics.topic(name).orElseThrow();
   }

@@ -2,7 +2,7 @@ package io.minikafka.coordinator;
 
 import io.minikafka.EngineObserver;
 import io.minikafka.PartitionId;
-import io.minikafka.broker.GroupTopics;
+import io.minikafka.broker.groups.GroupTopics;
 import io.minikafka.codec.Bytes;
 import io.minikafka.group.GroupLimits;
 import io.minikafka.log.DirectorySettings;

@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.minikafka.broker.ConnectionDescription;
-import io.minikafka.broker.Connections;
+import io.minikafka.broker.api.ConnectionDescription;
+import io.minikafka.broker.api.Connections;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;

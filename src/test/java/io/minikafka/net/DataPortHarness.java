@@ -2,9 +2,10 @@ package io.minikafka.net;
 
 import io.minikafka.EngineObserver;
 import io.minikafka.HandTimers;
-import io.minikafka.broker.BrokerLimits;
 import io.minikafka.broker.TestBroker;
+import io.minikafka.broker.api.BrokerLimits;
 import io.minikafka.it.BufferLeaks;
+import io.minikafka.net.memory.NetMemory;
 import io.minikafka.partition.FlushPolicy;
 import io.minikafka.topic.Topic;
 import io.netty.util.concurrent.EventExecutor;

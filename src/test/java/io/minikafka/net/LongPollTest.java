@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.minikafka.broker.BrokerLimits;
+import io.minikafka.broker.api.BrokerLimits;
 import io.minikafka.net.WireClient.Answer;
 import io.minikafka.protocol.ErrorCode;
 import io.minikafka.topic.Topic;

@@ -3,7 +3,7 @@ package io.minikafka.net;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.minikafka.broker.BrokerLimits;
+import io.minikafka.broker.api.BrokerLimits;
 import io.minikafka.net.WireClient.Answer;
 import io.minikafka.protocol.ErrorCode;
 import io.minikafka.topic.Topic;

@@ -2,8 +2,9 @@ package io.minikafka.net;
 
 import io.minikafka.EngineObserver;
 import io.minikafka.Timers;
-import io.minikafka.broker.BrokerLimits;
 import io.minikafka.broker.TestBroker;
+import io.minikafka.broker.api.BrokerLimits;
+import io.minikafka.net.memory.NetMemory;
 import io.minikafka.partition.FlushPolicy;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;

@@ -6,13 +6,14 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.minikafka.broker.BufferPool;
+import io.minikafka.broker.api.BufferPool;
 import io.minikafka.codec.Blob;
 import io.minikafka.codec.Bytes;
 import io.minikafka.codec.Chain;
 import io.minikafka.codec.Codec;
 import io.minikafka.codec.Codecs;
 import io.minikafka.it.BufferLeaks;
+import io.minikafka.net.memory.NetMemory;
 import io.minikafka.protocol.ErrorCode;
 import io.minikafka.protocol.Frames;
 import io.minikafka.storage.Disk;

@@ -1,8 +1,8 @@
 package io.minikafka.ops;
 
 import io.minikafka.TopicPartition;
-import io.minikafka.broker.GroupLag;
-import io.minikafka.broker.PartitionLag;
+import io.minikafka.broker.groups.GroupLag;
+import io.minikafka.broker.groups.PartitionLag;
 import io.minikafka.group.CommittedOffset;
 import io.minikafka.group.GroupSummary;
 import java.util.List;

@@ -57,25 +57,25 @@ public final class Fixtures {
     return topics;
   }
 
-  public static <T> T done(CompletableFuture<Outcome<T>> answer) {
+  public static <T> T done(CompletableFuture<Result<T>> answer) {
     return done(now(answer));
   }
 
-  public static <T> T done(Outcome<T> outcome) {
+  public static <T> T done(Result<T> outcome) {
     return switch (outcome) {
-      case Outcome.Done<T>(T value) -> value;
-      case Outcome.Refused<T>(TopicError error) -> fail("refused: " + error);
+      case Result.Done<T>(T value) -> value;
+      case Result.Refused<T>(Refusal error) -> fail("refused: " + error);
     };
   }
 
-  public static TopicError refused(CompletableFuture<? extends Outcome<?>> answer) {
+  public static Refusal refused(CompletableFuture<? extends Result<?>> answer) {
     return refused(now(answer));
   }
 
-  public static TopicError refused(Outcome<?> outcome) {
+  public static Refusal refused(Result<?> outcome) {
     return switch (outcome) {
-      case Outcome.Done<?>(Object value) -> fail("not refused: " + value);
-      case Outcome.Refused<?>(TopicError error) -> error;
+      case Result.Done<?>(Object value) -> fail("not refused: " + value);
+      case Result.Refused<?>(Refusal error) -> error;
     };
   }
 

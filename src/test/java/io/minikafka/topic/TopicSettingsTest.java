@@ -11,9 +11,8 @@ import io.minikafka.partition.CleanupPolicy;
 import io.minikafka.partition.FlushPolicy;
 import io.minikafka.partition.PartitionSettings;
 import io.minikafka.partition.StoreSettings;
-import io.minikafka.protocol.ErrorCode;
+import io.minikafka.topic.Refusal.FieldError;
 import io.minikafka.topic.SettingKey.Unit;
-import io.minikafka.topic.TopicError.FieldError;
 import io.minikafka.topic.TopicSettings.InForce;
 import io.minikafka.topic.TopicSettings.Source;
 import java.util.Arrays;
@@ -59,12 +58,12 @@ class TopicSettingsTest {
     "max.message.bytes, 62914561, 1024 to 62914560 bytes"
   })
   void numberBeyondItsBoundIsRefusedWithBoth(String key, long value, String bounds) {
-    TopicError error =
-        refused(TopicSettings.NONE.with(List.of(SettingChange.set(key, "" + value))));
+    Refusal error = refused(TopicSettings.NONE.with(List.of(SettingChange.set(key, "" + value))));
     String message = "%s is %d, must be %s".formatted(key, value, bounds);
     assertEquals(
-        new TopicError(
-            ErrorCode.INVALID_REQUEST,
+        new Refusal(
+            Refusal.Kind.INVALID,
+            "INVALID_REQUEST",
             message,
             List.of(new FieldError("settings." + key, message))),
         error);
@@ -103,7 +102,7 @@ class TopicSettingsTest {
 
   @Test
   void unknownKeyIsRefusedByNameWithTheKnownOnes() {
-    TopicError error =
+    Refusal error =
         refused(TopicSettings.NONE.with(List.of(SettingChange.set("retention.hours", "1"))));
     assertEquals("settings.retention.hours", error.fields().getFirst().field());
     assertEquals(
@@ -116,7 +115,7 @@ class TopicSettingsTest {
 
   @Test
   void errorRepeatsNoMoreThanTheBeginningOfWhatWasSentAndNoControlCharacters() {
-    TopicError error =
+    Refusal error =
         refused(
             TopicSettings.NONE.with(
                 List.of(SettingChange.set("a\n\u001b" + "b".repeat(5000), ""))));
@@ -126,7 +125,7 @@ class TopicSettingsTest {
 
   @Test
   void everyErrorOfARequestIsNamed() {
-    TopicError error =
+    Refusal error =
         refused(
             TopicSettings.NONE.with(
                 List.of(

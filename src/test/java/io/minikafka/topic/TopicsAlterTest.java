@@ -55,7 +55,7 @@ class TopicsAlterTest {
   void illegalSettingsChangeNothing() {
     create("t", 1);
     Topic before = topics.topic("t").orElseThrow();
-    TopicError error =
+    Refusal error =
         refused(
             topics.alter(
                 "t",
@@ -119,7 +119,7 @@ class TopicsAlterTest {
   void partitionsCannotBeTakenAwayNorGoBeyondTheBound() {
     create("t", 2);
     for (long count : new long[] {1, 2}) {
-      TopicError error = refused(topics.addPartitions("t", count, false));
+      Refusal error = refused(topics.addPartitions("t", count, false));
       assertEquals("partitions", error.fields().getFirst().field());
       assertEquals(
           "partition count %d must be more than the 2 there are; partitions cannot be taken away"
@@ -135,9 +135,9 @@ class TopicsAlterTest {
   void partitionsBeyondALimitAreRefusedNamingIt() {
     stores.limit = 5;
     create("t", 3);
-    TopicError error = refused(topics.addPartitions("t", 6, false));
+    Refusal error = refused(topics.addPartitions("t", 6, false));
     assertEquals(
-        TopicError.of(ErrorCode.LIMIT_REACHED, "6 partitions are more than the limit 5"), error);
+        Refusal.of(ErrorCode.LIMIT_REACHED, "6 partitions are more than the limit 5"), error);
     assertEquals(3, topics.topic("t").orElseThrow().partitions().size());
   }
 }

@@ -85,8 +85,8 @@ class TopicsCrashTest {
               "1 {} 0"),
           step(b -> change(b, b.topics.delete("a", false)), "b", "1 {} 0"));
 
-  private static Outcome<TopicEntry> change(
-      SimBroker broker, CompletableFuture<Outcome<TopicEntry>> answer) {
+  private static Result<TopicEntry> change(
+      SimBroker broker, CompletableFuture<Result<TopicEntry>> answer) {
     return broker.await(answer);
   }
 
@@ -166,7 +166,7 @@ class TopicsCrashTest {
       for (Step step : STORY) {
         possible.add(step.then);
         Object done = step.change.make(broker);
-        if (!(done instanceof Outcome.Done || done instanceof Appended)) {
+        if (!(done instanceof Result.Done || done instanceof Appended)) {
           return Optional.of("not done: " + done);
         }
         possible.removeFirst();
@@ -259,7 +259,7 @@ class TopicsCrashTest {
         continue; // The operation was one of the start.
       }
       for (Step step : STORY) {
-        if (step.change.make(broker) instanceof Outcome.Refused<?>(TopicError error)) {
+        if (step.change.make(broker) instanceof Result.Refused<?>(Refusal error)) {
           if (error.message().contains("shows at the next start")) {
             uncertain++;
             possible.add(acknowledged);
@@ -311,7 +311,7 @@ class TopicsCrashTest {
     SimDisk disk = new SimDisk(FIRST_SEED);
     SimBroker broker = SimBroker.start(disk, 1, 4096);
     long before = disk.operations();
-    TopicError error =
+    Refusal error =
         Fixtures.refused(broker.await(broker.topics.create("t", 10_000, List.of(), false)));
     assertTrue(error.message().contains("4096 files open (ulimit -n)"), error.message());
     assertEquals(before, disk.operations());

@@ -82,8 +82,8 @@ class TopicsDeletionTest {
 
   @Test
   void deletionOfATopicThatIsNotThereIsRefused() {
-    TopicError error = refused(topics.delete("t", false));
-    assertEquals(TopicError.of(ErrorCode.UNKNOWN_TOPIC, "there is no topic 't'"), error);
+    Refusal error = refused(topics.delete("t", false));
+    assertEquals(Refusal.of(ErrorCode.UNKNOWN_TOPIC, "there is no topic 't'"), error);
   }
 
   @Test

@@ -21,7 +21,7 @@ class TopicsOnAFullDiskTest {
     disk.limitFreeBytes(0);
   }
 
-  private Outcome<TopicEntry> alter(String key, String value) {
+  private Result<TopicEntry> alter(String key, String value) {
     return broker.await(
         broker.topics.alter(
             "t", List.of(SettingChange.set(key, value)), /* validateOnly= */ false));
@@ -41,7 +41,7 @@ class TopicsOnAFullDiskTest {
 
   @Test
   void nothingIsCreatedFromTheReserve() {
-    TopicError error = refused(broker.await(broker.topics.create("u", 1, List.of(), false)));
+    Refusal error = refused(broker.await(broker.topics.create("u", 1, List.of(), false)));
 
     assertEquals(ErrorCode.DISK_FULL, error.code());
     assertEquals(Optional.empty(), broker.topics.topic("u"));

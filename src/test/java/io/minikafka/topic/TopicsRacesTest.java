@@ -85,9 +85,9 @@ class TopicsRacesTest {
   /** Once the answer is there nothing may be acknowledged in the topic that was deleted. */
   private void delete(Topics topics, String name) {
     Optional<Topic> old = topics.topic(name);
-    Outcome<TopicEntry> outcome = topics.delete(name, false).join();
+    Result<TopicEntry> outcome = topics.delete(name, false).join();
     boolean deletedOld =
-        outcome instanceof Outcome.Done<TopicEntry>(TopicEntry gone)
+        outcome instanceof Result.Done<TopicEntry>(TopicEntry gone)
             && old.map(topic -> topic.id().equals(gone.id())).orElse(false);
     if (deletedOld) {
       for (Partition partition : old.orElseThrow().partitions()) {

@@ -157,7 +157,7 @@ class TopicsStartTest {
     Topics topics = Fixtures.topics(stores, worker);
     topics.start();
     worker.runAll();
-    CompletableFuture<Outcome<TopicEntry>> deleted = topics.delete("t", false);
+    CompletableFuture<Result<TopicEntry>> deleted = topics.delete("t", false);
     while (topics.topic("t").isPresent()) {
       worker.runNext();
     }
@@ -174,9 +174,9 @@ class TopicsStartTest {
   void writeOfTheCatalogThatFailedBeforeItBeganChangesNothing() {
     Topics topics = started(stores);
     stores.meta.fault = Optional.of(Fault.BEFORE);
-    TopicError error = refused(topics.create("t", 2, List.of(), false));
+    Refusal error = refused(topics.create("t", 2, List.of(), false));
     assertEquals(
-        TopicError.of(
+        Refusal.of(
             ErrorCode.STORAGE_FAILED,
             "the topic catalog could not be written (no luck); nothing was changed"),
         error);
@@ -189,7 +189,7 @@ class TopicsStartTest {
     Topics topics = started(stores);
     done(topics.create("t", 1, List.of(), false));
     stores.meta.fault = Optional.of(Fault.AFTER);
-    TopicError error = refused(topics.create("u", 2, List.of(), false));
+    Refusal error = refused(topics.create("u", 2, List.of(), false));
     assertTrue(error.message().contains("whether the last change holds shows at the next start"));
     assertEquals(Optional.empty(), topics.topic("u"));
     assertEquals(1, stores.open.size());
@@ -220,7 +220,7 @@ class TopicsStartTest {
   void catalogThatSomebodyElseHasChangedIsNotOverwritten() {
     Topics topics = started(stores);
     stores.meta.fault = Optional.of(Fault.LOST_RACE);
-    TopicError error = refused(topics.create("t", 1, List.of(), false));
+    Refusal error = refused(topics.create("t", 1, List.of(), false));
     assertTrue(error.message().contains("somebody else has changed it"), error.message());
     refused(topics.create("t", 1, List.of(), false));
   }

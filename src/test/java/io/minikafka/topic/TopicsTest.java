@@ -18,7 +18,7 @@ import io.minikafka.partition.FlushPolicy;
 import io.minikafka.partition.HandExecutor;
 import io.minikafka.partition.Partition;
 import io.minikafka.protocol.ErrorCode;
-import io.minikafka.topic.TopicError.FieldError;
+import io.minikafka.topic.Refusal.FieldError;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -78,7 +78,7 @@ class TopicsTest {
 
   @Test
   void everyFieldThatIsWrongIsNamedInOneAnswer() {
-    TopicError error =
+    Refusal error =
         refused(topics.create("../x", 0, List.of(SettingChange.set("segment.bytes", "1")), false));
     assertEquals(ErrorCode.INVALID_REQUEST, error.code());
     assertEquals(
@@ -88,21 +88,21 @@ class TopicsTest {
 
   @Test
   void partitionCountBeyondAnIntIsRefusedAndNotTruncated() {
-    TopicError error = refused(topics.create("t", (1L << 32) + 1, List.of(), false));
+    Refusal error = refused(topics.create("t", (1L << 32) + 1, List.of(), false));
     assertEquals("partition count 4294967297 is outside 1 … 10000", error.message());
   }
 
   @Test
   void nameOfATopicThatExistsIsRefused() {
     create("t", 3);
-    TopicError error = refused(topics.create("t", 1, List.of(), false));
-    assertEquals(TopicError.of(ErrorCode.TOPIC_EXISTS, "topic 't' exists already"), error);
+    Refusal error = refused(topics.create("t", 1, List.of(), false));
+    assertEquals(Refusal.of(ErrorCode.TOPIC_EXISTS, "topic 't' exists already"), error);
     assertEquals(3, topics.topic("t").orElseThrow().partitions().size());
   }
 
   @Test
   void clientsCannotCreateTheBrokersTopics() {
-    TopicError error = refused(topics.create("__x", 1, List.of(), false));
+    Refusal error = refused(topics.create("__x", 1, List.of(), false));
     assertEquals("topic names starting with '__' are reserved for the broker", error.message());
   }
 
@@ -110,9 +110,9 @@ class TopicsTest {
   void topicBeyondALimitIsRefusedNamingItAndNothingHalfMadeRemains() {
     stores.limit = 5;
     create("t", 3);
-    TopicError error = refused(topics.create("u", 3, List.of(), false));
+    Refusal error = refused(topics.create("u", 3, List.of(), false));
     assertEquals(
-        TopicError.of(ErrorCode.LIMIT_REACHED, "6 partitions are more than the limit 5"), error);
+        Refusal.of(ErrorCode.LIMIT_REACHED, "6 partitions are more than the limit 5"), error);
     assertEquals(3, stores.open.size());
     assertEquals(1, stores.meta.replacements);
   }
@@ -120,7 +120,7 @@ class TopicsTest {
   @Test
   void partitionThatCannotBeOpenedUndoesTheCreation() {
     stores.failOpenOf = Optional.of(new PartitionId(new UUID(7, 1), 2));
-    TopicError error = refused(topics.create("t", 4, List.of(), false));
+    Refusal error = refused(topics.create("t", 4, List.of(), false));
     assertEquals(ErrorCode.STORAGE_FAILED, error.code());
     assertTrue(error.message().contains("no luck with"), error.message());
     assertEquals(Set.of(), stores.open.keySet());
@@ -171,13 +171,13 @@ class TopicsTest {
     HandExecutor worker = new HandExecutor();
     topics = Fixtures.topics(stores, worker);
     topics.start();
-    CompletableFuture<Outcome<TopicEntry>> created = topics.create("t", 1, List.of(), false);
-    CompletableFuture<Outcome<TopicEntry>> deleted = topics.delete("t", false);
-    CompletableFuture<Outcome<TopicEntry>> other = topics.create("u", 1, List.of(), false);
+    CompletableFuture<Result<TopicEntry>> created = topics.create("t", 1, List.of(), false);
+    CompletableFuture<Result<TopicEntry>> deleted = topics.delete("t", false);
+    CompletableFuture<Result<TopicEntry>> other = topics.create("u", 1, List.of(), false);
     deleted.cancel(false);
     other.cancel(false);
     worker.runAll();
-    assertInstanceOf(Outcome.Done.class, created.join());
+    assertInstanceOf(Result.Done.class, created.join());
     assertEquals(List.of("t"), topics.topics().stream().map(Topic::name).toList());
   }
 
@@ -186,7 +186,7 @@ class TopicsTest {
     HandExecutor worker = new HandExecutor();
     topics = Fixtures.topics(stores, worker);
     CompletableFuture<Void> started = topics.start();
-    List<CompletableFuture<? extends Outcome<?>>> answers =
+    List<CompletableFuture<? extends Result<?>>> answers =
         List.of(
             topics.create("t", 50, List.of(), false),
             topics.alter("t", List.of(SettingChange.set("flush.policy", "commit")), false),
@@ -196,7 +196,7 @@ class TopicsTest {
     CompletableFuture<Void> closed = topics.close();
     worker.runAll();
     started.join();
-    answers.forEach(answer -> assertInstanceOf(Outcome.Done.class, Fixtures.now(answer)));
+    answers.forEach(answer -> assertInstanceOf(Result.Done.class, Fixtures.now(answer)));
     Fixtures.now(closed);
     stores.close();
   }

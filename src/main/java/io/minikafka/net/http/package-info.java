@@ -1,0 +1,5 @@
+/** Connection limits and timeouts of the HTTP port. Runs on its event loops. */
+@NullMarked
+package io.minikafka.net.http;
+
+import org.jspecify.annotations.NullMarked;
