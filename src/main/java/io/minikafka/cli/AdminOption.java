@@ -10,6 +10,9 @@ import io.minikafka.admin.v1.BrokerServiceGrpc;
 import io.minikafka.admin.v1.GroupServiceGrpc;
 import io.minikafka.admin.v1.LogServiceGrpc;
 import io.minikafka.admin.v1.TopicServiceGrpc;
+import io.minikafka.client.Admin;
+import io.minikafka.client.ClientSettings;
+import io.minikafka.client.MinikafkaException;
 import io.minikafka.client.ServerAddress;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -17,6 +20,7 @@ import java.net.NoRouteToHostException;
 import java.net.UnknownHostException;
 import java.nio.channels.UnresolvedAddressException;
 import java.util.Iterator;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import picocli.CommandLine.Option;
@@ -25,6 +29,12 @@ import picocli.CommandLine.Option;
 final class AdminOption {
   /** Enough for all that is said about 10,000 partitions. */
   private static final int MAX_ANSWER_BYTES = 64 << 20;
+
+  private static final int PROBE_MS = 2_000;
+
+  /** The codes with which gRPC reports a peer that does not speak HTTP/2. */
+  private static final Set<Status.Code> DROPPED =
+      Set.of(Status.Code.UNAVAILABLE, Status.Code.INTERNAL, Status.Code.UNKNOWN);
 
   @Option(
       names = "--admin",
@@ -145,6 +155,14 @@ final class AdminOption {
     if (!reason.isEmpty()) {
       return new CallFailedException(description == null ? reason : description, reason, refusal);
     }
+    boolean dropped = !answered && !isOfConnecting(refusal) && DROPPED.contains(status.getCode());
+    if (dropped && isDataPort()) {
+      return new CallFailedException(
+          "%s is the broker's data port; --admin needs its HTTP port (8080 by default)"
+              .formatted(address),
+          CallFailedException.NO_CONNECTION,
+          refusal);
+    }
     return switch (status.getCode()) {
       case UNAVAILABLE -> {
         boolean never = !answered && (refusal.getCause() == null || isOfConnecting(refusal));
@@ -165,6 +183,22 @@ final class AdminOption {
               status.getCode().toString(),
               refusal);
     };
+  }
+
+  /** The data port just drops a gRPC connection, so only a handshake can identify it. */
+  private boolean isDataPort() {
+    ClientSettings settings =
+        ClientSettings.builder(address)
+            .connectTimeoutMs(PROBE_MS)
+            .requestTimeoutMs(PROBE_MS)
+            .outageMs(PROBE_MS)
+            .build();
+    try (Admin probe = Admin.open(settings)) {
+      probe.server();
+      return true;
+    } catch (MinikafkaException e) {
+      return false;
+    }
   }
 
   private String unreachable(StatusRuntimeException refusal) {

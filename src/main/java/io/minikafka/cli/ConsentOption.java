@@ -1,5 +1,6 @@
 package io.minikafka.cli;
 
+import io.minikafka.text.Printable;
 import java.io.Console;
 import java.io.IOException;
 import java.util.Optional;
@@ -37,7 +38,7 @@ final class ConsentOption {
                         spec.commandLine(),
                         "nothing was changed: nobody is there to be asked; --yes %s without asking"
                             .formatted(act)));
-    String answer = console.readLine("%s [y/N] ", question);
+    String answer = console.readLine("%s [y/N] ", Printable.of(question));
     boolean given = "y".equalsIgnoreCase(answer) || "yes".equalsIgnoreCase(answer);
     if (!given) {
       spec.commandLine().getErr().println("nothing was changed");

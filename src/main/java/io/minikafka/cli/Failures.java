@@ -5,6 +5,7 @@ import io.minikafka.client.CommitRefusedException;
 import io.minikafka.client.ConnectionException;
 import io.minikafka.client.MinikafkaException;
 import io.minikafka.client.ServerException;
+import io.minikafka.text.Printable;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -65,12 +66,13 @@ public final class Failures {
 
   /** Nothing is done as long as what it printed has not left the process. */
   private static int run(ParseResult parsed) {
+    CommandLine command = parsed.asCommandLineList().getLast();
+    command.setOut(new LineWriter(command.getOut())).setErr(new LineWriter(command.getErr()));
     int exitCode = new CommandLine.RunLast().execute(parsed);
     if (exitCode != ExitCode.OK) {
       return exitCode;
     }
-    List<CommandLine> said = parsed.asCommandLineList();
-    CommandLine command = said.getLast();
+
     try {
       StandardOutput.check(command.getOut());
     } catch (IOException e) {
@@ -247,12 +249,7 @@ public final class Failures {
         .println(
             json
                 ? object(name, message, reason, code)
-                : command.getColorScheme().errorText(name + ": " + printable(message)));
-  }
-
-  /** Whatever a file or a broker said: one line, and nothing a terminal would obey. */
-  private static String printable(String message) {
-    return message.replaceAll("\\R", " ").replaceAll("\\p{Cntrl}", "?");
+                : command.getColorScheme().errorText(name + ": " + Printable.of(message)));
   }
 
   private static String object(String command, String message, String reason, String code) {

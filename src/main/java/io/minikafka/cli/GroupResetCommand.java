@@ -75,9 +75,12 @@ final class GroupResetCommand implements Change {
   public Integer call() throws IOException {
     GroupServicePlanOffsetResetRequest.Builder request =
         GroupServicePlanOffsetResetRequest.newBuilder().setGroup(group).addAllPartitions(topics);
-    target.target(request);
+    List<String> warnings = new ArrayList<>();
+    target.target(request, warnings::add);
     GroupServicePlanOffsetResetResponse plan =
-        admin.groups(stub -> stub.planOffsetReset(request.build()));
+        admin.groups(stub -> stub.planOffsetReset(request.build())).toBuilder()
+            .addAllWarnings(warnings)
+            .build();
     PrintWriter out = spec.commandLine().getOut();
     output
         .forPeople(spec, !dryRun && !consent.yes)

@@ -2,6 +2,7 @@ package io.minikafka.cli;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonProcessingException;
 import io.minikafka.codec.Bytes;
 import io.minikafka.record.Header;
 import java.io.IOException;
@@ -25,6 +26,14 @@ final class Json {
   }
 
   private Json() {}
+
+  /** Describes a syntax error, without Jackson's advice to programmers. */
+  static String problem(JsonProcessingException e) {
+    return "invalid JSON: "
+        + e.getOriginalMessage()
+            .replaceFirst(
+                "(?s)( \\((start marker|for \\w+ starting|not recognized)|: enable `).*", "");
+  }
 
   /** One object and a line feed. */
   static void line(OutputStream out, Body body) throws IOException {

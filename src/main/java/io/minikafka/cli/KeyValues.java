@@ -1,9 +1,10 @@
 package io.minikafka.cli;
 
+import io.minikafka.text.Units;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
-import java.util.OptionalLong;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 
@@ -25,25 +26,16 @@ final class KeyValues {
         throw new ParameterException(
             spec.commandLine(), "--config is '%s', must be KEY=VALUE".formatted(option));
       }
-      String key = option.substring(0, equals);
-      if (values.put(key, plain(key, option.substring(equals + 1))) != null) {
+      String key = key(option.substring(0, equals));
+      if (values.put(key, Units.normalize(key, option.substring(equals + 1))) != null) {
         throw new ParameterException(spec.commandLine(), "--config %s comes twice".formatted(key));
       }
     }
     return values;
   }
 
-  /** What is no such value stays as it is: the broker knows what it may be. */
-  private static String plain(String key, String value) {
-    if (key.endsWith(".ms")) {
-      return DurationConverter.read(value)
-          .map(time -> String.valueOf(time.toMillis()))
-          .orElse(value);
-    }
-    if (key.endsWith(".bytes")) {
-      OptionalLong bytes = Sizes.read(value);
-      return bytes.isPresent() ? String.valueOf(bytes.getAsLong()) : value;
-    }
-    return value;
+  /** Returns the name of a config as the broker spells it. */
+  static String key(String typed) {
+    return typed.strip().toLowerCase(Locale.ROOT);
   }
 }

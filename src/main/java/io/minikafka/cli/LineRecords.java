@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Makes records of lines, as {@code produce} was told. Immutable. */
@@ -35,7 +36,8 @@ final class LineRecords {
     this.topic = topic;
     this.partition = partition;
     this.key = utf8(key);
-    this.separator = utf8(separator);
+    this.separator =
+        separator == null ? null : utf8(separator.replace("\\t", "\t").replace("\\0", "\0"));
     this.nullValue = utf8(nullValue);
     this.headers = headers;
   }
@@ -44,6 +46,21 @@ final class LineRecords {
   int maxLineBytes() {
     int ofTheFormat = Entry.PLAIN_OVERHEAD_BYTES - Entry.HEADER_BYTES;
     return Entry.MAX_PAYLOAD_BYTES - ofTheFormat + (separator == null ? 0 : separator.length);
+  }
+
+  /** Returns the next record, or null at the end. Keyed input may contain blank lines. */
+  @Nullable ProducerRecord next(LineSource lines) throws IOException {
+    byte[] line = lines.next();
+    while (line != null && isBlank(line)) {
+      line = lines.next();
+    }
+    return line == null ? null : of(line, lines.lines());
+  }
+
+  private boolean isBlank(byte[] line) {
+    return separator != null
+        && indexOf(line, separator) < 0
+        && new String(line, StandardCharsets.UTF_8).isBlank();
   }
 
   /**
@@ -67,24 +84,29 @@ final class LineRecords {
     if (tombstone && recordKey == null) {
       throw new IOException("line %d: a tombstone needs a key".formatted(number));
     }
-    long bytes =
-        BatchBuilder.entryBytes(recordKey, tombstone ? null : value, headers) - Entry.HEADER_BYTES;
+    return of(recordKey, tombstone ? null : value, List.of(), number);
+  }
+
+  /** Builds a record; the headers given as options follow its own. */
+  @SuppressWarnings("NullAway") // A log may hold a record with neither key nor value: copy it too.
+  ProducerRecord of(byte @Nullable [] key, byte @Nullable [] value, List<Header> own, long number)
+      throws IOException {
+    List<Header> all =
+        own.isEmpty() ? headers : Stream.concat(own.stream(), headers.stream()).toList();
+    long bytes = BatchBuilder.entryBytes(key, value, all) - Entry.HEADER_BYTES;
     if (bytes > Entry.MAX_PAYLOAD_BYTES) {
       throw new IOException(
           "line %d makes a record of %d bytes, with its key, its headers and what the format adds; the most is %d (16 MiB)"
               .formatted(number, bytes, Entry.MAX_PAYLOAD_BYTES));
     }
     ProducerRecord record;
-    if (recordKey == null) {
-      record = ProducerRecord.of(topic, value);
+    if (value == null) {
+      record = ProducerRecord.tombstone(topic, key);
     } else {
-      record =
-          tombstone
-              ? ProducerRecord.tombstone(topic, recordKey)
-              : ProducerRecord.of(topic, recordKey, value);
+      record = key == null ? ProducerRecord.of(topic, value) : ProducerRecord.of(topic, key, value);
     }
-    if (!headers.isEmpty()) {
-      record = record.withHeaders(headers);
+    if (!all.isEmpty()) {
+      record = record.withHeaders(all);
     }
     return partition == null ? record : record.inPartition(partition);
   }

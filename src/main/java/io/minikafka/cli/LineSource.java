@@ -1,13 +1,14 @@
 package io.minikafka.cli;
 
 import io.minikafka.record.Entry;
+import io.minikafka.text.TextInput;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Cuts a stream of bytes into lines at {@code \n}, whatever the bytes between are. One thread.
+ * Splits a stream into lines at LF or CRLF, after {@link TextInput#asUtf8}. One thread.
  *
  * <p>In raw mode a line keeps its {@code \n}, so the lines put together are the stream again, byte
  * for byte, also when the last one has none.
@@ -24,8 +25,8 @@ final class LineSource {
   /**
    * @param maxLineBytes a longer line is an error that names it
    */
-  LineSource(InputStream in, boolean raw, int maxLineBytes) {
-    this.in = in;
+  LineSource(InputStream in, boolean raw, int maxLineBytes) throws IOException {
+    this.in = raw ? in : TextInput.asUtf8(in);
     this.raw = raw;
     this.maxLineBytes = maxLineBytes;
   }
@@ -36,12 +37,14 @@ final class LineSource {
     while (true) {
       for (; scanned < to; scanned++) {
         if (buffer[scanned] == '\n') {
-          byte[] line = line(raw ? scanned + 1 : scanned);
+          boolean crlf = scanned > from && buffer[scanned - 1] == '\r';
+          byte[] line = line(raw ? scanned + 1 : crlf ? scanned - 1 : scanned);
           from = scanned + 1;
           return line;
         }
       }
-      if (to - from > maxLineBytes) {
+      // One more byte may be the CR of a line ending.
+      if (to - from > maxLineBytes + 1) {
         throw tooLong();
       }
       int consumed = from;

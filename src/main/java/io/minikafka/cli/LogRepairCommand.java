@@ -68,7 +68,7 @@ final class LogRepairCommand implements Change {
     }
     if (!consent.yes) {
       String plan = words(ask(true), true);
-      output.forPeople(spec, true).ifPresent(to -> to.println(plan));
+      output.forPeople(spec, true).ifPresent(to -> plan.lines().forEach(to::println));
     }
     if (!consent.isGiven(spec, "Repair it so?", "repairs")) {
       return 1;
@@ -93,8 +93,12 @@ final class LogRepairCommand implements Change {
   }
 
   private void print(LogServiceRepairPartitionResponse repair, boolean isPlan) throws IOException {
-    output.print(
-        spec,
+    if (!output.isJson()) {
+      words(repair, isPlan).lines().forEach(spec.commandLine().getOut()::println);
+      return;
+    }
+    Json.line(
+        System.out,
         json -> {
           json.writeStringField("topic", of.topic);
           json.writeNumberField("partition", of.partition);
@@ -111,8 +115,7 @@ final class LogRepairCommand implements Change {
           Json.strings(json, "copies", repair.getCopiesList());
           Json.strings(json, "rewrittenFiles", repair.getRewrittenFilesList());
           Json.strings(json, "removedFiles", repair.getRemovedFilesList());
-        },
-        words(repair, isPlan));
+        });
   }
 
   private String words(LogServiceRepairPartitionResponse repair, boolean isPlan) {

@@ -1,225 +1,163 @@
 package io.minikafka.cli;
 
-import static java.util.stream.Collectors.toCollection;
 
-import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.minikafka.Spelling;
 import io.minikafka.TopicPartition;
 import io.minikafka.admin.v1.PartitionOffset;
+import io.minikafka.text.TextInput;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
+import java.math.BigDecimal;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a file of offsets, either
- *
- * <ul>
- *   <li>lines of {@code topic partition offset}, also with commas between them; empty ones, and
- *       what follows a {@code #}, say nothing; or
- *   <li>what a command printed with {@code --output json}: every object with a topic, a partition
- *       and an offset, wherever it stands. The offset is the field {@code offset}, else {@code
- *       newOffset}, else {@code committedOffset}; without one its partition is left out. Where it
- *       has offsets of several groups, only those of the group that is to be set count.
- * </ul>
+ * Reads the file of {@code group reset --from-file}: a table ({@link OffsetTable}), or the JSON
+ * output of any command. In JSON, every object with a topic, a partition and an offset counts, at
+ * any depth. If the file covers several groups, only the group being reset is read.
  */
 final class OffsetFile {
-  /** More than any reset can be. */
-  private static final int MAX_BYTES = 32 << 20;
-
-  private static final Pattern LINE =
-      Pattern.compile("([^\\s,]+)[\\s,]+(\\d{1,9})[\\s,]+(\\d{1,18})");
+  /** In order of precedence. */
   private static final List<String> OFFSETS = List.of("offset", "newOffset", "committedOffset");
-  private static final JsonFactory FACTORY = new JsonFactory();
 
-  private final String name;
-
-  private final List<Said> said = new ArrayList<>();
+  private OffsetFile() {}
 
   /**
-   * @param group whose it is; "" if that is not said
+   * One partition in the file.
+   *
+   * @param group empty if the file does not say
+   * @param offset null if the file lists the partition without one
    */
-  private record Said(String group, PartitionOffset offset) {}
+  record Row(String group, TopicPartition partition, @Nullable Long offset) {}
 
-  private OffsetFile(String name) {
-    this.name = name;
-  }
+  /** Returns the offsets for {@code group}, and warns of partitions listed without one. */
+  static List<PartitionOffset> read(Path file, String group, Consumer<String> warn)
+      throws IOException {
+    boolean stdin = file.toString().equals("-");
+    String name = stdin ? "standard input" : file.toString();
+    String text = stdin ? TextInput.read(name, System.in) : TextInput.read(file);
+    boolean json = text.stripLeading().startsWith("{") || text.stripLeading().startsWith("[");
+    List<Row> rows = json ? parseJson(name, text) : OffsetTable.parse(name, text);
 
-  /**
-   * @param group that is to be set
-   * @throws IOException if it cannot be read, or says something else; the message is for people
-   */
-  static List<PartitionOffset> read(Path file, String group) throws IOException {
-    if (file.toString().equals("-")) {
-      return read("standard input", System.in, group);
-    }
-    try (InputStream in = Files.newInputStream(file)) {
-      return read(file.toString(), in, group);
-    }
-  }
-
-  /** The same of what was opened. */
-  static List<PartitionOffset> read(String name, InputStream in, String group) throws IOException {
-    byte[] bytes = in.readNBytes(MAX_BYTES + 1);
-    if (bytes.length > MAX_BYTES) {
-      throw new IOException("%s is larger than %d bytes".formatted(name, MAX_BYTES));
-    }
-    String text = new String(bytes, StandardCharsets.UTF_8);
-    OffsetFile read = new OffsetFile(name);
-    if (text.stripLeading().startsWith("{") || text.stripLeading().startsWith("[")) {
-      read.json(text);
-    } else {
-      read.lines(text);
-    }
-    return List.copyOf(read.of(group).values());
-  }
-
-  /** Of several looks there may be different offsets: nobody can choose. */
-  private Map<TopicPartition, PartitionOffset> of(String group) throws IOException {
-    Set<String> groups = said.stream().map(Said::group).collect(toCollection(TreeSet::new));
+    Set<String> groups = new TreeSet<>();
+    rows.stream().filter(row -> row.offset != null).forEach(row -> groups.add(row.group));
     groups.remove("");
     if (groups.size() > 1 && !groups.contains(group)) {
       throw new IOException(
-          "%s has offsets of %d groups, and none of '%s'".formatted(name, groups.size(), group));
+          "%s has offsets for %d groups, but none for '%s'".formatted(name, groups.size(), group));
     }
+    // A single other group is a copy from that group, unless the file also lists this one.
+    if (rows.stream().anyMatch(row -> row.group.equals(group))) {
+      rows.removeIf(row -> !row.group.isEmpty() && !row.group.equals(group));
+    }
+    Map<TopicPartition, PartitionOffset> offsets = merge(name, rows);
+    rows.stream()
+        .map(Row::partition)
+        .filter(partition -> !offsets.containsKey(partition))
+        .distinct()
+        .forEach(skipped -> warn.accept("%s: skipped, no offset in %s".formatted(skipped, name)));
+    return List.copyOf(offsets.values());
+  }
+
+  private static Map<TopicPartition, PartitionOffset> merge(String name, List<Row> rows)
+      throws IOException {
     Map<TopicPartition, PartitionOffset> offsets = new LinkedHashMap<>();
-    for (Said one : said) {
-      if (groups.size() <= 1 || one.group.isEmpty() || one.group.equals(group)) {
-        PartitionOffset offset = one.offset;
-        TopicPartition key = new TopicPartition(offset.getTopic(), offset.getPartition());
-        PartitionOffset before = offsets.putIfAbsent(key, offset);
-        if (before != null && before.getOffset() != offset.getOffset()) {
-          throw new IOException(
-              "%s names two offsets of %s: %d and %d"
-                  .formatted(name, key, before.getOffset(), offset.getOffset()));
-        }
+    for (Row row : rows) {
+      if (row.offset == null) {
+        continue;
+      }
+      PartitionOffset offset =
+          PartitionOffset.newBuilder()
+              .setTopic(row.partition.topic())
+              .setPartition(row.partition.partition())
+              .setOffset(row.offset)
+              .build();
+      PartitionOffset before = offsets.putIfAbsent(row.partition, offset);
+      if (before != null && !before.equals(offset)) {
+        throw new IOException(
+            "%s has two offsets for %s: %d and %d"
+                .formatted(name, row.partition, before.getOffset(), offset.getOffset()));
       }
     }
     if (offsets.isEmpty()) {
-      throw new IOException(name + " names no offset");
+      throw new IOException(name + " contains no offsets");
     }
     return offsets;
   }
 
-  private void lines(String text) throws IOException {
-    int number = 0;
-    for (String line : text.lines().toList()) {
-      number++;
-      int comment = line.indexOf('#');
-      String said = (comment < 0 ? line : line.substring(0, comment)).strip();
-      Matcher matcher = LINE.matcher(said);
-      if (matcher.matches()) {
-        add(
-            "",
-            matcher.group(1),
-            Integer.parseInt(matcher.group(2)),
-            Long.parseLong(matcher.group(3)));
-      } else if (!said.isEmpty()) {
-        throw new IOException(
-            "%s, line %d: '%s' is not 'topic partition offset'"
-                .formatted(name, number, said.substring(0, Math.min(60, said.length()))));
-      }
-    }
-  }
-
-  private void add(String group, String topic, int partition, long offset) {
-    said.add(
-        new Said(
-            group,
-            PartitionOffset.newBuilder()
-                .setTopic(topic)
-                .setPartition(partition)
-                .setOffset(offset)
-                .build()));
-  }
-
-  private void json(String text) throws IOException {
-    try (JsonParser json = FACTORY.createParser(text)) {
+  private static List<Row> parseJson(String name, String text) throws IOException {
+    List<Row> rows = new ArrayList<>();
+    try (JsonParser json = new ObjectMapper().createParser(text)) {
+      json.enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION);
       while (json.nextToken() != null) {
-        value(json, "");
+        collect(json.readValueAsTree(), "", rows);
       }
     } catch (JsonProcessingException e) {
-      // Of some limits it does not say where they were met.
       String line = e.getLocation() == null ? "" : ", line " + e.getLocation().getLineNr();
-      throw new IOException("%s%s: %s".formatted(name, line, e.getOriginalMessage()), e);
+      throw new IOException("%s%s: %s".formatted(name, line, Json.problem(e)), e);
+    } catch (IllegalArgumentException e) {
+      throw new IOException(name + ": " + e.getMessage(), e);
+    }
+    return rows;
+  }
+
+  private static void collect(JsonNode node, String enclosingGroup, List<Row> rows) {
+    String group = node.path("group").isTextual() ? node.path("group").asText() : enclosingGroup;
+    node.forEach(child -> collect(child, group, rows));
+    String field = OFFSETS.stream().filter(node::hasNonNull).findFirst().orElse(null);
+    if (field == null && !(node.has("topic") && node.has("partition"))) {
+      return;
+    }
+    if (!node.path("topic").isTextual()) {
+      throw new IllegalArgumentException("expected a \"topic\" string in %.100s".formatted(node));
+    }
+    String topic = node.path("topic").asText().strip();
+    TopicPartition partition = partition(topic, node.path("partition").asText());
+    if (field == null) {
+      node.fieldNames().forEachRemaining(other -> rejectMisspelling(partition, other));
+      rows.add(new Row(group, partition, null));
+    } else {
+      rows.add(new Row(group, partition, offset(partition, field, node.path(field).asText())));
     }
   }
 
-  /**
-   * Takes one value, whatever it is; objects are looked at when they end.
-   *
-   * @param around the group that it is about, which stands before what is said of it; or ""
-   */
-  private @Nullable Object value(JsonParser json, String around) throws IOException {
-    return switch (json.currentToken()) {
-      case START_OBJECT -> {
-        Map<String, Object> fields = new LinkedHashMap<>();
-        String group = around;
-        while (json.nextToken() != JsonToken.END_OBJECT) {
-          String field = json.currentName();
-          json.nextToken();
-          Object value = value(json, group);
-          if (value != null) {
-            fields.put(field, value);
-          }
-          if (field.equals("group") && value instanceof String named) {
-            group = named;
-          }
-        }
-        object(fields, group);
-        yield null;
-      }
-      case START_ARRAY -> {
-        while (json.nextToken() != JsonToken.END_ARRAY) {
-          value(json, around);
-        }
-        yield null;
-      }
-      case VALUE_STRING -> json.getText();
-      case VALUE_NUMBER_INT, VALUE_NUMBER_FLOAT -> json.getText();
-      default -> null;
-    };
-  }
-
-  private void object(Map<String, Object> fields, String group) throws IOException {
-    Optional<String> said = OFFSETS.stream().filter(fields::containsKey).findFirst();
-    if (said.isPresent() && fields.get("topic") instanceof String topic) {
-      long partition = number(topic, "partition", fields.get("partition"));
-      if (partition > Integer.MAX_VALUE) {
-        throw new IOException("%s: there is no partition %d".formatted(name, partition));
-      }
-      long offset = number(topic, said.get(), fields.get(said.get()));
-      add(group, topic, (int) partition, offset);
+  private static void rejectMisspelling(TopicPartition partition, String field) {
+    String meant = Spelling.nearest(field.toLowerCase(Locale.ROOT), OFFSETS, 2).orElse(field);
+    if (!meant.equals(field)) {
+      throw new IllegalArgumentException(
+          "unknown field '%s' for %s; did you mean %s?".formatted(field, partition, meant));
     }
   }
 
-  /** As programs write it, also those that have large numbers in quotes. */
-  private long number(String topic, String field, @Nullable Object value) throws IOException {
-    if (value instanceof String text) {
-      try {
-        long number = Long.parseLong(text);
-        if (number >= 0 && text.matches("[0-9]+")) {
-          return number;
-        }
-      } catch (NumberFormatException e) {
-        // Told below, as what is less than 0.
-      }
+  static TopicPartition partition(String topic, String text) {
+    return new TopicPartition(
+        topic, (int) number("partition of topic " + topic, text, Integer.MAX_VALUE));
+  }
+
+  static long offset(TopicPartition partition, String field, String text) {
+    return number(field + " of " + partition, text, Long.MAX_VALUE);
+  }
+
+  /** Accepts a spreadsheet's 17.0 and 17,00, but not the ambiguous 17.000 or a rounded 1.2E+11. */
+  private static long number(String what, String text, long max) {
+    String digits = text.strip().replaceFirst("[.,]00?$", "");
+    if (!digits.matches("[0-9]{1,19}")
+        || new BigDecimal(digits).compareTo(BigDecimal.valueOf(max)) > 0) {
+      throw new IllegalArgumentException(
+          "%s is %s, must be an integer of 0 or more, in plain digits"
+              .formatted(what, text.isEmpty() ? "missing" : "'%.60s'".formatted(text)));
     }
-    throw new IOException(
-        "%s: %s of topic %s is %s, must be a whole number, 0 or more"
-            .formatted(name, field, topic, value == null ? "missing" : "'" + value + "'"));
+    return Long.parseLong(digits);
   }
 }

@@ -6,11 +6,11 @@ import io.minikafka.client.Producer;
 import io.minikafka.client.ProducerRecord;
 import io.minikafka.client.ProducerSettings;
 import io.minikafka.record.Header;
+import io.minikafka.text.TextInput;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,6 +41,7 @@ import picocli.CommandLine.Spec;
       "  echo hello | minikafka produce greetings",
       "  minikafka produce access --file access.log --batch 1000",
       "  printf 'ada:1\\nbob:2\\n' | minikafka produce users --key-separator :",
+      "  minikafka consume users --output json | minikafka produce copy --input json",
       "  minikafka produce blobs --raw --file any.bin --partition 0",
       "  minikafka produce access --file access.log --output json"
     })
@@ -54,13 +55,26 @@ final class ProduceCommand implements Change {
       description = "Read this file instead of standard input.")
   @Nullable Path file;
 
+  @Option(
+      names = "--input",
+      paramLabel = "text|json",
+      description =
+          "Input format: text (one record per line) or json (as printed by consume --output json; keeps key, value, headers, timestamp and partition). Default: text.")
+  OutputOption.Kind input = OutputOption.Kind.TEXT;
+
+  @Option(
+      names = "--repartition",
+      description = "With --input json: ignore the partitions in the input and partition by key.")
+  boolean repartition;
+
   @Option(names = "--key", paramLabel = "KEY", description = "The key of every record.")
   @Nullable String key;
 
   @Option(
       names = "--key-separator",
       paramLabel = "TEXT",
-      description = "A line is key, TEXT, value. A line without TEXT is an error.")
+      description =
+          "Split each line into key and value at the first TEXT (\\t is a tab). Blank lines are skipped; any other line without TEXT is an error.")
   @Nullable String keySeparator;
 
   @Option(
@@ -110,7 +124,7 @@ final class ProduceCommand implements Change {
   @Option(
       names = "--raw",
       description =
-          "Keep the line feeds in the values, so that consume --raw gives the same bytes again.")
+          "Keep every byte, including line endings and a byte-order mark, so that consume --raw reproduces the input.")
   boolean raw;
 
   @Mixin OutputOption output;
@@ -121,6 +135,12 @@ final class ProduceCommand implements Change {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
+    if (input == OutputOption.Kind.JSON
+        && (raw || key != null || keySeparator != null || nullValue != null)) {
+      throw new ParameterException(
+          spec.commandLine(),
+          "--input json cannot be combined with --raw, --key, --key-separator or --null-value");
+    }
     ProducerSettings settings = settings();
     LineRecords records =
         new LineRecords(
@@ -135,10 +155,16 @@ final class ProduceCommand implements Change {
     try (InputStream in = open();
         Producer producer = Producer.open(settings)) {
       // An unknown topic is told before the first line is read.
-      checkPartition(producer.partitionCount(topic));
-      LineSource lines = new LineSource(in, raw, records.maxLineBytes());
+      int partitionCount = producer.partitionCount(topic);
+      checkPartition(partitionCount);
       try (ProduceEnd end = new ProduceEnd(producer, () -> interrupted(progress))) {
-        send(lines, records, producer, end, progress);
+        try {
+          send(source(in, records, partitionCount), producer, progress);
+        } finally {
+          producer.flush();
+          end.take();
+          summary(progress);
+        }
       }
     }
     MinikafkaException failure = outcome.failure();
@@ -148,22 +174,27 @@ final class ProduceCommand implements Change {
     return 0;
   }
 
-  private void send(
-      LineSource lines, LineRecords records, Producer producer, ProduceEnd end, Progress progress)
-      throws IOException, InterruptedException {
-    try {
-      for (byte @Nullable [] line = lines.next(); line != null; line = lines.next()) {
-        if (outcome.failure() != null) {
-          break;
-        }
-        ProducerRecord record = records.of(line, lines.lines());
-        producer.send(record, outcome.of(record.value().map(value -> value.length).orElse(0)));
-        outcome.show(progress);
-      }
-    } finally {
-      producer.flush();
-      end.take();
-      summary(progress);
+  /** Returns null at the end of the input. */
+  private interface Source {
+    @Nullable ProducerRecord next() throws IOException;
+  }
+
+  private Source source(InputStream in, LineRecords records, int partitionCount)
+      throws IOException {
+    if (input == OutputOption.Kind.JSON) {
+      boolean keepPartitions = !repartition && partition == null;
+      return new JsonRecords(in, records, keepPartitions ? partitionCount : null)::next;
+    }
+    LineSource lines = new LineSource(in, raw, records.maxLineBytes());
+    return () -> records.next(lines);
+  }
+
+  private void send(Source source, Producer producer, Progress progress) throws IOException {
+    ProducerRecord record = source.next();
+    while (record != null && outcome.failure() == null) {
+      producer.send(record, outcome.of(record.value().map(value -> value.length).orElse(0)));
+      outcome.show(progress);
+      record = source.next();
     }
   }
 
@@ -213,13 +244,7 @@ final class ProduceCommand implements Change {
 
   private InputStream open() throws IOException {
     Path named = namedFile();
-    if (named == null) {
-      return System.in;
-    }
-    if (Files.isDirectory(named)) {
-      throw new IOException(named + " is a directory");
-    }
-    return Files.newInputStream(named);
+    return named == null ? System.in : TextInput.open(named);
   }
 
   private Header header(String text) {

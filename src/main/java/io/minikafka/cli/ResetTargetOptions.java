@@ -7,6 +7,7 @@ import io.minikafka.admin.v1.PartitionOffsets;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -70,15 +71,15 @@ final class ResetTargetOptions {
       names = "--from-file",
       paramLabel = "FILE",
       description =
-          "To the offsets in a file, or on standard input if it is -: lines of 'topic partition"
-              + " offset', or what a command printed with --output json; of a plan or a reset it is"
-              + " the newOffset.")
+          "Reset to the offsets in FILE (- for standard input): CSV rows of [group,]topic,partition,offset"
+              + " with an optional header, or the JSON output of a command (for a plan, its newOffset).")
   @Nullable Path file;
 
   /**
    * @throws IOException if the file cannot be read, or is none
    */
-  void target(GroupServicePlanOffsetResetRequest.Builder request) throws IOException {
+  void target(GroupServicePlanOffsetResetRequest.Builder request, Consumer<String> warn)
+      throws IOException {
     if (earliest) {
       request.setEarliest(Empty.getDefaultInstance());
     }
@@ -109,7 +110,8 @@ final class ResetTargetOptions {
     }
     if (file != null) {
       request.setOffsets(
-          PartitionOffsets.newBuilder().addAllOffsets(OffsetFile.read(file, request.getGroup())));
+          PartitionOffsets.newBuilder()
+              .addAllOffsets(OffsetFile.read(file, request.getGroup(), warn)));
     }
   }
 }

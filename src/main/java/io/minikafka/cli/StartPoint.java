@@ -60,10 +60,10 @@ sealed interface StartPoint {
   final class Converter implements ITypeConverter<StartPoint> {
     @Override
     public StartPoint convert(String text) {
-      if (text.equals("beginning")) {
+      if (text.equalsIgnoreCase("beginning")) {
         return new Beginning();
       }
-      if (text.equals("end")) {
+      if (text.equalsIgnoreCase("end")) {
         return new End();
       }
       if (text.matches("\\d+")) {

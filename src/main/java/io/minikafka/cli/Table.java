@@ -1,5 +1,6 @@
 package io.minikafka.cli;
 
+import io.minikafka.text.Printable;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,13 +11,13 @@ final class Table {
   private final List<List<String>> rows = new ArrayList<>();
 
   Table(String... headings) {
-    rows.add(List.of(headings));
+    row((Object[]) headings);
   }
 
   Table row(Object... cells) {
     List<String> row = new ArrayList<>();
     for (Object cell : cells) {
-      row.add(String.valueOf(cell));
+      row.add(Printable.of(String.valueOf(cell)));
     }
     rows.add(row);
     return this;
@@ -33,7 +34,7 @@ final class Table {
       StringBuilder line = new StringBuilder();
       for (int i = 0; i < columns; i++) {
         String cell = row.get(i);
-        String padding = " ".repeat(widths[i] - cell.length());
+        String padding = " ".repeat(widths[i] - displayWidth(cell));
         line.append(i == 0 ? "" : "  ").append(numeric[i] ? padding + cell : cell + padding);
       }
       out.println(line.toString().stripTrailing());
@@ -41,7 +42,24 @@ final class Table {
   }
 
   private int width(int column) {
-    return rows.stream().mapToInt(row -> row.get(column).length()).max().orElse(0);
+    return rows.stream().mapToInt(row -> displayWidth(row.get(column))).max().orElse(0);
+  }
+
+  /** Combining marks take no terminal column; CJK characters and emoji take two. */
+  private static int displayWidth(String cell) {
+    return cell.codePoints().map(c -> c < 0x300 ? 1 : displayWidth(c)).sum();
+  }
+
+  private static int displayWidth(int c) {
+    if (Character.getType(c) == Character.NON_SPACING_MARK
+        || Character.getType(c) == Character.FORMAT) {
+      return 0;
+    }
+    boolean cjk =
+        (c >= 0x2E80 && c <= 0xA4CF)
+            || (c >= 0xAC00 && c <= 0xD7A3)
+            || (c >= 0xFF01 && c <= 0xFF60);
+    return cjk || Character.isIdeographic(c) || Character.isEmojiPresentation(c) ? 2 : 1;
   }
 
   private boolean isNumeric(int column) {

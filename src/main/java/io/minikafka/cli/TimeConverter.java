@@ -1,5 +1,6 @@
 package io.minikafka.cli;
 
+import io.minikafka.text.Units;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
@@ -25,10 +26,11 @@ final class TimeConverter implements ITypeConverter<Instant> {
   /** Empty if it is no time. What lies before 1970 is 1970: no record is older. */
   static Optional<Instant> read(String text) {
     try {
-      Optional<Duration> ago =
-          DurationConverter.read(text.startsWith("-") ? text.substring(1) : text);
+      Optional<Duration> ago = Units.duration(text.startsWith("-") ? text.substring(1) : text);
       Instant time =
-          ago.isPresent() ? Instant.now().minus(ago.get()) : OffsetDateTime.parse(text).toInstant();
+          ago.isPresent()
+              ? Instant.now().minus(ago.get())
+              : OffsetDateTime.parse(text.strip().replace(' ', 'T')).toInstant();
       return Optional.of(time.isBefore(Instant.EPOCH) ? Instant.EPOCH : time);
     } catch (DateTimeException | ArithmeticException e) {
       return Optional.empty();

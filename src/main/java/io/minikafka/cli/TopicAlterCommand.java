@@ -67,6 +67,7 @@ final class TopicAlterCommand implements Change {
   @Override
   public Integer call() throws IOException {
     Map<String, String> set = KeyValues.parse(config, spec);
+    reset.replaceAll(KeyValues::key);
     boolean settings = !set.isEmpty() || !reset.isEmpty();
     if (settings == (partitions != null)) {
       throw new ParameterException(

@@ -1,9 +1,11 @@
 package io.minikafka.cli;
 
+import io.grpc.Status;
 import io.minikafka.Counted;
 import io.minikafka.Names;
+import io.minikafka.admin.v1.Topic;
 import io.minikafka.admin.v1.TopicServiceCreateRequest;
-import io.minikafka.admin.v1.TopicServiceCreateResponse;
+import io.minikafka.admin.v1.TopicServiceDescribeRequest;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,6 +49,11 @@ final class TopicCreateCommand implements Change {
       })
   List<String> config = new ArrayList<>();
 
+  @Option(
+      names = "--if-not-exists",
+      description = "Succeed without changes if the topic already exists.")
+  boolean ifNotExists;
+
   @Option(names = "--dry-run", description = "Only check; create nothing.")
   boolean dryRun;
 
@@ -68,17 +75,33 @@ final class TopicCreateCommand implements Change {
             .putAllSettings(KeyValues.parse(config, spec))
             .setValidateOnly(dryRun)
             .build();
-    TopicServiceCreateResponse answer = admin.call(stub -> stub.create(request));
+    try {
+      print(admin.call(stub -> stub.create(request)).getTopic(), false);
+    } catch (CallFailedException e) {
+      if (!ifNotExists || e.code() != Status.Code.ALREADY_EXISTS) {
+        throw e;
+      }
+      var describe = TopicServiceDescribeRequest.newBuilder().setName(topic).build();
+      print(admin.call(stub -> stub.describe(describe)).getTopic(), true);
+    }
+    return 0;
+  }
+
+  private void print(Topic result, boolean existed) throws IOException {
+    String size = Counted.of(result.getPartitionCount(), "partition");
+    String created =
+        dryRun
+            ? "would create %s with %s".formatted(topic, size)
+            : "created %s with %s, id %s".formatted(topic, size, result.getId());
     output.print(
         spec,
         json -> {
-          TopicJson.topic(json, answer.getTopic());
+          TopicJson.topic(json, result);
           json.writeBooleanField("dryRun", dryRun);
+          if (ifNotExists) {
+            json.writeBooleanField("existed", existed);
+          }
         },
-        dryRun
-            ? "would create %s with %s".formatted(topic, Counted.of(partitions, "partition"))
-            : "created %s with %s, id %s"
-                .formatted(topic, Counted.of(partitions, "partition"), answer.getTopic().getId()));
-    return 0;
+        existed ? "%s already exists with %s; no changes made".formatted(topic, size) : created);
   }
 }

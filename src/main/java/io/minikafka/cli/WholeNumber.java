@@ -2,6 +2,7 @@ package io.minikafka.cli;
 
 import io.minikafka.Names;
 import io.minikafka.client.ProducerSettings;
+import io.minikafka.text.Units;
 import java.util.regex.Pattern;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
@@ -38,6 +39,14 @@ final class WholeNumber {
         least < -1
             ? "'%s' is no whole number, or too large".formatted(text)
             : "'%s' is no whole number %s".formatted(text, bounds));
+  }
+
+  /** Reads a number of {@code unitMs}, or a duration with its own unit, which is rounded up. */
+  private static long readDuration(String text, long unitMs, long least, long most) {
+    return Units.duration(text)
+        .map(duration -> Math.ceilDiv(duration.toMillis(), unitMs))
+        .filter(count -> count >= least && count <= most)
+        .orElseGet(() -> read(text, least, most));
   }
 
   static final class AnyInteger implements ITypeConverter<Integer> {
@@ -105,7 +114,7 @@ final class WholeNumber {
   static final class LingerMs implements ITypeConverter<Integer> {
     @Override
     public Integer convert(String text) {
-      return (int) read(text, 0, ProducerSettings.MAX_LINGER_MS);
+      return (int) readDuration(text, 1, 0, ProducerSettings.MAX_LINGER_MS);
     }
   }
 
@@ -121,7 +130,7 @@ final class WholeNumber {
   static final class Seconds implements ITypeConverter<Integer> {
     @Override
     public Integer convert(String text) {
-      return (int) read(text, 1, MAX_TIMEOUT_S);
+      return (int) readDuration(text, 1000, 1, MAX_TIMEOUT_S);
     }
   }
 }

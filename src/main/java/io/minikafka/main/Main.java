@@ -3,6 +3,7 @@ package io.minikafka.main;
 import io.minikafka.cli.StandardOutput;
 import io.quarkus.runtime.annotations.QuarkusMain;
 import java.io.PrintWriter;
+import java.util.Optional;
 
 /**
  * Runs one command and exits with its code: 0 done, 1 failed, 2 asked wrongly; {@code serve} exits
@@ -16,6 +17,11 @@ public final class Main {
 
   public static void main(String[] args) {
     PrintWriter err = new PrintWriter(System.err, true, System.err.charset());
+    Optional<String> undecodable = Encoding.argumentError(args);
+    if (undecodable.isPresent()) {
+      err.println("minikafka: " + undecodable.get());
+      System.exit(2);
+    }
     System.exit(
         ServeWords.plainly(args)
             .map(words -> serve(words, err))

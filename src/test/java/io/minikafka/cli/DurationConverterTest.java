@@ -49,14 +49,13 @@ class DurationConverterTest {
           "1w",
           "1.",
           ".5",
-          "1 s",
           "12345678901",
           "30m1h",
           "1h1h",
           "1h30",
           "PT-1H",
           "P",
-          "pt1h"
+          "6M"
         }) {
       TypeConversionException e =
           assertThrows(TypeConversionException.class, () -> converter.convert(wrong));

@@ -16,8 +16,8 @@ import org.junit.jupiter.api.Test;
 
 class LineSourceTest {
   @Test
-  void linesLoseTheirLineFeedAndNothingElse() throws IOException {
-    assertEquals(List.of("a", "", "b\r", "c"), lines("a\n\nb\r\nc", false, 100));
+  void linesLoseTheirLineEndingAndNothingElse() throws IOException {
+    assertEquals(List.of("a", "", "b", "c\rd"), lines("a\n\nb\r\nc\rd", false, 100));
   }
 
   @Test
@@ -48,7 +48,7 @@ class LineSourceTest {
   }
 
   @Test
-  void anEndlessLineIsRefusedBeforeItFillsTheMemory() {
+  void anEndlessLineIsRefusedBeforeItFillsTheMemory() throws IOException {
     InputStream endless =
         new InputStream() {
           @Override

@@ -14,12 +14,14 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class OffsetFileTest {
   @TempDir Path dir;
 
   private List<String> read(String text) throws IOException {
-    return OffsetFile.read(Files.writeString(dir.resolve("f"), text), "g").stream()
+    return OffsetFile.read(Files.writeString(dir.resolve("f"), text), "g", warning -> {}).stream()
         .map(one -> "%s %d %d".formatted(one.getTopic(), one.getPartition(), one.getOffset()))
         .toList();
   }
@@ -77,13 +79,13 @@ class OffsetFileTest {
   @Test
   void objectWithAnOffsetThatIsNoneIsRefused() {
     assertEquals(
-        "f: newOffset of topic t is '1.5', must be a whole number, 0 or more",
+        "f: newOffset of t-0 is '1.5', must be an integer of 0 or more, in plain digits",
         refused("{\"topic\":\"t\",\"partition\":0,\"newOffset\":1.5}"));
     assertEquals(
-        "f: offset of topic t is '-1', must be a whole number, 0 or more",
+        "f: offset of t-0 is '-1', must be an integer of 0 or more, in plain digits",
         refused("{\"topic\":\"t\",\"partition\":0,\"offset\":-1}"));
     assertEquals(
-        "f: partition of topic t is missing, must be a whole number, 0 or more",
+        "f: partition of topic t is missing, must be an integer of 0 or more, in plain digits",
         refused("{\"topic\":\"t\",\"offset\":1}"));
   }
 
@@ -100,7 +102,7 @@ class OffsetFileTest {
   @Test
   void twoOffsetsOfAPartitionAreRefusedAndOneThatIsSaidTwiceIsNot() throws IOException {
     assertEquals(List.of("t 0 1"), read("t 0 1\nt 0 1\n"));
-    assertEquals("f names two offsets of t-0: 1 and 2", refused("t 0 1\nu 0 1\nt 0 2\n"));
+    assertEquals("f has two offsets for t-0: 1 and 2", refused("t 0 1\nu 0 1\nt 0 2\n"));
   }
 
   @Test
@@ -111,24 +113,51 @@ class OffsetFileTest {
         {"group":"%s","partitions":[{"topic":"t","partition":0,"committedOffset":2}]}
         """;
     assertEquals(List.of("t 0 2"), read(two.formatted("g")));
-    assertEquals("f has offsets of 2 groups, and none of 'g'", refused(two.formatted("h")));
+    assertEquals("f has offsets for 2 groups, but none for 'g'", refused(two.formatted("h")));
     assertEquals(
         List.of("t 0 1"),
         read("{\"group\":\"f\",\"topic\":\"t\",\"partition\":0,\"committedOffset\":1}"),
         "who copies from another group says so with the file");
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "t 0,17",
+        "\t\tt 0 17",
+        "t,\t0,\t17",
+        "sep=;\nt;0;17,00;;\n;;;",
+        "\"a#,b\",t,0,17.0",
+        "Note\tTopic\tPartition ID\tNew offset\n\tt\t0\t17",
+        "GROUP  TOPIC  PARTITION  CURRENT-OFFSET  LAG\ng      t      0  17  3\ng  t  1  -  -"
+      })
+  void detectsSeparatorsAndHeaders(String text) throws IOException {
+    assertEquals(List.of("t 0 17"), read(text));
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"t;1;1.000", "t,1,1.2E+11", "t,1,1,234", "t,1,", "\"t,1,5", "t,4294967297,1"})
+  void rejectsAmbiguousRows(String row) {
+    assertEquals("f, line 2", refused("t,0,1\n" + row).substring(0, 9));
+    assertEquals("f, line 2", refused("topic,partition,offset\n" + row).substring(0, 9));
+  }
+
   @Test
   void missingFileIsSaidToBeMissing() {
-    assertThrows(NoSuchFileException.class, () -> OffsetFile.read(dir.resolve("nowhere"), "g"));
+    assertThrows(
+        NoSuchFileException.class,
+        () -> OffsetFile.read(dir.resolve("nowhere"), "g", warning -> {}));
   }
 
   @Test
   void whatIsNeitherIsRefusedByTheLine() {
     assertEquals("f, line 2: 't 0' is not 'topic partition offset'", refused("t 0 1\nt 0\n"));
-    assertEquals("f, line 1: 't 0 -1' is not 'topic partition offset'", refused("t 0 -1"));
-    assertEquals("f names no offset", refused("# nothing\n"));
-    assertEquals("f names no offset", refused("{\"topic\":\"t\"}"));
+    assertEquals(
+        "f, line 1: offset of t-0 is '-1', must be an integer of 0 or more, in plain digits",
+        refused("t 0 -1"));
+    assertEquals("f contains no offsets", refused("# nothing\n"));
+    assertEquals("f contains no offsets", refused("{\"topic\":\"t\"}"));
     assertEquals("f, line 2", refused("{\"topic\":\n}").substring(0, 9));
     assertEquals("f, line 1", refused("{\"topic\"").substring(0, 9));
   }

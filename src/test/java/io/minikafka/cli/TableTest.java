@@ -8,6 +8,13 @@ import org.junit.jupiter.api.Test;
 
 class TableTest {
   @Test
+  void escapedAndWideCellsStayAligned() {
+    StringWriter text = new StringWriter();
+    new Table("NAME", "N").row("a\nb", 1).row("注文", 2).print(new PrintWriter(text, true));
+    assertEquals("NAME  N\na\\nb  1\n注文  2\n", text.toString());
+  }
+
+  @Test
   void columnsAreAsWideAsTheirWidestCellAndNumbersStandToTheRight() {
     StringWriter text = new StringWriter();
     new Table("TOPIC", "RECORDS", "NOTE")
