@@ -33,8 +33,8 @@ import java.util.function.LongFunction;
  * events at a time: its records are one append, and the next burst begins when that was answered.
  * Answers come on whichever thread made them durable.
  *
- * <p><b>Bounds.</b> Those of {@link io.minikafka.group.GroupLimits}; the events that wait are
- * bounded by those who send them, which wait for their answers.
+ * <p><b>Bounds.</b> Those of {@link io.minikafka.group.GroupLimits}; requests are refused while the
+ * mailbox is full.
  */
 public final class Coordinator {
   private static final System.Logger LOG = System.getLogger(Coordinator.class.getName());
@@ -45,6 +45,7 @@ public final class Coordinator {
   private final Mailbox<Mail> mailbox;
   private final StallWatch stalls;
   private final long originNanos;
+  private final long maxQueued;
 
   private final AtomicLong tickets = new AtomicLong();
   private final CompletableFuture<Void> started = new CompletableFuture<>();
@@ -83,6 +84,8 @@ public final class Coordinator {
 
   public Coordinator(CoordinatorSettings settings, Surroundings around) {
     this.around = around;
+    // One request per KiB of the limit; the data port counts the size of large requests.
+    this.maxQueued = Math.max(1024, settings.limits().maxBytes() / 1024);
     this.originNanos = around.timers().nanoTime();
     this.runner = new Runner(settings, around, new Outbox(), this::toMs);
     this.mailbox = new Mailbox<>(around.worker(), around.timers()::nanoTime, runner);
@@ -114,13 +117,19 @@ public final class Coordinator {
    * @param done called once, on any thread; not any more once {@link #disconnected} was told
    */
   public void ask(long connection, LongFunction<GroupEvent> event, Consumer<GroupReply> done) {
+    if (mailbox.depth() >= maxQueued) {
+      done.accept(
+          new GroupReply.Failed(
+              GroupReply.Cause.LOADING, "the group coordinator is overloaded; retry"));
+      return;
+    }
     long ticket = tickets.incrementAndGet();
     post(new Mail.Ask(ticket, connection, event.apply(ticket), done));
   }
 
   /** Topics were created, changed or deleted. */
   public void topicsChanged() {
-    post(new Mail.Tell(new GroupEvent.TopicsChanged(around.topics().view())));
+    post(new Mail.TopicsChanged());
   }
 
   /**

@@ -6,5 +6,11 @@ import io.minikafka.group.GroupLimits;
  * What the coordinator is told.
  *
  * @param sweepIntervalMs between two looks for commits that nobody needs any more
+ * @param maxLoadBytes the most state that is loaded from the offsets log. It exceeds the limit for
+ *     new state, so that groups written under a higher limit still open
  */
-public record CoordinatorSettings(GroupLimits limits, long sweepIntervalMs) {}
+public record CoordinatorSettings(GroupLimits limits, long sweepIntervalMs, long maxLoadBytes) {
+  public CoordinatorSettings(GroupLimits limits, long sweepIntervalMs) {
+    this(limits, sweepIntervalMs, Long.MAX_VALUE);
+  }
+}

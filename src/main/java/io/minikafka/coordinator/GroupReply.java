@@ -24,7 +24,7 @@ public sealed interface GroupReply {
     STORAGE_FAILED,
     /** The broker failed. */
     INTERNAL,
-    /** The offsets log is being read; it may be tried again. */
+    /** The offsets log is being read, or the mailbox is full; the request may be retried. */
     LOADING,
     /** The broker shuts down. */
     SHUTTING_DOWN

@@ -1,7 +1,6 @@
 package io.minikafka.coordinator;
 
 import io.minikafka.codec.Bytes;
-import io.minikafka.group.GroupLimits;
 import io.minikafka.group.GroupRecord;
 import io.minikafka.group.GroupRecord.MemberKey;
 import io.minikafka.group.GroupRecordCodec;
@@ -32,12 +31,14 @@ final class Loader implements Replay.Sink {
   private static final int CHECK_STEP_BYTES = 1 << 20;
 
   private final Groups groups;
+  private final long maxBytes;
   private final boolean withMembers;
   private final Set<MemberKey> leftOut = new LinkedHashSet<>();
   private final List<Status.Missing> missing = new ArrayList<>();
 
-  private Loader(Groups groups, boolean withMembers) {
-    this.groups = groups;
+  private Loader(CoordinatorSettings settings, boolean withMembers) {
+    this.groups = new Groups(settings.limits());
+    this.maxBytes = settings.maxLoadBytes();
     this.withMembers = withMembers;
   }
 
@@ -54,15 +55,15 @@ final class Loader implements Replay.Sink {
    * @return what was read; the time it took is the caller's to fill in
    * @throws IOException if the log cannot be read to its end; the message is for the operator
    */
-  static Result load(Partition offsetsLog, GroupLimits limits, boolean withMembers)
+  static Result load(Partition offsetsLog, CoordinatorSettings settings, boolean withMembers)
       throws IOException {
     try {
-      return new Loader(new Groups(limits), withMembers).load(offsetsLog, false);
+      return new Loader(settings, withMembers).load(offsetsLog, false);
     } catch (Replay.CorruptException e) {
       check(offsetsLog, e);
     }
     try {
-      return new Loader(new Groups(limits), withMembers).load(offsetsLog, true);
+      return new Loader(settings, withMembers).load(offsetsLog, true);
     } catch (Replay.CorruptException e) {
       throw new IOException(
           e.getMessage() + "; a check of all bytes of that log names no damage there", e);
@@ -91,10 +92,15 @@ final class Loader implements Replay.Sink {
   }
 
   @Override
-  public void replay(Bytes key, Optional<Bytes> value) {
+  public void replay(Bytes key, Optional<Bytes> value) throws IOException {
     GroupRecord record = GroupRecordCodec.read(key.buffer(), value.map(Bytes::buffer));
     if (withMembers || !(record.key() instanceof MemberKey member)) {
       groups.replay(record);
+      if (groups.memoryBytes() > maxBytes) {
+        throw new IOException(
+            "the groups in the offsets log need more than %d bytes of memory; increase the heap"
+                .formatted(maxBytes));
+      }
     } else if (value.isPresent()) {
       leftOut.add(member);
     } else {

@@ -20,6 +20,9 @@ sealed interface Mail {
   /** Something has happened that nobody waits for an answer to. */
   record Tell(GroupEvent event) implements Mail {}
 
+  /** Topics changed. It carries no view, because each queued view would copy all topics. */
+  record TopicsChanged() implements Mail {}
+
   /** A deadline has come. */
   record Due() implements Mail {}
 

@@ -30,7 +30,7 @@ final class OffsetsLog {
   private static final int BUFFER_BYTES = 64 << 10;
 
   /** A buffer that has grown beyond it is not kept. */
-  private static final int KEPT_BUFFER_BYTES = 4 << 20;
+  private static final int KEPT_BUFFER_BYTES = 1 << 20;
 
   /** From here on a batch is large. */
   private static final int LARGE_BYTES = 8 << 20;

@@ -1,7 +1,6 @@
 package io.minikafka.coordinator;
 
 import io.minikafka.group.GroupEvent;
-import io.minikafka.group.GroupLimits;
 import io.minikafka.group.GroupRecord;
 import io.minikafka.group.GroupRecord.MemberKey;
 import io.minikafka.group.Groups;
@@ -34,13 +33,13 @@ record Opening(Groups groups, List<Step> steps, Status.Loaded loaded, long nowMs
    */
   static Opening of(
       Partition offsetsLog,
-      GroupLimits limits,
+      CoordinatorSettings settings,
       Surroundings around,
       Optional<Groups.Run> run,
       LongUnaryOperator toMs)
       throws IOException {
     long began = around.timers().nanoTime();
-    Loader.Result result = Loader.load(offsetsLog, limits, true);
+    Loader.Result result = Loader.load(offsetsLog, settings, true);
     try {
       return open(result, around, run, began, toMs);
     } catch (RuntimeException e) {
@@ -52,7 +51,7 @@ record Opening(Groups groups, List<Step> steps, Status.Loaded loaded, long nowMs
           "what is left of the damaged offsets log contradicts itself; its members must join again",
           e);
     }
-    return open(Loader.load(offsetsLog, limits, false), around, run, began, toMs);
+    return open(Loader.load(offsetsLog, settings, false), around, run, began, toMs);
   }
 
   private static Opening open(

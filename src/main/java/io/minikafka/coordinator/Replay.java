@@ -46,7 +46,7 @@ final class Replay {
      * @param value empty for a tombstone
      * @throws MalformedException if this build does not know what it says
      */
-    void replay(Bytes key, Optional<Bytes> value);
+    void replay(Bytes key, Optional<Bytes> value) throws IOException;
 
     /** A range of offsets is missing: what the log said there is not known. */
     void missing(Damage damage);

@@ -20,6 +20,9 @@ final class Round {
   /** Partitions that were committed. */
   int commits;
 
+  /** Offsets in the responses that wait for the end of the burst. */
+  int fetchedOffsets;
+
   /** Whether the rules were asked anything. */
   boolean stepped;
 

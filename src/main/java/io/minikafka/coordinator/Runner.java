@@ -4,9 +4,11 @@ import io.minikafka.coordinator.GroupReply.Cause;
 import io.minikafka.coordinator.GroupReply.Failed;
 import io.minikafka.coordinator.OffsetsLog.Durable;
 import io.minikafka.coordinator.OffsetsLog.NotDurable;
+import io.minikafka.group.Answer;
 import io.minikafka.group.GroupEvent;
 import io.minikafka.group.GroupRecord;
 import io.minikafka.group.GroupRecordCodec;
+import io.minikafka.group.GroupResult;
 import io.minikafka.group.Groups;
 import io.minikafka.group.Step;
 import io.minikafka.partition.Partition;
@@ -34,6 +36,9 @@ import org.jspecify.annotations.Nullable;
 final class Runner implements Mailbox.Handler<Mail> {
   /** No more events are taken into a burst whose records have so many bytes. */
   static final int BURST_BYTES = 512 << 10;
+
+  /** A burst also ends when its responses hold this many offsets. */
+  private static final int BURST_OFFSETS = 8192;
 
   /** Before the log is read once more. */
   static final long RETRY_MS = 2_000;
@@ -123,7 +128,9 @@ final class Runner implements Mailbox.Handler<Mail> {
   }
 
   private boolean isFull(Round round) {
-    return round.loaded != null || (log != null && log.gatheredBytes() >= BURST_BYTES);
+    return round.loaded != null
+        || round.fetchedOffsets >= BURST_OFFSETS
+        || (log != null && log.gatheredBytes() >= BURST_BYTES);
   }
 
   private boolean isServing() {
@@ -143,6 +150,8 @@ final class Runner implements Mailbox.Handler<Mail> {
           step(event, atNanos, round);
         }
       }
+      case Mail.TopicsChanged changed ->
+          take(new Mail.Tell(new GroupEvent.TopicsChanged(around.topics().view())), atNanos, round);
       case Mail.Due due -> {
         if (isServing()) {
           deadline.rang();
@@ -229,7 +238,12 @@ final class Runner implements Mailbox.Handler<Mail> {
         round.commits++;
       }
     }
-    round.answers.addAll(step.answers());
+    for (Answer answer : step.answers()) {
+      round.answers.add(answer);
+      if (answer.result() instanceof GroupResult.Offsets fetched) {
+        round.fetchedOffsets += fetched.offsets().size();
+      }
+    }
     round.news.addAll(step.news());
     round.nextDeadlineMs = step.nextDeadlineMs();
     round.stepped = true;
@@ -369,7 +383,7 @@ final class Runner implements Mailbox.Handler<Mail> {
     }
     Opening opening;
     try {
-      opening = Opening.of(partition, settings.limits(), around, noRoom.run(), toMs);
+      opening = Opening.of(partition, settings, around, noRoom.run(), toMs);
     } catch (IOException e) {
       unavailable(String.valueOf(e.getMessage()));
       return;
@@ -393,6 +407,13 @@ final class Runner implements Mailbox.Handler<Mail> {
     status = new Status.Serving(loaded);
     around.observer().onGroupsLoaded(loaded.records(), loaded.bytes(), loaded.nanos());
     LOG.log(Level.DEBUG, loaded::inWords);
+    if (groups.memoryBytes() > settings.limits().maxBytes()) {
+      LOG.log(
+          Level.WARNING,
+          "Groups use {0} bytes, above their limit of {1}. New members and offsets are refused until groups are deleted or the heap is increased",
+          groups.memoryBytes(),
+          settings.limits().maxBytes());
+    }
     sweepLater();
     attempted();
   }

@@ -65,6 +65,7 @@ final class Balance {
       }
     }
     group.targets = targets;
+    group.reservedPartitions = targets.size();
     group.recount();
     return moved;
   }
@@ -116,7 +117,7 @@ final class Balance {
     group
         .history
         .begin(group.generation(), group.reasons, group.seated(), moved, turn.nowMs, turn.wallMs)
-        .ifPresent(ended -> turn.tell(new GroupNews.Rebalanced(group.name, ended)));
+        .ifPresent(ended -> completed(group, ended));
     group.reasons.clear();
     group.rebalanceDue = false;
     group.touched.addAll(group.members.values());
@@ -247,12 +248,18 @@ final class Balance {
     }
     group.touched.clear();
     if (group.settled()) {
-      group
-          .history
-          .settle(turn.nowMs)
-          .ifPresent(ended -> turn.tell(new GroupNews.Rebalanced(group.name, ended)));
+      group.history.settle(turn.nowMs).ifPresent(ended -> completed(group, ended));
     }
+    if (group.joining.isEmpty()) {
+      group.reservedPartitions = group.targets.size();
+    }
+    turn.table.reserve(group);
     turn.table.dropIfBare(group);
+  }
+
+  private void completed(Group group, Rebalance rebalance) {
+    turn.table.historyChanged(group.history);
+    turn.tell(new GroupNews.Rebalanced(group.name, rebalance));
   }
 
   private static Holding holding(Member member, PartitionId partition) {

@@ -122,7 +122,8 @@ final class Checks {
         : Optional.of(
             new Refused(
                 GroupError.LIMIT_REACHED,
-                "bytes of all groups: the limit is %d".formatted(table.limits.maxBytes())));
+                "group memory limit of %d bytes reached; delete unused groups, or increase the heap and minikafka.group.max-bytes"
+                    .formatted(table.limits.maxBytes())));
   }
 
   /** The group of that name; if there is none, the request has been answered. */

@@ -102,20 +102,36 @@ final class Departures {
       dismiss(member, Checks.unknown(member.group.name, member.id()));
       removeSeated(member, EndReason.EXPIRED, "'s session was over");
     } else if (member.isLive() && !member.held && member.earliestLetGoMs() <= turn.nowMs) {
-      expel(member);
+      expel(member, " did not let go in time and was expelled");
     } else {
       new Heartbeats(turn).waited(member);
     }
     turn.table.deadlines.watch(member);
   }
 
+  /** Removes every member and refuses the waiting joins. */
+  void evictAll(Group group, Refused why) {
+    turn.begin(group);
+    group.joining.values().forEach(join -> turn.answer(join.ticket(), why));
+    group.joining.clear();
+    String reason = " was evicted (%s)".formatted(why.message());
+    for (Member member : List.copyOf(group.members.values())) {
+      if (member.isLive() && !member.owned.isEmpty()) {
+        expel(member, reason);
+      } else if (member.hasSeat()) {
+        dismiss(member, Checks.unknown(group.name, member.id()));
+        removeSeated(member, EndReason.EXPIRED, reason);
+      }
+    }
+  }
+
   /** It is a member no more, but what it has stays its own until its session is over. */
-  private void expel(Member member) {
+  private void expel(Member member, String reason) {
     Group group = member.group;
     turn.write(member.saved.in(MemberState.GONE));
     dismiss(member, Checks.whyGone(member));
     member.told = null;
-    group.reasons.add(member.title() + " did not let go in time and was expelled");
+    group.reasons.add(member.title() + reason);
     forgetReplaced(group, member.saved.instance());
   }
 

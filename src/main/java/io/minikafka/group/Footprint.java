@@ -7,11 +7,12 @@ import java.util.List;
  * that what was added can be taken away again. Stateless.
  */
 final class Footprint {
-  private static final int GROUP_BYTES = 1_000;
+  private static final int GROUP_BYTES = 1_200;
   private static final int MEMBER_BYTES = 1_000;
-  private static final int OWNED_BYTES = 200;
+  private static final int OWNED_BYTES = 280;
   private static final int COMMIT_BYTES = 160;
   private static final int STRING_BYTES = 60;
+  private static final int REBALANCE_BYTES = 120;
 
   private Footprint() {}
 
@@ -20,20 +21,25 @@ final class Footprint {
   }
 
   static long of(GroupRecord.Member member) {
-    return ofMember(member.topics()) + (long) OWNED_BYTES * member.owned().size();
+    return ofMember(member.topics()) + ofPartitions(member.owned().size());
+  }
+
+  /** Of assigning this many partitions; 0 for a negative count. */
+  static long ofPartitions(long count) {
+    return OWNED_BYTES * Math.max(0, count);
+  }
+
+  static long ofRebalance(Rebalance rebalance) {
+    return REBALANCE_BYTES + ofTexts(rebalance.reasons());
   }
 
   /** Of one that owns nothing yet. */
   static long ofMember(List<String> topics) {
-    return MEMBER_BYTES + ofTopics(topics);
+    return MEMBER_BYTES + ofTexts(topics);
   }
 
-  private static long ofTopics(List<String> topics) {
-    long bytes = 0;
-    for (String topic : topics) {
-      bytes += of(topic);
-    }
-    return bytes;
+  private static long ofTexts(List<String> texts) {
+    return texts.stream().mapToLong(Footprint::of).sum();
   }
 
   static long of(CommittedOffset commit) {
@@ -49,6 +55,10 @@ final class Footprint {
   }
 
   private static long of(String text) {
-    return text.isEmpty() ? 0 : STRING_BYTES + (long) text.length();
+    if (text.isEmpty()) {
+      return 0;
+    }
+    // The JVM stores Latin-1 text in one byte per character and other text in two.
+    return STRING_BYTES + text.length() * (text.chars().allMatch(c -> c < 256) ? 1L : 2L);
   }
 }

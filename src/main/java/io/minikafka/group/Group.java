@@ -4,6 +4,7 @@ import io.minikafka.PartitionId;
 import io.minikafka.group.GroupRecord.Owned;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -38,7 +39,7 @@ final class Group extends Timed {
   final ByPartition<ResetOffset> resets = new ByPartition<>();
 
   /** Who owns a partition: the one owner it has. */
-  private final Map<PartitionId, Member> owners = new HashMap<>();
+  private Map<PartitionId, Member> owners = new HashMap<>();
 
   /** The member that sits in an instance's seat. */
   private final Map<String, Member> seats = new HashMap<>();
@@ -74,6 +75,12 @@ final class Group extends Timed {
   final List<String> reasons = new ArrayList<>();
 
   final History history;
+
+  /** The partitions that memory is reserved for: those of {@link #subscribedTopics}. */
+  long reservedPartitions;
+
+  /** The value of {@link #pendingBytes} that the table last counted. */
+  long reservedBytes;
 
   Group(String name, int maxRebalances) {
     this.name = name;
@@ -122,6 +129,30 @@ final class Group extends Timed {
 
   boolean settled() {
     return awaited == 0;
+  }
+
+  /** The topics of current and joining members. */
+  Set<String> subscribedTopics() {
+    Set<String> topics = new HashSet<>();
+    members.values().stream()
+        .filter(Member::hasSeat)
+        .forEach(member -> topics.addAll(member.saved.topics()));
+    joining.values().forEach(join -> topics.addAll(join.topics()));
+    return topics;
+  }
+
+  /** The memory promised to waiting joins and unowned partitions, which have no record yet. */
+  long pendingBytes() {
+    long bytes = Footprint.ofPartitions(reservedPartitions - owners.size());
+    for (Joining join : joining.values()) {
+      bytes += Footprint.ofMember(join.topics());
+    }
+    return bytes;
+  }
+
+  /** The additional memory needed to assign this many partitions in total. */
+  long growthFor(long partitions) {
+    return Footprint.ofPartitions(partitions - Math.max(reservedPartitions, owners.size()));
   }
 
   /** Whether nothing would be lost with it. */
@@ -205,6 +236,10 @@ final class Group extends Timed {
     leaveSeat(member);
     member.removed = true;
     member.owned.keySet().forEach(partition -> disown(partition, member));
+    if (members.isEmpty()) {
+      // A hash table never shrinks, and empty groups are kept for days.
+      owners = new HashMap<>();
+    }
   }
 
   private void leaveSeat(Member member) {

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -30,8 +31,13 @@ final class GroupTable {
   /** Number of the last opening in the log, 0 before the first. Written by apply only. */
   long opening;
 
-  /** What all of it takes of the heap, {@link Footprint}. Written by apply only. */
+  /** What all of it takes of the heap, {@link Footprint}, reservations included. */
   private long bytes;
+
+  /** The size of each rebalance history, least recently changed first. */
+  private final LinkedHashMap<History, Long> histories = new LinkedHashMap<>();
+
+  private long historyBytes;
 
   /** Member ids made since the opening. */
   long idsMade;
@@ -65,6 +71,33 @@ final class GroupTable {
       group.memberBytes += more;
     }
     dropIfBare(group);
+  }
+
+  long bytes() {
+    return bytes;
+  }
+
+  /** Updates the memory reserved for the group. */
+  void reserve(Group group) {
+    long pending = group.pendingBytes();
+    bytes += pending - group.reservedBytes;
+    group.reservedBytes = pending;
+  }
+
+  void historyChanged(History history) {
+    long size = history.bytes();
+    historyBytes += size - histories.getOrDefault(history, 0L);
+    histories.putLast(history, size);
+  }
+
+  /** Histories are only diagnostics: they get an eighth of the limit, and only if it is free. */
+  void trimHistories() {
+    while (!histories.isEmpty()
+        && historyBytes > Math.min(limits.maxBytes() / 8, limits.maxBytes() - bytes)) {
+      Map.Entry<History, Long> oldest = histories.pollFirstEntry();
+      oldest.getKey().clear();
+      historyBytes -= oldest.getValue();
+    }
   }
 
   /**

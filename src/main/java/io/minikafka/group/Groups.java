@@ -81,6 +81,7 @@ public final class Groups {
       new TopicRules(turn).dropGone(group);
       group.members.values().forEach(member -> revive(member, nowMs));
       Balance.retarget(group, topics);
+      table.reserve(group);
       if (group.wouldGrantTwice()) {
         turn.begin(group).reasons.add("topics changed while the broker was down");
       }
@@ -157,7 +158,13 @@ public final class Groups {
   private Step finished(Turn turn) {
     // Finishing one group touches no other.
     List.copyOf(turn.begun()).forEach(group -> new Balance(turn).finish(group));
+    table.trimHistories();
     return turn.done();
+  }
+
+  /** The estimated heap use of offsets and members. */
+  public long memoryBytes() {
+    return table.bytes();
   }
 
   /** For groups that go on where these are given up. */

@@ -70,6 +70,15 @@ final class History {
     return Optional.of(done);
   }
 
+  /** The memory that the completed rebalances take. */
+  long bytes() {
+    return ended.stream().mapToLong(Footprint::ofRebalance).sum();
+  }
+
+  void clear() {
+    ended.clear();
+  }
+
   /** Newest first, the one under way included. */
   List<Rebalance> all() {
     List<Rebalance> all = new ArrayList<>();

@@ -1,8 +1,10 @@
 package io.minikafka.group;
 
 import io.minikafka.group.GroupResult.Refused;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** JoinGroup of both versions: who may come in, and when. */
 final class Joins {
@@ -36,7 +38,7 @@ final class Joins {
     long more = Footprint.ofMember(join.topics()) - before;
     long members = turn.table.group(join.group()).map(group -> group.memberBytes).orElse(0L);
     refusal =
-        Checks.memory(turn.table, join.group(), more)
+        Checks.memory(turn.table, join.group(), more + assignmentGrowth(join))
             .or(() -> more <= 0 ? Optional.empty() : Checks.oneBatch("members", members + more));
     if (Checks.refused(turn, join.ticket(), refusal)) {
       return;
@@ -49,6 +51,17 @@ final class Joins {
     } else {
       fromNew(join);
     }
+  }
+
+  /** The memory for the partitions that the join adds to its group. */
+  private long assignmentGrowth(GroupEvent.Join join) {
+    Optional<Group> group = turn.table.group(join.group());
+    Set<String> topics = new HashSet<>(join.topics());
+    group.ifPresent(found -> topics.addAll(found.subscribedTopics()));
+    long partitions = turn.table.topics.partitionCount(topics);
+    return group
+        .map(found -> found.growthFor(partitions))
+        .orElse(Footprint.ofPartitions(partitions));
   }
 
   private void fromKnown(Member member, GroupEvent.Join join) {
@@ -169,6 +182,7 @@ final class Joins {
   /** Lets the join wait for others, unless it must not. */
   private void gather(Group group, Joining joining, boolean atOnce) {
     group.joining.put(joining.member(), joining);
+    group.reservedPartitions = turn.table.topics.partitionCount(group.subscribedTopics());
     if (atOnce || limits.joinWindowMs() == 0) {
       group.rebalanceDue = true;
     } else if (group.windowEndsAtMs == Long.MAX_VALUE) {

@@ -6,9 +6,11 @@ import io.minikafka.group.GroupResult.FetchedOffset;
 import io.minikafka.group.GroupResult.PartOutcome;
 import io.minikafka.group.GroupResult.Refused;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 
 /** Commits and what becomes of them: only an owner's count, and all parts of one or none [I25]. */
 final class OffsetRules {
@@ -71,8 +73,11 @@ final class OffsetRules {
   /** How much more memory the commits take than those in their place. */
   private long growth(GroupEvent.Commit commit) {
     long bytes = 0;
-    for (CommitPart part : commit.parts()) {
-      bytes += growth(commit.group(), part.partition(), part.metadata());
+    Set<PartitionId> seen = new HashSet<>();
+    for (CommitPart part : commit.parts().reversed()) {
+      if (seen.add(part.partition())) {
+        bytes += growth(commit.group(), part.partition(), part.metadata());
+      }
     }
     return bytes;
   }

@@ -109,7 +109,7 @@ final class ResetRules {
               .formatted(set.group(), generation, set.generation().getAsLong()));
     }
     refusal =
-        Checks.memory(turn.table, set.group(), growth(set))
+        Checks.memory(turn.table, set.group(), growth(found, set))
             .or(() -> Checks.oneBatch("a reset", written(found, set)));
     if (refusal.isPresent()) {
       return refusal;
@@ -143,11 +143,18 @@ final class ResetRules {
     return bytes;
   }
 
-  /** At most: what was committed is kept for an undo. */
-  private static long growth(GroupEvent.SetOffsets set) {
+  /** The old commits become undo data, which replaces that of the previous reset. */
+  private static long growth(Optional<Group> found, GroupEvent.SetOffsets set) {
     long bytes = 0;
     for (OffsetChange change : set.changes()) {
-      bytes += 2 * Footprint.ofCommit(change.metadata());
+      if (isChange(change)) {
+        bytes += Footprint.ofCommit(change.metadata()) + Footprint.ofCommit("");
+      }
+    }
+    if (found.isPresent()) {
+      for (PartitionId partition : found.get().resets.partitions()) {
+        bytes -= Footprint.of(found.get().resets.of(partition).orElseThrow());
+      }
     }
     return bytes;
   }

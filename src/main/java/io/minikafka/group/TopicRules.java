@@ -41,6 +41,20 @@ final class TopicRules {
               turn.begin(group).reasons.add(change);
             }
           });
+      reserveOrEvict(group);
+    }
+  }
+
+  /** Evicts the members of a group whose topics outgrew the limit. Their next join is told why. */
+  private void reserveOrEvict(Group group) {
+    long partitions = turn.table.topics.partitionCount(group.subscribedTopics());
+    Optional<GroupResult.Refused> refusal =
+        Checks.memory(turn.table, group.name, group.growthFor(partitions));
+    if (refusal.isPresent()) {
+      new Departures(turn).evictAll(group, refusal.get());
+    } else {
+      group.reservedPartitions = partitions;
+      turn.table.reserve(group);
     }
   }
 

@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 
 /** Which topics there are. Immutable; any thread. */
@@ -48,6 +49,15 @@ public final class TopicsView {
 
   public Optional<TopicView> withId(UUID id) {
     return Optional.ofNullable(byId.get(id));
+  }
+
+  /** The number of assignable partitions in these topics. */
+  long partitionCount(Set<String> topics) {
+    return topics.stream()
+        .flatMap(name -> named(name).stream())
+        .filter(topic -> !topic.internal())
+        .mapToLong(TopicView::partitions)
+        .sum();
   }
 
   /** Whether members can own the partition and commit to it. */

@@ -82,7 +82,9 @@ class MillionCommitsTest {
 
   private static String replayed(Life life) throws IOException {
     long began = System.nanoTime();
-    Status.Loaded loaded = Loader.load(life.offsetsLog(), GroupLimits.DEFAULTS, true).loaded();
+    Status.Loaded loaded =
+        Loader.load(life.offsetsLog(), new CoordinatorSettings(GroupLimits.DEFAULTS, 1), true)
+            .loaded();
     assertEquals(GROUPS, loaded.groups());
     return "%.2f MiB, %d records, read in %.3f s"
         .formatted(bytes(life) / 1048576.0, loaded.records(), (System.nanoTime() - began) / 1e9);

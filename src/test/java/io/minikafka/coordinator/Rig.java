@@ -159,12 +159,15 @@ final class Rig {
   }
 
   Rig(MemoryStore store, FakeTopics topics) {
+    this(store, topics, new CoordinatorSettings(GroupLimits.DEFAULTS, 600_000));
+  }
+
+  Rig(MemoryStore store, FakeTopics topics, CoordinatorSettings settings) {
     this.store = store;
     this.topics = topics;
     this.coordinator =
         new Coordinator(
-            new CoordinatorSettings(GroupLimits.DEFAULTS, 600_000),
-            new Surroundings(TestLog.CLOCK, timers, worker, topics, observed));
+            settings, new Surroundings(TestLog.CLOCK, timers, worker, topics, observed));
   }
 
   /** A coordinator that serves, over a log that is durable at once. */
