@@ -42,10 +42,7 @@ public final class LocalDisk implements Disk {
   /** One at a time: who finds a directory there may rely on its name being durable. */
   private static final Object CREATING = new Object();
 
-  /** How this system says that there is no room: Java reports errors only as text, translated. */
-  private static final List<String> NO_ROOM =
-      Stream.concat(Stream.of("No space left on device", "quota exceeded"), wordsOfFullDevice())
-          .toList();
+  static { Errno.loadTranslations(); }
 
   @Override
   public DiskFile open(Path file, Mode mode) throws IOException {
@@ -177,7 +174,12 @@ public final class LocalDisk implements Disk {
 
   @Override
   public long usableBytes(Path directory) throws IOException {
-    return Files.getFileStore(directory).getUsableSpace();
+    // Appends call this. File makes one system call but reports a failure as 0; FileStore throws,
+// but parses the mount table first.
+long bytes = directory.toFile().getUsableSpace();
+return bytes > 0 ? bytes : Files.getFileStore(directory).getUsableSpace(); }
+
+@Override public long totalBytes(Path directory) { return directory.toFile().getTotalSpace();
   }
 
   @Override
@@ -221,24 +223,14 @@ public final class LocalDisk implements Disk {
     }
   }
 
-  /** What the device that is always full answers; nothing where there is none. */
-  private static Stream<String> wordsOfFullDevice() {
-    try (FileChannel full = FileChannel.open(Path.of("/dev/full"), StandardOpenOption.WRITE)) {
-      full.write(ByteBuffer.allocate(1));
-      return Stream.empty();
-    } catch (NoSuchFileException | AccessDeniedException e) {
-      return Stream.empty();
-    } catch (IOException e) {
-      return Stream.ofNullable(e.getMessage());
-    }
-  }
+
 
   static IOException classify(Path path, IOException e) {
     String message = String.valueOf(e.getMessage());
-    if (NO_ROOM.stream().anyMatch(message::contains)) {
+    if (Errno.ENOSPC.caused(e) || Errno.EDQUOT.caused(e)) {
       return new DiskFullException(path + ": " + message, e);
     }
-    if (message.contains("Too many open files")) {
+    if (Errno.EMFILE.caused(e) || Errno.ENFILE.caused(e)) {
       return new OpenFileLimitException(path + ": " + message, e);
     }
     return e;

@@ -349,7 +349,9 @@ public final class SimDisk implements Disk {
   }
 
   @Override
-  public long usableBytes(Path directory) {
+  public long totalBytes(Path directory) { return capacityBytes; }
+
+@Override public long usableBytes(Path directory) {
     alive();
     return Math.max(0, capacityBytes - usedBytes);
   }

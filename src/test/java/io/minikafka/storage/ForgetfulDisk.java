@@ -153,7 +153,9 @@ final class ForgetfulDisk implements Disk {
   }
 
   @Override
-  public long usableBytes(Path directory) {
+  public long totalBytes(Path directory) { return Long.MAX_VALUE; }
+
+@Override public long usableBytes(Path directory) {
     return Long.MAX_VALUE;
   }
 

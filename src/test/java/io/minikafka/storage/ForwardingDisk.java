@@ -64,7 +64,9 @@ public abstract class ForwardingDisk implements Disk {
   }
 
   @Override
-  public long usableBytes(Path directory) throws IOException {
+  public long totalBytes(Path directory) throws IOException { return disk.totalBytes(directory); }
+
+@Override public long usableBytes(Path directory) throws IOException {
     return disk.usableBytes(directory);
   }
 

@@ -16,7 +16,8 @@ final class Probe {
     switch (args[0]) {
       case "lock" -> lock(disk, file);
       case "open" -> open(disk, file);
-      default -> throw new IllegalArgumentException(args[0]);
+      case "classify" -> say(LocalDisk.classify(file, new IOException(args[2])).getClass().getSimpleName());
+default -> throw new IllegalArgumentException(args[0]);
     }
   }
 
@@ -57,7 +58,8 @@ final class Probe {
   static Process start(List<String> prefix, String what, Path file) throws IOException {
     List<String> command = new ArrayList<>(prefix);
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.add("-XX:TieredStopAtLevel=1");
+    command.add("--enable-native-access=ALL-UNNAMED");
+command.add("-XX:TieredStopAtLevel=1");
     command.addAll(List.of("-cp", "target/classes:target/test-classes"));
     command.addAll(List.of(Probe.class.getName(), what, file.toString()));
     return new ProcessBuilder(command).redirectErrorStream(true).start();
