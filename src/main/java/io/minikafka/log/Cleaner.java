@@ -97,7 +97,12 @@ final class Cleaner {
     } catch (IOException | RuntimeException | Error e) {
       failed(log, e);
     }
-    if (bytes == Compaction.DONE) {
+    if (log != null && bytes == Compaction.PASS_DONE) {
+      // Back of the queue: a log with many keys must not starve the others, such as the offsets
+      // log.
+      request(log);
+    }
+    if (bytes == Compaction.DONE || bytes == Compaction.PASS_DONE) {
       another();
       return;
     }

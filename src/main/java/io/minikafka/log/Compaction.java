@@ -30,6 +30,9 @@ final class Compaction {
   /** What {@link #step} says when nothing is left. */
   static final long DONE = -1;
 
+  /** Returned by {@link #step} between two passes, when the key table is empty. */
+  static final long PASS_DONE = -2;
+
   // Constant.
   private final OpenLog log;
   private final CompactionBuffers buffers;
@@ -86,8 +89,24 @@ final class Compaction {
     }
     boolean due =
         (dirty > 0 && dirty >= cleanup.minDirtyRatio() * all)
-            || (all > 0 && history.hasDue(nowMs, cleanup.deleteRetentionMs()));
+            || (all > 0 && history.hasDue(nowMs, cleanup.deleteRetentionMs()))
+            || exceedsMaxLag(segments, history, cleanup, nowMs);
     return due ? Optional.of(new Compaction(log, history, segments, buffers)) : Optional.empty();
+  }
+
+  /** Whether the oldest record that no compaction has seen is older than the maximum lag. */
+  private static boolean exceedsMaxLag(
+      List<SealedSegment> segments, CompactionHistory history, Cleanup cleanup, long nowMs)
+      throws IOException {
+    if (cleanup.maxLagMs() == Long.MAX_VALUE) {
+      return false;
+    }
+    for (SealedSegment segment : segments) {
+      if (segment.nextOffset() > history.cleanTo()) {
+        return segment.indexes().firstAppendTime() <= nowMs - cleanup.maxLagMs();
+      }
+    }
+    return false;
   }
 
   /** From the oldest on, until one is not safe on disk or too young. */
@@ -133,16 +152,12 @@ final class Compaction {
   }
 
   private NewestOffsets beginPass() {
-    long offsets = 0;
-    for (SealedSegment segment : segments) {
-      offsets += Math.max(0, segment.nextOffset() - Math.max(segment.baseOffset(), cleanTo()));
-    }
     mapped = 0;
     mappedTo = cleanTo();
     full = false;
     leftFrom = Long.MAX_VALUE;
     survivors = Optional.empty();
-    return new NewestOffsets(budgetBytes, offsets);
+    return new NewestOffsets(budgetBytes);
   }
 
   private long cleanTo() {
@@ -152,10 +167,10 @@ final class Compaction {
   /**
    * Does a little.
    *
-   * @return bytes that were read and written, or {@link #DONE}
+   * @return bytes that were read and written, {@link #PASS_DONE} or {@link #DONE}
    */
   long step() throws IOException {
-    if (log.isClosed() || log.state().isOffline()) {
+    if (log.isClosed() || log.state().isOffline() || !log.settings().cleanup().compacts()) {
       return DONE;
     }
     if (survivors.isEmpty()) {
@@ -352,6 +367,6 @@ final class Compaction {
     }
     segments = cleanable(log, cleanup, log.context().wallClock().millis());
     newest = beginPass();
-    return 0;
+    return PASS_DONE;
   }
 }

@@ -19,6 +19,8 @@ final class HotBlocks {
   /** When each block was last touched; 0 is never. Grows with the file. */
   private volatile @Nullable AtomicIntegerArray stamps;
 
+  private volatile int lastStamp;
+
   HotBlocks(ByteClock clock) {
     this.clock = clock;
   }
@@ -28,10 +30,18 @@ final class HotBlocks {
       return;
     }
     int now = clock.advance(bytes);
+    lastStamp = now;
     int last = (position + bytes - 1) / BLOCK_BYTES;
     AtomicIntegerArray array = room(last + 1);
     for (int block = position / BLOCK_BYTES; block <= last; block++) {
       array.setPlain(block, now);
+    }
+  }
+
+  /** Frees the stamps once none is recent, so that old segments cost no memory here. */
+  void releaseIfCold() {
+    if (!clock.isRecent(lastStamp)) {
+      stamps = null;
     }
   }
 

@@ -29,6 +29,7 @@ final class IndexFiles {
   private final Supplier<LogRules> rules;
   private final Supplier<DamageRanges> damage;
   private final BiConsumer<Segment, List<DamageRange>> onDamage;
+  private final OpenSegments cache;
 
   /**
    * @param intervalBytes the index interval of the moment
@@ -42,7 +43,9 @@ final class IndexFiles {
       IntSupplier intervalBytes,
       Supplier<LogRules> rules,
       Supplier<DamageRanges> damage,
-      BiConsumer<Segment, List<DamageRange>> onDamage) {
+      BiConsumer<Segment, List<DamageRange>> onDamage,
+      OpenSegments cache) {
+    this.cache = cache;
     this.disk = disk;
     this.directory = directory;
     this.intervalBytes = intervalBytes;
@@ -66,6 +69,11 @@ final class IndexFiles {
       }
     }
     return rebuild(segment);
+  }
+
+  /** Counts indexes that were just loaded or rebuilt against the cache limit. */
+  void loaded(SealedSegment segment) {
+    cache.used(segment);
   }
 
   boolean isDamaged(SealedSegment segment) {

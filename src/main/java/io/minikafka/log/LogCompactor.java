@@ -32,7 +32,7 @@ final class LogCompactor {
   }
 
   /**
-   * Begins a compaction if one is due.
+   * Begins a compaction if one is due, or resumes one that is between two passes.
    *
    * @param buffers for it alone, until it ends
    */
@@ -41,6 +41,9 @@ final class LogCompactor {
     try {
       if (stopped) {
         return false;
+      }
+      if (running.isPresent()) {
+        return true;
       }
       CompactionHistory known = history;
       if (known == null && log.settings().cleanup().compacts()) {

@@ -31,6 +31,8 @@ record LogContext(
     Checkpoints checkpoints,
     Cleaner cleaner,
     Reserve reserve,
+    FreeSpace freeSpace,
+    ActiveIndexes activeIndexes,
     OpenSegments openSegments,
     BatchWriter batchWriter,
     Unflushed unflushed,

@@ -132,7 +132,8 @@ public final class LogDirectory implements PartitionStores {
       Surroundings around,
       Disk.DiskLock lock,
       CheckpointFile checkpointFile,
-      CheckpointFile.Loaded loaded) {
+      CheckpointFile.Loaded loaded)
+      throws IOException {
     this.data = data;
     this.disk = around.disk();
     this.lock = lock;
@@ -185,7 +186,9 @@ public final class LogDirectory implements PartitionStores {
             checkpointer,
             cleaner,
             reserve,
-            new OpenSegments(settings.openSealedSegments(), settings.indexCacheBytes()),
+            new FreeSpace(disk, data, settings.reservedDiskBytes()),
+            new ActiveIndexes(settings.indexCacheBytes() / 2),
+            new OpenSegments(settings.openSealedSegments(), settings.indexCacheBytes() / 2),
             new BatchWriter(),
             new Unflushed(settings.unflushedBytes()),
             new ByteClock(settings.hotBytes()),

@@ -1,12 +1,14 @@
 package io.minikafka.log;
 
 import io.minikafka.partition.FlushPolicy;
+import io.minikafka.storage.OpenFileLimitException;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Moves the durable offset of a log, and sees to it that unforced bytes do not stay so for longer
@@ -34,6 +36,9 @@ final class LogFlusher implements GroupCommitter.Forceable {
 
   /** Guarded by {@link #lock}: sealed segments have become durable by the force under way. */
   private boolean forcedSealed;
+
+  /** Guarded by {@link #lock}. */
+  private @Nullable IOException failure;
 
   private final Runnable onSealedForced;
 
@@ -123,6 +128,18 @@ final class LogFlusher implements GroupCommitter.Forceable {
     log.context().checkpoints().soon();
   }
 
+  /** Fsyncs on the calling thread. A failure is fatal, as it is on a flush thread. */
+  void forceNow() throws IOException {
+    try {
+      force();
+    } catch (OpenFileLimitException e) {
+      request(1);
+    } catch (IOException e) {
+      log.context().committer().fail(toString(), e);
+      throw e;
+    }
+  }
+
   /** Without a lock held. */
   void tell(long durable) {
     if (durable >= 0) {
@@ -159,6 +176,22 @@ final class LogFlusher implements GroupCommitter.Forceable {
    * @return the new durable offset, or −1 if it did not rise
    */
   private long forceLocked() throws IOException {
+    // A second thread can get here before the log is offline, and a repeated fsync may falsely
+    // succeed.
+    if (failure != null) {
+      throw failure;
+    }
+    try {
+      return forceFiles();
+    } catch (OpenFileLimitException e) {
+      throw e;
+    } catch (IOException e) {
+      failure = e;
+      throw e;
+    }
+  }
+
+  private long forceFiles() throws IOException {
     // Read before the state: what is counted after it is not covered by this force.
     long covered = counted.get();
     LogState taken = log.state();

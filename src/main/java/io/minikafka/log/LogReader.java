@@ -288,10 +288,7 @@ final class LogReader {
   /** −1 if finding it out would need the disk. */
   private static int approximatePosition(Segment segment, long offset) {
     return switch (segment) {
-      case ActiveSegment active -> {
-        OffsetIndex index = active.indexes().offsets();
-        yield index.positionOrZero(index.floorByOffset(offset));
-      }
+      case ActiveSegment active -> active.indexes().offsets().nearbyPosition(offset);
       case SealedSegment sealed -> sealed.approximatePosition(offset);
     };
   }

@@ -232,6 +232,7 @@ final class LogScrub implements LogCheck {
       current.check.lost().forEach(gap -> found.add(new Finding.Skipped(gap.from(), gap.to())));
     }
     cursor = current.view.nextOffset();
+    log.used(segment);
     letGo();
   }
 

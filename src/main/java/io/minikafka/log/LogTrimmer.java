@@ -16,6 +16,9 @@ import java.util.OptionalLong;
  * in its place.
  */
 final class LogTrimmer {
+  /** With tiny segments, every append would otherwise wait for a checkpoint. */
+  private static final int MIN_OVERDUE_BYTES = 1 << 20;
+
   private final OpenLog log;
 
   LogTrimmer(OpenLog log) {
@@ -63,15 +66,27 @@ final class LogTrimmer {
         || (!sealed.isEmpty() && sealed.getFirst().nextOffset() <= now.start());
   }
 
-  /** Whether the oldest segment is more than is to be kept: looked at after each append. */
+  /** Whether size retention can delete the oldest segment now. */
   boolean isDue() {
-    long retentionBytes = log.settings().retentionBytes();
     LogState.Content content = log.state().content();
-    if (retentionBytes < 0 || content.sealed().isEmpty() || !log.settings().cleanup().deletes()) {
-      return false;
+    return excessBytes(content) >= 0 && content.sealed().getFirst().isForced();
+  }
+
+  /** Whether size retention lags by a whole segment, so that appends must wait for it. */
+  boolean isOverdue() {
+    return excessBytes(log.state().content())
+        >= Math.max(log.settings().segmentBytes(), MIN_OVERDUE_BYTES);
+  }
+
+  /** Bytes appended since the oldest segment became surplus; negative if it is still retained. */
+  private long excessBytes(LogState.Content content) {
+    StoreSettings settings = log.settings();
+    if (settings.retentionBytes() < 0
+        || content.sealed().isEmpty()
+        || !settings.cleanup().deletes()) {
+      return -1;
     }
-    SealedSegment oldest = content.sealed().getFirst();
-    return oldest.isForced() && content.bytes() - oldest.bytes() >= retentionBytes;
+    return content.bytes() - content.sealed().getFirst().bytes() - settings.retentionBytes();
   }
 
   /**
@@ -203,12 +218,12 @@ final class LogTrimmer {
       }
       // It is rolled by age first, unless it is full before.
       case ActiveSegment active ->
-          settings.segmentMs() == Long.MAX_VALUE
+          settings.rollMs() == Long.MAX_VALUE
               ? OptionalLong.empty()
               : OptionalLong.of(
                   Math.max(
                       expiry(now.content().lastAppendTime(), settings),
-                      plus(active.firstAppendTime(), settings.segmentMs())));
+                      plus(active.firstAppendTime(), settings.rollMs())));
     };
   }
 

@@ -227,7 +227,7 @@ final class LogWriter {
 
   private boolean isAged(ActiveSegment active, long nowMs) {
     long first = active.firstAppendTime();
-    return first != Long.MIN_VALUE && nowMs - first >= log.settings().segmentMs();
+    return first != Long.MIN_VALUE && nowMs - first >= log.settings().rollMs();
   }
 
   /** Nothing may be written in an epoch that a crash could forget. */

@@ -1,58 +1,46 @@
 package io.minikafka.log;
 
 /**
- * The newest offset of each key, in a bounded room: 24 bytes for each of so many slots, of which
- * three quarters are used. Keys are known by their {@link KeyDigest}. One thread.
+ * The newest offset of each key, by {@link KeyDigest}. Grows with the distinct keys up to a memory
+ * limit, at which a key takes 32 bytes. It is split into shards that grow separately, so growing
+ * never needs a second copy of the table or one large array. One thread.
  */
 final class NewestOffsets {
   /** Two words of digest and the offset. */
   static final int SLOT_BYTES = 24;
 
   private static final int STRIDE = 3;
+  private static final int MIN_SHARD_BYTES = 256 << 10;
+  private static final int MAX_SHARDS = 256;
+  private static final int MIN_SLOTS = 2;
 
-  /** Slots are counted in an int, and lie in one array. */
-  private static final int MOST_SLOTS = Integer.MAX_VALUE / STRIDE - 8;
+  /** Slots of digest and offset + 1, with linear probing; 0 marks a free slot. */
+  private final long[][] shards;
 
-  /** Digest and offset + 1; an offset of 0 stands in a slot nobody took. */
-  private final long[] words;
+  private final int[] keys;
+  private final int maxSlots;
 
-  private final int slots;
-  private final int mostKeys;
-  private int keys;
-
-  /**
-   * @param budgetBytes not exceeded, but for room for one key
-   * @param expectedKeys more room than these need is not taken
-   */
-  NewestOffsets(long budgetBytes, long expectedKeys) {
-    long wanted = expectedKeys > Long.MAX_VALUE / 4 ? Long.MAX_VALUE : expectedKeys * 4 / 3 + 2;
-    long bounded = Math.min(budgetBytes / SLOT_BYTES, MOST_SLOTS);
-    slots = (int) Math.max(2, Math.min(wanted, bounded));
-    mostKeys = Math.max(1, (int) (slots * 3L / 4));
-    words = new long[slots * STRIDE];
-  }
-
-  void clear() {
-    java.util.Arrays.fill(words, 0);
-    keys = 0;
-  }
-
-  int keys() {
-    return keys;
+  NewestOffsets(long budgetBytes) {
+    int count = Math.clamp(budgetBytes / MIN_SHARD_BYTES, 1, MAX_SHARDS);
+    maxSlots = Math.clamp(budgetBytes / count / SLOT_BYTES, MIN_SLOTS, 1 << 26);
+    shards = new long[count][MIN_SLOTS * STRIDE];
+    keys = new int[count];
   }
 
   /**
-   * Notes that the key of a digest has a record at an offset above all noted before.
+   * Records an offset that is above all earlier ones.
    *
-   * @return false if there is no room for another key; nothing was noted then
+   * @return false if the key is new and the table is full
    */
   boolean note(KeyDigest digest, long offset) {
-    int at = find(digest);
+    int shard = shardOf(digest);
+    long[] words = shards[shard];
+    int at = find(words, digest.high(), digest.low());
     if (words[at + 2] == 0) {
-      if (keys == mostKeys) {
-        return false;
+      if (keys[shard] >= words.length / STRIDE * 3 / 4) {
+        return grow(shard) && note(digest, offset);
       }
-      keys++;
+      keys[shard]++;
       words[at] = digest.high();
       words[at + 1] = digest.low();
     }
@@ -62,20 +50,35 @@ final class NewestOffsets {
 
   /** The newest offset that was noted for the key; −1 if none was. */
   long newest(KeyDigest digest) {
-    return words[find(digest) + 2] - 1;
+    long[] words = shards[shardOf(digest)];
+    return words[find(words, digest.high(), digest.low()) + 2] - 1;
+  }
+
+  private int shardOf(KeyDigest digest) {
+    return (int) Math.unsignedMultiplyHigh(digest.high(), shards.length);
+  }
+
+  private boolean grow(int shard) {
+    long[] old = shards[shard];
+    if (old.length == maxSlots * STRIDE) {
+      return false;
+    }
+    long[] words = new long[Math.min(2 * old.length, maxSlots * STRIDE)];
+    for (int at = 0; at < old.length; at += STRIDE) {
+      if (old[at + 2] != 0) {
+        System.arraycopy(old, at, words, find(words, old[at], old[at + 1]), STRIDE);
+      }
+    }
+    shards[shard] = words;
+    return true;
   }
 
   /** The slot of the key, or the free one that it would get. */
-  private int find(KeyDigest digest) {
-    long high = digest.high();
-    long low = digest.low();
-    int slot = (int) Long.remainderUnsigned(low, slots);
-    while (true) {
-      int at = slot * STRIDE;
-      if (words[at + 2] == 0 || (words[at] == high && words[at + 1] == low)) {
-        return at;
-      }
-      slot = slot + 1 == slots ? 0 : slot + 1;
+  private static int find(long[] words, long high, long low) {
+    int at = (int) Math.unsignedMultiplyHigh(low, words.length / STRIDE) * STRIDE;
+    while (words[at + 2] != 0 && (words[at] != high || words[at + 1] != low)) {
+      at = at + STRIDE == words.length ? 0 : at + STRIDE;
     }
+    return at;
   }
 }

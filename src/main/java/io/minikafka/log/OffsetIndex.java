@@ -20,6 +20,8 @@ final class OffsetIndex {
   /** What a lookup says when nothing is at or below: begin at position 0. */
   static final int BEFORE_FIRST = -1;
 
+  private static final int NEARBY_BYTES = 128 << 10;
+
   private final long baseOffset;
 
   // Written only by the one who adds, in this order; published by count.
@@ -82,6 +84,23 @@ final class OffsetIndex {
   /** Position of the pair, 0 for {@link #BEFORE_FIRST}. */
   int positionOrZero(int ordinal) {
     return ordinal < 0 ? 0 : position(ordinal);
+  }
+
+  /** A position shortly before an offset; −1 if the index is too sparse there to give one. */
+  int nearbyPosition(long offset) {
+    int floor = floorByOffset(offset);
+    int position = positionOrZero(floor);
+    boolean exact = offset == (floor < 0 ? baseOffset : offset(floor));
+    return exact || floor + 1 >= count || position(floor + 1) - position <= NEARBY_BYTES
+        ? position
+        : -1;
+  }
+
+  /** A copy with at most {@code limit} pairs, spread over the segment. */
+  OffsetIndex sampled(int limit) {
+    OffsetIndex copy = new OffsetIndex(baseOffset);
+    Sampling.ordinals(count, this::position, limit).forEach(i -> copy.add(offset(i), position(i)));
+    return copy;
   }
 
   /** Bytes of memory it holds, about. */

@@ -91,7 +91,8 @@ final class OpenLog {
             () -> settings().indexIntervalBytes(),
             this::rules,
             () -> state().damage(),
-            damage::add);
+            damage::add,
+            context.openSegments());
     this.durableEpoch = recovered.epoch() - 1;
     this.wanted = recovered.epoch() > 1;
     this.durableStart = recovered.start();
@@ -292,6 +293,14 @@ final class OpenLog {
   void used(Segment segment) {
     if (segment instanceof SealedSegment sealed) {
       context.openSegments().used(sealed);
+    }
+  }
+
+  /** Counts the indexes of the active segment against the memory limit. */
+  void accountActiveIndexes() {
+    ActiveSegment active = state.content().active();
+    if (active != null) {
+      context.activeIndexes().update(id, active.indexes());
     }
   }
 

@@ -12,6 +12,8 @@ import java.util.Map;
  * the reader is done. Any thread.
  */
 final class OpenSegments {
+  private static final int SPARSE_BYTES = 16 << 10;
+
   private final int maxSegments;
   private final long maxIndexBytes;
 
@@ -54,6 +56,14 @@ final class OpenSegments {
 
   /** By the holder of the lock. The one used last stays, whatever its size. */
   private List<SealedSegment> evict() {
+    // Shrink first: a reader of many partitions would otherwise reload an index for every fetch.
+    for (Map.Entry<SealedSegment, Integer> cached : segments.entrySet()) {
+      if (indexBytes <= maxIndexBytes) {
+        break;
+      }
+      int bytes = cached.getKey().shrinkIndexesTo(SPARSE_BYTES);
+      indexBytes += bytes - cached.setValue(bytes);
+    }
     List<SealedSegment> victims = new ArrayList<>();
     Iterator<Map.Entry<SealedSegment, Integer>> eldest = segments.entrySet().iterator();
     while ((segments.size() > maxSegments || indexBytes > maxIndexBytes) && segments.size() > 1) {

@@ -55,13 +55,14 @@ final class PartitionLog implements PartitionStore {
   PartitionLog(OpenLog log, Runnable onClosed) {
     this.log = log;
     this.writer = new LogWriter(log);
-    this.flusher = new LogFlusher(log, this::compactSoon);
+    this.flusher = new LogFlusher(log, this::onSealedForced);
     this.compactor = new LogCompactor(log);
     this.repair = new LogRepair(log, writer, flusher, compactor);
     this.reader = new LogReader(log);
     this.times = new LogTimes(log);
     this.trimmer = new LogTrimmer(log);
     this.onClosed = onClosed;
+    log.accountActiveIndexes();
   }
 
   OpenLog openLog() {
@@ -75,25 +76,45 @@ final class PartitionLog implements PartitionStore {
 
   @Override
   public boolean appendMayBlock(int bytes) {
-    return writer.mayBlock(bytes);
+    return writer.mayBlock(bytes) || trimmer.isOverdue();
   }
 
   @Override
   public void append(List<StampedBatch> batches) throws IOException {
-    List<SealedSegment> sealed = writer.append(batches);
+
     long bytes = 0;
     for (StampedBatch batch : batches) {
       bytes += batch.bytes();
     }
+    if (trimmer.isOverdue()) {
+      // Back-pressure: the page cache takes appends faster than old segments can be deleted.
+      flusher.forceNow();
+      retain();
+    }
+    StoreSettings settings = log.settings();
+    if (!settings.internal() && !log.state().isOffline()) {
+      log.context().freeSpace().claim(bytes);
+    }
+    List<SealedSegment> sealed = writer.append(batches);
+    log.accountActiveIndexes();
     flusher.written(bytes);
     rolled(sealed);
-    if (trimmer.isDue()) {
-      retainSoon();
+    if (!sealed.isEmpty()
+        && settings.flushPolicy() != FlushPolicy.COMMIT
+        && settings.removesRecords()) {
+      // Retention and compaction work only on durable segments.
+      flusher.request(1);
     }
+    retainIfDue();
   }
 
-  private void retainSoon() {
-    if (retaining.compareAndSet(false, true)) {
+  private void onSealedForced() {
+    compactSoon();
+    retainIfDue();
+  }
+
+  private void retainIfDue() {
+    if (trimmer.isDue() && retaining.compareAndSet(false, true)) {
       log.context()
           .worker()
           .execute(
@@ -235,6 +256,7 @@ final class PartitionLog implements PartitionStore {
       rolled(sealed);
       flusher.request(1);
     }
+    log.state().content().sealed().forEach(segment -> segment.hotBlocks().releaseIfCold());
     return trimmer.announce(nowMs);
   }
 
@@ -299,6 +321,7 @@ final class PartitionLog implements PartitionStore {
 
   private void letGo() {
     LogState last = log.state();
+    log.context().activeIndexes().remove(log.id());
     ActiveSegment active = last.content().active();
     if (active != null) {
       if (!last.isOffline()) {

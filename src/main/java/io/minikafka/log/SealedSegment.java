@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A segment that grows no more. Descriptor and indexes are there on demand and may be dropped when
- * others are used more; not, however, before they were saved and the bytes were forced.
+ * others are used more; the indexes once they are saved, the descriptor once the file is fsynced.
  *
  * <p>Any thread. {@link #indexes} may block.
  */
@@ -141,6 +141,7 @@ final class SealedSegment implements Segment {
           // Fails if the segment was given up: the files of that name are not its own any more.
           present = indexFiles.load(this);
           indexes = present;
+          indexFiles.loaded(this);
         }
       }
     }
@@ -163,19 +164,16 @@ final class SealedSegment implements Segment {
     return known;
   }
 
-  /** Where an offset lies, give or take an interval; −1 if that needs the disk. */
+  /** See {@link OffsetIndex#nearbyPosition}; −1 also if the lookup needs the disk. */
   int approximatePosition(long offset) {
     SegmentIndexes present = indexes;
-    if (present == null || !file.isOpen()) {
-      return -1;
-    }
-    OffsetIndex offsets = present.offsets();
-    return offsets.positionOrZero(offsets.floorByOffset(offset));
+    return present == null || !file.isOpen() ? -1 : present.offsets().nearbyPosition(offset);
   }
 
   /** Throws away what is believed to be in it and walks the log instead; blocks. */
   synchronized void rebuildIndexes() throws IOException {
     indexes = indexFiles.rebuild(this);
+    indexFiles.loaded(this);
   }
 
   /** Writes the index files after sealing; a failure costs only a rebuild later. Blocks. */
@@ -195,9 +193,9 @@ final class SealedSegment implements Segment {
     forced = true;
   }
 
-  /** Whether descriptor and indexes can be had again if they are dropped. */
+  /** Whether the indexes can be had again if they are dropped. */
   boolean mayBeDropped() {
-    return forced && saved && !deleted;
+    return saved && !deleted;
   }
 
   int memoryBytes() {
@@ -205,11 +203,24 @@ final class SealedSegment implements Segment {
     return present == null ? 0 : present.memoryBytes();
   }
 
+  /**
+   * Makes the indexes in memory sparser, and returns their new size. The files stay as they are.
+   */
+  int shrinkIndexesTo(int maxBytes) {
+    SegmentIndexes present = indexes;
+    if (present != null) {
+      present.shrinkTo(maxBytes);
+    }
+    return memoryBytes();
+  }
+
   /** Lets go of descriptor and indexes until they are needed again. */
   void drop() {
     if (mayBeDropped()) {
       indexes = null;
-      file.letGo();
+      if (forced) {
+        file.letGo();
+      }
     }
   }
 

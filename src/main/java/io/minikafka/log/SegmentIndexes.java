@@ -11,11 +11,17 @@ import java.nio.ByteBuffer;
  * entry); a time index entry for the first batch and then for the first batch once the interval was
  * written since the last one.
  *
- * <p>One thread adds, in log order; any thread looks up meanwhile.
+ * <p>One thread adds, in log order; any thread looks up meanwhile. Methods that change the indexes
+ * of an active segment are synchronized, because any thread may call {@link #shrinkTo}.
  */
 final class SegmentIndexes {
-  private final OffsetIndex offsets;
-  private final TimeIndex times;
+  // Together about 600 KiB, whatever the segment size and index interval are.
+  private static final int MAX_OFFSET_ENTRIES = 1 << 16;
+  private static final int MAX_TIME_ENTRIES = 1 << 12;
+
+  // Replaced by sparser copies, so ordinals are valid only for the instance they came from.
+  private volatile OffsetIndex offsets;
+  private volatile TimeIndex times;
 
   // Constant, or written only by the one who adds.
   private final int intervalBytes;
@@ -89,7 +95,7 @@ final class SegmentIndexes {
    * @param bytes marker and entries together
    * @param position of the marker in the segment
    */
-  void addBatch(ByteBuffer in, int markerAt, int bytes, int position) {
+  synchronized void addBatch(ByteBuffer in, int markerAt, int bytes, int position) {
     addMarker(
         in.getLong(markerAt + BatchMarker.BASE_OFFSET),
         position,
@@ -119,7 +125,7 @@ final class SegmentIndexes {
     lastAppendTime = Math.max(lastAppendTime, appendTime);
     lastBatchOffset = offset;
     if (times.count() == 0 || position - lastTimedPosition >= intervalBytes) {
-      times.add(maxTimestamp, lastAppendTime, offset);
+      addTime();
       lastTimedPosition = position;
     }
     // Where only the first record would be due, the marker is taken: who reads from that record
@@ -130,6 +136,8 @@ final class SegmentIndexes {
 
   /** A state to come {@link #backTo}. */
   record Mark(
+      OffsetIndex offsetIndex,
+      TimeIndex timeIndex,
       int pairs,
       int times,
       int lastIndexedPosition,
@@ -141,6 +149,8 @@ final class SegmentIndexes {
 
   Mark mark() {
     return new Mark(
+        offsets,
+        times,
         offsets.count(),
         times.count(),
         lastIndexedPosition,
@@ -153,6 +163,8 @@ final class SegmentIndexes {
 
   /** Forgets what was added since: a batch that turned out bad. Only before anybody else looks. */
   void backTo(Mark mark) {
+    offsets = mark.offsetIndex;
+    times = mark.timeIndex;
     offsets.backTo(mark.pairs);
     times.backTo(mark.times);
     lastIndexedPosition = mark.lastIndexedPosition;
@@ -174,6 +186,10 @@ final class SegmentIndexes {
   private void add(long offset, int position, int duePosition) {
     boolean due = duePosition - lastIndexedPosition >= intervalBytes && position > 0;
     if (due && offset > lastIndexedOffset) {
+      OffsetIndex index = offsets;
+      if (index.count() >= MAX_OFFSET_ENTRIES) {
+        offsets = index.sampled(MAX_OFFSET_ENTRIES / 2);
+      }
       offsets.add(offset, position);
       lastIndexedPosition = position;
       lastIndexedOffset = offset;
@@ -181,10 +197,31 @@ final class SegmentIndexes {
   }
 
   /** Makes sure the last batch is in the time index, before that is written to its file. */
-  void finishTimes() {
+  synchronized void finishTimes() {
     int last = times.count() - 1;
     if (last >= 0 && times.offset(last) < lastBatchOffset) {
-      times.add(maxTimestamp, lastAppendTime, lastBatchOffset);
+      addTime();
+    }
+  }
+
+  private void addTime() {
+    TimeIndex index = times;
+    if (index.count() >= MAX_TIME_ENTRIES) {
+      times = index.sampled(MAX_TIME_ENTRIES / 2);
+    }
+    times.add(maxTimestamp, lastAppendTime, lastBatchOffset);
+  }
+
+  /**
+   * Drops entries to fit in {@code bytes}, at least 512. Fetches use the offset index, so it keeps
+   * most.
+   */
+  synchronized void shrinkTo(long bytes) {
+    if (memoryBytes() > bytes) {
+      // 8 bytes a pair, and a 24-byte time entry for every eighth.
+      int pairs = Integer.highestOneBit((int) (bytes / 11));
+      offsets = offsets.sampled(pairs);
+      times = times.sampled(pairs / 8);
     }
   }
 }

@@ -38,6 +38,7 @@ final class SegmentPass {
       return run(window, LogRules.of(log.id(), 0, 0), segment, visitor);
     } finally {
       segment.file().unlease();
+      log.used(segment);
     }
   }
 

@@ -104,6 +104,14 @@ final class TimeIndex {
     return low;
   }
 
+  /** A copy with at most {@code limit} entries, spread over the segment. */
+  TimeIndex sampled(int limit) {
+    TimeIndex copy = new TimeIndex(baseOffset);
+    Sampling.ordinals(count, i -> offset(i) - baseOffset, limit)
+        .forEach(i -> copy.add(maxTimestamp(i), appendTime(i), offset(i)));
+    return copy;
+  }
+
   /** Bytes of memory it holds, about. */
   int memoryBytes() {
     return 8 * fields.length;

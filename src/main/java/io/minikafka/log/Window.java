@@ -12,10 +12,10 @@ import org.jspecify.annotations.Nullable;
  * A sliding view of a file for whoever walks it from front to back: bytes are read once, in large
  * pieces, into one buffer outside the heap that is reused from file to file.
  *
- * <p>One thread. The buffer is 1 MiB and grows, once, when a larger entry is asked for; it never
- * exceeds {@link #MOST_BYTES}. Memory outside the heap comes back only when the heap is collected,
- * which on a quiet broker may take hours: so whoever has done with a window closes it, and the next
- * one has its buffer.
+ * <p>One thread. The buffer is 1 MiB and grows when a larger entry is asked for; it never exceeds
+ * {@link #MOST_BYTES}. Memory outside the heap comes back only when the heap is collected, which on
+ * a quiet broker may take hours: so whoever has done with a window closes it, and the next one has
+ * its buffer.
  */
 final class Window implements AutoCloseable {
   /** The largest entry. */
@@ -102,7 +102,9 @@ final class Window implements AutoCloseable {
     if (bytes <= buffer.capacity()) {
       buffer.compact();
     } else {
-      ByteBuffer larger = allocate(MOST_BYTES).put(buffer);
+      ByteBuffer larger =
+          allocate(Math.min(MOST_BYTES, Math.ceilDiv(bytes, FIRST_BYTES) * FIRST_BYTES))
+              .put(buffer);
       giveBack();
       buffer = larger;
     }

@@ -9,4 +9,8 @@ public final class NoRoomException extends IOException {
   public NoRoomException(String message, Throwable cause) {
     super(message, cause);
   }
+
+  public NoRoomException(String message) {
+    super(message);
+  }
 }

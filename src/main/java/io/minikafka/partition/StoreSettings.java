@@ -13,6 +13,8 @@ package io.minikafka.partition;
  * @param flushPolicy see {@link FlushPolicy}
  * @param flushIntervalMs for {@link FlushPolicy#INTERVAL}
  * @param cleanup what becomes of old records
+ * @param internal whether this is one of the broker's own logs, which may use the free-space
+ *     reserve
  */
 public record StoreSettings(
     int segmentBytes,
@@ -22,7 +24,29 @@ public record StoreSettings(
     long retentionMs,
     FlushPolicy flushPolicy,
     long flushIntervalMs,
-    Cleanup cleanup) {
+    Cleanup cleanup,
+    boolean internal) {
+  /** For a topic that clients write. */
+  public StoreSettings(
+      int segmentBytes,
+      long segmentMs,
+      int indexIntervalBytes,
+      long retentionBytes,
+      long retentionMs,
+      FlushPolicy flushPolicy,
+      long flushIntervalMs,
+      Cleanup cleanup) {
+    this(
+        segmentBytes,
+        segmentMs,
+        indexIntervalBytes,
+        retentionBytes,
+        retentionMs,
+        flushPolicy,
+        flushIntervalMs,
+        cleanup,
+        false);
+  }
 
   /** With the usual {@link Cleanup#DEFAULT}. */
   public StoreSettings(
@@ -53,6 +77,17 @@ public record StoreSettings(
         retentionMs,
         flushPolicy,
         flushIntervalMs,
-        changed);
+        changed,
+        internal);
+  }
+
+  /** The age at which the active segment rolls. Only a sealed segment can be compacted. */
+  public long rollMs() {
+    return cleanup.compacts() ? Math.min(segmentMs, cleanup.maxLagMs()) : segmentMs;
+  }
+
+  /** Whether retention or compaction ever removes a record. */
+  public boolean removesRecords() {
+    return cleanup.compacts() || retentionBytes >= 0 || retentionMs >= 0;
   }
 }

@@ -90,8 +90,8 @@ public interface Disk {
   /** Bytes that this process could still write below {@code directory}. */
   long usableBytes(Path directory) throws IOException;
 
-/** Size of the volume that holds {@code directory}. */
-long totalBytes(Path directory) throws IOException;
+  /** Size of the volume that holds {@code directory}. */
+  long totalBytes(Path directory) throws IOException;
 
   /**
    * Takes an exclusive lock on a file, creating it if need be. Two processes, or two brokers in one

@@ -2,11 +2,9 @@ package io.minikafka.storage;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
-import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
@@ -42,7 +40,9 @@ public final class LocalDisk implements Disk {
   /** One at a time: who finds a directory there may rely on its name being durable. */
   private static final Object CREATING = new Object();
 
-  static { Errno.loadTranslations(); }
+  static {
+    Errno.loadTranslations();
+  }
 
   @Override
   public DiskFile open(Path file, Mode mode) throws IOException {
@@ -175,11 +175,14 @@ public final class LocalDisk implements Disk {
   @Override
   public long usableBytes(Path directory) throws IOException {
     // Appends call this. File makes one system call but reports a failure as 0; FileStore throws,
-// but parses the mount table first.
-long bytes = directory.toFile().getUsableSpace();
-return bytes > 0 ? bytes : Files.getFileStore(directory).getUsableSpace(); }
+    // but parses the mount table first.
+    long bytes = directory.toFile().getUsableSpace();
+    return bytes > 0 ? bytes : Files.getFileStore(directory).getUsableSpace();
+  }
 
-@Override public long totalBytes(Path directory) { return directory.toFile().getTotalSpace();
+  @Override
+  public long totalBytes(Path directory) {
+    return directory.toFile().getTotalSpace();
   }
 
   @Override
@@ -222,8 +225,6 @@ return bytes > 0 ? bytes : Files.getFileStore(directory).getUsableSpace(); }
       throw new AlreadyLockedException(file + " is locked by this process under another name");
     }
   }
-
-
 
   static IOException classify(Path path, IOException e) {
     String message = String.valueOf(e.getMessage());

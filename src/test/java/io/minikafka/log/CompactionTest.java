@@ -229,6 +229,21 @@ class CompactionTest {
   }
 
   @Test
+  void maxLagRollsAndCompactsAnIdleLogBelowTheDirtyRatio() throws IOException {
+    log.append("a=1").fill(9, 100).compact();
+    log.configure(
+        LogBench.segments(1 << 20)
+            .withCleanup(new Cleanup(CleanupPolicy.COMPACT, 1000, 0.99, 0, 100_000)));
+    log.append("a=2").store.flush();
+    log.bench.advanceMs(30_000);
+    assertEquals("a=1", log.read().get(0L));
+
+    log.bench.advanceMs(90_000);
+
+    assertEquals(log.newestBelow(Long.MAX_VALUE), log.read());
+  }
+
+  @Test
   void littleDirtIsNotWorthACompaction() throws IOException {
     log.configure(cleanup(CleanupPolicy.COMPACT, 0, 0));
     log.append("a=1").fill(9, 100).compact();

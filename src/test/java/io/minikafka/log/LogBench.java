@@ -164,6 +164,30 @@ final class LogBench implements AutoCloseable {
     directory = openDirectory();
   }
 
+  /** Reopens the directory with other limits; no log may be open. */
+  LogBench limited(long indexBytes, long compactionBytes, long reservedDiskBytes)
+      throws IOException {
+    directory.close();
+    settings =
+        new DirectorySettings(
+            256L * MIB,
+            4,
+            30_000,
+            30_000,
+            1000,
+            16,
+            indexBytes,
+            64L * MIB,
+            1000,
+            100,
+            16L * MIB,
+            compactionBytes,
+            0,
+            reservedDiskBytes);
+    directory = openDirectory();
+    return this;
+  }
+
   Path partition() {
     return LogFiles.partition(data, ID);
   }

@@ -349,9 +349,12 @@ public final class SimDisk implements Disk {
   }
 
   @Override
-  public long totalBytes(Path directory) { return capacityBytes; }
+  public long totalBytes(Path directory) {
+    return capacityBytes;
+  }
 
-@Override public long usableBytes(Path directory) {
+  @Override
+  public long usableBytes(Path directory) {
     alive();
     return Math.max(0, capacityBytes - usedBytes);
   }

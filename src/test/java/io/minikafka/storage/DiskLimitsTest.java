@@ -1,8 +1,7 @@
 package io.minikafka.storage;
 
-import java.nio.file.NoSuchFileException;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.abort;
@@ -12,6 +11,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -75,20 +75,36 @@ class DiskLimitsTest {
     assertEquals(0, process.waitFor());
   }
 
-  @Test void translatedErrorsAreRecognized() throws Exception {
-String german = "export LC_ALL=C.UTF-8 LANGUAGE=de; quota=$(gettext libc 'Disk quota exceeded'); ";
-if (run("bash", "-c", german + "[[ $quota && $quota != Disk* ]]") != 0) { abort("needs gettext and the German messages of glibc"); }
-List<String> shell = List.of("bash", "-c", german + "ulimit -n 100 && exec \"$@\" \"$quota\"", "-");
-Path file = Files.createFile(folder.resolve("f"));
+  @Test
+  void translatedErrorsAreRecognized() throws Exception {
+    String german =
+        "export LC_ALL=C.UTF-8 LANGUAGE=de; quota=$(gettext libc 'Disk quota exceeded'); ";
+    if (run("bash", "-c", german + "[[ $quota && $quota != Disk* ]]") != 0) {
+      abort("needs gettext and the German messages of glibc");
+    }
+    List<String> shell =
+        List.of("bash", "-c", german + "ulimit -n 100 && exec \"$@\" \"$quota\"", "-");
+    Path file = Files.createFile(folder.resolve("f"));
 
-assertEquals(List.of("DiskFullException", "OpenFileLimitException"), List.of(Probe.line(Probe.start(shell, "classify", file)), Probe.line(Probe.start(shell, "open", file)))); }
+    assertEquals(
+        List.of("DiskFullException", "OpenFileLimitException"),
+        List.of(
+            Probe.line(Probe.start(shell, "classify", file)),
+            Probe.line(Probe.start(shell, "open", file))));
+  }
 
-@Test void muslErrorsAreRecognizedAndFileNamesAreNot() {
-assertInstanceOf(DiskFullException.class, LocalDisk.classify(folder, new IOException("Quota exceeded")));
-assertInstanceOf(OpenFileLimitException.class, LocalDisk.classify(folder, new IOException("No file descriptors available")));
-assertThrows(NoSuchFileException.class, () -> disk.open(folder.resolve("quota exceeded"), Mode.READ)); }
+  @Test
+  void muslErrorsAreRecognizedAndFileNamesAreNot() {
+    assertInstanceOf(
+        DiskFullException.class, LocalDisk.classify(folder, new IOException("Quota exceeded")));
+    assertInstanceOf(
+        OpenFileLimitException.class,
+        LocalDisk.classify(folder, new IOException("No file descriptors available")));
+    assertThrows(
+        NoSuchFileException.class, () -> disk.open(folder.resolve("quota exceeded"), Mode.READ));
+  }
 
-private Path mountSmall() throws Exception {
+  private Path mountSmall() throws Exception {
     Path small = Files.createDirectory(folder.resolve("small"));
     if (run("mount", "-t", "tmpfs", "-o", "size=1m", "tmpfs", small.toString()) != 0) {
       String reason = "a small file system cannot be mounted here (that takes root)";

@@ -153,9 +153,12 @@ final class ForgetfulDisk implements Disk {
   }
 
   @Override
-  public long totalBytes(Path directory) { return Long.MAX_VALUE; }
+  public long totalBytes(Path directory) {
+    return Long.MAX_VALUE;
+  }
 
-@Override public long usableBytes(Path directory) {
+  @Override
+  public long usableBytes(Path directory) {
     return Long.MAX_VALUE;
   }
 

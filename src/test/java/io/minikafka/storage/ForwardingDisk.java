@@ -64,9 +64,12 @@ public abstract class ForwardingDisk implements Disk {
   }
 
   @Override
-  public long totalBytes(Path directory) throws IOException { return disk.totalBytes(directory); }
+  public long totalBytes(Path directory) throws IOException {
+    return disk.totalBytes(directory);
+  }
 
-@Override public long usableBytes(Path directory) throws IOException {
+  @Override
+  public long usableBytes(Path directory) throws IOException {
     return disk.usableBytes(directory);
   }
 

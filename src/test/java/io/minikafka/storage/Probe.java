@@ -16,8 +16,9 @@ final class Probe {
     switch (args[0]) {
       case "lock" -> lock(disk, file);
       case "open" -> open(disk, file);
-      case "classify" -> say(LocalDisk.classify(file, new IOException(args[2])).getClass().getSimpleName());
-default -> throw new IllegalArgumentException(args[0]);
+      case "classify" ->
+          say(LocalDisk.classify(file, new IOException(args[2])).getClass().getSimpleName());
+      default -> throw new IllegalArgumentException(args[0]);
     }
   }
 
@@ -59,7 +60,7 @@ default -> throw new IllegalArgumentException(args[0]);
     List<String> command = new ArrayList<>(prefix);
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.add("--enable-native-access=ALL-UNNAMED");
-command.add("-XX:TieredStopAtLevel=1");
+    command.add("-XX:TieredStopAtLevel=1");
     command.addAll(List.of("-cp", "target/classes:target/test-classes"));
     command.addAll(List.of(Probe.class.getName(), what, file.toString()));
     return new ProcessBuilder(command).redirectErrorStream(true).start();
