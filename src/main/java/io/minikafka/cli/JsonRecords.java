@@ -16,7 +16,6 @@ import io.minikafka.text.TextInput;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.DateTimeException;
-import java.time.OffsetDateTime;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashMap;
@@ -119,7 +118,7 @@ final class JsonRecords {
       long ms =
           text.matches("-?[0-9]{1,18}")
               ? Long.parseLong(text)
-              : OffsetDateTime.parse(text.replace(' ', 'T')).toInstant().toEpochMilli();
+              : TimeConverter.parseAbsolute(text).toEpochMilli();
       if (ms < -1) {
         throw invalid("timestamp '%s' is before 1970".formatted(text));
       }

@@ -5,6 +5,7 @@ import io.minikafka.text.TextInput;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Arrays;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +22,7 @@ final class LineSource {
   private int from;
   private int to;
   private long lines;
+  private boolean crOnly;
 
   /**
    * @param maxLineBytes a longer line is an error that names it
@@ -56,6 +58,8 @@ final class LineSource {
           return null;
         }
         byte[] line = line(to);
+        crOnly =
+            !raw && lines == 1 && IntStream.range(0, line.length).anyMatch(i -> line[i] == '\r');
         from = to;
         return line;
       }
@@ -82,14 +86,9 @@ final class LineSource {
             .formatted(lines + 1, maxLineBytes, Entry.MAX_PAYLOAD_BYTES));
   }
 
-  /** Whether the next line is there without waiting for the stream. */
-  boolean hasBuffered() {
-    for (int i = from; i < to; i++) {
-      if (buffer[i] == '\n') {
-        return true;
-      }
-    }
-    return false;
+  /** Whether the input had CRs but no LF. It is not split: formats such as HL7 use CR as data. */
+  boolean isCrOnly() {
+    return crOnly;
   }
 
   private void makeRoom() {

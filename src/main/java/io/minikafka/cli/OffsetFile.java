@@ -1,6 +1,5 @@
 package io.minikafka.cli;
 
-
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -60,6 +59,10 @@ final class OffsetFile {
     // A single other group is a copy from that group, unless the file also lists this one.
     if (rows.stream().anyMatch(row -> row.group.equals(group))) {
       rows.removeIf(row -> !row.group.isEmpty() && !row.group.equals(group));
+      groups.remove(group);
+      if (!groups.isEmpty()) {
+        warn.accept("skipped the offsets of other groups: " + String.join(", ", groups));
+      }
     }
     Map<TopicPartition, PartitionOffset> offsets = merge(name, rows);
     rows.stream()

@@ -186,7 +186,15 @@ final class ProduceCommand implements Change {
       return new JsonRecords(in, records, keepPartitions ? partitionCount : null)::next;
     }
     LineSource lines = new LineSource(in, raw, records.maxLineBytes());
-    return () -> records.next(lines);
+    return () -> {
+      ProducerRecord record = records.next(lines);
+      if (record != null && lines.isCrOnly()) {
+        spec.commandLine()
+            .getErr()
+            .println("warning: the input has CR but no LF; sending it as one record");
+      }
+      return record;
+    };
   }
 
   private void send(Source source, Producer producer, Progress progress) throws IOException {

@@ -23,14 +23,17 @@ final class TimeConverter implements ITypeConverter<Instant> {
             () -> new TypeConversionException("'%s' is no time; %s".formatted(text, ACCEPTED)));
   }
 
+  /** Parses RFC 3339, also with a space for the T or with the +0100 of {@code date +%z}. */
+  static Instant parseAbsolute(String text) {
+    String strict = text.strip().replace(' ', 'T').replaceFirst("([+-]\\d\\d)(\\d\\d)$", "$1:$2");
+    return OffsetDateTime.parse(strict).toInstant();
+  }
+
   /** Empty if it is no time. What lies before 1970 is 1970: no record is older. */
   static Optional<Instant> read(String text) {
     try {
       Optional<Duration> ago = Units.duration(text.startsWith("-") ? text.substring(1) : text);
-      Instant time =
-          ago.isPresent()
-              ? Instant.now().minus(ago.get())
-              : OffsetDateTime.parse(text.strip().replace(' ', 'T')).toInstant();
+      Instant time = ago.isPresent() ? Instant.now().minus(ago.get()) : parseAbsolute(text);
       return Optional.of(time.isBefore(Instant.EPOCH) ? Instant.EPOCH : time);
     } catch (DateTimeException | ArithmeticException e) {
       return Optional.empty();

@@ -19,6 +19,7 @@ class TimeConverterTest {
     Instant noon = Instant.parse("2026-01-31T12:00:00Z");
     assertEquals(noon, converter.convert("2026-01-31T12:00:00Z"));
     assertEquals(noon, converter.convert("2026-01-31T13:00:00+01:00"));
+    assertEquals(noon, converter.convert("2026-01-31 13:00:00+0100"));
     assertEquals(noon.plusNanos(1_500_000), converter.convert("2026-01-31T12:00:00.0015Z"));
   }
 

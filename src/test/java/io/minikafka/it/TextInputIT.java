@@ -77,6 +77,16 @@ class TextInputIT {
   }
 
   @Test
+  void warnsOfCrOnlyInputAndOfSkippedGroups() throws Exception {
+    assertContains(
+        "CR but no LF",
+        rig.run("produce", topic, "--file", file("a\rb\r", UTF_8).toString()).err());
+    Path offsets = file("billing,TOPIC,0,1\nBilling,TOPIC,1,1\n", UTF_8);
+    assertContains(
+        "other groups: Billing", ok("group reset billing --dry-run --from-file " + offsets));
+  }
+
+  @Test
   void rawKeepsEveryByte() throws Exception {
     String text = "\uFEFFa\r\n\r\nb";
     ok("produce TOPIC --raw --file " + file(text, UTF_8));
