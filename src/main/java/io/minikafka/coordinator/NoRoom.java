@@ -2,6 +2,7 @@ package io.minikafka.coordinator;
 
 import io.minikafka.coordinator.GroupReply.Failed;
 import io.minikafka.group.GroupEvent;
+import io.minikafka.group.GroupEvent.Effect;
 import io.minikafka.group.Groups;
 import java.util.ArrayList;
 import java.util.List;
@@ -88,33 +89,8 @@ final class NoRoom {
     if (nowNanos - refusedAtNanos >= TimeUnit.MILLISECONDS.toNanos(Runner.RETRY_MS)) {
       refusal = Optional.empty();
     }
-    return refusal.filter(failed -> asksForChange(event));
-  }
-
-  private static boolean asksForChange(GroupEvent event) {
-    return switch (event) {
-      case GroupEvent.Join e -> true;
-      case GroupEvent.Leave e -> true;
-      case GroupEvent.Commit e -> true;
-      case GroupEvent.Commit0 e -> true;
-      case GroupEvent.SetOffsets e -> !e.validateOnly();
-      case GroupEvent.UndoReset e -> !e.validateOnly();
-      case GroupEvent.DeleteOffsets e -> !e.validateOnly();
-      case GroupEvent.DeleteGroup e -> !e.validateOnly();
-      // These change something now and then only, or nobody waits for them.
-      case GroupEvent.Heartbeat e -> false;
-      case GroupEvent.Heartbeat0 e -> false;
-      case GroupEvent.FetchOffsets e -> false;
-      case GroupEvent.FetchOffset0 e -> false;
-      case GroupEvent.Disconnected e -> false;
-      case GroupEvent.ConnectionHeld e -> false;
-      case GroupEvent.ConnectionFreed e -> false;
-      case GroupEvent.TopicsChanged e -> false;
-      case GroupEvent.PartitionOpened e -> false;
-      case GroupEvent.Tick e -> false;
-      case GroupEvent.Stalled e -> false;
-      case GroupEvent.Sweep e -> false;
-    };
+    return refusal.filter(
+        failed -> event.effect() == Effect.WRITE || event.effect() == Effect.ATOMIC_WRITE);
   }
 
   /**
@@ -124,16 +100,12 @@ final class NoRoom {
    * @param asked tickets of the burst whose append it was
    */
   static boolean isBystander(Mail.Ask ask, Set<Long> asked) {
-    return onlyReads(ask.event())
+    return ask.event().effect() == Effect.READ
         || (ask.event() instanceof GroupEvent.Heartbeat && !asked.contains(ask.ticket()));
-  }
-
-  private static boolean onlyReads(GroupEvent event) {
-    return event instanceof GroupEvent.FetchOffsets || event instanceof GroupEvent.FetchOffset0;
   }
 
   /** Whether the event is taken although the groups can only be read. */
   boolean serves(GroupEvent event) {
-    return isReadable && onlyReads(event);
+    return isReadable && event.effect() == Effect.READ;
   }
 }

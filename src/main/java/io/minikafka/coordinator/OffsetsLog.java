@@ -50,10 +50,6 @@ final class OffsetsLog {
     this.clock = clock;
   }
 
-  Partition partition() {
-    return partition;
-  }
-
   /**
    * Adds a record to what is being gathered.
    *

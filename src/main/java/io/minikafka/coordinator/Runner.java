@@ -214,14 +214,8 @@ final class Runner implements Mailbox.Handler<Mail> {
 
   private void step(GroupEvent event, long atNanos, Round round) {
     lastMs = Math.max(lastMs, toMs.applyAsLong(atNanos));
-    keep(groups.on(event, lastMs, around.wallClock().millis()), isAllOrNothing(event), round);
-  }
-
-  /** Whether somebody was promised that. Else a start does what is left, or nobody was answered. */
-  private static boolean isAllOrNothing(GroupEvent event) {
-    return event instanceof GroupEvent.Commit
-        || event instanceof GroupEvent.SetOffsets
-        || event instanceof GroupEvent.UndoReset;
+    Step step = groups.on(event, lastMs, around.wallClock().millis());
+    keep(step, event.effect() == GroupEvent.Effect.ATOMIC_WRITE, round);
   }
 
   private void keep(Step step, boolean isAllOrNothing, Round round) {

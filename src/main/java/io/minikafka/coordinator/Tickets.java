@@ -58,10 +58,6 @@ final class Tickets {
     }
   }
 
-  int count() {
-    return waiting.size();
-  }
-
   private void give(long ticket, GroupReply reply) {
     Mail.Ask entered = remove(ticket);
     if (entered != null) {

@@ -22,13 +22,14 @@ final class AdminRules {
       return;
     }
     Group group = found.get();
-    List<PartitionId> partitions =
-        delete.partitions().isEmpty() ? group.commits.partitions() : delete.partitions();
-    List<FetchedOffset> previous = OffsetRules.fetched(Optional.of(group.commits), partitions);
+    List<FetchedOffset> previous =
+        delete.partitions().isEmpty()
+            ? group.offsets.fetchAll()
+            : group.offsets.fetch(delete.partitions());
     if (!delete.validateOnly()) {
       previous.stream()
           .filter(one -> one.commit().isPresent())
-          .forEach(one -> drop(group, one.partition()));
+          .forEach(one -> group.offsets.delete(turn, one.partition()));
     }
     turn.answer(delete.ticket(), new GroupResult.OffsetsSet(group.generation(), previous));
   }
@@ -39,10 +40,8 @@ final class AdminRules {
       return;
     }
     Group group = found.get();
-    List<FetchedOffset> previous =
-        OffsetRules.fetched(Optional.of(group.commits), group.commits.partitions());
+    List<FetchedOffset> previous = group.offsets.fetchAll();
     if (!delete.validateOnly()) {
-      group.commits.partitions().forEach(partition -> drop(group, partition));
       forget(group);
     }
     turn.answer(delete.ticket(), new GroupResult.OffsetsSet(group.generation(), previous));
@@ -50,21 +49,21 @@ final class AdminRules {
 
   void on(GroupEvent.Sweep sweep) {
     for (Group group : List.copyOf(turn.table.groups.values())) {
-      if (Checks.isInUse(group)) {
+      if (group.isInUse()) {
         continue;
       }
-      for (PartitionId partition : group.commits.partitions()) {
-        CommittedOffset commit = group.commits.of(partition).orElseThrow();
+      for (PartitionId partition : List.copyOf(group.offsets.commits.keySet())) {
+        CommittedOffset commit = group.offsets.get(partition).orElseThrow();
         long sinceMs = Math.max(group.saved.emptySinceMs(), commit.committedAtMs());
         if (turn.wallMs - sinceMs >= limits.offsetsRetentionMs()
             && isOfNothing(commit.offset(), partition, sweep)) {
-          drop(group, partition);
+          group.offsets.delete(turn, partition);
           turn.tell(
               new GroupNews.OffsetExpired(
                   group.name, turn.table.topics.nameOf(partition), partition, commit.offset()));
         }
       }
-      if (group.commits.size() == 0
+      if (group.offsets.commits.isEmpty()
           && turn.wallMs - group.saved.emptySinceMs() >= limits.maxSessionMs()) {
         forget(group);
       }
@@ -79,16 +78,9 @@ final class AdminRules {
             || (offset == start.getAsLong() && sweep.ends().end(partition).equals(start)));
   }
 
-  private void drop(Group group, PartitionId partition) {
-    turn.write(new GroupRecord.Tombstone(new GroupRecord.CommitKey(group.name, partition)));
-  }
-
-  /** Drops a group without commits. */
   private void forget(Group group) {
-    for (PartitionId partition : group.resets.partitions()) {
-      turn.write(new GroupRecord.Tombstone(new GroupRecord.ResetKey(group.name, partition)));
-    }
-    turn.write(new GroupRecord.Tombstone(group.saved.key()));
+    group.offsets.deleteIf(turn, partition -> true);
+    turn.delete(group.saved.key());
   }
 
   /** The group, if nobody uses it; else the request has been answered. */

@@ -9,6 +9,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -27,7 +28,7 @@ final class Balance {
   }
 
   /** Computes for whom each partition is meant; returns how many of them that moves. */
-  static int retarget(Group group, TopicsView topics) {
+  static int retarget(NativeGroup group, TopicsView topics) {
     List<Member> members = new ArrayList<>();
     Map<PartitionId, String> kept = new HashMap<>();
     for (Member member : group.members.values()) {
@@ -71,7 +72,8 @@ final class Balance {
   }
 
   /** The seat a sticky assignor leaves the partition to if it can; empty text for none. */
-  private static String has(Group group, PartitionId partition, Map<PartitionId, String> kept) {
+  private static String has(
+      NativeGroup group, PartitionId partition, Map<PartitionId, String> kept) {
     Optional<Member> owner = group.ownerOf(partition);
     if (owner.isPresent()) {
       Holding holding = owner.get().owned.get(partition);
@@ -87,7 +89,7 @@ final class Balance {
   }
 
   /** Takes in who waits to join, bumps the generation and computes anew what is meant for whom. */
-  void rebalance(Group group) {
+  void rebalance(NativeGroup group) {
     turn.begin(group);
     List<Joining> joining = List.copyOf(group.joining.values());
     group.joining.clear();
@@ -129,7 +131,7 @@ final class Balance {
     }
   }
 
-  private void takeIn(Group group, Joining joining) {
+  private void takeIn(NativeGroup group, Joining joining) {
     Optional<Member> known = group.member(joining.member());
     if (joining.known() && known.isPresent()) {
       turn.write(known.get().saved.subscribedTo(joining.topics()));
@@ -150,7 +152,7 @@ final class Balance {
    * is free. Returns whether its list changes with the answer; its number has risen then.
    */
   boolean settle(Member member) {
-    Group group = member.group;
+    NativeGroup group = member.group;
     List<Holding> asked = new ArrayList<>();
     for (Holding holding : member.owned.values()) {
       if (!holding.asked()
@@ -172,7 +174,7 @@ final class Balance {
 
   /** Grants what is meant for the member, free and wanted; returns it. */
   List<PartitionId> grant(Member member, Predicate<PartitionId> wanted) {
-    Group group = member.group;
+    NativeGroup group = member.group;
     List<PartitionId> granted = new ArrayList<>();
     for (PartitionId partition : member.target) {
       if (group.isFree(partition) && wanted.test(partition)) {
@@ -199,12 +201,7 @@ final class Balance {
       return;
     }
     tellEnded(member, partitions, reason);
-    Set<PartitionId> ended = new HashSet<>(partitions);
-    turn.write(
-        member.saved.owning(
-            member.saved.owned().stream()
-                .filter(owned -> !ended.contains(owned.partition()))
-                .toList()));
+    turn.write(member.saved.without(new HashSet<>(partitions)));
     touchTargets(member.group, partitions);
   }
 
@@ -212,7 +209,7 @@ final class Balance {
   void remove(Member member, EndReason reason) {
     List<PartitionId> owned = List.copyOf(member.owned.keySet());
     tellEnded(member, owned, reason);
-    turn.write(new GroupRecord.Tombstone(member.saved.key()));
+    turn.delete(member.saved.key());
     turn.table.forget(member);
     member.group.touched.remove(member);
     touchTargets(member.group, owned);
@@ -231,13 +228,13 @@ final class Balance {
     }
   }
 
-  void touchTargets(Group group, Collection<PartitionId> partitions) {
+  void touchTargets(NativeGroup group, Collection<PartitionId> partitions) {
     turn.begin(group);
     partitions.forEach(partition -> group.targetOf(partition).ifPresent(group.touched::add));
   }
 
   /** The end of a turn: rebalances, answers who waits for news, sees whether all is settled. */
-  void finish(Group group) {
+  void finish(NativeGroup group) {
     if (group.rebalanceDue || !group.reasons.isEmpty()) {
       rebalance(group);
     }
@@ -253,11 +250,9 @@ final class Balance {
     if (group.joining.isEmpty()) {
       group.reservedPartitions = group.targets.size();
     }
-    turn.table.reserve(group);
-    turn.table.dropIfBare(group);
   }
 
-  private void completed(Group group, Rebalance rebalance) {
+  private void completed(NativeGroup group, Rebalance rebalance) {
     turn.table.historyChanged(group.history);
     turn.tell(new GroupNews.Rebalanced(group.name, rebalance));
   }
@@ -268,5 +263,43 @@ final class Balance {
       throw new IllegalStateException(member.title() + " does not own " + partition);
     }
     return holding;
+  }
+
+  /** Invalidates the current grants of the partitions, and with them late commits. */
+  void grantAnew(NativeGroup group, Set<PartitionId> partitions) {
+    for (Member member : List.copyOf(group.members.values())) {
+      if (!member.isLive()) {
+        continue;
+      }
+      Map<PartitionId, Long> grants = new LinkedHashMap<>();
+      for (Holding holding : member.owned.values()) {
+        // What was granted in this very turn has seen no commit yet.
+        if (partitions.contains(holding.partition) && holding.grant != group.generation()) {
+          // Version 0 would not see another grant: it must see the partition go and come back. And
+          // what is on its way out is to be committed by nobody.
+          boolean goes =
+              member.saved.version() == 0
+                  || holding.asked()
+                  || group.targets.get(holding.partition) != member;
+          grants.put(holding.partition, goes ? Owned.VOID : group.generation());
+        }
+      }
+      if (grants.isEmpty()) {
+        continue;
+      }
+      tellEnded(member, grants.keySet(), EndReason.RESET);
+      List<Owned> owned = new ArrayList<>();
+      for (Owned one : member.saved.owned()) {
+        Long grant = grants.get(one.partition());
+        owned.add(grant == null ? one : new Owned(one.partition(), grant));
+      }
+      turn.write(member.saved.owning(owned));
+      grants.forEach(
+          (partition, grant) ->
+              turn.tell(
+                  new GroupNews.Granted(group.name, partition, member.id(), grant, turn.nowMs)));
+      member.listChanged = true;
+      group.touched.add(member);
+    }
   }
 }

@@ -6,8 +6,6 @@ import io.minikafka.group.GroupResult.Refused;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /** Whether what a request says is within bounds, and of whom it speaks. */
@@ -56,10 +54,8 @@ final class Checks {
 
   static Optional<Refused> topics(List<String> topics, GroupLimits limits) {
     if (topics.size() > limits.maxTopics()) {
-      return Optional.of(
-          new Refused(
-              GroupError.LIMIT_REACHED,
-              "topics has %d names; the limit is %d".formatted(topics.size(), limits.maxTopics())));
+      return GroupError.LIMIT_REACHED.refuse(
+          "topics has %d names; the limit is %d".formatted(topics.size(), limits.maxTopics()));
     }
     return topics.stream()
         .map(Names::topicNameError)
@@ -92,18 +88,15 @@ final class Checks {
     int limit = table.limits.maxGroups();
     return table.group(group).isPresent() || table.groups.size() < limit
         ? Optional.empty()
-        : Optional.of(
-            new Refused(GroupError.LIMIT_REACHED, "groups: the limit is %d".formatted(limit)));
+        : GroupError.LIMIT_REACHED.refuse("groups: the limit is %d".formatted(limit));
   }
 
   /** Refuses a change that must be written as one batch and is too large for that. */
   static Optional<Refused> oneBatch(String what, long bytes) {
     return bytes <= MAX_CHANGE_BYTES
         ? Optional.empty()
-        : Optional.of(
-            new Refused(
-                GroupError.LIMIT_REACHED,
-                "%s of %d bytes; the limit is %d".formatted(what, bytes, MAX_CHANGE_BYTES)));
+        : GroupError.LIMIT_REACHED.refuse(
+            "%s of %d bytes; the limit is %d".formatted(what, bytes, MAX_CHANGE_BYTES));
   }
 
   /** Bytes of a commit in the offsets log, or a few more. */
@@ -119,11 +112,9 @@ final class Checks {
   static Optional<Refused> memory(GroupTable table, String group, long moreBytes) {
     return table.hasRoomFor(group, moreBytes)
         ? Optional.empty()
-        : Optional.of(
-            new Refused(
-                GroupError.LIMIT_REACHED,
-                "group memory limit of %d bytes reached; delete unused groups, or increase the heap and minikafka.group.max-bytes"
-                    .formatted(table.limits.maxBytes())));
+        : GroupError.LIMIT_REACHED.refuse(
+            "group memory limit of %d bytes reached; delete unused groups, or increase the heap and minikafka.group.max-bytes"
+                .formatted(table.limits.maxBytes()));
   }
 
   /** The group of that name; if there is none, the request has been answered. */
@@ -137,34 +128,22 @@ final class Checks {
     return group;
   }
 
-  /** Whether somebody is in the group, waits to be, or was and still owns something. */
-  static boolean isInUse(Group group) {
-    return !group.members.isEmpty() || !group.joining.isEmpty();
-  }
-
   /** Refuses a group that is in use, and says who uses it. */
   static Optional<Refused> unused(Group group) {
-    if (!isInUse(group)) {
+    if (!group.isInUse()) {
       return Optional.empty();
     }
-    Set<String> ids = new TreeSet<>(group.members.keySet());
-    ids.addAll(group.joining.keySet());
+    List<String> ids = group.memberIds();
     String named =
         ids.stream()
             .limit(NAMED_MEMBERS)
             .map(id -> id.substring(0, Math.min(id.length(), NAMED_CHARS)))
             .collect(Collectors.joining(", "));
-    return Optional.of(
-        new Refused(
-            GroupError.GROUP_IN_USE,
-            "group %s has %s: %s%s"
-                .formatted(
-                    group.name,
-                    Counted.of(ids.size(), "member"),
-                    named,
-                    ids.size() > NAMED_MEMBERS
-                        ? " and %d more".formatted(ids.size() - NAMED_MEMBERS)
-                        : "")));
+    String more =
+        ids.size() > NAMED_MEMBERS ? " and %d more".formatted(ids.size() - NAMED_MEMBERS) : "";
+    return GroupError.GROUP_IN_USE.refuse(
+        "group %s has %s: %s%s"
+            .formatted(group.name, Counted.of(ids.size(), "member"), named, more));
   }
 
   /** Answers the request if there is something against it. */
@@ -175,7 +154,7 @@ final class Checks {
 
   /** The live member the request comes from; if there is none, the request has been answered. */
   static Optional<Member> live(Turn turn, long ticket, String group, String id, int version) {
-    Optional<Member> member = turn.table.group(group).flatMap(found -> found.member(id));
+    Optional<Member> member = turn.table.nativeMember(group, id);
     if (member.isPresent() && member.get().isGone()) {
       turn.answer(ticket, whyGone(member.get()));
       return Optional.empty();
@@ -196,9 +175,7 @@ final class Checks {
   static Refused whyGone(Member gone) {
     String instance = gone.saved.instance();
     if (!instance.isEmpty() && gone.group.seatOf(instance).isPresent()) {
-      return new Refused(
-          GroupError.FENCED_INSTANCE,
-          "another process took the place of instance '%s'".formatted(instance));
+      return fenced(instance);
     }
     return new Refused(
         GroupError.UNKNOWN_MEMBER,
@@ -206,7 +183,13 @@ final class Checks {
             .formatted(gone.id(), gone.group.name));
   }
 
+  static Refused fenced(String instance) {
+    return new Refused(
+        GroupError.FENCED_INSTANCE,
+        "another process took the place of instance '%s'".formatted(instance));
+  }
+
   private static Optional<Refused> invalid(String message) {
-    return Optional.of(new Refused(GroupError.INVALID_REQUEST, message));
+    return GroupError.INVALID_REQUEST.refuse(message);
   }
 }

@@ -18,7 +18,7 @@ final class Departures {
   }
 
   void on(GroupEvent.Leave leave) {
-    Optional<Group> group = turn.table.group(leave.group());
+    Optional<NativeGroup> group = turn.table.nativeGroup(leave.group());
     Optional<Member> member = group.flatMap(found -> found.member(leave.member()));
     if (member.isPresent()) {
       turn.begin(member.get().group);
@@ -29,7 +29,8 @@ final class Departures {
     if (group.isPresent() && group.get().joining.containsKey(leave.member())) {
       turn.begin(group.get());
       new Joins(turn)
-          .withdraw(group.get(), leave.member(), GroupError.UNKNOWN_MEMBER, "it has left");
+          .withdraw(
+              group.get(), leave.member(), new Refused(GroupError.UNKNOWN_MEMBER, "it has left"));
       turn.answer(leave.ticket(), new GroupResult.Done());
       return;
     }
@@ -64,7 +65,7 @@ final class Departures {
 
   /** Takes away a member that has a seat; the group is rebalanced. */
   private void removeSeated(Member member, EndReason reason, String why) {
-    Group group = turn.begin(member.group);
+    NativeGroup group = turn.begin(member.group);
     balance.remove(member, reason);
     group.reasons.add(member.title() + why);
     forgetReplaced(group, member.saved.instance());
@@ -81,7 +82,7 @@ final class Departures {
   }
 
   /** Forgets the earlier processes of an instance, but for those whose lease still runs. */
-  void forgetReplaced(Group group, String instance) {
+  void forgetReplaced(NativeGroup group, String instance) {
     if (instance.isEmpty()) {
       return;
     }
@@ -110,7 +111,7 @@ final class Departures {
   }
 
   /** Removes every member and refuses the waiting joins. */
-  void evictAll(Group group, Refused why) {
+  void evictAll(NativeGroup group, Refused why) {
     turn.begin(group);
     group.joining.values().forEach(join -> turn.answer(join.ticket(), why));
     group.joining.clear();
@@ -127,7 +128,7 @@ final class Departures {
 
   /** It is a member no more, but what it has stays its own until its session is over. */
   private void expel(Member member, String reason) {
-    Group group = member.group;
+    NativeGroup group = member.group;
     turn.write(member.saved.in(MemberState.GONE));
     dismiss(member, Checks.whyGone(member));
     member.told = null;
@@ -141,13 +142,13 @@ final class Departures {
       turn.answer(member.parked.ticket(), why);
       member.parked = null;
     }
-    new Joins(turn).withdraw(member.group, member.id(), why.error(), why.message());
+    new Joins(turn).withdraw(member.group, member.id(), why);
   }
 
   void on(GroupEvent.Disconnected gone) {
     long connection = gone.connection();
     turn.table.free(connection, turn.nowMs);
-    for (Group group : List.copyOf(turn.table.gathering)) {
+    for (NativeGroup group : List.copyOf(turn.table.gathering)) {
       if (group.joining.values().removeIf(joining -> joining.connection() == connection)) {
         turn.begin(group);
       }

@@ -1,6 +1,7 @@
 package io.minikafka.group;
 
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What the state of groups takes of the heap. Roughly, but always the same for the same state, so
@@ -42,16 +43,16 @@ final class Footprint {
     return texts.stream().mapToLong(Footprint::of).sum();
   }
 
-  static long of(CommittedOffset commit) {
-    return ofCommit(commit.metadata());
+  static long of(@Nullable CommittedOffset commit) {
+    return commit == null ? 0 : ofCommit(commit.metadata());
   }
 
   static long ofCommit(String metadata) {
     return COMMIT_BYTES + of(metadata);
   }
 
-  static long of(ResetOffset reset) {
-    return COMMIT_BYTES + reset.previous().map(Footprint::of).orElse(0L);
+  static long of(@Nullable ResetOffset reset) {
+    return reset == null ? 0 : COMMIT_BYTES + reset.previous().map(Footprint::of).orElse(0L);
   }
 
   private static long of(String text) {

@@ -1,5 +1,7 @@
 package io.minikafka.group;
 
+import java.util.Optional;
+
 /**
  * Why a request was refused. The protocol has a number for the first ten; the others are answers of
  * the control plane.
@@ -32,5 +34,9 @@ public enum GroupError {
   /** What a plan or a reset rests on has changed since; the message says what. */
   STATE_MOVED,
   /** The group's offsets were never reset, or that was undone already. */
-  NOTHING_TO_UNDO
+  NOTHING_TO_UNDO;
+
+  Optional<GroupResult.Refused> refuse(String message) {
+    return Optional.of(new GroupResult.Refused(this, message));
+  }
 }

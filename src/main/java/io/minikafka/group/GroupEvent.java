@@ -263,4 +263,31 @@ public sealed interface GroupEvent {
     /** The offset behind the epoch's last record; of epoch 0 or an unknown one the log end. */
     long endOf(int epoch);
   }
+
+  /** What an event does to the offsets log. */
+  enum Effect {
+    /** It never writes, so it is served while the disk is full. */
+    READ,
+    /** It writes only sometimes, or nobody waits for it. */
+    MAY_WRITE,
+    /** It requests a change whose offset records may be split over several batches. */
+    WRITE,
+    /** It requests a change that must be written as one batch. */
+    ATOMIC_WRITE
+  }
+
+  default Effect effect() {
+    return switch (this) {
+      case FetchOffsets _, FetchOffset0 _ -> Effect.READ;
+      case Join _, Leave _ -> Effect.WRITE;
+      case Commit _, Commit0 _ -> Effect.ATOMIC_WRITE;
+      case SetOffsets e -> e.validateOnly ? Effect.MAY_WRITE : Effect.ATOMIC_WRITE;
+      case UndoReset e -> e.validateOnly ? Effect.MAY_WRITE : Effect.ATOMIC_WRITE;
+      case DeleteOffsets e -> e.validateOnly ? Effect.MAY_WRITE : Effect.WRITE;
+      case DeleteGroup e -> e.validateOnly ? Effect.MAY_WRITE : Effect.WRITE;
+      case Heartbeat _, Heartbeat0 _, Tick _, Stalled _, Sweep _ -> Effect.MAY_WRITE;
+      case Disconnected _, ConnectionHeld _, ConnectionFreed _ -> Effect.MAY_WRITE;
+      case TopicsChanged _, PartitionOpened _ -> Effect.MAY_WRITE;
+    };
+  }
 }

@@ -2,6 +2,7 @@ package io.minikafka.group;
 
 import io.minikafka.PartitionId;
 import java.util.List;
+import java.util.Set;
 
 /**
  * One entry of the offsets log: the whole state of one key. The log holds nothing else, and
@@ -79,6 +80,10 @@ public sealed interface GroupRecord {
 
     Member owning(List<Owned> now) {
       return new Member(key, state, instance, sessionMs, rebalanceMs, version, topics, now);
+    }
+
+    Member without(Set<PartitionId> partitions) {
+      return owning(owned.stream().filter(one -> !partitions.contains(one.partition())).toList());
     }
 
     Member in(MemberState now) {

@@ -118,12 +118,12 @@ public final class GroupRecordCodec {
           field("topics", list(STR), MemberValue::topics),
           field("owned", list(OWNED), MemberValue::owned));
 
-  private static final Codec<ResetValue> RESET_VALUE =
+  private static final Codec<ResetOffset> RESET_VALUE =
       Messages.of(
-          ResetValue::new,
-          field("resetTime", I64, ResetValue::resetAtMs),
-          field("offset", U64, ResetValue::offset),
-          field("previous", list(COMMIT_VALUE), ResetValue::previous));
+          GroupRecordCodec::reset,
+          field("resetTime", I64, ResetOffset::resetAtMs),
+          field("offset", U64, ResetOffset::offset),
+          field("previous", list(COMMIT_VALUE), reset -> reset.previous().stream().toList()));
 
   private static final MemberState[] STATES = MemberState.values();
 
@@ -140,7 +140,12 @@ public final class GroupRecordCodec {
       List<String> topics,
       List<Owned> owned) {}
 
-  private record ResetValue(long resetAtMs, long offset, List<CommittedOffset> previous) {}
+  private static ResetOffset reset(long resetAtMs, long offset, List<CommittedOffset> previous) {
+    check(offset, offset >= 0, "offset");
+    check(previous, previous.size() <= 1, "previous");
+    check(previous, previous.stream().allMatch(one -> one.offset() >= 0), "previous");
+    return new ResetOffset(resetAtMs, offset, previous.stream().findFirst());
+  }
 
   /** The key's bytes, ready to be read. */
   public static ByteBuffer key(GroupRecord record) {
@@ -179,14 +184,7 @@ public final class GroupRecordCodec {
                       member.topics(),
                       member.owned())));
       case GroupRecord.Opening opening -> Optional.of(BufferSink.encode(U64, opening.number()));
-      case GroupRecord.Reset reset ->
-          Optional.of(
-              BufferSink.encode(
-                  RESET_VALUE,
-                  new ResetValue(
-                      reset.value().resetAtMs(),
-                      reset.value().offset(),
-                      reset.value().previous().stream().toList())));
+      case GroupRecord.Reset reset -> Optional.of(BufferSink.encode(RESET_VALUE, reset.value()));
       case GroupRecord.Tombstone tombstone -> Optional.empty();
     };
   }
@@ -254,16 +252,7 @@ public final class GroupRecordCodec {
             value.owned());
       }
       case OpeningKey opening -> new GroupRecord.Opening(U64.readAll(in));
-      case ResetKey reset -> {
-        ResetValue value = RESET_VALUE.readAll(in);
-        check(value, value.offset() >= 0, "offset");
-        check(value, value.previous().size() <= 1, "previous");
-        check(value, value.previous().stream().allMatch(one -> one.offset() >= 0), "previous");
-        yield new GroupRecord.Reset(
-            reset,
-            new ResetOffset(
-                value.resetAtMs(), value.offset(), value.previous().stream().findFirst()));
-      }
+      case ResetKey reset -> new GroupRecord.Reset(reset, RESET_VALUE.readAll(in));
     };
   }
 

@@ -2,6 +2,7 @@ package io.minikafka.group;
 
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -11,7 +12,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 
 /**
  * All groups, and what is asked over all of them: by name, by connection, by deadline.
@@ -24,7 +24,7 @@ final class GroupTable {
   final Deadlines deadlines = new Deadlines();
 
   /** Groups in which joins wait for the end of the window. */
-  final Set<Group> gathering = new LinkedHashSet<>();
+  final Set<NativeGroup> gathering = new LinkedHashSet<>();
 
   TopicsView topics = TopicsView.EMPTY;
 
@@ -42,7 +42,8 @@ final class GroupTable {
   /** Member ids made since the opening. */
   long idsMade;
 
-  private long numbersMade;
+  /** Assignment numbers made since the opening. */
+  long numbersMade;
 
   private final Map<Long, Set<Member>> byConnection = new HashMap<>();
 
@@ -54,23 +55,19 @@ final class GroupTable {
   }
 
   void apply(GroupRecord record) {
-    if (record instanceof GroupRecord.Opening made) {
-      opening = made.number();
-      return;
+    String name = record.key().group();
+    switch (record.key()) {
+      case GroupRecord.OpeningKey key ->
+          opening = record instanceof GroupRecord.Opening made ? made.number() : 0;
+      case GroupRecord.GroupKey key -> bytes += obtain(name).apply(record);
+      case GroupRecord.CommitKey key -> bytes += obtain(name).offsets.apply(key, record);
+      case GroupRecord.ResetKey key -> bytes += obtain(name).offsets.apply(key, record);
+      case GroupRecord.MemberKey key ->
+          bytes += obtainNative(name).applyMember(key.member(), record);
     }
-    if (record.key() instanceof GroupRecord.OpeningKey) {
-      opening = 0;
-      return;
+    if (record instanceof GroupRecord.Tombstone) {
+      group(name).ifPresent(this::dropIfBare);
     }
-    Group group = obtain(record.key().group());
-    long before = group.footprint(record.key());
-    group.apply(record);
-    long more = group.footprint(record.key()) - before;
-    bytes += more;
-    if (record.key() instanceof GroupRecord.MemberKey) {
-      group.memberBytes += more;
-    }
-    dropIfBare(group);
   }
 
   long bytes() {
@@ -117,20 +114,12 @@ final class GroupTable {
     return (opening << 40) + ++numbersMade;
   }
 
-  /** How many numbers were made since the opening. */
-  long numbersMade() {
-    return numbersMade;
-  }
-
-  /** Goes on behind what was made since the opening by groups that are thrown away. */
-  void follow(long ids, long numbers) {
-    idsMade = ids;
-    numbersMade = numbers;
-  }
-
   /** Nothing is remembered of a group that has nothing in the log. */
   void dropIfBare(Group group) {
-    if (!group.isSaved && group.isBare()) {
+    if (!group.isSaved
+        && !group.isInUse()
+        && group.offsets.commits.isEmpty()
+        && group.offsets.resets.isEmpty()) {
       groups.remove(group.name, group);
       deadlines.forget(group);
       gathering.remove(group);
@@ -154,7 +143,26 @@ final class GroupTable {
   }
 
   Group obtain(String name) {
-    return groups.computeIfAbsent(name, key -> new Group(key, limits.maxRebalances()));
+    return groups.computeIfAbsent(name, key -> new NativeGroup(key, limits.maxRebalances()));
+  }
+
+  Optional<NativeGroup> nativeGroup(String name) {
+    return groups.get(name) instanceof NativeGroup group ? Optional.of(group) : Optional.empty();
+  }
+
+  Optional<Member> nativeMember(String group, String id) {
+    return nativeGroup(group).flatMap(found -> found.member(id));
+  }
+
+  NativeGroup obtainNative(String name) {
+    return switch (obtain(name)) {
+      case NativeGroup group -> group;
+    };
+  }
+
+  /** The offsets of a group; empty ones if it does not exist. */
+  CommittedOffsets offsets(String name) {
+    return group(name).map(group -> group.offsets).orElseGet(() -> new CommittedOffsets(name));
   }
 
   /** The whole persistent state, one record for each key, in the order of keys. */
@@ -167,23 +175,10 @@ final class GroupTable {
       if (group.isSaved) {
         records.add(group.saved);
       }
-      group.members.values().forEach(member -> records.add(member.saved));
-      group.commits.forEach(
-          (partition, value) ->
-              records.add(
-                  new GroupRecord.Commit(new GroupRecord.CommitKey(group.name, partition), value)));
-      group.resets.forEach(
-          (partition, value) ->
-              records.add(
-                  new GroupRecord.Reset(new GroupRecord.ResetKey(group.name, partition), value)));
+      records.addAll(group.memberRecords());
+      group.offsets.snapshot(records);
     }
     return records;
-  }
-
-  void forEachMember(Consumer<Member> action) {
-    for (Group group : groups.values()) {
-      List.copyOf(group.members.values()).forEach(action);
-    }
   }
 
   /** The member was heard on the connection. */
@@ -213,13 +208,9 @@ final class GroupTable {
 
   /** Members that were heard on the connection, in a fixed order. */
   List<Member> heardOn(long connection) {
-    List<Member> members = new ArrayList<>(byConnection.getOrDefault(connection, Set.of()));
-    members.sort(
-        (one, other) -> {
-          int order = one.group.name.compareTo(other.group.name);
-          return order != 0 ? order : one.id().compareTo(other.id());
-        });
-    return members;
+    return byConnection.getOrDefault(connection, Set.of()).stream()
+        .sorted(Comparator.comparing((Member one) -> one.group.name).thenComparing(Member::id))
+        .toList();
   }
 
   void closed(long connection) {
@@ -241,18 +232,8 @@ final class GroupTable {
     if (sinceMs != null) {
       for (Member member : lastHeardOn(connection)) {
         member.held = false;
-        extend(member, nowMs - sinceMs);
+        member.extend(nowMs - sinceMs);
         deadlines.watch(member);
-      }
-    }
-  }
-
-  /** Gives the member so much more time. */
-  static void extend(Member member, long byMs) {
-    member.leaseEndMs += byMs;
-    for (Holding holding : member.owned.values()) {
-      if (holding.asked()) {
-        holding.letGoByMs += byMs;
       }
     }
   }

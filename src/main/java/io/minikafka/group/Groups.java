@@ -1,8 +1,11 @@
 package io.minikafka.group;
 
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * All consumer groups of a broker, as a state machine: an event and the time go in, records,
@@ -25,17 +28,7 @@ public final class Groups {
   }
 
   /** How far ids and numbers of one opening have come. Immutable. */
-  public static final class Run {
-    private final long opening;
-    private final long idsMade;
-    private final long numbersMade;
-
-    private Run(long opening, long idsMade, long numbersMade) {
-      this.opening = opening;
-      this.idsMade = idsMade;
-      this.numbersMade = numbersMade;
-    }
-  }
+  public record Run(long opening, long idsMade, long numbersMade) {}
 
   /** Takes one record of the offsets log; the very same change that {@link #on} makes for it. */
   public void replay(GroupRecord record) {
@@ -72,31 +65,18 @@ public final class Groups {
     open = true;
     Turn turn = new Turn(table, nowMs, wallMs);
     table.topics = topics;
-    run.filter(earlier -> earlier.opening == table.opening)
-        .ifPresentOrElse(
-            earlier -> table.follow(earlier.idsMade, earlier.numbersMade),
-            () -> turn.write(new GroupRecord.Opening(table.opening + 1)));
+    if (run.isPresent() && run.get().opening == table.opening) {
+      table.idsMade = run.get().idsMade;
+      table.numbersMade = run.get().numbersMade;
+    } else {
+      turn.write(new GroupRecord.Opening(table.opening + 1));
+    }
     for (Group group : List.copyOf(table.groups.values())) {
-      group.check();
-      new TopicRules(turn).dropGone(group);
-      group.members.values().forEach(member -> revive(member, nowMs));
-      Balance.retarget(group, topics);
+      group.offsets.deleteIf(turn, topics::isDeleted);
+      group.open(turn);
       table.reserve(group);
-      if (group.wouldGrantTwice()) {
-        turn.begin(group).reasons.add("topics changed while the broker was down");
-      }
     }
     return finished(turn);
-  }
-
-  /** No list of an earlier run can pass for one of this run: each is answered with the current. */
-  private void revive(Member member, long nowMs) {
-    member.leaseEndMs = nowMs + member.saved.sessionMs();
-    member.heardAtMs = nowMs;
-    member.number = table.nextNumber();
-    member.listChanged = false;
-    member.heard = true;
-    table.deadlines.watch(member);
   }
 
   /**
@@ -115,18 +95,18 @@ public final class Groups {
       case GroupEvent.Heartbeat beat -> new Heartbeats(turn).on(beat);
       case GroupEvent.Heartbeat0 beat -> new Version0(turn).on(beat);
       case GroupEvent.Leave leave -> new Departures(turn).on(leave);
-      case GroupEvent.Commit commit -> new OffsetRules(turn).on(commit);
-      case GroupEvent.Commit0 commit -> new OffsetRules(turn).on(commit);
+      case GroupEvent.Commit commit -> new NativeCommits(turn).on(commit);
+      case GroupEvent.Commit0 commit -> new NativeCommits(turn).on(commit);
       case GroupEvent.FetchOffsets fetch -> new OffsetRules(turn).on(fetch);
       case GroupEvent.FetchOffset0 fetch -> new OffsetRules(turn).on(fetch);
       case GroupEvent.Disconnected gone -> new Departures(turn).on(gone);
       case GroupEvent.ConnectionHeld held -> table.hold(held.connection(), nowMs);
       case GroupEvent.ConnectionFreed freed -> table.free(freed.connection(), nowMs);
-      case GroupEvent.TopicsChanged changed -> new TopicRules(turn).on(changed);
+      case GroupEvent.TopicsChanged changed -> topicsChanged(turn, changed.topics());
       case GroupEvent.PartitionOpened opened -> new OffsetRules(turn).on(opened);
       case GroupEvent.Tick tick -> tick(turn);
       case GroupEvent.Stalled stalled ->
-          table.forEachMember(member -> GroupTable.extend(member, stalled.stalledMs()));
+          table.groups.values().forEach(group -> group.extendSessions(stalled.stalledMs()));
       case GroupEvent.Sweep sweep -> new AdminRules(turn).on(sweep);
       case GroupEvent.SetOffsets set -> new ResetRules(turn).on(set);
       case GroupEvent.UndoReset undo -> new ResetRules(turn).on(undo);
@@ -144,20 +124,29 @@ public final class Groups {
         next = table.deadlines.due(turn.nowMs)) {
       due.add(next.get());
     }
-    for (Timed timed : due) {
-      switch (timed) {
-        case Group group -> {
-          group.windowEndsAtMs = Long.MAX_VALUE;
-          turn.begin(group).rebalanceDue |= !group.joining.isEmpty();
-        }
-        case Member member -> new Departures(turn).due(member);
+    due.forEach(timed -> timed.expire(turn));
+  }
+
+  private void topicsChanged(Turn turn, TopicsView topics) {
+    Map<String, String> changes = TopicsView.changes(table.topics, topics);
+    boolean deleted =
+        table.topics.all().stream().anyMatch(old -> topics.withId(old.id()).isEmpty());
+    table.topics = topics;
+    for (Group group : List.copyOf(table.groups.values())) {
+      if (deleted) {
+        group.offsets.deleteIf(turn, topics::isDeleted);
       }
+      group.topicsChanged(turn, changes);
     }
   }
 
   private Step finished(Turn turn) {
     // Finishing one group touches no other.
-    List.copyOf(turn.begun()).forEach(group -> new Balance(turn).finish(group));
+    for (Group group : List.copyOf(turn.begun())) {
+      group.finish(turn);
+      table.reserve(group);
+      table.dropIfBare(group);
+    }
     table.trimHistories();
     return turn.done();
   }
@@ -169,12 +158,12 @@ public final class Groups {
 
   /** For groups that go on where these are given up. */
   public Run run() {
-    return new Run(table.opening, table.idsMade, table.numbersMade());
+    return new Run(table.opening, table.idsMade, table.numbersMade);
   }
 
   /** All groups, by name. */
   public List<GroupSummary> list() {
-    return table.groups.values().stream().map(Views::summary).toList();
+    return table.groups.values().stream().map(Group::summary).toList();
   }
 
   /** Some groups, by name. */
@@ -186,7 +175,7 @@ public final class Groups {
           || (partitions >= choice.mostPartitions() && !described.isEmpty())) {
         return new GroupsPart(described, true);
       }
-      GroupDescription description = Views.description(group, nowMs);
+      GroupDescription description = description(group, nowMs);
       partitions += description.commits().size();
       partitions += description.members().stream().mapToInt(view -> view.owned().size()).sum();
       described.add(description);
@@ -196,7 +185,7 @@ public final class Groups {
 
   /** One group; empty if there is none of that name. */
   public Optional<GroupDescription> describe(String group, long nowMs) {
-    return table.group(group).map(found -> Views.description(found, nowMs));
+    return table.group(group).map(found -> description(found, nowMs));
   }
 
   /** Why no group can be called that; empty if one can. */
@@ -206,7 +195,21 @@ public final class Groups {
 
   /** Where a group is; empty if there is none of that name. */
   public Optional<GroupPositions> positions(String group) {
-    return table.group(group).map(Views::positions);
+    return table.group(group).map(Groups::positionsOf);
+  }
+
+  private static GroupPositions positionsOf(Group group) {
+    Set<String> topics = new HashSet<>();
+    group.describeMembers(0).forEach(member -> topics.addAll(member.topics()));
+    return new GroupPositions(group.summary(), group.memberIds(), topics, group.offsets.commits);
+  }
+
+  private static GroupDescription description(Group group, long nowMs) {
+    return new GroupDescription(
+        group.summary(),
+        group.describeMembers(nowMs),
+        group.offsets.fetchAll(),
+        List.copyOf(group.history.all()));
   }
 
   /** The whole persistent state: what a replay of all records so far would make. */

@@ -1,6 +1,7 @@
 package io.minikafka.group;
 
 import io.minikafka.PartitionId;
+import java.util.OptionalLong;
 
 /** A partition that a member owns. */
 final class Holding {
@@ -27,5 +28,9 @@ final class Holding {
 
   boolean isVoid() {
     return grant == GroupRecord.Owned.VOID;
+  }
+
+  OptionalLong timeToRelease(long nowMs) {
+    return asked() ? OptionalLong.of(Math.max(0, letGoByMs - nowMs)) : OptionalLong.empty();
   }
 }

@@ -8,6 +8,9 @@ import java.util.Set;
 
 /** JoinGroup of both versions: who may come in, and when. */
 final class Joins {
+  private static final Refused SUPERSEDED =
+      new Refused(GroupError.REBALANCE_IN_PROGRESS, "a later join took its place");
+
   private final Turn turn;
   private final GroupLimits limits;
 
@@ -32,11 +35,10 @@ final class Joins {
     if (Checks.refused(turn, join.ticket(), refusal)) {
       return;
     }
-    Optional<Member> known =
-        turn.table.group(join.group()).flatMap(group -> group.member(join.member()));
+    Optional<Member> known = turn.table.nativeMember(join.group(), join.member());
     long before = known.map(member -> Footprint.ofMember(member.saved.topics())).orElse(0L);
     long more = Footprint.ofMember(join.topics()) - before;
-    long members = turn.table.group(join.group()).map(group -> group.memberBytes).orElse(0L);
+    long members = turn.table.nativeGroup(join.group()).map(group -> group.memberBytes).orElse(0L);
     refusal =
         Checks.memory(turn.table, join.group(), more + assignmentGrowth(join))
             .or(() -> more <= 0 ? Optional.empty() : Checks.oneBatch("members", members + more));
@@ -55,7 +57,7 @@ final class Joins {
 
   /** The memory for the partitions that the join adds to its group. */
   private long assignmentGrowth(GroupEvent.Join join) {
-    Optional<Group> group = turn.table.group(join.group());
+    Optional<NativeGroup> group = turn.table.nativeGroup(join.group());
     Set<String> topics = new HashSet<>(join.topics());
     group.ifPresent(found -> topics.addAll(found.subscribedTopics()));
     long partitions = turn.table.topics.partitionCount(topics);
@@ -86,8 +88,8 @@ final class Joins {
     }
     Heartbeats.refresh(turn, member, join.connection());
     List<String> topics = sorted(join.topics());
-    Group group = member.group;
-    withdraw(group, member.id(), GroupError.REBALANCE_IN_PROGRESS, "a later join took its place");
+    NativeGroup group = member.group;
+    withdraw(group, member.id(), SUPERSEDED);
     if (topics.equals(member.saved.topics())) {
       answer(member, join.ticket(), join.connection(), false);
     } else {
@@ -110,19 +112,13 @@ final class Joins {
     } else {
       return Optional.empty();
     }
-    return Optional.of(
-        new Refused(
-            GroupError.INVALID_REQUEST,
-            "member '%s': its %s and stays so".formatted(member.id(), what)));
+    return GroupError.INVALID_REQUEST.refuse(
+        "member '%s': its %s and stays so".formatted(member.id(), what));
   }
 
   private void fromNew(GroupEvent.Join join) {
-    Optional<Group> existing = turn.table.group(join.group());
-    if (existing.isEmpty() && turn.table.groups.size() >= limits.maxGroups()) {
-      turn.refuse(
-          join.ticket(),
-          GroupError.LIMIT_REACHED,
-          "groups: the limit is %d".formatted(limits.maxGroups()));
+    Optional<NativeGroup> existing = turn.table.nativeGroup(join.group());
+    if (Checks.refused(turn, join.ticket(), Checks.room(turn.table, join.group()))) {
       return;
     }
     if (existing.isPresent()
@@ -138,9 +134,9 @@ final class Joins {
     }
     String id = join.member();
     if (existing.isPresent()) {
-      Group group = existing.get();
+      NativeGroup group = existing.get();
       if (!id.isEmpty()) {
-        withdraw(group, id, GroupError.REBALANCE_IN_PROGRESS, "a later join took its place");
+        withdraw(group, id, SUPERSEDED);
       }
       withdrawInstance(group, join.instance());
       if (group.seated() + group.joining.size() >= limits.maxMembers()) {
@@ -151,7 +147,7 @@ final class Joins {
         return;
       }
     }
-    Group group = turn.begin(turn.table.obtain(join.group()));
+    NativeGroup group = turn.begin(turn.table.obtainNative(join.group()));
     if (id.isEmpty()) {
       id = newId(group);
     }
@@ -161,26 +157,22 @@ final class Joins {
 
   /** A new process of a static member comes while the old one is there, or has kept its seat. */
   private void takeSeat(Member old, GroupEvent.Join join) {
-    Group group = turn.begin(old.group);
+    NativeGroup group = turn.begin(old.group);
     if (old.isLive()) {
       Departures departures = new Departures(turn);
       departures.forgetReplaced(group, join.instance());
-      Refused fenced =
-          new Refused(
-              GroupError.FENCED_INSTANCE,
-              "another process took the place of instance '%s'".formatted(join.instance()));
-      departures.dismiss(old, fenced);
+      departures.dismiss(old, Checks.fenced(join.instance()));
       turn.write(old.saved.in(MemberState.GONE));
       old.told = null;
     } else if (!old.id().equals(join.member())) {
-      turn.write(new GroupRecord.Tombstone(old.saved.key()));
+      turn.delete(old.saved.key());
       turn.table.forget(old);
     }
     gather(group, joining(join.member(), false, join), true);
   }
 
   /** Lets the join wait for others, unless it must not. */
-  private void gather(Group group, Joining joining, boolean atOnce) {
+  private void gather(NativeGroup group, Joining joining, boolean atOnce) {
     group.joining.put(joining.member(), joining);
     group.reservedPartitions = turn.table.topics.partitionCount(group.subscribedTopics());
     if (atOnce || limits.joinWindowMs() == 0) {
@@ -193,24 +185,20 @@ final class Joins {
   }
 
   /** Refuses a join of that member that still waits. */
-  void withdraw(Group group, String id, GroupError error, String message) {
+  void withdraw(NativeGroup group, String id, Refused why) {
     Joining joining = group.joining.remove(id);
     if (joining != null) {
-      turn.refuse(joining.ticket(), error, message);
+      turn.answer(joining.ticket(), why);
     }
   }
 
-  private void withdrawInstance(Group group, String instance) {
+  private void withdrawInstance(NativeGroup group, String instance) {
     if (instance.isEmpty()) {
       return;
     }
     for (Joining other : List.copyOf(group.joining.values())) {
       if (other.instance().equals(instance)) {
-        withdraw(
-            group,
-            other.member(),
-            GroupError.FENCED_INSTANCE,
-            "another process took the place of instance '%s'".formatted(instance));
+        withdraw(group, other.member(), Checks.fenced(instance));
       }
     }
   }
@@ -250,7 +238,7 @@ final class Joins {
         sorted(join.topics()));
   }
 
-  private String newId(Group group) {
+  private String newId(NativeGroup group) {
     String id;
     do {
       id = "v0-%d-%d".formatted(turn.table.opening, ++turn.table.idsMade);
@@ -258,11 +246,11 @@ final class Joins {
     return id;
   }
 
-  private static boolean isOther(Group group, String assignor) {
+  private static boolean isOther(NativeGroup group, String assignor) {
     return !assignor.isEmpty() && !assignor.equals(group.saved.assignor());
   }
 
-  private static Refused otherAssignor(Group group) {
+  private static Refused otherAssignor(NativeGroup group) {
     return new Refused(
         GroupError.INVALID_REQUEST,
         "assignor of group %s is %s while it has members"

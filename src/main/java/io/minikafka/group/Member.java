@@ -1,6 +1,8 @@
 package io.minikafka.group;
 
 import io.minikafka.PartitionId;
+import io.minikafka.group.GroupDescription.MemberView;
+import io.minikafka.group.GroupDescription.OwnedView;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -12,12 +14,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * A member of a group: what its record says, and what lives only as long as the process.
  *
- * <p>Its record changes only through {@link Group#apply}; the rules change the rest.
+ * <p>Its record changes only through {@link NativeGroup#applyMember}; the rules change the rest.
  */
 final class Member extends Timed {
-  final Group group;
+  final NativeGroup group;
 
-  // Written by Group.apply only.
+  // Written by NativeGroup.applyMember only.
   GroupRecord.Member saved;
 
   /** What it owns; empty while it is {@link MemberState#AWAY}. */
@@ -63,7 +65,7 @@ final class Member extends Timed {
   /** A heartbeat that waits. */
   record Parked(long ticket, long connection, long wakeAtMs) {}
 
-  Member(Group group, GroupRecord.Member saved) {
+  Member(NativeGroup group, GroupRecord.Member saved) {
     this.group = group;
     this.saved = saved;
   }
@@ -150,5 +152,44 @@ final class Member extends Timed {
       atMs = isLive() ? Math.min(leaseEndMs, earliestLetGoMs()) : leaseEndMs;
     }
     return parked == null ? atMs : Math.min(atMs, parked.wakeAtMs());
+  }
+
+  MemberView describe(long nowMs) {
+    List<OwnedView> views =
+        owned.values().stream()
+            .map(
+                holding ->
+                    new OwnedView(holding.partition, holding.grant, holding.timeToRelease(nowMs)))
+            .toList();
+    List<PartitionId> pending =
+        target.stream().filter(partition -> !owned.containsKey(partition)).toList();
+    return new MemberView(
+        id(),
+        saved.instance(),
+        saved.state(),
+        saved.version(),
+        saved.sessionMs(),
+        saved.rebalanceMs(),
+        Math.max(0, nowMs - heardAtMs),
+        Math.max(0, leaseEndMs - nowMs),
+        connection,
+        saved.topics(),
+        views,
+        pending);
+  }
+
+  @Override
+  void expire(Turn turn) {
+    new Departures(turn).due(this);
+  }
+
+  /** Gives the member so much more time. */
+  void extend(long byMs) {
+    leaseEndMs += byMs;
+    for (Holding holding : owned.values()) {
+      if (holding.asked()) {
+        holding.letGoByMs += byMs;
+      }
+    }
   }
 }

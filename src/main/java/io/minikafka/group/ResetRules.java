@@ -3,16 +3,12 @@ package io.minikafka.group;
 import io.minikafka.Counted;
 import io.minikafka.PartitionId;
 import io.minikafka.group.GroupEvent.OffsetChange;
-import io.minikafka.group.GroupNews.EndReason;
-import io.minikafka.group.GroupRecord.Owned;
 import io.minikafka.group.GroupResult.FetchedOffset;
 import io.minikafka.group.GroupResult.Refused;
 import io.minikafka.group.GroupResult.UndoneOffset;
 import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -38,8 +34,7 @@ final class ResetRules {
       return;
     }
     List<PartitionId> partitions = set.changes().stream().map(OffsetChange::partition).toList();
-    List<FetchedOffset> previous =
-        OffsetRules.fetched(found.map(group -> group.commits), partitions);
+    List<FetchedOffset> previous = turn.table.offsets(set.group()).fetch(partitions);
     if (set.validateOnly() || set.changes().isEmpty()) {
       long bump = set.changes().isEmpty() ? 0 : 1;
       answer(set.ticket(), found.map(group -> after(group, bump)).orElse(0L), previous);
@@ -63,18 +58,12 @@ final class ResetRules {
     }
     Set<PartitionId> changed = new HashSet<>();
     changes.forEach(change -> changed.add(change.partition()));
-    for (PartitionId partition : group.resets.partitions()) {
-      if (!changed.contains(partition)) {
-        forget(group, partition);
-      }
-    }
+    group.offsets.deleteResetsIf(turn, partition -> !changed.contains(partition));
     for (OffsetChange change : changes) {
       PartitionId partition = change.partition();
-      turn.write(
-          new GroupRecord.Reset(
-              new GroupRecord.ResetKey(group.name, partition),
-              new ResetOffset(turn.wallMs, change.offset(), group.commits.of(partition))));
-      offsets.write(group, partition, change.offset(), change.epoch(), change.metadata());
+      ResetOffset undo = new ResetOffset(turn.wallMs, change.offset(), change.expected());
+      group.offsets.saveReset(turn, partition, undo);
+      group.offsets.commit(turn, partition, change.offset(), change.epoch(), change.metadata());
     }
   }
 
@@ -84,16 +73,14 @@ final class ResetRules {
 
   /** The generation the group would have. */
   private static long after(Group group, long bump) {
-    return group.generation() + (Checks.isInUse(group) ? bump : 0);
+    return group.generation() + (group.isInUse() ? bump : 0);
   }
 
   private Optional<Refused> check(Optional<Group> found, GroupEvent.SetOffsets set) {
     if (set.changes().size() > GroupEvent.SetOffsets.MAX_CHANGES) {
-      return Optional.of(
-          new Refused(
-              GroupError.LIMIT_REACHED,
-              "a reset of %d partitions; the limit is %d"
-                  .formatted(set.changes().size(), GroupEvent.SetOffsets.MAX_CHANGES)));
+      return GroupError.LIMIT_REACHED.refuse(
+          "a reset of %d partitions; the limit is %d"
+              .formatted(set.changes().size(), GroupEvent.SetOffsets.MAX_CHANGES));
     }
     Optional<Refused> refusal =
         Checks.name("group", set.group(), false, limits)
@@ -108,9 +95,7 @@ final class ResetRules {
           "group %s is at generation %d, not %d"
               .formatted(set.group(), generation, set.generation().getAsLong()));
     }
-    refusal =
-        Checks.memory(turn.table, set.group(), growth(found, set))
-            .or(() -> Checks.oneBatch("a reset", written(found, set)));
+    refusal = checkSize(set);
     if (refusal.isPresent()) {
       return refusal;
     }
@@ -118,10 +103,8 @@ final class ResetRules {
     for (OffsetChange change : set.changes()) {
       refusal =
           seen.add(change.partition())
-              ? check(found, change, set)
-              : Optional.of(
-                  new Refused(
-                      GroupError.INVALID_REQUEST, title(change.partition()) + " is named twice"));
+              ? check(change, set)
+              : GroupError.INVALID_REQUEST.refuse(title(change.partition()) + " is named twice");
       if (refusal.isPresent()) {
         return refusal;
       }
@@ -129,40 +112,25 @@ final class ResetRules {
     return Optional.empty();
   }
 
-  /** With what was committed, which is kept for an undo. */
-  private static long written(Optional<Group> found, GroupEvent.SetOffsets set) {
-    long bytes = 0;
-    for (OffsetChange change : set.changes()) {
-      String before =
-          found
-              .flatMap(group -> group.commits.of(change.partition()))
-              .map(CommittedOffset::metadata)
-              .orElse("");
-      bytes += Checks.written(set.group(), change.metadata()) + Checks.written(set.group(), before);
-    }
-    return bytes;
-  }
-
   /** The old commits become undo data, which replaces that of the previous reset. */
-  private static long growth(Optional<Group> found, GroupEvent.SetOffsets set) {
-    long bytes = 0;
+  private Optional<Refused> checkSize(GroupEvent.SetOffsets set) {
+    CommittedOffsets current = turn.table.offsets(set.group());
+    long growth = -current.resets.values().stream().mapToLong(Footprint::of).sum();
+    long written = 0;
     for (OffsetChange change : set.changes()) {
+      String old = current.get(change.partition()).map(CommittedOffset::metadata).orElse("");
+      written += Checks.written(set.group(), change.metadata()) + Checks.written(set.group(), old);
       if (isChange(change)) {
-        bytes += Footprint.ofCommit(change.metadata()) + Footprint.ofCommit("");
+        growth += Footprint.ofCommit(change.metadata()) + Footprint.ofCommit("");
       }
     }
-    if (found.isPresent()) {
-      for (PartitionId partition : found.get().resets.partitions()) {
-        bytes -= Footprint.of(found.get().resets.of(partition).orElseThrow());
-      }
-    }
-    return bytes;
+    Optional<Refused> refusal = Checks.memory(turn.table, set.group(), growth);
+    return refusal.isPresent() ? refusal : Checks.oneBatch("a reset", written);
   }
 
-  private Optional<Refused> check(
-      Optional<Group> found, OffsetChange change, GroupEvent.SetOffsets set) {
+  private Optional<Refused> check(OffsetChange change, GroupEvent.SetOffsets set) {
     PartitionId partition = change.partition();
-    Optional<CommittedOffset> committed = found.flatMap(group -> group.commits.of(partition));
+    Optional<CommittedOffset> committed = turn.table.offsets(set.group()).get(partition);
     if (!turn.table.topics.hasPartition(partition)) {
       return moved("there is no partition %s any more".formatted(title(partition)));
     }
@@ -190,19 +158,19 @@ final class ResetRules {
     if (Checks.refused(turn, undo.ticket(), check(group, undo))) {
       return;
     }
-    List<PartitionId> partitions = group.resets.partitions();
+    List<PartitionId> partitions = List.copyOf(group.offsets.resets.keySet());
     List<UndoneOffset> undone = new ArrayList<>();
-    group.resets.forEach(
+    group.offsets.resets.forEach(
         (partition, reset) ->
             undone.add(new UndoneOffset(partition, reset.offset(), reset.previous())));
-    long resetAtMs = group.resets.of(partitions.getFirst()).orElseThrow().resetAtMs();
+    long resetAtMs = group.offsets.resets.values().iterator().next().resetAtMs();
     long generation = after(group, 1);
     boolean goes = goes(group, undone);
     if (!undo.validateOnly()) {
       fence(group, partitions, "a reset of %s was undone");
       undone.forEach(one -> putBack(group, one));
       if (goes) {
-        turn.write(new GroupRecord.Tombstone(group.saved.key()));
+        turn.delete(group.saved.key());
       }
     }
     turn.answer(
@@ -214,15 +182,14 @@ final class ResetRules {
     if (used.isPresent()) {
       return used;
     }
-    if (group.resets.size() == 0) {
-      return Optional.of(
-          new Refused(
-              GroupError.NOTHING_TO_UNDO,
-              "group %s was not reset, or the reset was undone".formatted(group.name)));
+    if (group.offsets.resets.isEmpty()) {
+      return GroupError.NOTHING_TO_UNDO.refuse(
+          "group %s was not reset, or the reset was undone".formatted(group.name));
     }
-    for (PartitionId partition : group.resets.partitions()) {
-      ResetOffset reset = group.resets.of(partition).orElseThrow();
-      Optional<CommittedOffset> committed = group.commits.of(partition);
+    for (var entry : group.offsets.resets.entrySet()) {
+      PartitionId partition = entry.getKey();
+      ResetOffset reset = entry.getValue();
+      Optional<CommittedOffset> committed = group.offsets.get(partition);
       if (committed.isEmpty() || committed.get().offset() != reset.offset()) {
         return moved(
             "the reset had set %s to %d, and it is %s now; before the reset it was %s"
@@ -255,73 +222,26 @@ final class ResetRules {
    */
   private static boolean goes(Group group, List<UndoneOffset> undone) {
     return group.generation() == 0
-        && !Checks.isInUse(group)
-        && group.commits.size() == undone.size()
+        && !group.isInUse()
+        && group.offsets.commits.size() == undone.size()
         && undone.stream().allMatch(one -> one.now().isEmpty());
   }
 
   private void putBack(Group group, UndoneOffset undone) {
+    PartitionId partition = undone.partition();
     undone
         .now()
         .ifPresentOrElse(
-            commit ->
-                offsets.write(
-                    group, undone.partition(), commit.offset(), commit.epoch(), commit.metadata()),
-            () ->
-                turn.write(
-                    new GroupRecord.Tombstone(
-                        new GroupRecord.CommitKey(group.name, undone.partition()))));
-    forget(group, undone.partition());
+            old -> group.offsets.commit(turn, partition, old.offset(), old.epoch(), old.metadata()),
+            () -> group.offsets.delete(turn, partition));
+    turn.delete(new GroupRecord.ResetKey(group.name, partition));
   }
 
-  private void forget(Group group, PartitionId partition) {
-    turn.write(new GroupRecord.Tombstone(new GroupRecord.ResetKey(group.name, partition)));
-  }
-
-  /** Late commits of the owners must not undo what is set: no grant of before counts any more. */
   private void fence(Group group, List<PartitionId> partitions, String reason) {
-    if (Checks.isInUse(group)) {
-      group.reasons.add(reason.formatted(Counted.of(partitions.size(), "partition")));
-      new Balance(turn).rebalance(group);
-      grantAnew(group, new HashSet<>(partitions));
-    }
-  }
-
-  private void grantAnew(Group group, Set<PartitionId> partitions) {
-    for (Member member : List.copyOf(group.members.values())) {
-      if (!member.isLive()) {
-        continue;
-      }
-      Map<PartitionId, Long> grants = new LinkedHashMap<>();
-      for (Holding holding : member.owned.values()) {
-        // What was granted in this very turn has seen no commit yet.
-        if (partitions.contains(holding.partition) && holding.grant != group.generation()) {
-          // Version 0 would not see another grant: it must see the partition go and come back. And
-          // what is on its way out is to be committed by nobody.
-          boolean goes =
-              member.saved.version() == 0
-                  || holding.asked()
-                  || group.targets.get(holding.partition) != member;
-          grants.put(holding.partition, goes ? Owned.VOID : group.generation());
-        }
-      }
-      if (grants.isEmpty()) {
-        continue;
-      }
-      new Balance(turn).tellEnded(member, grants.keySet(), EndReason.RESET);
-      List<Owned> owned = new ArrayList<>();
-      for (Owned one : member.saved.owned()) {
-        Long grant = grants.get(one.partition());
-        owned.add(grant == null ? one : new Owned(one.partition(), grant));
-      }
-      turn.write(member.saved.owning(owned));
-      grants.forEach(
-          (partition, grant) ->
-              turn.tell(
-                  new GroupNews.Granted(group.name, partition, member.id(), grant, turn.nowMs)));
-      member.listChanged = true;
-      group.touched.add(member);
-    }
+    group.fence(
+        turn,
+        new HashSet<>(partitions),
+        reason.formatted(Counted.of(partitions.size(), "partition")));
   }
 
   /** Refuses an offset that lies beyond the log now. */
@@ -350,6 +270,6 @@ final class ResetRules {
   }
 
   private static Optional<Refused> moved(String message) {
-    return Optional.of(new Refused(GroupError.STATE_MOVED, message));
+    return GroupError.STATE_MOVED.refuse(message);
   }
 }

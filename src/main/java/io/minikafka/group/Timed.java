@@ -10,4 +10,7 @@ abstract sealed class Timed permits Group, Member {
 
   /** When it wants to be looked at next; {@link Long#MAX_VALUE} for never. */
   abstract long wakeAtMs();
+
+  /** Runs when the deadline has passed. */
+  abstract void expire(Turn turn);
 }

@@ -1,5 +1,6 @@
 package io.minikafka.group;
 
+import io.minikafka.Counted;
 import io.minikafka.PartitionId;
 import io.minikafka.TopicPartition;
 import java.util.Collection;
@@ -9,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.UUID;
 
 /** Which topics there are. Immutable; any thread. */
@@ -88,5 +90,33 @@ public final class TopicsView {
   String nameOf(PartitionId partition) {
     TopicView topic = byId.get(partition.topicId());
     return topic == null ? "" : topic.name();
+  }
+
+  /** Describes what changed, by topic name. */
+  static Map<String, String> changes(TopicsView before, TopicsView now) {
+    Map<String, String> changes = new TreeMap<>();
+    for (TopicView topic : now.all()) {
+      Optional<TopicView> was = before.named(topic.name());
+      if (was.isEmpty()) {
+        changes.put(topic.name(), "topic %s was created".formatted(topic.name()));
+      } else if (!was.get().id().equals(topic.id())) {
+        changes.put(topic.name(), "topic %s was created again".formatted(topic.name()));
+      } else if (was.get().partitions() != topic.partitions()) {
+        changes.put(
+            topic.name(),
+            "topic %s has %s now"
+                .formatted(topic.name(), Counted.of(topic.partitions(), "partition")));
+      }
+    }
+    for (TopicView topic : before.all()) {
+      if (now.named(topic.name()).isEmpty()) {
+        changes.put(topic.name(), "topic %s was deleted".formatted(topic.name()));
+      }
+    }
+    return changes;
+  }
+
+  boolean isDeleted(PartitionId partition) {
+    return !byId.containsKey(partition.topicId());
   }
 }

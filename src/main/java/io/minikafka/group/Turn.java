@@ -33,7 +33,7 @@ final class Turn {
   }
 
   /** {@code group} is looked at again at the end. */
-  Group begin(Group group) {
+  <G extends Group> G begin(G group) {
     begun.add(group);
     return group;
   }
@@ -46,6 +46,10 @@ final class Turn {
     table.apply(record);
     records.remove(record.key());
     records.put(record.key(), record);
+  }
+
+  void delete(GroupRecord.Key key) {
+    write(new GroupRecord.Tombstone(key));
   }
 
   void answer(long ticket, GroupResult result) {

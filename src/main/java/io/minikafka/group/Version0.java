@@ -108,7 +108,7 @@ final class Version0 {
   /** Whether a join now would be answered as the last one was. */
   private static boolean isUpToDate(Member member) {
     Told told = member.told;
-    Group group = member.group;
+    NativeGroup group = member.group;
     if (told == null
         || told.generation != group.generation()
         || told.grants.size() != member.owned.size()) {

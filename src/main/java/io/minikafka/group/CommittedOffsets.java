@@ -1,0 +1,86 @@
+package io.minikafka.group;
+
+import io.minikafka.PartitionId;
+import io.minikafka.group.GroupRecord.CommitKey;
+import io.minikafka.group.GroupRecord.ResetKey;
+import io.minikafka.group.GroupResult.FetchedOffset;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+
+/** The committed offsets of one group and the undo data of its last reset. It knows no members. */
+final class CommittedOffsets {
+  // Written by apply only.
+  final Map<PartitionId, CommittedOffset> commits = new TreeMap<>(CommittedOffsets::compare);
+  final Map<PartitionId, ResetOffset> resets = new TreeMap<>(CommittedOffsets::compare);
+
+  private final String group;
+
+  CommittedOffsets(String group) {
+    this.group = group;
+  }
+
+  private static int compare(PartitionId one, PartitionId other) {
+    int byTopic = one.topicId().compareTo(other.topicId());
+    return byTopic != 0 ? byTopic : Integer.compare(one.partition(), other.partition());
+  }
+
+  /** Applies a commit or its tombstone and returns the change in memory use. */
+  long apply(CommitKey key, GroupRecord record) {
+    return record instanceof GroupRecord.Commit commit
+        ? Footprint.of(commit.value()) - Footprint.of(commits.put(key.partition(), commit.value()))
+        : -Footprint.of(commits.remove(key.partition()));
+  }
+
+  long apply(ResetKey key, GroupRecord record) {
+    return record instanceof GroupRecord.Reset reset
+        ? Footprint.of(reset.value()) - Footprint.of(resets.put(key.partition(), reset.value()))
+        : -Footprint.of(resets.remove(key.partition()));
+  }
+
+  Optional<CommittedOffset> get(PartitionId partition) {
+    return Optional.ofNullable(commits.get(partition));
+  }
+
+  List<FetchedOffset> fetch(Collection<PartitionId> partitions) {
+    return partitions.stream().map(id -> new FetchedOffset(id, get(id))).toList();
+  }
+
+  List<FetchedOffset> fetchAll() {
+    return fetch(commits.keySet());
+  }
+
+  void commit(Turn turn, PartitionId partition, long offset, int epoch, String metadata) {
+    CommittedOffset value = new CommittedOffset(offset, epoch, turn.wallMs, metadata);
+    turn.write(new GroupRecord.Commit(new CommitKey(group, partition), value));
+  }
+
+  void saveReset(Turn turn, PartitionId partition, ResetOffset reset) {
+    turn.write(new GroupRecord.Reset(new ResetKey(group, partition), reset));
+  }
+
+  void delete(Turn turn, PartitionId partition) {
+    turn.delete(new CommitKey(group, partition));
+  }
+
+  /** Deletes the commits and the undo data of the matching partitions. */
+  void deleteIf(Turn turn, Predicate<PartitionId> which) {
+    commits.keySet().stream().filter(which).toList().forEach(id -> delete(turn, id));
+    deleteResetsIf(turn, which);
+  }
+
+  void deleteResetsIf(Turn turn, Predicate<PartitionId> which) {
+    for (PartitionId id : resets.keySet().stream().filter(which).toList()) {
+      turn.delete(new ResetKey(group, id));
+    }
+  }
+
+  void snapshot(List<GroupRecord> out) {
+    commits.forEach(
+        (id, value) -> out.add(new GroupRecord.Commit(new CommitKey(group, id), value)));
+    resets.forEach((id, value) -> out.add(new GroupRecord.Reset(new ResetKey(group, id), value)));
+  }
+}
