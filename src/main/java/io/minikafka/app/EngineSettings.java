@@ -131,7 +131,8 @@ final class EngineSettings {
             group.maxBytes() == 0
                 ? budget.bytes(Share.GROUPS)
                 : atMost(budget.bytes(Share.GROUPS), "group.max-bytes", group.maxBytes())),
-        group.offsetsCheckIntervalMs());
+        group.offsetsCheckIntervalMs(),
+        budget.heapBytes() / 2);
   }
 
   /** What the offsets log is told itself. */

@@ -21,8 +21,8 @@ public interface GroupSettings {
 
   /**
    * Bytes of memory that commits and members of all groups may take; what would add to it is then
-   * refused, and what only moves an offset is not. 0: a quarter of the heap. More: groups may leave
-   * nothing to the rest, and a start needs as much again.
+   * refused, and what only moves an offset is not. 0: the maximum, which is the share of groups in
+   * the memory budget.
    */
   @WithDefault("0")
   long maxBytes();
