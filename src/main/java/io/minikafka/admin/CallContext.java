@@ -49,6 +49,12 @@ public class CallContext implements ServerInterceptor {
   /** Counts down: calls of the control plane have negative numbers. */
   private final AtomicLong lastNumber = new AtomicLong();
 
+  private final ResponseMemory memory;
+
+  CallContext(ResponseMemory memory) {
+    this.memory = memory;
+  }
+
   /**
    * @param timeout what the client gave the call; empty if it waits for ever
    * @param cancelled completes when the client has given up, is gone, or has its answer
@@ -86,8 +92,9 @@ public class CallContext implements ServerInterceptor {
             Caller.ANONYMOUS,
             clientName(headers.get(USER_AGENT)),
             host(call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR)));
-    CompletableFuture<Void> cancelled = LostClients.current();
-    LoopBoundCall<Q, A> bound = new LoopBoundCall<>(call, Vertx.currentContext(), cancelled);
+    LostClients.Exchange exchange = LostClients.current();
+    CompletableFuture<Void> cancelled = exchange.over();
+    LoopBoundCall<Q, A> bound = new LoopBoundCall<>(call, Vertx.currentContext(), exchange, memory);
     String given = headers.get(TIMEOUT);
     Optional<Duration> timeout = timeout(given);
     if (given != null && timeout.isEmpty()) {

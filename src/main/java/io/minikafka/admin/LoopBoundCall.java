@@ -1,11 +1,15 @@
 package io.minikafka.admin;
 
+import com.google.protobuf.MessageLite;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.http.HttpServerResponse;
 import java.util.concurrent.CompletableFuture;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,19 +22,27 @@ import org.jspecify.annotations.Nullable;
 final class LoopBoundCall<Q, A> extends SimpleForwardingServerCall<Q, A> implements Outlet {
   private static final System.Logger LOG = System.getLogger(LoopBoundCall.class.getName());
 
+  /** Methods that can fail after they have run without hiding a change from the caller. */
+  private static final Pattern READ_ONLY = Pattern.compile("/(Describe|List|Plan|Watch|Tail)");
+
   private final Context loop;
+  private final HttpServerResponse response;
+  private final ResponseMemory memory;
   private final CompletableFuture<Void> cancelled;
 
   /** What waits for the client to take more. Touched only on the event loop. */
   private @Nullable Runnable waiting;
 
-  /**
-   * @param cancelled completes when nobody is there any more to take an answer
-   */
-  LoopBoundCall(ServerCall<Q, A> call, Context loop, CompletableFuture<Void> cancelled) {
+  /** A stream that has started is not refused: it buffers only one message at a time. */
+  private volatile boolean started;
+
+  LoopBoundCall(
+      ServerCall<Q, A> call, Context loop, LostClients.Exchange exchange, ResponseMemory memory) {
     super(call);
     this.loop = loop;
-    this.cancelled = cancelled;
+    this.response = exchange.response();
+    this.memory = memory;
+    this.cancelled = exchange.over();
   }
 
   @Override
@@ -58,7 +70,29 @@ final class LoopBoundCall<Q, A> extends SimpleForwardingServerCall<Q, A> impleme
 
   @Override
   public void sendMessage(A message) {
-    unlessCancelled(() -> super.sendMessage(message));
+    int bytes = message instanceof MessageLite proto ? proto.getSerializedSize() : 0;
+    if (bytes < ResponseMemory.MIN_COUNTED_BYTES) {
+      unlessCancelled(() -> super.sendMessage(message));
+    } else if (memory.reserve(
+        bytes, !started && READ_ONLY.matcher(getMethodDescriptor().getFullMethodName()).find())) {
+      loop.runOnContext(ignored -> sendAndRelease(message, bytes));
+    } else {
+      Statuses.refuse(this, memory.refusal());
+    }
+    started = true;
+  }
+
+  private void sendAndRelease(A message, int bytes) {
+    Future<Void> written = Future.succeededFuture();
+    try {
+      if (!isCancelled() && !cancelled.isDone()) {
+        super.sendMessage(message);
+        // gRPC does not report when a message is written; an empty write after it does.
+        written = response.write("");
+      }
+    } finally {
+      written.onComplete(result -> memory.release(bytes));
+    }
   }
 
   @Override

@@ -1,10 +1,11 @@
 package io.minikafka.admin;
 
 import io.quarkus.vertx.http.runtime.filters.Filters;
+import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpServerResponse;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.event.Observes;
 import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Notices when a call's connection breaks or its stream is reset for whatever reason. Of these the
@@ -18,31 +19,25 @@ public class LostClients {
   /** Before the calls are handed to their services. */
   private static final int PRIORITY = 110;
 
-  /** Of the request that this event loop is handing over. */
-  private static final ThreadLocal<@Nullable CompletableFuture<Void>> HANDED_OVER =
-      new ThreadLocal<>();
-
   void install(@Observes Filters filters) {
     filters.register(
         context -> {
           CompletableFuture<Void> over = new CompletableFuture<>();
           context.addEndHandler(ended -> over.complete(null));
-          HANDED_OVER.set(over);
-          try {
-            context.next();
-          } finally {
-            HANDED_OVER.remove();
-          }
+          // Each request has its own Vert.x context, which follows it to a worker thread.
+          Vertx.currentContext().putLocal(Exchange.class, new Exchange(context.response(), over));
+          context.next();
         },
         PRIORITY);
   }
 
   /**
-   * Of the call that is being handed over on this thread: completes when its exchange is over,
-   * answered or lost.
+   * @param over completes when the response has ended or the client is gone
    */
-  static CompletableFuture<Void> current() {
-    CompletableFuture<Void> over = HANDED_OVER.get();
-    return over == null ? new CompletableFuture<>() : over;
+  record Exchange(HttpServerResponse response, CompletableFuture<Void> over) {}
+
+  /** The HTTP exchange of the call that is starting on this thread. */
+  static Exchange current() {
+    return Vertx.currentContext().getLocal(Exchange.class);
   }
 }

@@ -105,7 +105,9 @@ final class Assembly {
             new MetricsObserver(around.registry),
             new EventLog(threads.timers(), this::topicName),
             new Tally());
-    this.partitionMeters = new PartitionMeters(around.registry, settings.metrics().maxPartitions());
+    this.partitionMeters =
+        new PartitionMeters(
+            around.registry, metered("metrics.max-partitions", settings.metrics().maxPartitions()));
     this.parkedFetches = new ParkedFetches(settings.net().maxParkedFetches());
     this.httpConnections =
         new HttpConnections(EngineSettings.http(settings), threads.timers(), observers);
@@ -113,6 +115,10 @@ final class Assembly {
         new NetMemory(
             EngineSettings.netMemoryBytes(settings), budget.bytes(MemoryBudget.Share.REQUESTS));
     EngineSettings.lowered(settings).forEach(line -> LOG.log(System.Logger.Level.INFO, line));
+  }
+
+  private int metered(String setting, int configured) {
+    return (int) EngineSettings.atMost(budget.meteredPartitions(), setting, configured);
   }
 
   NodeThreads threads() {
@@ -191,7 +197,9 @@ final class Assembly {
             surroundings,
             UUID::randomUUID,
             new Topics.Start(
-                settings.storage().parallelRecoveries(), settings.storage().acceptMissingCatalog()),
+                settings.storage().parallelRecoveries(),
+                settings.storage().acceptMissingCatalog(),
+                budget.bytes(MemoryBudget.Share.METADATA)),
             new TopicEvents(
                 parkedFetches,
                 partitionMeters,
@@ -250,10 +258,14 @@ final class Assembly {
             groupClients,
             threads.timers(),
             InstantSource.system(),
-            threads.worker());
+            threads.worker(),
+            budget.adminPartBytes());
     lookLater(
         made,
-        new GroupGauges(around.registry, coordinator, settings.metrics().maxGroupPartitions()));
+        new GroupGauges(
+            around.registry,
+            coordinator,
+            metered("metrics.max-group-partitions", settings.metrics().maxGroupPartitions())));
     return made;
   }
 
@@ -310,7 +322,8 @@ final class Assembly {
           byte[] token = new byte[PLAN_TOKEN_BYTES];
           random.nextBytes(token);
           return HexFormat.of().formatHex(token);
-        });
+        },
+        budget.adminPartBytes());
   }
 
   /**

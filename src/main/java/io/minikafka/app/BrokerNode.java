@@ -2,6 +2,7 @@ package io.minikafka.app;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.minikafka.admin.BrokerAccess;
+import io.minikafka.admin.ResponseMemory;
 import io.minikafka.broker.HttpUse;
 import io.minikafka.coordinator.Status;
 import io.minikafka.net.http.HttpBounds;
@@ -18,6 +19,8 @@ import io.vertx.core.Vertx;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.event.Observes;
 import jakarta.enterprise.event.ObservesAsync;
+import jakarta.enterprise.inject.Produces;
+import jakarta.inject.Singleton;
 import java.lang.System.Logger.Level;
 import java.nio.file.Files;
 import java.util.List;
@@ -64,6 +67,12 @@ public class BrokerNode implements NodeStatus, BrokerAccess {
     this.version = version;
   }
 
+  @Produces
+  @Singleton
+  static ResponseMemory responseMemory() {
+    return new ResponseMemory(MemoryBudget.ofThisProcess().adminPartBytes());
+  }
+
   void start(@Observes StartupEvent event) {
     List<String> violations = SettingBounds.violations(settings);
     if (!violations.isEmpty()) {
@@ -75,6 +84,7 @@ public class BrokerNode implements NodeStatus, BrokerAccess {
               throw new StartRefused(error);
             });
     UnreadVariables.warnings(System.getenv()).forEach(line -> LOG.log(Level.WARNING, line));
+    SettingsFile.warnings().forEach(line -> LOG.log(Level.WARNING, line));
     Engine made =
         new Engine(
             settings,

@@ -1,5 +1,6 @@
 package io.minikafka.app;
 
+import io.minikafka.topic.SettingKey;
 import io.smallrye.config.ConfigValidationException;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -69,7 +70,7 @@ public final class ConfigProblems {
     }
     String quoted = "%s is \"%s\"".formatted(name, value);
     if (isNumber) {
-      return quoted + ", must be a whole number";
+      return quoted + ", must be a whole number" + SettingKey.unitHint(name);
     }
     Matcher choice = CHOICE.matcher(reason);
     return choice.find()

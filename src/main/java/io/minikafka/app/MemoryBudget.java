@@ -48,4 +48,14 @@ record MemoryBudget(long heapBytes) {
   long bytes(Share share) {
     return Math.max(heapBytes - BASE_BYTES, heapBytes / 4) / 100 * share.percent;
   }
+
+  /** For each of the three users of {@link Share#ADMIN}. */
+  long adminPartBytes() {
+    return bytes(Share.ADMIN) / 3;
+  }
+
+  /** A partition has six series and a group's partition up to four, of about 1 KiB each. */
+  long meteredPartitions() {
+    return bytes(Share.METRICS) / (10 << 10);
+  }
 }

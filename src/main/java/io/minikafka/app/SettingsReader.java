@@ -5,7 +5,9 @@ import io.smallrye.config.ConfigValidationException;
 import io.smallrye.config.SmallRyeConfig;
 import java.util.List;
 import java.util.NoSuchElementException;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.ServiceConfigurationError;
 
 /**
  * Reads {@link BrokerSettings} from where the service will read them, without booting it, so that a
@@ -36,6 +38,9 @@ public final class SettingsReader {
       config = ConfigUtils.configBuilder().withMapping(BrokerSettings.class).build();
     } catch (ConfigValidationException e) {
       return new Outcome.Refused(ConfigProblems.inWords(e));
+    } catch (ServiceConfigurationError e) {
+      return new Outcome.Refused(
+          List.of(String.valueOf(Objects.requireNonNullElse(e.getCause(), e).getMessage())));
     } catch (IllegalArgumentException | NoSuchElementException e) {
       // An expression that names nothing, or a file that cannot be parsed.
       return new Outcome.Refused(List.of(ConfigProblems.inOneLine(String.valueOf(e.getMessage()))));

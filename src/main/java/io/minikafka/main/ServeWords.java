@@ -6,12 +6,12 @@ import io.minikafka.app.Ending;
 import io.minikafka.app.HttpAddress;
 import io.minikafka.app.ListenAddress;
 import io.minikafka.app.SettingsReader;
+import io.minikafka.text.Printable;
 import io.quarkus.runtime.Quarkus;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -157,9 +157,9 @@ record ServeWords(Map<String, String> flags, Map<String, String> properties) {
     return wrong;
   }
 
-  /** As in the environment, or in capitals: found by nobody. */
+  /** For example the name of an environment variable, which is not read as a property. */
   private static boolean isOursButForItsForm(String name) {
-    return name.toLowerCase(Locale.ROOT).startsWith("minikafka") && !name.startsWith("minikafka.");
+    return name.matches("(?i)minikafka(?!\\.).*");
   }
 
   /** What is no number is told of by Quarkus, in a line. */
@@ -213,7 +213,7 @@ record ServeWords(Map<String, String> flags, Map<String, String> properties) {
   }
 
   private static int tell(Consumer<String> say, String problem, int exitCode) {
-    say.accept(problem);
+    say.accept(Printable.of(problem));
     return exitCode;
   }
 }

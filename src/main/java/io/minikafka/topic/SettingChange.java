@@ -1,5 +1,7 @@
 package io.minikafka.topic;
 
+import io.minikafka.text.Units;
+import java.util.Locale;
 import java.util.Optional;
 
 /**
@@ -9,6 +11,18 @@ import java.util.Optional;
  * @param value empty means: no own value any more, follow the broker's default again
  */
 public record SettingChange(String key, Optional<String> value) {
+  /** Normalizes letter case, spaces and units here, so that every API accepts the same forms. */
+  public SettingChange {
+    String name = key.strip().toLowerCase(Locale.ROOT);
+    key = name;
+    value =
+        value.map(
+            text ->
+                name.endsWith(".policy")
+                    ? text.strip().toLowerCase(Locale.ROOT).replaceAll(" ?, ?", ",")
+                    : Units.normalize(name, text));
+  }
+
   public static SettingChange set(String key, String value) {
     return new SettingChange(key, Optional.of(value));
   }

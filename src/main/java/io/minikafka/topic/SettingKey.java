@@ -286,6 +286,15 @@ public enum SettingKey {
 
   private Optional<String> noWholeNumber(String value) {
     return Optional.of(
-        "%s is '%s', must be a whole number, %s".formatted(key, Echo.of(value), bounds()));
+        "%s is '%s', must be a whole number%s, %s"
+            .formatted(key, Echo.of(value), unitHint(key), bounds()));
+  }
+
+  /** For error messages: the units that a broker or topic setting accepts, if any. */
+  public static String unitHint(String name) {
+    if (name.contains("bytes")) {
+      return " (or have a unit, as in 64MiB or 1GB)";
+    }
+    return name.endsWith("ms") ? " (or have a unit, as in 30s or 7d)" : "";
   }
 }

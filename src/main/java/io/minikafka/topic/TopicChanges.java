@@ -30,6 +30,7 @@ final class TopicChanges {
   private final TopicCatalog catalog;
   private final Published published;
   private final Supplier<UUID> ids;
+  private final MetadataLimit memory;
 
   /** What everybody sees; {@link Topics} keeps it. */
   interface Published {
@@ -52,12 +53,14 @@ final class TopicChanges {
       PartitionOpener opener,
       TopicCatalog catalog,
       Published published,
-      Supplier<UUID> ids) {
+      Supplier<UUID> ids,
+      MetadataLimit memory) {
     this.stores = stores;
     this.opener = opener;
     this.catalog = catalog;
     this.published = published;
     this.ids = ids;
+    this.memory = memory;
   }
 
   /**
@@ -71,7 +74,7 @@ final class TopicChanges {
               Refusal.of(
                   ErrorCode.TOPIC_EXISTS, "topic '%s' exists already".formatted(draft.name())));
     }
-    error = error.or(() -> limitError(draft.partitions()));
+    error = error.or(() -> limitError(draft, 1, draft.partitions()));
     if (error.isPresent() || validateOnly) {
       return now(answer(error, draft));
     }
@@ -123,7 +126,7 @@ final class TopicChanges {
     TopicEntry entry = new TopicEntry(before.name(), before.id(), partitions, before.entry().own());
     Optional<Refusal> error =
         partitions > present
-            ? limitError(partitions - present)
+            ? limitError(entry, 0, partitions - present)
             : Optional.of(
                 Refusal.invalid(
                     "partitions",
@@ -214,9 +217,13 @@ final class TopicChanges {
         .orElseGet(() -> now(Result.refused(Refusal.unknownTopic(name))));
   }
 
-  private Optional<Refusal> limitError(int more) {
-    return stores
-        .limitError(published.now().partitions() + more)
+  private Optional<Refusal> limitError(TopicEntry entry, int newTopics, int newPartitions) {
+    int topics = published.now().topics().size() + newTopics;
+    long partitions = published.now().partitions() + newPartitions;
+    return memory
+        .error(topics, partitions)
+        .filter(error -> !entry.isInternal())
+        .or(() -> stores.limitError(partitions))
         .map(limit -> Refusal.of(ErrorCode.LIMIT_REACHED, limit));
   }
 

@@ -43,6 +43,8 @@ import java.util.stream.Stream;
  * exceptionally is a bug, except for {@link #start} and {@link #close}.
  */
 public final class Topics {
+  private static final System.Logger LOG = System.getLogger(Topics.class.getName());
+
   private static final Cleanup NEWEST_OF_EACH_KEY =
       new Cleanup(
           CleanupPolicy.COMPACT,
@@ -58,6 +60,7 @@ public final class Topics {
   private final PartitionOpener opener;
   private final ChangeQueue queue;
   private final Deletions deletions;
+  private final MetadataLimit memory;
   private final boolean acceptMissingCatalog;
   private final AtomicInteger opened = new AtomicInteger();
 
@@ -91,6 +94,7 @@ public final class Topics {
     this.listener = listener;
     this.opener = new PartitionOpener(stores, around, listener::onVisible, start.parallelOpens);
     this.acceptMissingCatalog = start.acceptMissingCatalog;
+    this.memory = new MetadataLimit(start.metadataBytes);
     this.queue = new ChangeQueue(around.worker());
     this.deletions = new Deletions(stores, around.worker(), this::forget, () -> stopping);
   }
@@ -101,8 +105,14 @@ public final class Topics {
    * @param parallelOpens partitions that are recovered at the same time
    * @param acceptMissingCatalog whether to go on without topics, and set aside what there is of
    *     them, if the catalog is gone
+   * @param metadataBytes heap for topics and partitions; see {@link MetadataLimit}
    */
-  public record Start(int parallelOpens, boolean acceptMissingCatalog) {}
+  public record Start(int parallelOpens, boolean acceptMissingCatalog, long metadataBytes) {
+    /** Without a memory limit. */
+    public Start(int parallelOpens, boolean acceptMissingCatalog) {
+      this(parallelOpens, acceptMissingCatalog, Long.MAX_VALUE);
+    }
+  }
 
   /** How far {@link #start} has come. */
   public record Progress(int opened, int total) {}
@@ -137,6 +147,10 @@ public final class Topics {
     if (limit.isPresent()) {
       throw new IOException("the topics of this data directory cannot be opened: " + limit.get());
     }
+    memory
+        .error(entries.size(), total)
+        .ifPresent(
+            error -> LOG.log(System.Logger.Level.WARNING, "Opening all topics, but " + error));
     recovering = entries.stream().collect(Collectors.toMap(TopicEntry::id, TopicEntry::name));
     stores.setAsideUnknown(catalog.content().ids());
     return opener
@@ -152,7 +166,8 @@ public final class Topics {
               }
               registry = Registry.of(topics.build().toList());
               recovering = Map.of();
-              changes = Optional.of(new TopicChanges(stores, opener, catalog, new Live(), ids));
+              changes =
+                  Optional.of(new TopicChanges(stores, opener, catalog, new Live(), ids, memory));
               deletions.takeUp(catalog.content().deleting());
             });
   }

@@ -331,33 +331,53 @@ class EveryServiceTest extends TopicServiceBench {
   }
 
   @Test
+  void reflectionResolvesErrorDetails() throws Exception {
+    for (String type : List.of("google.rpc.ErrorInfo", "google.rpc.BadRequest")) {
+      assertTrue(
+          reflect(ServerReflectionRequest.newBuilder().setFileContainingSymbol(type))
+              .hasFileDescriptorResponse(),
+          type);
+    }
+  }
+
+  private ServerReflectionResponse reflect(ServerReflectionRequest.Builder request)
+      throws Exception {
+    var call =
+        ClientCalls.blockingBidiStreamingCall(
+            client.channel,
+            ServerReflectionGrpc.getServerReflectionInfoMethod(),
+            CallOptions.DEFAULT);
+    call.write(request.build());
+    ServerReflectionResponse response = call.read(20, TimeUnit.SECONDS);
+    call.halfClose();
+    return response;
+  }
+
+  @Test
+  void healthFollowsReadiness() {
+    var health = HealthGrpc.newBlockingStub(client.channel).withDeadlineAfter(20, TimeUnit.SECONDS);
+    for (String service : List.of("", "minikafka.admin.v1.TopicService")) {
+      var request = HealthCheckRequest.newBuilder().setService(service).build();
+      var watch = health.watch(request);
+      for (Why why : Why.values()) {
+        assertEquals(HealthCheckResponse.ServingStatus.SERVING, watch.next().getStatus());
+        BrokerAccess.State serving = broker.state();
+        broker.unavailable(why, "not ready");
+        assertEquals(
+            HealthCheckResponse.ServingStatus.NOT_SERVING, health.check(request).getStatus());
+        assertEquals(HealthCheckResponse.ServingStatus.NOT_SERVING, watch.next().getStatus());
+        broker.be(serving);
+      }
+    }
+  }
+
+  @Test
   void reflectionNamesEveryService() throws Exception {
-    CompletableFuture<Set<String>> named = new CompletableFuture<>();
-    StreamObserver<ServerReflectionRequest> asking =
-        ServerReflectionGrpc.newStub(client.channel)
-            .serverReflectionInfo(
-                new StreamObserver<>() {
-                  @Override
-                  public void onNext(ServerReflectionResponse answer) {
-                    Set<String> names = new TreeSet<>();
-                    answer
-                        .getListServicesResponse()
-                        .getServiceList()
-                        .forEach(service -> names.add(service.getName()));
-                    named.complete(names);
-                  }
-
-                  @Override
-                  public void onError(Throwable failure) {
-                    named.completeExceptionally(failure);
-                  }
-
-                  @Override
-                  public void onCompleted() {}
-                });
-    asking.onNext(ServerReflectionRequest.newBuilder().setListServices("").build());
-    Set<String> names = named.get(20, TimeUnit.SECONDS);
-    asking.onCompleted();
+    Set<String> names = new TreeSet<>();
+    reflect(ServerReflectionRequest.newBuilder().setListServices(""))
+        .getListServicesResponse()
+        .getServiceList()
+        .forEach(service -> names.add(service.getName()));
     for (ServiceDescriptor service : AdminDescriptors.services()) {
       assertTrue(names.contains(service.getFullName()), names::toString);
     }

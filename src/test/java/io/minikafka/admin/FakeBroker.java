@@ -173,9 +173,10 @@ public class FakeBroker implements BrokerAccess {
             new ControlPlane(
                 new TopicAdministration(topics, worker, LIMITS),
                 new GroupInspection(
-                    coordinator, topics, new GroupClients(), timers, () -> now, worker),
+                    coordinator, topics, new GroupClients(), timers, () -> now, worker, 20_000_000),
                 new GroupDeletion(topics, coordinator),
-                new OffsetResets(topics, coordinator, worker, () -> now, () -> "plan-" + ++tokens),
+                new OffsetResets(
+                    topics, coordinator, worker, () -> now, () -> "plan-" + ++tokens, 20_000_000),
                 new LogAdministration(
                     topics,
                     new LogAdministration.Surroundings(

@@ -135,7 +135,8 @@ public class LogBroker implements BrokerAccess {
     coordinator.start().join();
     groups.complete(coordinator);
     GroupInspection inspection =
-        new GroupInspection(coordinator, topics, new GroupClients(), timers, () -> now, worker);
+        new GroupInspection(
+            coordinator, topics, new GroupClients(), timers, () -> now, worker, 20_000_000);
     live = Optional.of(new Live(timers, worker, logs, topics, coordinator, inspection));
     state =
         new State.Serving(
@@ -143,7 +144,7 @@ public class LogBroker implements BrokerAccess {
                 new TopicAdministration(topics, worker, LIMITS),
                 inspection,
                 new GroupDeletion(topics, coordinator),
-                new OffsetResets(topics, coordinator, worker, () -> now, () -> "token"),
+                new OffsetResets(topics, coordinator, worker, () -> now, () -> "token", 20_000_000),
                 new LogAdministration(
                     topics,
                     new LogAdministration.Surroundings(

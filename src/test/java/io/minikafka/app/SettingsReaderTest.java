@@ -7,11 +7,13 @@ import io.minikafka.app.SettingsReader.Outcome;
 import io.minikafka.partition.FlushPolicy;
 import io.minikafka.partition.PartitionSettings;
 import io.minikafka.partition.StoreSettings;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Properties;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class SettingsReaderTest {
   private final Properties before = (Properties) System.getProperties().clone();
@@ -75,10 +77,31 @@ class SettingsReaderTest {
   }
 
   @Test
-  void amountWithAUnitIsRefusedInOneLine() {
+  void acceptsUnitsAnyCaseAndTrailingSpaces() {
+    System.setProperty("Minikafka.Log.Segment-MS", "1D");
+    System.setProperty("minikafka.storage.verify-bytes-per-second", "1mib");
+    System.setProperty("minikafka.data-dir", "Events ");
+    BrokerSettings settings =
+        assertInstanceOf(Outcome.Valid.class, SettingsReader.read()).settings();
+    assertEquals(86_400_000, settings.log().segmentMs());
+    assertEquals(1 << 20, settings.storage().verifyBytesPerSecond());
+    assertEquals(Path.of("Events"), settings.dataDir());
+  }
+
+  @Test
+  void keepsAnExistingDataDirectoryWhoseNameEndsInASpace(@TempDir Path dir) throws Exception {
+    Path data = Files.createDirectory(dir.resolve("events "));
+    System.setProperty("minikafka.data-dir", data.toString());
     assertEquals(
-        List.of("minikafka.log.segment-ms is \"1d\", must be a whole number"),
-        refused("minikafka.log.segment-ms", "1d"));
+        data, assertInstanceOf(Outcome.Valid.class, SettingsReader.read()).settings().dataDir());
+  }
+
+  @Test
+  void unknownUnitIsRefusedWithAnExample() {
+    assertEquals(
+        List.of(
+            "minikafka.log.segment-ms is \"1y\", must be a whole number (or have a unit, as in 30s or 7d)"),
+        refused("minikafka.log.segment-ms", "1y"));
   }
 
   @Test

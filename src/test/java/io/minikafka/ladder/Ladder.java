@@ -73,7 +73,7 @@ final class Ladder {
                   "ops")
               .using(CDI)
               .using("io.smallrye.config.", "io.vertx.core.", "io.micrometer.core.")
-              .using("org.jboss.logging.", "com.sun.management."),
+              .using("org.jboss.logmanager.", "com.sun.management."),
           rung("client").on(WORDS).on("record", "protocol"),
           rung("bench")
               .on(WORDS)

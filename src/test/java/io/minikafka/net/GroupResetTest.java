@@ -37,7 +37,8 @@ class GroupResetTest extends GroupPortHarness {
             broker.coordinator,
             Runnable::run,
             () -> Instant.EPOCH,
-            () -> "plan-" + ++tokens);
+            () -> "plan-" + ++tokens,
+            20_000_000);
   }
 
   private <T> Result<T> get(CompletableFuture<Result<T>> answer) throws Exception {

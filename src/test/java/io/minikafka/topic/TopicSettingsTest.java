@@ -80,14 +80,14 @@ class TopicSettingsTest {
     "'', ''",
     "64k, 64k",
     "1.5, 1.5",
-    "' 1024', ' 1024'",
     "+2048, +2048",
     "２０４８, ２０４８",
     "9223372036854775808, 9223372036854775808"
   })
   void whatIsNoWholeNumberIsRefused(String value, String shown) {
     assertEquals(
-        "segment.bytes is '%s', must be a whole number, 1024 to 1073741824 bytes".formatted(shown),
+        "segment.bytes is '%s', must be a whole number (or have a unit, as in 64MiB or 1GB), 1024 to 1073741824 bytes"
+            .formatted(shown),
         refused(TopicSettings.NONE.with(List.of(SettingChange.set("segment.bytes", value))))
             .message());
   }
@@ -168,7 +168,7 @@ class TopicSettingsTest {
         "min.cleanable.dirty.ratio | NaN | must be a decimal number, 0 to 1",
         "min.cleanable.dirty.ratio | 1e-1 | must be a decimal number, 0 to 1",
         "delete.retention.ms | -1 | must be at least 0 ms",
-        "min.compaction.lag.ms | 1.5 | must be a whole number, at least 0 ms"
+        "min.compaction.lag.ms | 1.5 | must be a whole number (or have a unit, as in 30s or 7d), at least 0 ms"
       })
   void cleanupOutOfItsBoundsIsRefusedByName(String key, String value, String said) {
     String error = key(key).valueError(value).orElseThrow();
@@ -260,5 +260,16 @@ class TopicSettingsTest {
 
   private static Map<SettingKey, String> own(SettingChange change) {
     return done(TopicSettings.NONE.with(List.of(change))).own();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "Retention.MS, 7D, retention.ms, 604800000",
+    "' segment.bytes ', '1 mib ', segment.bytes, 1048576",
+    "cleanup.policy, 'Delete, COMPACT', cleanup.policy, 'compact,delete'",
+    "flush.policy, None, flush.policy, none"
+  })
+  void acceptsUnitsAndAnyCase(String key, String value, String storedKey, String storedValue) {
+    assertEquals(storedValue, own(SettingChange.set(key, value)).get(key(storedKey)));
   }
 }

@@ -224,4 +224,25 @@ class TopicsStartTest {
     assertTrue(error.message().contains("somebody else has changed it"), error.message());
     refused(topics.create("t", 1, List.of(), false));
   }
+
+  @Test
+  void existingTopicsOpenBeyondTheMemoryLimitButNothingCanBeAdded() {
+    make("t", 30);
+    Topics topics =
+        new Topics(
+            stores,
+            Fixtures.DEFAULTS,
+            Fixtures.surroundings(Runnable::run),
+            () -> new UUID(7, stores.lastId.incrementAndGet()),
+            new Topics.Start(1, false, 64 << 10),
+            TopicListener.NONE);
+    topics.start().join();
+
+    assertEquals(30, topics.topic("t").orElseThrow().partitions().size());
+    assertEquals(ErrorCode.LIMIT_REACHED, refused(topics.create("u", 1, List.of(), false)).code());
+    assertEquals(ErrorCode.LIMIT_REACHED, refused(topics.addPartitions("t", 31, true)).code());
+    done(topics.ensureInternal("__consumer_offsets", 1, List.of()));
+    done(topics.delete("t", false));
+    done(topics.create("u", 10, List.of(), false));
+  }
 }

@@ -17,18 +17,17 @@ import org.jspecify.annotations.Nullable;
  * <p>What was found holds as long as the log is not cut, which its epoch tells; in a compacted log
  * the record may be gone after a while, so there it is looked for again after {@link #HOLDS_S}.
  *
- * <p>Any thread; a lookup may block. Bounded: of more than {@link #MAX} the one that was asked for
- * longest ago is forgotten.
+ * <p>Any thread; a lookup may block. Bounded: the least recently used entry is evicted.
  */
 final class AppendTimes {
-  /** About 8 MiB. */
-  static final int MAX = 50_000;
+  private static final int ENTRY_BYTES = 168;
 
   static final long HOLDS_S = 30;
 
   private static final System.Logger LOG = System.getLogger(AppendTimes.class.getName());
 
   private final LongSupplier nanoTime;
+  private final long maxEntries;
 
   /** Guarded by itself. */
   private final LinkedHashMap<Key, Known> known = new LinkedHashMap<>(16, 0.75f, true);
@@ -43,7 +42,8 @@ final class AppendTimes {
   /**
    * @param nanoTime monotonic
    */
-  AppendTimes(LongSupplier nanoTime) {
+  AppendTimes(LongSupplier nanoTime, long maxBytes) {
+    this.maxEntries = maxBytes / ENTRY_BYTES;
     this.nanoTime = nanoTime;
   }
 
@@ -81,7 +81,7 @@ final class AppendTimes {
       synchronized (known) {
         known.put(
             new Key(group, partition.id()), new Known(epoch, offset, found, nanoTime.getAsLong()));
-        if (known.size() > MAX) {
+        if (known.size() > maxEntries) {
           known.remove(known.keySet().iterator().next());
         }
       }

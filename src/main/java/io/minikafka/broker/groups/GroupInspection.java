@@ -78,13 +78,14 @@ public final class GroupInspection {
       GroupClients clients,
       Timers timers,
       InstantSource wallClock,
-      Executor worker) {
+      Executor worker,
+      long cacheBytes) {
     this.coordinator = coordinator;
     this.topics = topics;
     this.clients = clients;
     this.timers = timers;
     this.wallClock = wallClock;
-    this.lags = new LagLookup(topics, wallClock, timers::nanoTime, worker);
+    this.lags = new LagLookup(topics, wallClock, timers::nanoTime, worker, cacheBytes);
   }
 
   /**

@@ -46,11 +46,16 @@ final class LagLookup {
    * @param wallClock that of the append times
    * @param nanoTime monotonic
    */
-  LagLookup(Topics topics, InstantSource wallClock, LongSupplier nanoTime, Executor worker) {
+  LagLookup(
+      Topics topics,
+      InstantSource wallClock,
+      LongSupplier nanoTime,
+      Executor worker,
+      long cacheBytes) {
     this.topics = topics;
     this.wallClock = wallClock;
     this.worker = worker;
-    this.appendTimes = new AppendTimes(nanoTime);
+    this.appendTimes = new AppendTimes(nanoTime, cacheBytes);
   }
 
   /**

@@ -33,7 +33,8 @@ import java.util.function.BooleanSupplier;
  * or waits there; ends before damage, and names it.
  */
 final class TailFeed implements Feed<TailItem> {
-  private static final int READ_BYTES = 256 << 10;
+  /** Small, because decoded tiny records take several times their size on the heap. */
+  private static final int READ_BYTES = 16 << 10;
 
   /** Between two looks for what came. */
   private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);

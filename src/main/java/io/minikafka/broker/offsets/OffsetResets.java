@@ -61,12 +61,13 @@ public final class OffsetResets {
       Coordinator coordinator,
       Executor worker,
       InstantSource clock,
-      Supplier<String> tokens) {
+      Supplier<String> tokens,
+      long planBytes) {
     this.topics = topics;
     this.coordinator = coordinator;
     this.worker = worker;
     this.planner = new ResetPlanner(topics, clock);
-    this.plans = new ResetPlans(clock, tokens);
+    this.plans = new ResetPlans(clock, tokens, planBytes);
   }
 
   /** How the groups of a plan are. */

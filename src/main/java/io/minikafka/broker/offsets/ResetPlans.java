@@ -13,14 +13,17 @@ import org.jspecify.annotations.Nullable;
 /**
  * Plans that may still be applied, by their tokens: each for a while, each once. Any thread.
  *
- * <p>Bounds: {@link #MAX_PLANS} and, over all of them, {@link #MAX_PARTITIONS}; for a new one the
- * oldest go. So nobody who plans without end costs more than some megabytes.
+ * <p>Bounds: {@link #MAX_PLANS} and, over all of them, a memory limit. The oldest plans are evicted
+ * first; the newest is always kept.
  */
 final class ResetPlans {
   static final Duration LIFE = Duration.ofMinutes(10);
   static final int MAX_PLANS = 100;
-  static final int MAX_PARTITIONS = 50_000;
 
+  /** Estimated heap for one partition of a plan, with a warning. */
+  private static final int PARTITION_BYTES = 400;
+
+  private final long maxPartitions;
   private final InstantSource clock;
   private final Supplier<String> tokens;
 
@@ -42,7 +45,8 @@ final class ResetPlans {
   /**
    * @param tokens makes one that nobody can guess, each time another
    */
-  ResetPlans(InstantSource clock, Supplier<String> tokens) {
+  ResetPlans(InstantSource clock, Supplier<String> tokens, long maxBytes) {
+    this.maxPartitions = maxBytes / PARTITION_BYTES;
     this.clock = clock;
     this.tokens = tokens;
   }
@@ -66,7 +70,7 @@ final class ResetPlans {
   }
 
   private boolean mustGo(OffsetPlan oldest) {
-    return plans.size() > MAX_PLANS || partitions > MAX_PARTITIONS || isOver(oldest);
+    return plans.size() > MAX_PLANS || partitions > maxPartitions || isOver(oldest);
   }
 
   private boolean isOver(OffsetPlan plan) {

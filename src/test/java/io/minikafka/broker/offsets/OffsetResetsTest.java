@@ -1,6 +1,7 @@
 package io.minikafka.broker.offsets;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.Caller;
@@ -71,7 +72,12 @@ class OffsetResetsTest {
     }
     resets =
         new OffsetResets(
-            broker.topics, broker.coordinator, worker, () -> now, () -> "plan-" + ++tokens);
+            broker.topics,
+            broker.coordinator,
+            worker,
+            () -> now,
+            () -> "plan-" + ++tokens,
+            20_000_000);
   }
 
   @AfterEach
@@ -189,7 +195,8 @@ class OffsetResetsTest {
     broker.coordinator.stop().get(10, TimeUnit.SECONDS);
     next.start().get(10, TimeUnit.SECONDS);
     OffsetResets later =
-        new OffsetResets(broker.topics, next, worker, () -> now, () -> "plan-" + ++tokens);
+        new OffsetResets(
+            broker.topics, next, worker, () -> now, () -> "plan-" + ++tokens, 20_000_000);
 
     Result<UndoneReset> undone = get(later.undo(Caller.BROKER, "g", false, false));
 
@@ -199,5 +206,18 @@ class OffsetResetsTest {
     assertEquals(
         "NOTHING_TO_UNDO", refusal(get(later.undo(Caller.BROKER, "g", false, false))).reason());
     next.stop().get(10, TimeUnit.SECONDS);
+  }
+
+  @Test
+  void oldestPlanIsEvictedAtTheMemoryLimit() throws Exception {
+    resets =
+        new OffsetResets(
+            broker.topics, broker.coordinator, worker, () -> now, () -> "plan-" + ++tokens, 1);
+    planned(at(FIRST));
+    planned(at(FIRST));
+
+    assertInstanceOf(
+        Result.Refused.class, resets.apply(Caller.BROKER, "plan-1", false, true).get());
+    assertInstanceOf(Result.Done.class, resets.apply(Caller.BROKER, "plan-2", false, true).get());
   }
 }

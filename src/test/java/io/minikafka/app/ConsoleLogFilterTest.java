@@ -8,7 +8,7 @@ import java.util.logging.Level;
 import java.util.logging.LogRecord;
 import org.junit.jupiter.api.Test;
 
-class RequestsWithoutHostTest {
+class ConsoleLogFilterTest {
   private static LogRecord line(Throwable thrown) {
     LogRecord line = new LogRecord(Level.SEVERE, "HTTP Request to / failed");
     line.setThrown(thrown);
@@ -17,7 +17,7 @@ class RequestsWithoutHostTest {
 
   @Test
   void onlyTheMissingHostIsNoError() {
-    RequestsWithoutHost filter = new RequestsWithoutHost();
+    ConsoleLogFilter filter = new ConsoleLogFilter();
 
     assertFalse(
         filter.isLoggable(

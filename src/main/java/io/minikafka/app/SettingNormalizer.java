@@ -1,0 +1,79 @@
+package io.minikafka.app;
+
+import io.minikafka.text.Units;
+import io.smallrye.config.ConfigSourceInterceptor;
+import io.smallrye.config.ConfigSourceInterceptorContext;
+import io.smallrye.config.ConfigValue;
+import java.io.File;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Accepts units, any letter case and surrounding spaces in {@code minikafka.} settings from every
+ * config source. Loaded as a service by the config library. Thread-safe.
+ */
+public final class SettingNormalizer implements ConfigSourceInterceptor {
+  static final String PREFIX = "minikafka.";
+  private static final long serialVersionUID = 1;
+
+  /** Names as they were written, by canonical name, where the two differ. */
+  private transient volatile @Nullable Map<String, String> spellings;
+
+  @Override
+  public Iterator<String> iterateNames(ConfigSourceInterceptorContext context) {
+    Set<String> names = new HashSet<>();
+    context.iterateNames().forEachRemaining(name -> names.add(canonical(name)));
+    return names.iterator();
+  }
+
+  @Override
+  public @Nullable ConfigValue getValue(ConfigSourceInterceptorContext context, String name) {
+    ConfigValue found = context.proceed(name);
+    if (!name.startsWith(PREFIX)) {
+      return found;
+    }
+    String spelling = spellings(context).get(name);
+    ConfigValue other = spelling == null ? null : context.proceed(spelling);
+    if (other != null && (found == null || other.getSourceOrdinal() > found.getSourceOrdinal())) {
+      found = other.withName(name);
+    }
+    return found == null || found.getValue() == null || found.getValue().isBlank()
+        ? found
+        : found.withValue(normalize(name, found.getValue()));
+  }
+
+  private Map<String, String> spellings(ConfigSourceInterceptorContext context) {
+    Map<String, String> known = spellings;
+    if (known == null) {
+      known = new HashMap<>();
+      for (Iterator<String> names = context.iterateNames(); names.hasNext(); ) {
+        String name = names.next();
+        if (!canonical(name).equals(name)) {
+          known.put(canonical(name), name);
+        }
+      }
+      spellings = known;
+    }
+    return known;
+  }
+
+  static String canonical(String name) {
+    // The library reads a file's byte-order mark as part of the first name.
+    String lower = name.replace("\uFEFF", "").toLowerCase(Locale.ROOT);
+    return lower.startsWith(PREFIX) ? lower : name;
+  }
+
+  private static String normalize(String name, String value) {
+    if (name.equals("minikafka.data-dir") && new File(value).isDirectory()) {
+      // Stripping a space from the name of an existing directory would hide its data.
+      return value;
+    }
+    String plain = Units.normalize(name.replace("-per-second", ""), value);
+    return name.endsWith("-policy") ? plain.toLowerCase(Locale.ROOT) : plain;
+  }
+}

@@ -1,0 +1,25 @@
+package io.minikafka.topic;
+
+import java.util.Optional;
+
+/**
+ * The heap that topics and their partitions may use. It limits only what clients add: existing
+ * topics always open, and internal topics can always be created.
+ */
+record MetadataLimit(long maxBytes) {
+  /** Measured: 3.6 KB for an open partition that has been written to. */
+  private static final int PARTITION_BYTES = 4 << 10;
+
+  /** Name, settings, and entries in the catalog and the registry. */
+  private static final int TOPIC_BYTES = 1 << 10;
+
+  /** Why so many topics and partitions do not fit; empty if they do. */
+  Optional<String> error(long topics, long partitions) {
+    long capacity = Math.max(0, maxBytes - topics * TOPIC_BYTES) / PARTITION_BYTES;
+    return partitions <= capacity
+        ? Optional.empty()
+        : Optional.of(
+            "%d partitions in total exceed the %d that fit in the broker's heap; delete topics, or raise the memory limit or -Xmx"
+                .formatted(partitions, capacity));
+  }
+}
