@@ -12,11 +12,8 @@ import io.minikafka.storage.DiskFile;
  *
  * <p>Written by the log's one appender; read by anybody.
  */
-final class ActiveSegment implements Segment {
-  private final long baseOffset;
-  private final SegmentFile file;
+final class ActiveSegment extends Segment {
   private final DiskFile out;
-  private final HotBlocks hotBlocks;
   private final NewestBatches newest;
 
   /** Written by the appender, or instead of it. */
@@ -31,32 +28,15 @@ final class ActiveSegment implements Segment {
       DiskFile out,
       SegmentIndexes indexes,
       HotBlocks hotBlocks) {
-    this.baseOffset = baseOffset;
-    this.file = file;
+    super(baseOffset, file, hotBlocks);
     this.out = out;
     this.indexes = indexes;
-    this.hotBlocks = hotBlocks;
     this.newest = new NewestBatches(baseOffset);
-  }
-
-  @Override
-  public long baseOffset() {
-    return baseOffset;
-  }
-
-  @Override
-  public SegmentFile file() {
-    return file;
   }
 
   @Override
   public SegmentIndexes indexes() {
     return indexes;
-  }
-
-  @Override
-  public HotBlocks hotBlocks() {
-    return hotBlocks;
   }
 
   @Override
@@ -92,6 +72,7 @@ final class ActiveSegment implements Segment {
    */
   SealedSegment seal(long nextOffset, int bytes, IndexFiles indexFiles) {
     indexes.finishTimes();
-    return SealedSegment.justSealed(this, nextOffset, bytes, indexFiles);
+    OffsetRange range = new OffsetRange(baseOffset, nextOffset);
+    return new SealedSegment(range, bytes, file, hotBlocks, indexFiles, indexes, false);
   }
 }

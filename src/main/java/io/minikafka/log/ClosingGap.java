@@ -26,31 +26,21 @@ record ClosingGap(int markerPosition, ByteBuffer marker, int gapPosition, ByteBu
    */
   static Optional<ClosingGap> of(Window window, int position) throws IOException {
     int end = window.size();
-    if (position < 0 || end - position < BatchMarker.BYTES) {
+    EntryCursor cursor = new EntryCursor(window, position, end);
+    if (position < 0
+        || !cursor.peek()
+        || cursor.checkMarker() != BatchMarker.Check.GOOD
+        || !cursor.isOfCompacted()) {
       return Optional.empty();
     }
-    int index = window.index(position, BatchMarker.BYTES);
-    ByteBuffer in = window.buffer();
-    if (BatchMarker.check(in, index, index + BatchMarker.BYTES) != BatchMarker.Check.GOOD) {
-      return Optional.empty();
-    }
-    BatchMarker batch = BatchMarker.read(in, index);
-    if (!batch.isCompacted()) {
-      return Optional.empty();
-    }
+    BatchMarker batch = cursor.marker();
     ByteBuffer marker = littleEndian(BatchMarker.BYTES);
-    marker.put(0, in, index, BatchMarker.BYTES);
+    batch.write(marker, 0);
     long hash = EntriesHash.start(batch.span());
     long next = batch.baseOffset();
-    for (int at = position + BatchMarker.BYTES; at < end; ) {
-      index = window.index(at, Entry.PLAIN_OVERHEAD_BYTES);
-      int bytes = Entry.bytes(window.buffer(), index);
-      index = window.index(at, bytes);
-      in = window.buffer();
-      long offset = Entry.offset(in, index);
-      hash = EntriesHash.add(hash, batch.flags(), offset - next, in.getLong(index + Entry.LENGTH));
-      next = offset + Entry.span(in, index);
-      at += bytes;
+    while (cursor.nextVerified()) {
+      hash = EntriesHash.add(hash, batch.flags(), cursor.offset() - next, cursor.lengthAndCrc());
+      next = cursor.nextOffset();
     }
     int missing = (int) (batch.baseOffset() + batch.span() - next);
     if (missing == 0) {

@@ -2,10 +2,8 @@ package io.minikafka.log;
 
 import io.minikafka.partition.Cleanup;
 import io.minikafka.record.BatchMarker;
-import io.minikafka.record.Entry;
 import io.minikafka.record.RecordView;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,6 +36,7 @@ final class Compaction {
   private final CompactionBuffers buffers;
   private final long budgetBytes;
   private final Cleanup cleanup;
+  private final KeyDigest digest = new KeyDigest();
 
   // Of the present pass.
   private CompactionHistory history;
@@ -134,16 +133,8 @@ final class Compaction {
     return last != SealedSegment.TIME_NOT_KNOWN && last > nowMs - cleanup.minLagMs();
   }
 
-  long bytesBefore() {
-    return bytesBefore;
-  }
-
-  long bytesAfter() {
-    return bytesAfter;
-  }
-
-  long removedRecords() {
-    return removedRecords;
+  void report(long nanos) {
+    log.context().observer().onCompacted(log.id(), bytesBefore, bytesAfter, removedRecords, nanos);
   }
 
   /** As far as it has come. */
@@ -196,7 +187,7 @@ final class Compaction {
       return 0;
     }
     try {
-      List<DamageRange> damage = SegmentPass.run(buffers.in(), log, segment, new Noting(cleanTo()));
+      List<DamageRange> damage = SegmentPass.run(buffers.in(), log, segment, this::mapBatch);
       if (!damage.isEmpty()) {
         log.damage().add(damage);
       }
@@ -207,47 +198,24 @@ final class Compaction {
     return segment.bytes();
   }
 
-  private final class Noting implements SegmentPass.Visitor {
-    private final KeyDigest digest = new KeyDigest();
-    private final Window window = buffers.in();
-    private final long from;
-
-    Noting(long from) {
-      this.from = from;
-    }
-
-    @Override
-    public boolean batch(BatchMarker marker, int position, int bytes) throws IOException {
-      if (marker.baseOffset() + marker.span() <= from) {
-        return true;
-      }
-      int to = position + bytes;
-      for (int at = position + BatchMarker.BYTES; at < to; ) {
-        int index = window.index(at, Entry.PLAIN_OVERHEAD_BYTES);
-        index = window.index(at, Entry.bytes(window.buffer(), index));
-        ByteBuffer in = window.buffer();
-        if (!note(in, index)) {
-          mappedTo = Entry.offset(in, index);
-          full = true;
-          return false;
-        }
-        at += Entry.bytes(in, index);
-      }
+  /** Adds the keys of a batch to the table; false when it is full. */
+  private boolean mapBatch(BatchMarker marker, int position, int bytes) throws IOException {
+    long from = cleanTo();
+    if (marker.baseOffset() + marker.span() <= from) {
       return true;
     }
-
-    private boolean note(ByteBuffer in, int index) {
-      int kind = Entry.kind(Entry.kword(in, index));
-      long offset = Entry.offset(in, index);
-      boolean isRecord = kind == Entry.PLAIN || kind == Entry.KIND_ATTRIBUTED;
-      return !isRecord
-          || offset < from
-          || !digest.take(new RecordView(in, index))
-          || newest.note(digest, offset);
+    EntryCursor cursor = new EntryCursor(buffers.in(), position, position + bytes);
+    while (cursor.nextVerified()) {
+      if (cursor.isRecord()
+          && cursor.offset() >= from
+          && digest.take(new RecordView(cursor.buffer(), cursor.index()))
+          && !newest.note(digest, cursor.offset())) {
+        mappedTo = cursor.offset();
+        full = true;
+        return false;
+      }
     }
-
-    @Override
-    public void gap(Found.Gap gap) {}
+    return true;
   }
 
   // Rewriting.

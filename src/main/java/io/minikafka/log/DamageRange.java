@@ -30,6 +30,11 @@ record DamageRange(
     this(from, to, segmentBase, fromPosition, toPosition, what, 0);
   }
 
+  /** Offsets between the end of a segment file and the next segment. */
+  static DamageRange missingEnd(long from, long to, long base, int size) {
+    return new DamageRange(from, to, base, size, size, "nothing up to the next segment's offset");
+  }
+
   /** The last offset, in messages: both ends that are named are damaged. */
   long last() {
     return Math.max(from, to - 1);

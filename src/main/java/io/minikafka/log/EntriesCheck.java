@@ -6,7 +6,6 @@ import io.minikafka.record.EntriesHash;
 import io.minikafka.record.Entry;
 import io.minikafka.record.Entry.Problem;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 
 /**
  * Looks at the entries behind a marker: bounds, checksum, offset and span of each, and that all of
@@ -45,45 +44,28 @@ final class EntriesCheck {
     long limitOffset = marker.baseOffset() + marker.span();
     long next = marker.baseOffset();
     long hash = EntriesHash.start(marker.span());
-    int at = begin;
-    int limit = at + marker.bytes();
     int count = 0;
-    while (at < limit) {
-      if (limit - at < Entry.PLAIN_OVERHEAD_BYTES) {
-        return wrong(count, "an entry goes beyond the end of the batch");
-      }
-      int index = window.index(at, Entry.PLAIN_OVERHEAD_BYTES);
-      int payload = Entry.payloadBytes(window.buffer(), index);
-      if (payload < 12 || payload > Entry.MAX_PAYLOAD_BYTES) {
-        return wrong(count, Problem.LENGTH.text());
-      }
-      int bytes = Entry.HEADER_BYTES + payload;
-      if (bytes > limit - at) {
-        return wrong(count, "an entry goes beyond the end of the batch");
-      }
-      index = window.index(at, bytes);
-      ByteBuffer in = window.buffer();
-      Problem problem = Entry.problem(in, index, index + bytes);
-      if (problem != Problem.NONE) {
-        return wrong(count, problem.text());
-      }
-      if (BatchMarker.isMarker(in, index)) {
+    EntryCursor cursor = new EntryCursor(window, begin, begin + marker.bytes());
+    while (cursor.next()) {
+      if (cursor.isMarker()) {
         return wrong(count, "a second marker inside the batch");
       }
-      if (!Entry.checksumHolds(in, index, checksum)) {
+      if (!Entry.checksumHolds(cursor.buffer(), cursor.index(), checksum)) {
         return wrong(count, "its checksum does not match its bytes");
       }
-      long offset = Entry.offset(in, index);
-      int span = Entry.span(in, index);
+      long offset = cursor.offset();
+      int span = cursor.span();
       boolean follows = maySkip ? offset >= next : offset == next;
       if (!follows || offset > limitOffset - span) {
         return wrong(count, "it carries offset %d, expected was %d".formatted(offset, next));
       }
-      indexes.addEntry(offset, at);
-      hash = EntriesHash.add(hash, marker.flags(), offset - next, in.getLong(index + Entry.LENGTH));
+      indexes.addEntry(offset, cursor.position());
+      hash = EntriesHash.add(hash, marker.flags(), offset - next, cursor.lengthAndCrc());
       next = offset + span;
-      at += bytes;
       count++;
+    }
+    if (cursor.problem() != Problem.NONE) {
+      return wrong(count, cursor.problem().text());
     }
     if (next != limitOffset && !maySkip) {
       return "its entries end at offset %d, the marker says %d".formatted(next, limitOffset);

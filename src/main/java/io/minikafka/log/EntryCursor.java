@@ -2,17 +2,20 @@ package io.minikafka.log;
 
 import io.minikafka.record.BatchMarker;
 import io.minikafka.record.Entry;
+import io.minikafka.record.Entry.Problem;
 import io.minikafka.storage.DiskFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Walks the entries of a segment by their headers and reads little more than these: small entries
- * are read in chunks, of large ones only the head. One thread.
+ * The cursor over the entries in a segment file. One thread.
  *
- * <p>What it returns has possible lengths, kinds and spans and lies within the limit. Offsets are
- * for the caller to compare, checksums are not looked at.
+ * <p>Lookups use {@link #read} on a file, which loads little more than headers. Scans use {@link
+ * #next} on a {@link Window}, which loads whole entries. Both check lengths against the limit;
+ * offsets and checksums are left to the caller. An entry of an unknown kind can be passed, as the
+ * format promises, but {@link #isRecord} refuses to interpret it.
  */
 final class EntryCursor {
   /** Bytes read at once while entries are small. */
@@ -22,6 +25,7 @@ final class EntryCursor {
   private static final int HEAD_BYTES = BatchMarker.BYTES;
 
   private final DiskFile file;
+  private @Nullable Window window;
   private final int limit;
   private final int chunkBytes;
 
@@ -34,6 +38,7 @@ final class EntryCursor {
   private int at;
   private int bytes;
   private int span;
+  private Problem problem = Problem.NONE;
 
   /**
    * @param limit bytes of the file that may be looked at; an entry boundary
@@ -43,6 +48,13 @@ final class EntryCursor {
     this.file = file;
     this.limit = limit;
     this.chunkBytes = chunkBytes;
+  }
+
+  /** Starts before the entry at {@code from}. */
+  EntryCursor(Window window, int from, int limit) {
+    this(window.file(), limit, CHUNK_BYTES);
+    this.window = window;
+    this.position = from;
   }
 
   /**
@@ -67,25 +79,100 @@ final class EntryCursor {
     if (position == limit) {
       return false;
     }
+    if (!peek()) {
+      throw new BadEntryException(position, problem.text());
+    }
+    if (!isMarker() && (span < 1 || offset() < 0 || offset() > Long.MAX_VALUE - span)) {
+      throw new BadEntryException(position, "invalid offset or span");
+    }
+    return true;
+  }
+
+  /** Loads the header at the cursor; false if no entry of a valid length is there. */
+  boolean peek() throws IOException {
     int room = limit - position;
     if (room < Entry.BODY) {
-      throw new BadEntryException(position, "%d bytes are no entry".formatted(room));
+      return stop(room == 0 ? Problem.NONE : Problem.SHORT);
     }
     load(Math.min(HEAD_BYTES, room));
     int payload = Entry.payloadBytes(buffer, at);
-    if (payload < Entry.leastPayloadBytes(Entry.PLAIN)
+    if (payload < Entry.leastPayloadBytes(kind())
         || payload > Entry.MAX_PAYLOAD_BYTES
-        || payload > room - Entry.HEADER_BYTES
-        || payload < Entry.leastPayloadBytes(kind())
         || (isMarker() && payload != BatchMarker.PAYLOAD_BYTES)) {
-      throw new BadEntryException(position, "an impossible length of " + payload);
+      return stop(Problem.LENGTH);
+    }
+    if (payload > room - Entry.HEADER_BYTES) {
+      return stop(Problem.SHORT);
     }
     span = Entry.span(buffer, at);
-    if (!isMarker() && (span < 1 || offset() < 0 || offset() > Long.MAX_VALUE - span)) {
-      throw new BadEntryException(position, "an impossible offset or span");
-    }
     bytes = Entry.HEADER_BYTES + payload;
     return true;
+  }
+
+  /** Loads the rest of the entry after {@link #peek}; false if it is malformed. Needs a window. */
+  boolean loadWhole() throws IOException {
+    load(bytes);
+    Problem found = Entry.problem(buffer, at, at + bytes);
+    return found == Problem.NONE || stop(found);
+  }
+
+  /** Advances to the next well-formed entry. After false, {@link #problem} tells why it stopped. */
+  boolean next() throws IOException {
+    position += bytes;
+    return peek() && loadWhole();
+  }
+
+  /** Advances within a batch that was already verified, where stopping early would lose records. */
+  boolean nextVerified() throws IOException {
+    boolean found = next();
+    if (problem != Problem.NONE) {
+      throw new BadEntryException(position, problem.text());
+    }
+    return found;
+  }
+
+  private boolean stop(Problem found) {
+    problem = found;
+    return false;
+  }
+
+  Problem problem() {
+    return problem;
+  }
+
+  /** Holds the entry at {@link #index} until the cursor or its window moves. */
+  ByteBuffer buffer() {
+    return buffer;
+  }
+
+  int index() {
+    return at;
+  }
+
+  /** The word that the entries hash of a batch covers. */
+  long lengthAndCrc() {
+    return buffer.getLong(at + Entry.LENGTH);
+  }
+
+  /**
+   * @throws BadEntryException for an unknown kind, which may hold records
+   */
+  boolean isRecord() throws BadEntryException {
+    return switch (kind()) {
+      case Entry.PLAIN, Entry.KIND_ATTRIBUTED -> true;
+      case Entry.KIND_MARKER, Entry.KIND_GAP -> false;
+      default -> throw new BadEntryException(position, "unknown entry kind " + kind());
+    };
+  }
+
+  /** Whether this is a gap left by a repair. */
+  boolean isLostGap() {
+    return isGap() && (Entry.flags(Entry.kword(buffer, at)) & Entry.FLAG_LOST) != 0;
+  }
+
+  /** The whole entry must be loaded. */
+  boolean checksumHolds() {
+    return Entry.checksumHolds(buffer, at);
   }
 
   /** Moves behind the entry that was read. */
@@ -157,6 +244,12 @@ final class EntryCursor {
   }
 
   private void load(int need) throws IOException {
+    Window source = window;
+    if (source != null) {
+      at = source.index(position, need);
+      buffer = source.buffer();
+      return;
+    }
     at = position - bufferPosition;
     if (at >= 0 && at <= buffer.limit() - need) {
       return;

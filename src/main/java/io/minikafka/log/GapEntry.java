@@ -1,7 +1,6 @@
 package io.minikafka.log;
 
 import io.minikafka.record.Entry;
-import io.minikafka.record.Entry.Problem;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
@@ -35,12 +34,6 @@ final class GapEntry {
     Entry.stampChecksum(out, at);
   }
 
-  /** Whether an entry is a gap that stands in place of damage. */
-  static boolean isLost(ByteBuffer in, int at) {
-    int kword = Entry.kword(in, at);
-    return Entry.kind(kword) == Entry.KIND_GAP && (Entry.flags(kword) & Entry.FLAG_LOST) != 0;
-  }
-
   /**
    * The gap at a position, if a whole one stands there.
    *
@@ -49,29 +42,16 @@ final class GapEntry {
    */
   static Optional<Found.Gap> at(Window window, int position, long expected, long limitOffset)
       throws IOException {
-    int room = window.size() - position;
-    if (room < Entry.PLAIN_OVERHEAD_BYTES) {
-      return Optional.empty();
-    }
-    int index = window.index(position, Entry.PLAIN_OVERHEAD_BYTES);
-    ByteBuffer in = window.buffer();
-    int payload = Entry.payloadBytes(in, index);
-    if (Entry.kind(Entry.kword(in, index)) != Entry.KIND_GAP
-        || Entry.offset(in, index) != expected
-        || payload < Entry.leastPayloadBytes(Entry.KIND_GAP)
-        || payload > Math.min(Entry.MAX_PAYLOAD_BYTES, room - Entry.HEADER_BYTES)) {
-      return Optional.empty();
-    }
-    int bytes = Entry.HEADER_BYTES + payload;
-    index = window.index(position, bytes);
-    in = window.buffer();
-    int span = Entry.span(in, index);
+    EntryCursor gap = new EntryCursor(window, position, window.size());
     boolean whole =
-        Entry.problem(in, index, index + bytes) == Problem.NONE
-            && Entry.checksumHolds(in, index)
-            && expected <= limitOffset - span;
+        gap.peek()
+            && gap.isGap()
+            && gap.offset() == expected
+            && gap.loadWhole()
+            && gap.checksumHolds()
+            && expected <= limitOffset - gap.span();
     return whole
-        ? Optional.of(new Found.Gap(expected, span, position, bytes, isLost(in, index)))
+        ? Optional.of(new Found.Gap(expected, gap.span(), position, gap.bytes(), gap.isLostGap()))
         : Optional.empty();
   }
 }

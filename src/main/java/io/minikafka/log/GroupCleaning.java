@@ -134,11 +134,8 @@ final class GroupCleaning implements SegmentPass.Visitor {
     }
     DiskFile made = swap.create();
     file = made;
-    DiskFile in = from.file().lease();
-    try {
-      out.open(made, in);
-    } finally {
-      from.file().unlease();
+    try (var lease = from.file().use()) {
+      out.open(made, lease.file());
     }
   }
 
@@ -210,46 +207,32 @@ final class GroupCleaning implements SegmentPass.Visitor {
     keptHash = EntriesHash.start(marker.span());
     keptMaxTimestamp = Long.MIN_VALUE;
     keptNext = marker.baseOffset();
-    int ordinal = 0;
-    for (int at = from; at < to; ordinal++) {
-      int index = entryAt(at);
-      ByteBuffer in = window.buffer();
-      int kind = Entry.kind(Entry.kword(in, index));
-      if (kind != Entry.KIND_GAP) {
-        boolean isRecord = kind == Entry.PLAIN || kind == Entry.KIND_ATTRIBUTED;
-        if (isRecord && !survivors.keeps(new RecordView(in, index))) {
-          removedCount++;
-        } else {
-          kept.set(ordinal);
-          keptCount++;
-          keptBytes += Entry.bytes(in, index);
-          long offset = Entry.offset(in, index);
-          long lengthAndCrc = in.getLong(index + Entry.LENGTH);
-          keptHash = EntriesHash.add(keptHash, COMPACTED, offset - keptNext, lengthAndCrc);
-          keptMaxTimestamp = Math.max(keptMaxTimestamp, Entry.timestamp(in, index));
-          keptNext = offset + Entry.span(in, index);
-        }
+    EntryCursor cursor = new EntryCursor(window, from, to);
+    for (int ordinal = 0; cursor.nextVerified(); ordinal++) {
+      if (!cursor.isRecord()) {
+        continue;
       }
-      at += Entry.bytes(window.buffer(), index);
+      if (survivors.keeps(new RecordView(cursor.buffer(), cursor.index()))) {
+        kept.set(ordinal);
+        keptCount++;
+        keptBytes += cursor.bytes();
+        keptHash =
+            EntriesHash.add(keptHash, COMPACTED, cursor.offset() - keptNext, cursor.lengthAndCrc());
+        keptMaxTimestamp = Math.max(keptMaxTimestamp, cursor.timestamp());
+        keptNext = cursor.nextOffset();
+      } else {
+        removedCount++;
+      }
     }
   }
 
   private void copy(int from, int to, boolean onlyKept) throws IOException {
-    int ordinal = 0;
-    for (int at = from; at < to; ordinal++) {
-      int index = entryAt(at);
-      ByteBuffer in = window.buffer();
-      int bytes = Entry.bytes(in, index);
+    EntryCursor cursor = new EntryCursor(window, from, to);
+    for (int ordinal = 0; cursor.nextVerified(); ordinal++) {
       if (!onlyKept || kept.get(ordinal)) {
-        out.entry(in, index, bytes, Entry.offset(in, index));
+        out.entry(cursor.buffer(), cursor.index(), cursor.bytes(), cursor.offset());
       }
-      at += bytes;
     }
-  }
-
-  private int entryAt(int position) throws IOException {
-    int index = window.index(position, Entry.PLAIN_OVERHEAD_BYTES);
-    return window.index(position, Entry.bytes(window.buffer(), index));
   }
 
   private BatchMarker compacted(BatchMarker whole) {

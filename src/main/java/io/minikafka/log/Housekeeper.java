@@ -32,42 +32,28 @@ final class Housekeeper {
 
   synchronized void start() {
     if (!ended) {
-      long afterMs = context.settings().retentionCheckIntervalMs();
-      timer =
-          context
-              .timers()
-              .after(
-                  afterMs * 1_000_000,
-                  () ->
-                      context
-                          .worker()
-                          .execute(
-                              () -> {
-                                try {
-                                  round();
-                                } finally {
-                                  // Also behind a bug: nothing else would ever look again.
-                                  start();
-                                }
-                              }));
+      timer = context.schedule(context.settings().retentionCheckIntervalMs(), this::roundAndRepeat);
+    }
+  }
+
+  private void roundAndRepeat() {
+    try {
+      round();
+    } finally {
+      // Also after a bug: nothing else would ever look again.
+      start();
     }
   }
 
   /** A round after logs were opened: what was due while the broker was down. */
   void soon() {
     if (soon.compareAndSet(false, true)) {
-      context
-          .timers()
-          .after(
-              context.settings().checkpointIntervalMs() * 1_000_000,
-              () ->
-                  context
-                      .worker()
-                      .execute(
-                          () -> {
-                            soon.set(false);
-                            round();
-                          }));
+      context.schedule(
+          context.settings().checkpointIntervalMs(),
+          () -> {
+            soon.set(false);
+            round();
+          });
     }
   }
 

@@ -56,16 +56,14 @@ final class IndexFiles {
 
   /** From the files if they are beyond doubt, else rebuilt, and then saved. */
   SegmentIndexes load(SealedSegment segment) throws IOException {
-    if (!isDamaged(segment)) {
+    if (damage.get().in(segment.baseOffset()).isEmpty()) {
       Extent extent = new Extent(segment.baseOffset(), segment.nextOffset(), segment.bytes());
-      DiskFile log = segment.file().lease();
-      try {
-        SegmentIndexes loaded = read(disk, directory, extent, log, intervalBytes.getAsInt());
+      try (var lease = segment.file().use()) {
+        SegmentIndexes loaded =
+            read(disk, directory, extent, lease.file(), intervalBytes.getAsInt());
         if (loaded != null) {
           return loaded;
         }
-      } finally {
-        segment.file().unlease();
       }
     }
     return rebuild(segment);
@@ -74,10 +72,6 @@ final class IndexFiles {
   /** Counts indexes that were just loaded or rebuilt against the cache limit. */
   void loaded(SealedSegment segment) {
     cache.used(segment);
-  }
-
-  boolean isDamaged(SealedSegment segment) {
-    return !damage.get().in(segment.baseOffset()).isEmpty();
   }
 
   /**
@@ -104,12 +98,11 @@ final class IndexFiles {
    * @param bytes how far to walk
    */
   IndexRebuild.Result walk(Segment segment, long nextOffset, int bytes) throws IOException {
-    DiskFile log = segment.file().lease();
     IndexRebuild.Result result;
-    try {
+    try (var lease = segment.file().use()) {
       result =
           new IndexRebuild(
-                  log,
+                  lease.file(),
                   rules.get(),
                   segment.baseOffset(),
                   nextOffset,
@@ -117,8 +110,6 @@ final class IndexFiles {
                   intervalBytes.getAsInt(),
                   damage.get().in(segment.baseOffset()))
               .run();
-    } finally {
-      segment.file().unlease();
     }
     if (!result.found().isEmpty()) {
       onDamage.accept(segment, result.found());
@@ -144,8 +135,7 @@ final class IndexFiles {
   /** Removes log and index files. */
   void deleteSegment(SealedSegment segment) throws IOException {
     disk.delete(LogFiles.log(directory, segment.baseOffset()));
-    disk.delete(LogFiles.offsetIndex(directory, segment.baseOffset()));
-    disk.delete(LogFiles.timeIndex(directory, segment.baseOffset()));
+    LogFiles.deleteIndexes(disk, directory, segment.baseOffset());
   }
 
   private void write(Path file, ByteBuffer content) throws IOException {

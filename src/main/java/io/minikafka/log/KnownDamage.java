@@ -90,14 +90,9 @@ final class KnownDamage {
     try {
       // First: what stands behind damage is known to have been durable by the checkpoint alone.
       log.context().checkpoints().write();
-      save();
+      saveIfPossible();
     } catch (DiskFullException | OpenFileLimitException e) {
-      System.getLogger(KnownDamage.class.getName())
-          .log(
-              System.Logger.Level.WARNING,
-              "damage of {0} was not written down and will have to be found again: {1}",
-              log.id(),
-              e.getMessage());
+      warnNotSaved(e);
     } catch (IOException e) {
       // Told already, and final.
       System.getLogger(KnownDamage.class.getName())
@@ -109,10 +104,20 @@ final class KnownDamage {
    * Writes down what is known to be damaged. A failure is final for the data directory, unless it
    * was for want of room or descriptors.
    */
-  synchronized void save() throws IOException {
-    if (!ended) {
-      log.forcing(() -> DamageFile.save(log.disk(), log.directory(), log.state().damage()));
+  synchronized void saveIfPossible() throws IOException {
+    try {
+      if (!ended) {
+        log.forcing(() -> DamageFile.save(log.disk(), log.directory(), log.state().damage()));
+      }
+    } catch (DiskFullException | OpenFileLimitException e) {
+      warnNotSaved(e);
     }
+  }
+
+  private void warnNotSaved(IOException e) {
+    String message = "Cannot save the corrupt ranges of {0}; a later scan will update them: {1}";
+    System.getLogger(KnownDamage.class.getName())
+        .log(System.Logger.Level.WARNING, message, log.id(), e.getMessage());
   }
 
   /** The log is closed, and its directory may go: nothing is written there any more. */

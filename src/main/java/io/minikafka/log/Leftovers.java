@@ -1,6 +1,5 @@
 package io.minikafka.log;
 
-import io.minikafka.record.BatchMarker;
 import io.minikafka.storage.Disk;
 import io.minikafka.storage.DiskFile;
 import io.minikafka.storage.DiskFullException;
@@ -64,10 +63,9 @@ final class Leftovers {
    * @param listing what there is; out of date afterwards if there were leftovers
    */
   Settled settle(PartitionListing listing) throws IOException {
-    List<OffsetRange> ranges =
-        listing.leftovers().stream().map(LogFiles::swapRange).flatMap(Optional::stream).toList();
+    List<Swap> swaps = swaps(listing);
     long durable = 0;
-    for (Swap swap : swaps(ranges)) {
+    for (Swap swap : swaps) {
       durable = Math.max(durable, settle(swap));
     }
     for (String name : listing.leftovers()) {
@@ -75,10 +73,12 @@ final class Leftovers {
         disk.delete(directory.resolve(name));
       }
     }
-    return new Settled(!ranges.isEmpty(), durable);
+    return new Settled(!swaps.isEmpty(), durable);
   }
 
-  private List<Swap> swaps(List<OffsetRange> ranges) throws IOException {
+  private List<Swap> swaps(PartitionListing listing) throws IOException {
+    List<OffsetRange> ranges =
+        listing.leftovers().stream().map(LogFiles::swapRange).flatMap(Optional::stream).toList();
     List<Swap> swaps = new ArrayList<>();
     for (OffsetRange range : ranges) {
       swaps.add(new Swap(range, read(LogFiles.swap(directory, range), range.from(), range.to())));
@@ -92,21 +92,15 @@ final class Leftovers {
    */
   List<OffsetRange> believed(PartitionListing listing) throws IOException {
     List<OffsetRange> ranges = new ArrayList<>();
-    for (String name : listing.leftovers()) {
-      Optional<OffsetRange> range = LogFiles.swapRange(name);
-      if (range.isPresent() && isBelieved(range.get(), listing)) {
-        ranges.add(range.get());
+    for (Swap swap : swaps(listing)) {
+      if (!isInside(swap.range.from(), listing)
+          && !isInside(swap.range.to(), listing)
+          && (swap.content.wrong.isEmpty()
+              || missing(swap.range, listing) > swap.content.missing)) {
+        ranges.add(swap.range);
       }
     }
     return ranges;
-  }
-
-  private boolean isBelieved(OffsetRange range, PartitionListing listing) throws IOException {
-    if (isInside(range.from(), listing) || isInside(range.to(), listing)) {
-      return false;
-    }
-    Content content = read(LogFiles.swap(directory, range), range.from(), range.to());
-    return content.wrong.isEmpty() || missing(range, listing) > content.missing;
   }
 
   private long settle(Swap swap) throws IOException {
@@ -198,47 +192,15 @@ final class Leftovers {
         return new Content(to - from, from, "it has %d bytes".formatted(file.size()));
       }
       window.open(file, (int) file.size());
-      return read(new SegmentScan(window, rules, from, to, 0, Integer.MAX_VALUE), path, to);
+      SegmentScan scan = new SegmentScan(window, rules, from, to).run();
+      List<DamageRange> bad = scan.problems();
+      return new Content(
+          bad.stream().mapToLong(range -> range.to() - range.from()).sum(),
+          scan.nextOffset(),
+          bad.isEmpty()
+              ? ""
+              : "at position %d, %s"
+                  .formatted(bad.getFirst().fromPosition(), bad.getFirst().what()));
     }
-  }
-
-  private static Content read(SegmentScan scan, Path path, long to) throws IOException {
-    long missing = 0;
-    String wrong = "";
-    while (true) {
-      switch (scan.next()) {
-        case Found.Batch batch -> {}
-        case Found.Gap gap -> {}
-        case Found.BadBatch bad -> {
-          BatchMarker marker = bad.marker();
-          missing += marker.span();
-          wrong = wrong.isEmpty() ? at(bad.position(), bad.what()) : wrong;
-        }
-        case Found.BadRange bad -> {
-          // If nothing good follows, what is missing is counted at the end.
-          missing += bad.to() == Found.BadRange.UNKNOWN ? 0 : bad.to() - bad.from();
-          wrong = wrong.isEmpty() ? at(bad.position(), bad.what()) : wrong;
-        }
-        case Found.NewerVersion newer ->
-            throw new IOException(
-                "%s holds a batch of version %d at position %d; this broker knows version %d"
-                    .formatted(
-                        path.getFileName(),
-                        newer.version(),
-                        newer.position(),
-                        BatchMarker.VERSION));
-        case Found.End end -> {
-          long lacking = to - end.nextOffset();
-          if (wrong.isEmpty() && lacking != 0) {
-            wrong = "it ends at offset " + end.nextOffset();
-          }
-          return new Content(missing + lacking, end.nextOffset(), wrong);
-        }
-      }
-    }
-  }
-
-  private static String at(int position, String what) {
-    return "at position %d, %s".formatted(position, what);
   }
 }

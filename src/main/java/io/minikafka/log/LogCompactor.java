@@ -102,7 +102,7 @@ final class LogCompactor {
         long bytes = compaction.step();
         goesOn = bytes != Compaction.DONE;
         if (!goesOn) {
-          tell(compaction);
+          compaction.report(log.context().timers().nanoTime() - beganNanos);
         }
         return bytes;
       } finally {
@@ -116,28 +116,12 @@ final class LogCompactor {
     }
   }
 
-  private void tell(Compaction compaction) {
-    log.context()
-        .observer()
-        .onCompacted(
-            log.id(),
-            compaction.bytesBefore(),
-            compaction.bytesAfter(),
-            compaction.removedRecords(),
-            log.context().timers().nanoTime() - beganNanos);
-  }
-
-  /** Work on the segments, which no compaction may disturb. */
-  interface Exclusive<T> {
-    T run() throws IOException;
-  }
-
   /**
    * Does something while no compaction is under way; one that was begins anew later.
    *
    * @param ended what is answered if the log is closed
    */
-  <T> T exclusively(T ended, Exclusive<T> work) throws IOException {
+  <T> T exclusively(T ended, IoSupplier<T> work) throws IOException {
     lock.lock();
     try {
       if (stopped) {

@@ -15,7 +15,6 @@ import java.util.concurrent.Executor;
  * @param worker runs what may block
  * @param committer makes logs durable
  * @param checkpoints writes down what is known of all logs
- * @param cleaner compacts logs
  * @param quarantine for what repairs give up
  * @param reserve for what must get done when nothing is left
  */
@@ -29,7 +28,6 @@ record LogContext(
     DirectorySettings settings,
     GroupCommitter committer,
     Checkpoints checkpoints,
-    Cleaner cleaner,
     Reserve reserve,
     FreeSpace freeSpace,
     ActiveIndexes activeIndexes,
@@ -61,6 +59,11 @@ record LogContext(
     } catch (ForceFailedException e) {
       throw failed(what, e);
     }
+  }
+
+  /** Runs work on the worker after a delay. */
+  Timers.Timer schedule(long delayMs, Runnable work) {
+    return timers.after(delayMs * 1_000_000, () -> worker.execute(work));
   }
 
   /** Whoever gets this must not take it for want of room, which could be tried again. */

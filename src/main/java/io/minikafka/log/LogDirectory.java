@@ -53,7 +53,7 @@ public final class LogDirectory implements PartitionStores {
   private final LocalMeta meta;
   private final Reserve reserve;
   private final Strangers strangers;
-  private final Recoverer recoverer;
+  private final Recovery recoverer;
   private final CleanEnd cleanEnd;
 
   private final ConcurrentHashMap<PartitionId, PartitionLog> logs = new ConcurrentHashMap<>();
@@ -184,7 +184,6 @@ public final class LogDirectory implements PartitionStores {
             settings,
             committer,
             checkpointer,
-            cleaner,
             reserve,
             new FreeSpace(disk, data, settings.reservedDiskBytes()),
             new ActiveIndexes(settings.indexCacheBytes() / 2),
@@ -213,7 +212,7 @@ public final class LogDirectory implements PartitionStores {
       RecoveredLog recovered =
           recoverer.recover(id, known, cleanEnd.holdsFor(id), storeSettings.indexIntervalBytes());
       OpenLog open = new OpenLog(LogFiles.partition(data, id), recovered, storeSettings, context);
-      PartitionLog log = new PartitionLog(open, () -> onClosed(open));
+      PartitionLog log = new PartitionLog(open, cleaner, () -> onClosed(open));
       logs.put(id, log);
       if (context.committer().hasFailed()) {
         // Whoever took the logs offline may not have seen this one.

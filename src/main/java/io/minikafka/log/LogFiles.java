@@ -1,6 +1,8 @@
 package io.minikafka.log;
 
 import io.minikafka.PartitionId;
+import io.minikafka.storage.Disk;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -145,7 +147,16 @@ final class LogFiles {
   }
 
   static Path log(Path partition, long baseOffset) {
-    return partition.resolve(segmentName(baseOffset) + LOG);
+    return partition.resolve(logName(baseOffset));
+  }
+
+  static String logName(long baseOffset) {
+    return segmentName(baseOffset) + LOG;
+  }
+
+  static void deleteIndexes(Disk disk, Path partition, long baseOffset) throws IOException {
+    disk.delete(offsetIndex(partition, baseOffset));
+    disk.delete(timeIndex(partition, baseOffset));
   }
 
   static Path offsetIndex(Path partition, long baseOffset) {

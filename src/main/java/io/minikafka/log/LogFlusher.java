@@ -228,16 +228,11 @@ final class LogFlusher implements GroupCommitter.Forceable {
     return rises ? taken.end() : -1;
   }
 
-  /** Work that nothing may be forced during. */
-  interface Work<T> {
-    T run() throws IOException;
-  }
-
   /**
    * Forces all, tells of it, and does something before anything else can be forced. By the holder
    * of the append lock, so that there is nothing that it does not know of.
    */
-  <T> T afterForcingAll(Work<T> work) throws IOException {
+  <T> T afterForcingAll(IoSupplier<T> work) throws IOException {
     lock.lock();
     try {
       if (!log.state().isOffline()) {
@@ -261,11 +256,8 @@ final class LogFlusher implements GroupCommitter.Forceable {
   }
 
   private static void force(Segment segment) throws IOException {
-    var file = segment.file().lease();
-    try {
-      file.force();
-    } finally {
-      segment.file().unlease();
+    try (var lease = segment.file().use()) {
+      lease.file().force();
     }
   }
 

@@ -4,9 +4,14 @@ import io.minikafka.codec.Blob;
 import io.minikafka.codec.Bytes;
 import io.minikafka.codec.Chain;
 import io.minikafka.partition.ReadResult;
+import io.minikafka.record.BatchMarker;
+import io.minikafka.record.Entry;
 import io.minikafka.record.PartitionHash;
+import io.minikafka.record.RecordCursor;
 import io.minikafka.storage.DiskFile;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,11 +41,13 @@ final class LogReader {
       LogState state = log.state();
       try {
         return read(state, new Answer(state, offset, maxBytes, true), atLeastOne, limitOffset);
-      } catch (DoubtException e) {
-        if (e.inEntry) {
-          log.checkWhole(e.view, offset);
-        } else {
-          log.lookAgain(e.view);
+      } catch (DoubtException | BadEntryException e) {
+        if (e instanceof DoubtException doubt) {
+          if (doubt.inEntry) {
+            log.checkWhole(doubt.view, offset);
+          } else {
+            log.lookAgain(doubt.view);
+          }
         }
         if (attempt == ATTEMPTS) {
           throw new IOException(
@@ -49,11 +56,6 @@ final class LogReader {
       } catch (NoSuchFileException e) {
         if (attempt == ATTEMPTS) {
           throw e;
-        }
-      } catch (BadEntryException e) {
-        if (attempt == ATTEMPTS) {
-          throw new IOException(
-              "offset %d of %s: %s".formatted(offset, log.id(), e.getMessage()), e);
         }
       }
     }
@@ -203,7 +205,7 @@ final class LogReader {
         LogState.View view, DiskFile file, RangeFinder.Range range, boolean atLeastOne)
         throws IOException {
       boolean doubted = atLeastOne && remainingBytes <= DOUBT_BYTES && range.bytes() > 0;
-      if (doubted && !FirstEntry.isGood(file, range, PartitionHash.of(log.id()))) {
+      if (doubted && !isIntact(file, range)) {
         return false;
       }
       return switch (range.first()) {
@@ -211,6 +213,20 @@ final class LogReader {
         case COMPACTED -> !doubted || isBatchGood(view);
         case UNSURE -> isBatchGood(view);
       };
+    }
+
+    /** Verifies the checksums of one entry and of its batch header, if the range includes that. */
+    private boolean isIntact(DiskFile file, RangeFinder.Range range) throws IOException {
+      ByteBuffer in = ByteBuffer.allocate(range.bytes()).order(ByteOrder.LITTLE_ENDIAN);
+      RecordCursor cursor = new RecordCursor(in, 0, file.read(in, range.position()));
+      while (cursor.next()) {
+        if (!Entry.checksumHolds(in, cursor.position())) {
+          return false;
+        }
+      }
+      return cursor.position() == range.bytes()
+          && (!BatchMarker.isMarker(in, 0)
+              || in.getLong(BatchMarker.PARTITION_HASH) == PartitionHash.of(log.id()));
     }
 
     private boolean isBatchGood(LogState.View view) throws IOException {

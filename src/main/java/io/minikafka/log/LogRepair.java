@@ -110,7 +110,7 @@ final class LogRepair {
       }
       RepairResult result = withCopies(plan, () -> putInPlace(window, plan, originals));
       if (result instanceof RepairResult.Done) {
-        saveDamage();
+        log.damage().saveIfPossible();
       }
       return result;
     } catch (DiskFullException | OpenFileLimitException e) {
@@ -135,20 +135,6 @@ final class LogRepair {
     };
   }
 
-  private void saveDamage() throws IOException {
-    try {
-      log.damage().save();
-    } catch (DiskFullException | OpenFileLimitException e) {
-      // A start that has to look finds the segment good.
-      System.getLogger(LogRepair.class.getName())
-          .log(
-              System.Logger.Level.WARNING,
-              "that {0} was repaired was not noted: {1}",
-              log.id(),
-              e.getMessage());
-    }
-  }
-
   /** What was just sealed may not have been forced yet. */
   private void force(SealedSegment sealed) throws IOException {
     if (!sealed.isForced()) {
@@ -171,18 +157,15 @@ final class LogRepair {
       RepairedSegment fresh = new RepairedSegment(log, window, plan.range(), out);
       if (!originals.isEmpty()) {
         SealedSegment original = originals.getFirst();
-        DiskFile in = original.file().lease();
-        try {
-          fresh.copy(in, 0, plan.range().fromPosition());
+        try (var lease = original.file().use()) {
+          fresh.copy(lease.file(), 0, plan.range().fromPosition());
           fresh.gap();
-          fresh.copy(in, plan.range().toPosition(), original.bytes());
-        } finally {
-          original.file().unlease();
+          fresh.copy(lease.file(), plan.range().toPosition(), original.bytes());
         }
       } else {
         fresh.gap();
       }
-      SegmentCheck check = fresh.checked(range, false);
+      SegmentScan check = fresh.checked(range, false);
       given = true;
       return new SegmentReplacement(log, originals, range, Optional.of(fresh.left(check)))
           .putInPlace(new GroupCleaning.Result.Written(out, fresh.bytes(), check.indexes(), 0));
@@ -242,15 +225,8 @@ final class LogRepair {
 
   // Copies.
 
-  /** Work that changes the log, or not. */
-  private interface Change {
-    /**
-     * @return false if there was nothing to be changed any more
-     */
-    boolean make() throws IOException;
-  }
-
-  private RepairResult withCopies(RepairPlan plan, Change change) throws IOException {
+  /** Runs a change, which returns false if nothing is left to repair. */
+  private RepairResult withCopies(RepairPlan plan, IoSupplier<Boolean> change) throws IOException {
     List<Path> copies = new ArrayList<>();
     String offlineBefore = log.state().offline();
     boolean changed = false;
@@ -258,7 +234,7 @@ final class LogRepair {
       for (Piece piece : plan.pieces()) {
         copies.add(copy(piece));
       }
-      changed = change.make();
+      changed = change.run();
     } catch (DiskFullException | OpenFileLimitException e) {
       return noRoom(e);
     } finally {

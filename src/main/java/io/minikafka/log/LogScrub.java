@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.Stream;
 
 /**
  * The check of one log: segment after segment, each as it is when its turn comes, under a lease so
@@ -42,16 +43,7 @@ final class LogScrub implements LogCheck {
   private volatile long totalBytes;
 
   /** The segment that is being read. */
-  private record Part(LogState.View view, SegmentCheck check) {}
-
-  /** Somebody else has ended it. */
-  private static final class ClosedException extends IOException {
-    private static final long serialVersionUID = 1;
-
-    ClosedException() {
-      super("the check was ended");
-    }
-  }
+  private record Part(LogState.View view, SegmentScan check) {}
 
   LogScrub(OpenLog log) {
     this.log = log;
@@ -76,7 +68,7 @@ final class LogScrub implements LogCheck {
     long until = checkedBytes + bytes;
     do {
       if (closed) {
-        throw new ClosedException();
+        throw new IOException("the scan was cancelled");
       }
       done = done || (part.isEmpty() && !nextPart());
       if (done) {
@@ -129,7 +121,7 @@ final class LogScrub implements LogCheck {
       if (log.isClosed()) {
         throw new StoreOfflineException("the log was closed");
       }
-      Optional<LogState.View> next = following(now);
+      Optional<LogState.View> next = remaining(now).findFirst();
       if (next.isEmpty()) {
         return false;
       }
@@ -163,45 +155,28 @@ final class LogScrub implements LogCheck {
     }
   }
 
-  private Optional<LogState.View> following(LogState now) {
-    for (int i = 0; i < now.viewCount(); i++) {
-      LogState.View view = now.view(i);
-      if (view.nextOffset() > cursor && view.bytes() > 0) {
-        return Optional.of(view);
-      }
-    }
-    return Optional.empty();
+  private Stream<LogState.View> remaining(LogState now) {
+    return now.views().filter(view -> view.nextOffset() > cursor && view.bytes() > 0);
   }
 
   private void open(LogState now, LogState.View view, DiskFile file) {
-    long left = 0;
-    for (int i = 0; i < now.viewCount(); i++) {
-      left += now.view(i).nextOffset() > cursor ? now.view(i).bytes() : 0;
-    }
-    totalBytes = checkedBytes + left;
-    window.open(new Watched(file), view.bytes());
-    LogRules rules = LogRules.of(log.id(), now.epoch().openOffset(), now.epoch().number());
-    part =
-        Optional.of(
-            new Part(
-                view,
-                new SegmentCheck(
-                    window,
-                    rules,
-                    view.segment().baseOffset(),
-                    view.nextOffset(),
-                    lastEpoch,
-                    Integer.MAX_VALUE)));
+    totalBytes = checkedBytes + remaining(now).mapToLong(LogState.View::bytes).sum();
+    window.open(file, view.bytes());
+    long base = view.segment().baseOffset();
+    SegmentScan scan =
+        new SegmentScan(window, log.rules(), base, view.nextOffset(), lastEpoch, Integer.MAX_VALUE);
+    part = Optional.of(new Part(view, scan));
   }
 
   private void read(Part current) throws IOException {
-    SegmentCheck check = current.check;
+    SegmentScan check = current.check;
     int before = check.position();
     try {
       check.step();
-    } catch (ClosedException e) {
-      throw e;
     } catch (IOException e) {
+      if (closed) {
+        throw e;
+      }
       found.add(
           new Finding.Unreadable(
               current.view.segment().baseOffset(), String.valueOf(e.getMessage())));
@@ -281,6 +256,7 @@ final class LogScrub implements LogCheck {
   @Override
   public void close() {
     closed = true;
+    window.cancel();
     letGoIfClosed();
   }
 
@@ -292,20 +268,6 @@ final class LogScrub implements LogCheck {
         window.close();
       } finally {
         stepping.unlock();
-      }
-    }
-  }
-
-  /** Lets whoever closes the check end it before the next block is read. */
-  private final class Watched extends ReadOnlyFile {
-    Watched(DiskFile file) {
-      super(file);
-    }
-
-    @Override
-    void beforeRead() throws IOException {
-      if (closed) {
-        throw new ClosedException();
       }
     }
   }

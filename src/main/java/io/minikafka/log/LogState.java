@@ -3,6 +3,7 @@ package io.minikafka.log;
 import io.minikafka.partition.PartitionStore;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -168,6 +169,11 @@ record LogState(
   /** A segment with how far it reaches in this state. */
   record View(Segment segment, long nextOffset, int bytes) {}
 
+  /** All segments, oldest first. */
+  Stream<View> views() {
+    return IntStream.range(0, viewCount()).mapToObj(this::view);
+  }
+
   /** How many segments {@link #view} knows. */
   int viewCount() {
     return content.segments();
@@ -193,16 +199,6 @@ record LogState(
    * the file that held it is missing and none before it is there.
    */
   int ordinalOf(long offset) {
-    int low = 0;
-    int high = content.segments() - 1;
-    while (low <= high) {
-      int middle = (low + high) >>> 1;
-      if (view(middle).segment().baseOffset() <= offset) {
-        low = middle + 1;
-      } else {
-        high = middle - 1;
-      }
-    }
-    return high;
+    return Floor.ordinal(viewCount(), i -> view(i).segment().baseOffset(), offset);
   }
 }

@@ -240,10 +240,7 @@ final class LogTrimmer {
 
   /** What remains behind the segment must reach the bound before it goes. */
   private static long bytesLeft(LogState now, int ordinal, long retentionBytes) {
-    long behind = 0;
-    for (int i = ordinal + 1; i < now.viewCount(); i++) {
-      behind += now.view(i).bytes();
-    }
+    long behind = now.views().skip(ordinal + 1L).mapToLong(LogState.View::bytes).sum();
     return Math.max(0, retentionBytes - behind);
   }
 }

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Predicate;
 
 /**
  * Moves the end of a log: appends, and rolls by age. Whoever writes holds the lock; as the
@@ -88,22 +89,7 @@ final class LogWriter {
     if (seen == null || !isAged(seen, nowMs) || log.state().isOffline()) {
       return List.of();
     }
-    spare.make();
-    lock.lock();
-    try {
-      LogState before = log.state();
-      if (before.content().active() != seen || log.isClosed()) {
-        return List.of();
-      }
-      makeEpochDurable();
-      long end = before.end();
-      ActiveSegment next = newSegment(end);
-      SealedSegment sealed = seen.seal(end, before.content().endPosition(), log.indexFiles());
-      log.update(now -> now.withContent(now.content().rolled(sealed, next)));
-      return List.of(sealed);
-    } finally {
-      lock.unlock();
-    }
+    return roll(now -> now.content().active() == seen, false).stream().toList();
   }
 
   /**
@@ -113,29 +99,7 @@ final class LogWriter {
    * @return whether there was something to give back
    */
   boolean rollEmptied() throws IOException {
-    if (!isEmptied(log.state())) {
-      return false;
-    }
-    spare.make();
-    lock.lock();
-    try {
-      LogState before = log.state();
-      ActiveSegment seen = before.content().active();
-      if (seen == null || !isEmptied(before) || log.isClosed()) {
-        return false;
-      }
-      makeEpochDurable();
-      long end = before.end();
-      ActiveSegment next = newSegment(end);
-      SealedSegment sealed = seen.seal(end, before.content().endPosition(), log.indexFiles());
-      // All of it is durable, and nobody is forcing it any more.
-      sealed.forced();
-      log.update(now -> now.withContent(now.content().rolled(sealed, next)));
-      log.context().observer().onRoll(log.id(), end);
-      return true;
-    } finally {
-      lock.unlock();
-    }
+    return isEmptied(log.state()) && roll(LogWriter::isEmptied, true).isPresent();
   }
 
   /**
@@ -144,21 +108,34 @@ final class LogWriter {
    * @return what was sealed; empty if it is not that one any more, or the log takes no appends
    */
   Optional<SealedSegment> seal(Segment seen) throws IOException {
+    return roll(
+        now ->
+            now.content().active() == seen && now.content().endPosition() > 0 && !now.isOffline(),
+        false);
+  }
+
+  /**
+   * Seals the active segment if a condition still holds under the lock.
+   *
+   * @param durable whether the condition implies that the segment needs no fsync
+   */
+  private Optional<SealedSegment> roll(Predicate<LogState> condition, boolean durable)
+      throws IOException {
     spare.make();
     lock.lock();
     try {
       LogState before = log.state();
-      if (before.content().active() != seen
-          || before.content().endPosition() == 0
-          || before.isOffline()
-          || log.isClosed()) {
+      ActiveSegment seen = before.content().active();
+      if (seen == null || log.isClosed() || !condition.test(before)) {
         return Optional.empty();
       }
       makeEpochDurable();
       long end = before.end();
       ActiveSegment next = newSegment(end);
-      SealedSegment sealed =
-          ((ActiveSegment) seen).seal(end, before.content().endPosition(), log.indexFiles());
+      SealedSegment sealed = seen.seal(end, before.content().endPosition(), log.indexFiles());
+      if (durable) {
+        sealed.forced();
+      }
       log.update(now -> now.withContent(now.content().rolled(sealed, next)));
       log.context().observer().onRoll(log.id(), end);
       return Optional.of(sealed);
@@ -175,18 +152,13 @@ final class LogWriter {
   }
 
   /** Runs the last thing that is done to the files, when no append or roll is under way. */
-  long lastly(LastWork work) throws IOException {
+  long lastly(IoSupplier<Long> work) throws IOException {
     lock.lock();
     try {
       return work.run();
     } finally {
       lock.unlock();
     }
-  }
-
-  /** See {@link #lastly}. */
-  interface LastWork {
-    long run() throws IOException;
   }
 
   /** Makes the file of a new segment; by the holder of the lock. */

@@ -95,15 +95,11 @@ final class MarkerSearch {
 
   /** The marker there, if it could belong to this log and its offset is at least {@code least}. */
   private @Nullable BatchMarker candidate(int at, long least, int lastEpoch) throws IOException {
-    if (window.size() - at < BatchMarker.BYTES) {
+    EntryCursor cursor = new EntryCursor(window, at, window.size());
+    if (!cursor.peek() || cursor.checkMarker() != BatchMarker.Check.GOOD) {
       return null;
     }
-    int index = window.index(at, BatchMarker.BYTES);
-    ByteBuffer in = window.buffer();
-    if (BatchMarker.check(in, index, index + BatchMarker.BYTES) != BatchMarker.Check.GOOD) {
-      return null;
-    }
-    BatchMarker marker = BatchMarker.read(in, index);
+    BatchMarker marker = cursor.marker();
     boolean counts =
         marker.baseOffset() >= least && rules.objection(marker, lastEpoch, limitOffset).isEmpty();
     return counts ? marker : null;

@@ -5,7 +5,6 @@ import io.minikafka.storage.Disk;
 import io.minikafka.storage.DiskFile;
 import io.minikafka.storage.DiskFullException;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,8 +17,6 @@ import java.util.Optional;
  * <p>One thread.
  */
 final class Mend {
-  private static final int BLOCK_BYTES = 1 << 18;
-
   private final Disk disk;
   private final PartitionId id;
   private final Path directory;
@@ -72,7 +69,7 @@ final class Mend {
     disk.delete(cleaned);
     try (DiskFile in = open(segment, Disk.Mode.READ);
         DiskFile out = disk.open(cleaned, Disk.Mode.CREATE)) {
-      copy(in, out, 0, to);
+      in.copyTo(out, 0, to, 0);
       closing.write(out);
       out.force();
     } catch (DiskFullException e) {
@@ -105,7 +102,7 @@ final class Mend {
       if (segment.scanned()) {
         int from = segment.durableBytes(durable);
         try (DiskFile file = open(segment, Disk.Mode.WRITE)) {
-          copy(file, file, from, segment.bytes());
+          file.copyTo(file, from, segment.bytes(), from);
           file.force();
         } catch (DiskFullException e) {
           throw noRoom(e);
@@ -120,25 +117,13 @@ final class Mend {
     return rewritten;
   }
 
-  private static void copy(DiskFile in, DiskFile out, int from, int to) throws IOException {
-    ByteBuffer block = ByteBuffer.allocate(Math.min(BLOCK_BYTES, to - from));
-    for (int at = from; at < to; at += block.limit()) {
-      block.clear().limit(Math.min(block.capacity(), to - at));
-      if (in.read(block, at) < block.limit()) {
-        throw new IOException("%s ends before %d".formatted(in, to));
-      }
-      out.write(block.flip(), at);
-    }
-  }
-
   /** Offline, this partition does not keep the others from starting and making room. */
   private static IOException noRoom(DiskFullException cause) {
     return new IOException("no room to write its end again: " + cause.getMessage(), cause);
   }
 
   private void removeSegment(long base) throws IOException {
-    disk.delete(LogFiles.offsetIndex(directory, base));
-    disk.delete(LogFiles.timeIndex(directory, base));
+    LogFiles.deleteIndexes(disk, directory, base);
     disk.delete(LogFiles.log(directory, base));
   }
 

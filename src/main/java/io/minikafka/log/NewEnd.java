@@ -36,7 +36,7 @@ final class NewEnd {
   }
 
   /** The segment that the log ends with; empty if it has none any more. */
-  private record Last(DiskFile file, int bytes, SegmentCheck check, List<DamageRange> left) {}
+  private record Last(DiskFile file, int bytes, SegmentScan check, List<DamageRange> left) {}
 
   boolean make() throws IOException {
     Optional<Last> last = Optional.empty();
@@ -53,7 +53,7 @@ final class NewEnd {
       try {
         changeFiles();
         log.namesChanged();
-        saveDamage();
+        log.damage().saveIfPossible();
       } catch (IOException e) {
         log.goOffline("a repair could not be finished, a restart will: " + e.getMessage());
         throw e;
@@ -78,17 +78,14 @@ final class NewEnd {
       RepairedSegment fresh = new RepairedSegment(log, window, plan.range(), out);
       if (plan.segment().isPresent()) {
         Segment segment = plan.segment().get();
-        DiskFile in = segment.file().lease();
-        try {
-          fresh.copy(in, 0, plan.frontBytes());
-        } finally {
-          segment.file().unlease();
+        try (var lease = segment.file().use()) {
+          fresh.copy(lease.file(), 0, plan.frontBytes());
         }
       }
       if (!plan.cuts()) {
         fresh.gap();
       }
-      SegmentCheck check = fresh.checked(new OffsetRange(plan.rewrittenBase(), plan.end()), true);
+      SegmentScan check = fresh.checked(new OffsetRange(plan.rewrittenBase(), plan.end()), true);
       written = true;
       return new Last(out, fresh.bytes(), check, fresh.left(check));
     } finally {
@@ -200,33 +197,14 @@ final class NewEnd {
   private void changeFiles() throws IOException {
     List<Long> highestFirst = new ArrayList<>(plan.doomed()).reversed();
     for (long base : highestFirst) {
-      deleteIndexes(base);
+      LogFiles.deleteIndexes(log.disk(), log.directory(), base);
       log.disk().delete(LogFiles.log(log.directory(), base));
     }
-    deleteIndexes(plan.rewrittenBase());
+    LogFiles.deleteIndexes(log.disk(), log.directory(), plan.rewrittenBase());
     log.forcing(() -> log.disk().forceDirectory(log.directory()));
     if (plan.rewrites()) {
       log.disk().rename(cleaned, LogFiles.log(log.directory(), plan.rewrittenBase()));
       log.forcing(() -> log.disk().forceDirectory(log.directory()));
-    }
-  }
-
-  private void deleteIndexes(long base) throws IOException {
-    log.disk().delete(LogFiles.offsetIndex(log.directory(), base));
-    log.disk().delete(LogFiles.timeIndex(log.directory(), base));
-  }
-
-  private void saveDamage() throws IOException {
-    try {
-      log.damage().save();
-    } catch (DiskFullException | OpenFileLimitException e) {
-      // The next start finds the log whole, and says so then.
-      System.getLogger(NewEnd.class.getName())
-          .log(
-              System.Logger.Level.WARNING,
-              "that {0} was repaired was not noted: {1}",
-              log.id(),
-              e.getMessage());
     }
   }
 }

@@ -38,21 +38,18 @@ public final class OfflineLog {
     /**
      * Bytes that are not what they should be, or are missing.
      *
-     * @param to first good offset behind; −1 if nothing good follows
+     * @param to first good offset behind; {@code from} if nothing good follows
      * @param toPosition behind the bad bytes; equals {@code position} if they are missing
      */
     record Bad(long segmentBase, int position, int toPosition, long from, long to, String what)
         implements Step {}
-
-    /** Written by a newer broker; the rest of its segment was not read. */
-    record NewerVersion(long segmentBase, int position, int version) implements Step {}
   }
 
   /**
    * Walks all segments, oldest first.
    *
    * @param data the data directory
-   * @throws IOException if a file cannot be read
+   * @throws IOException if a file cannot be read or has a newer format
    */
   public static void walk(Disk disk, Path data, PartitionId id, Consumer<Step> visitor)
       throws IOException {
@@ -78,7 +75,7 @@ public final class OfflineLog {
       try (DiskFile file = disk.open(segment.getValue(), Disk.Mode.READ)) {
         window.open(file, Math.toIntExact(Math.min(file.size(), Integer.MAX_VALUE)));
         SegmentScan scan = new SegmentScan(window, rules, base, limit, epoch, Integer.MAX_VALUE);
-        walk(scan, base, limit, window.size(), visitor);
+        walk(scan, base, visitor);
         epoch = scan.lastEpoch();
       }
     }
@@ -99,46 +96,19 @@ public final class OfflineLog {
     return segments;
   }
 
-  private static void walk(
-      SegmentScan scan, long base, long limit, int bytes, Consumer<Step> visitor)
-      throws IOException {
-    boolean lost = false;
-    while (true) {
-      switch (scan.next()) {
-        case Found.Batch batch ->
-            visitor.accept(new Step.Batch(base, batch.position(), batch.bytes(), batch.marker()));
-        case Found.Gap gap ->
-            visitor.accept(
-                new Step.Gap(base, gap.position(), gap.offset(), gap.span(), gap.lost()));
-        case Found.BadBatch bad -> {
-          long from = bad.marker().baseOffset();
-          long to = from + bad.marker().span();
-          visitor.accept(
-              new Step.Bad(base, bad.position(), bad.toPosition(), from, to, bad.what()));
-        }
-        case Found.BadRange bad -> {
-          lost = bad.to() == Found.BadRange.UNKNOWN;
-          long to = lost && limit < Long.MAX_VALUE ? limit : bad.to();
-          visitor.accept(
-              new Step.Bad(base, bad.position(), bad.toPosition(), bad.from(), to, bad.what()));
-        }
-        case Found.NewerVersion newer -> {
-          visitor.accept(new Step.NewerVersion(base, newer.position(), newer.version()));
-          return;
-        }
-        case Found.End end -> {
-          if (!lost && limit < Long.MAX_VALUE && end.nextOffset() < limit) {
-            visitor.accept(
-                new Step.Bad(
-                    base,
-                    bytes,
-                    bytes,
-                    end.nextOffset(),
-                    limit,
-                    "nothing up to the next segment's offset"));
-          }
-          return;
-        }
+  private static void walk(SegmentScan scan, long base, Consumer<Step> visitor) throws IOException {
+    int reported = 0;
+    while (!scan.isDone()) {
+      Found found = scan.step();
+      if (found instanceof Found.Batch batch) {
+        visitor.accept(new Step.Batch(base, batch.position(), batch.bytes(), batch.marker()));
+      } else if (found instanceof Found.Gap gap) {
+        visitor.accept(new Step.Gap(base, gap.position(), gap.offset(), gap.span(), gap.lost()));
+      } else if (scan.problems().size() > reported) {
+        DamageRange bad = scan.problems().get(reported++);
+        visitor.accept(
+            new Step.Bad(
+                base, bad.fromPosition(), bad.toPosition(), bad.from(), bad.to(), bad.what()));
       }
     }
   }

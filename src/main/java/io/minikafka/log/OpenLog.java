@@ -104,9 +104,7 @@ final class OpenLog {
     List<SealedSegment> sealed =
         recovered.sealed().stream()
             .map(
-                found ->
-                    SealedSegment.found(
-                        found, file(found.baseOffset(), null), hotBlocks(), indexFiles))
+                s -> sealed(new OffsetRange(s.baseOffset(), s.nextOffset()), s.bytes(), null, null))
             .toList();
     ActiveSegment active = null;
     int endPosition = 0;
@@ -285,6 +283,15 @@ final class OpenLog {
     return new HotBlocks(context.byteClock());
   }
 
+  /**
+   * A durable segment: one that recovery found, or a rewritten one with its open file and indexes.
+   */
+  SealedSegment sealed(
+      OffsetRange range, int bytes, @Nullable DiskFile open, @Nullable SegmentIndexes indexes) {
+    return new SealedSegment(
+        range, bytes, file(range.from(), open), hotBlocks(), indexFiles, indexes, true);
+  }
+
   ActiveSegment active(long baseOffset, DiskFile out, SegmentIndexes indexes) {
     return new ActiveSegment(baseOffset, file(baseOffset, out), out, indexes, hotBlocks());
   }
@@ -345,20 +352,20 @@ final class OpenLog {
       if (state.damage().at(offset).isPresent()) {
         return;
       }
-      Segment segment = view.segment();
-      DiskFile file = segment.file().lease();
       try (Window window = new Window()) {
-        window.open(file, view.bytes());
-        SegmentCheck check =
-            new SegmentCheck(
-                    window, rules(), segment.baseOffset(), view.nextOffset(), 0, Integer.MAX_VALUE)
-                .run();
-        damage.addAll(segment, check.damage(), check.position());
-      } finally {
-        segment.file().unlease();
+        SegmentScan scan = scan(view, window);
+        damage.addAll(view.segment(), scan.damage(), scan.position());
       }
     } finally {
       wholeCheckLock.unlock();
+    }
+  }
+
+  /** Verifies every byte of a segment; blocks. */
+  SegmentScan scan(LogState.View view, Window window) throws IOException {
+    try (var lease = view.segment().file().use()) {
+      window.open(lease.file(), view.bytes());
+      return new SegmentScan(window, rules(), view.segment().baseOffset(), view.nextOffset()).run();
     }
   }
 

@@ -43,6 +43,7 @@ final class PartitionLog implements PartitionStore {
   private final LogTimes times;
   private final LogTrimmer trimmer;
   private final LogCompactor compactor;
+  private final Cleaner cleaner;
   private final LogRepair repair;
   private final Runnable onClosed;
 
@@ -52,7 +53,8 @@ final class PartitionLog implements PartitionStore {
   /**
    * @param onClosed runs once, when all files are closed or left to their readers
    */
-  PartitionLog(OpenLog log, Runnable onClosed) {
+  PartitionLog(OpenLog log, Cleaner cleaner, Runnable onClosed) {
+    this.cleaner = cleaner;
     this.log = log;
     this.writer = new LogWriter(log);
     this.flusher = new LogFlusher(log, this::onSealedForced);
@@ -98,6 +100,9 @@ final class PartitionLog implements PartitionStore {
     List<SealedSegment> sealed = writer.append(batches);
     log.accountActiveIndexes();
     flusher.written(bytes);
+    for (SealedSegment segment : sealed) {
+      log.context().observer().onRoll(log.id(), segment.nextOffset());
+    }
     rolled(sealed);
     if (!sealed.isEmpty()
         && settings.flushPolicy() != FlushPolicy.COMMIT
@@ -127,9 +132,6 @@ final class PartitionLog implements PartitionStore {
 
   /** What a roll leaves to be done can wait for the worker. */
   private void rolled(List<SealedSegment> sealed) {
-    for (SealedSegment segment : sealed) {
-      log.context().observer().onRoll(log.id(), segment.nextOffset());
-    }
     if (!sealed.isEmpty()) {
       log.context()
           .worker()
@@ -263,7 +265,7 @@ final class PartitionLog implements PartitionStore {
   /** Has it compacted, if it is to be and enough has come; returns at once. */
   void compactSoon() {
     if (log.settings().cleanup().compacts()) {
-      log.context().cleaner().request(compactor);
+      cleaner.request(compactor);
     }
   }
 

@@ -6,7 +6,6 @@ import io.minikafka.storage.Disk;
 import io.minikafka.storage.DiskFile;
 import io.minikafka.storage.DiskFullException;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 
@@ -19,8 +18,6 @@ import java.nio.file.Path;
  * <p>Any thread; one copy at a time.
  */
 final class Quarantine {
-  private static final int BLOCK_BYTES = 1 << 18;
-
   private final Disk disk;
   private final Path data;
   private final EngineObserver observer;
@@ -52,7 +49,7 @@ final class Quarantine {
     }
     Path copy = unused(id, base, from);
     try (DiskFile out = disk.open(copy, Disk.Mode.CREATE)) {
-      copy(segment, from, from + bytes, out);
+      segment.copyTo(out, from, from + bytes, 0);
       out.force();
     } catch (DiskFullException e) {
       // Room for it may never come, and nothing in it was promised to anyone.
@@ -88,7 +85,7 @@ final class Quarantine {
     Path copy = unused(id, base, from);
     boolean whole = false;
     try (DiskFile out = disk.open(copy, Disk.Mode.CREATE)) {
-      copy(segment, from, to, out);
+      segment.copyTo(out, from, to, 0);
       out.force();
       whole = true;
     } finally {
@@ -103,20 +100,6 @@ final class Quarantine {
   /** Takes a copy back of what was not given up after all. */
   void forget(Path copy) throws IOException {
     disk.delete(copy);
-  }
-
-  private static void copy(DiskFile in, int from, int to, DiskFile out) throws IOException {
-    ByteBuffer block = ByteBuffer.allocate(BLOCK_BYTES);
-    int at = from;
-    while (at < to) {
-      block.clear().limit(Math.min(block.capacity(), to - at));
-      int read = in.read(block, at);
-      if (read == 0) {
-        throw new IOException("%s ends at %d, not at %d".formatted(in, at, to));
-      }
-      out.write(block.flip(), at - from);
-      at += read;
-    }
   }
 
   private Path unused(PartitionId id, long base, int position) throws IOException {

@@ -46,22 +46,4 @@ record RecoveredLog(
 
   /** The segment that grows, with its indexes. */
   record Active(long baseOffset, int bytes, SegmentIndexes indexes) {}
-
-  /** A partition that was never written. */
-  static RecoveredLog empty(PartitionId id) {
-    return new RecoveredLog(
-        id,
-        List.of(),
-        Optional.empty(),
-        1,
-        0,
-        0,
-        0,
-        Long.MIN_VALUE,
-        DamageRanges.NONE,
-        "",
-        true,
-        0,
-        0);
-  }
 }

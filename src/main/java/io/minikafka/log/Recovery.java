@@ -28,7 +28,7 @@ import java.util.function.LongPredicate;
  * process, because a repeated force can report success over lost pages. Only want of room or of
  * descriptors is thrown.
  */
-final class Recovery implements Recoverer {
+final class Recovery {
   private final Disk disk;
   private final Path data;
   private final EngineObserver observer;
@@ -59,8 +59,11 @@ final class Recovery implements Recoverer {
     this.wallClock = wallClock;
   }
 
-  @Override
-  public RecoveredLog recover(
+  /**
+   * @param known what the newest valid checkpoint says; empty if it does not know the partition
+   * @param clean whether that checkpoint marks a clean shutdown
+   */
+  RecoveredLog recover(
       PartitionId id, Optional<CheckpointEntry> known, boolean clean, int indexIntervalBytes)
       throws IOException {
     try (Window window = new Window()) {
@@ -129,9 +132,6 @@ final class Recovery implements Recoverer {
       boolean believed = clean && !settled.swaps() && isAsLeft(bases, marked);
       if (!believed) {
         survey.run(bases, marked.map(known -> toScan(bases, known)).orElse(base -> true));
-      }
-      if (!survey.newerVersion().isEmpty()) {
-        return offline(id, known, survey.newerVersion());
       }
       long scannedBytes = survey.scannedBytes();
       Verdict.Known knowledge = knowledge(clean, marked);

@@ -3,7 +3,6 @@ package io.minikafka.log;
 import io.minikafka.partition.Repair;
 import io.minikafka.partition.RepairAction;
 import io.minikafka.partition.RepairResult;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
@@ -85,11 +84,7 @@ record RepairPlan(
         end,
         bytesSetAside(),
         List.of(),
-        rewrites() ? List.of(name(rewrittenBase())) : List.of(),
-        doomed.stream().map(RepairPlan::name).toList());
-  }
-
-  private static String name(long base) {
-    return LogFiles.log(Path.of(""), base).toString();
+        rewrites() ? List.of(LogFiles.logName(rewrittenBase())) : List.of(),
+        doomed.stream().map(LogFiles::logName).toList());
   }
 }

@@ -6,7 +6,6 @@ import io.minikafka.log.RepairPlan.Way;
 import io.minikafka.partition.RepairAction;
 import io.minikafka.partition.RepairResult;
 import io.minikafka.partition.RepairResult.Reason;
-import io.minikafka.storage.DiskFile;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -96,15 +95,14 @@ final class RepairPlanner {
     Optional<LogState.View> view = viewOf(now, known.segmentBase());
     boolean isRefusedEnd = now.damage().endRefused() && known.to() == now.end();
     if (action == RepairAction.CUT) {
-      return cut(now, known, view);
+      return cut(now, known);
     }
     if (isRefusedEnd) {
       return known.to() - rewrittenBase(known, view) > Integer.MAX_VALUE
           ? refused(
               Reason.NOT_POSSIBLE,
               "the damage reaches over more offsets than a segment can; cut the log instead")
-          : planned(
-              new Draft(action, now.offline(), known, view, Way.NEW_END, known.to(), known.to()));
+          : planned(action, now, known, Way.NEW_END);
     }
     if (view.isEmpty()) {
       return known.to() - known.from() > Integer.MAX_VALUE
@@ -112,26 +110,24 @@ final class RepairPlanner {
               Reason.NOT_POSSIBLE,
               "the damage reaches over more offsets than a segment can; delete the records below"
                   + " offset %d instead".formatted(known.to()))
-          : planned(new Draft(action, now.offline(), known, view, Way.SWAP, known.to(), now.end()));
+          : planned(action, now, known, Way.SWAP);
     }
     boolean active = view.get().segment() instanceof ActiveSegment;
     if (active && now.isOffline()) {
       return refused(
           Reason.NOT_POSSIBLE, "the end of the log is refused; it has to be repaired first");
     }
-    Optional<DamageRange> range = narrowed(known, offset, now, view.get());
+    Optional<DamageRange> range = narrowed(known, offset, view.get());
     if (range.isEmpty()) {
       return refused(
           Reason.NOT_DAMAGED,
           "a closer look finds offset %d good; verify names what is damaged".formatted(offset));
     }
     Way way = active ? Way.SEAL_AND_SWAP : Way.SWAP;
-    return planned(
-        new Draft(action, now.offline(), range.get(), view, way, range.get().to(), now.end()));
+    return planned(action, now, range.get(), way);
   }
 
-  private Outcome cut(LogState now, DamageRange known, Optional<LogState.View> view)
-      throws IOException {
+  private Outcome cut(LogState now, DamageRange known) throws IOException {
     long start = Math.max(now.start(), log.startToCome());
     if (known.from() < start) {
       return refused(
@@ -151,33 +147,24 @@ final class RepairPlanner {
           Reason.NOT_POSSIBLE,
           "what ends at offset %d is damaged too; cut there".formatted(known.from() - 1));
     }
-    return planned(
-        new Draft(
-            RepairAction.CUT, now.offline(), known, view, Way.NEW_END, now.end(), known.from()));
+    return planned(RepairAction.CUT, now, known, Way.NEW_END);
   }
 
-  /** A plan without the files it touches. */
-  private record Draft(
-      RepairAction action,
-      String offline,
-      DamageRange range,
-      Optional<LogState.View> view,
-      Way way,
-      long lostTo,
-      long end) {}
-
-  private Outcome planned(Draft draft) throws IOException {
+  /** Adds the files that the repair touches. */
+  private Outcome planned(RepairAction action, LogState now, DamageRange range, Way way)
+      throws IOException {
+    Optional<LogState.View> view = viewOf(now, range.segmentBase());
+    boolean cuts = action == RepairAction.CUT;
     List<Piece> pieces = new ArrayList<>();
     List<Long> doomed = new ArrayList<>();
-    DamageRange range = draft.range;
-    boolean newEnd = draft.way == Way.NEW_END;
-    if (draft.view.isPresent()) {
+    boolean newEnd = way == Way.NEW_END;
+    if (view.isPresent()) {
       int to = newEnd ? Integer.MAX_VALUE : range.toPosition();
       addPiece(pieces, range.segmentBase(), range.fromPosition(), to);
     }
     if (newEnd) {
       // The directory knows also those that are kept and not served.
-      long behind = draft.view.map(view -> view.segment().baseOffset()).orElse(range.from() - 1);
+      long behind = view.map(v -> v.segment().baseOffset()).orElse(range.from() - 1);
       for (long base : PartitionListing.of(log.disk(), log.directory()).baseOffsets()) {
         if (base > behind) {
           doomed.add(base);
@@ -187,13 +174,13 @@ final class RepairPlanner {
     }
     return new Outcome.Planned(
         new RepairPlan(
-            draft.action,
-            draft.offline,
+            action,
+            now.offline(),
             range,
-            draft.view.map(LogState.View::segment),
-            draft.way,
-            draft.lostTo,
-            draft.end,
+            view.map(LogState.View::segment),
+            way,
+            cuts ? now.end() : range.to(),
+            cuts ? range.from() : now.end(),
             List.copyOf(pieces),
             List.copyOf(doomed)));
   }
@@ -207,31 +194,17 @@ final class RepairPlanner {
   }
 
   /** The damage around an offset by its bytes; empty if the offset is good by these. */
-  private Optional<DamageRange> narrowed(
-      DamageRange known, long offset, LogState now, LogState.View view) throws IOException {
-    Segment segment = view.segment();
-    DiskFile file = segment.file().lease();
-    try {
-      window.open(file, view.bytes());
-      List<DamageRange> found =
-          new SegmentCheck(
-                  window,
-                  LogRules.of(log.id(), now.epoch().openOffset(), now.epoch().number()),
-                  segment.baseOffset(),
-                  view.nextOffset(),
-                  0,
-                  Integer.MAX_VALUE)
-              .run().damage().stream().filter(known::overlaps).toList();
-      // What only the segments around it tell, such as a stale epoch, is not seen here.
-      return found.isEmpty()
-          ? Optional.of(known)
-          : found.stream()
-              .filter(r -> r.from() <= offset && offset < r.to())
-              .findFirst()
-              .map(r -> r.foundAt(known.foundMs()));
-    } finally {
-      segment.file().unlease();
-    }
+  private Optional<DamageRange> narrowed(DamageRange known, long offset, LogState.View view)
+      throws IOException {
+    List<DamageRange> found =
+        log.scan(view, window).damage().stream().filter(known::overlaps).toList();
+    // What only the segments around it tell, such as a stale epoch, is not seen here.
+    return found.isEmpty()
+        ? Optional.of(known)
+        : found.stream()
+            .filter(r -> r.from() <= offset && offset < r.to())
+            .findFirst()
+            .map(r -> r.foundAt(known.foundMs()));
   }
 
   private Outcome unlessNoRoom(RepairPlan plan) throws IOException {
@@ -263,12 +236,7 @@ final class RepairPlanner {
   }
 
   static Optional<LogState.View> viewOf(LogState now, long base) {
-    for (int i = 0; i < now.viewCount(); i++) {
-      if (now.view(i).segment().baseOffset() == base) {
-        return Optional.of(now.view(i));
-      }
-    }
-    return Optional.empty();
+    return now.views().filter(view -> view.segment().baseOffset() == base).findFirst();
   }
 
   private static long rewrittenBase(DamageRange range, Optional<LogState.View> view) {

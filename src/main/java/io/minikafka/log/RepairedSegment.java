@@ -12,8 +12,6 @@ import java.util.Optional;
  * and read whole. One thread; whoever made the file closes it or gives it away.
  */
 final class RepairedSegment {
-  private static final int BLOCK_BYTES = 256 << 10;
-
   private final OpenLog log;
   private final Window window;
   private final DamageRange range;
@@ -37,18 +35,8 @@ final class RepairedSegment {
   }
 
   void copy(DiskFile in, int from, int to) throws IOException {
-    ByteBuffer block = ByteBuffer.allocate(Math.min(BLOCK_BYTES, Math.max(0, to - from)));
-    int at = from;
-    while (at < to) {
-      block.clear().limit(Math.min(block.capacity(), to - at));
-      int read = in.read(block, at);
-      if (read == 0) {
-        throw new IOException("%s ends at %d, not at %d".formatted(in, at, to));
-      }
-      out.write(block.flip(), bytes);
-      bytes += read;
-      at += read;
-    }
+    in.copyTo(out, from, to, bytes);
+    bytes += Math.max(0, to - from);
   }
 
   /** In the place of the damage. */
@@ -72,19 +60,12 @@ final class RepairedSegment {
    * @return what was found, other damage too
    * @throws IOException if the range that was repaired is not good now
    */
-  SegmentCheck checked(OffsetRange offsets, boolean isEnd) throws IOException {
+  SegmentScan checked(OffsetRange offsets, boolean isEnd) throws IOException {
     log.forcing(out::force);
-    LogState now = log.state();
+    int interval = log.settings().indexIntervalBytes();
     window.open(out, bytes);
-    SegmentCheck check =
-        new SegmentCheck(
-                window,
-                LogRules.of(log.id(), now.epoch().openOffset(), now.epoch().number()),
-                offsets.from(),
-                offsets.to(),
-                0,
-                log.settings().indexIntervalBytes())
-            .run();
+    SegmentScan check =
+        new SegmentScan(window, log.rules(), offsets.from(), offsets.to(), 0, interval).run();
     check.indexes().finishTimes();
     for (DamageRange bad : check.damage()) {
       if (bad.overlaps(range) || (isEnd && bad.to() == offsets.to())) {
@@ -103,7 +84,7 @@ final class RepairedSegment {
   }
 
   /** What is damaged in it, each since it was found. */
-  List<DamageRange> left(SegmentCheck check) {
+  List<DamageRange> left(SegmentScan check) {
     return new DamageRanges(check.damage(), false)
         .notedSince(log.state().damage(), log.context().wallClock().millis())
         .ranges();

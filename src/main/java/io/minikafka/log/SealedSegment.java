@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Any thread. {@link #indexes} may block.
  */
-final class SealedSegment implements Segment {
+final class SealedSegment extends Segment {
   /** See {@link #lastAppendTime}: the segment is damaged. */
   static final long TIME_NOT_KNOWN = Long.MAX_VALUE;
 
@@ -18,11 +18,8 @@ final class SealedSegment implements Segment {
 
   private static final long NOT_ASKED = Long.MIN_VALUE + 1;
 
-  private final long baseOffset;
   private final long nextOffset;
   private final int bytes;
-  private final SegmentFile file;
-  private final HotBlocks hotBlocks;
   private final IndexFiles indexFiles;
 
   /** In memory or not; published by being written. */
@@ -40,76 +37,25 @@ final class SealedSegment implements Segment {
   /** Written only under this: no index file may be written any more. */
   private volatile boolean deleted;
 
-  private SealedSegment(
-      long baseOffset,
-      long nextOffset,
-      int bytes,
-      SegmentFile file,
-      HotBlocks hotBlocks,
-      IndexFiles indexFiles,
-      @Nullable SegmentIndexes indexes,
-      boolean asFound) {
-    this.baseOffset = baseOffset;
-    this.nextOffset = nextOffset;
-    this.bytes = bytes;
-    this.file = file;
-    this.hotBlocks = hotBlocks;
-    this.indexFiles = indexFiles;
-    this.indexes = indexes;
-    this.forced = asFound;
-    this.saved = asFound;
-  }
-
-  static SealedSegment justSealed(
-      ActiveSegment active, long nextOffset, int bytes, IndexFiles indexFiles) {
-    return new SealedSegment(
-        active.baseOffset(),
-        nextOffset,
-        bytes,
-        active.file(),
-        active.hotBlocks(),
-        indexFiles,
-        active.indexes(),
-        false);
-  }
-
-  /** One that recovery found, and forced. */
-  static SealedSegment found(
-      RecoveredLog.Sealed found, SegmentFile file, HotBlocks hotBlocks, IndexFiles indexFiles) {
-    return new SealedSegment(
-        found.baseOffset(),
-        found.nextOffset(),
-        found.bytes(),
-        file,
-        hotBlocks,
-        indexFiles,
-        null,
-        true);
-  }
-
   /**
-   * One that compaction wrote and forced. It may be dropped only after {@link #saveIndexes}, which
-   * is to come when it has its name.
-   *
-   * @param file open
+   * @param indexes kept in memory until {@link #saveIndexes}; null to load them on demand
+   * @param forced whether the file is already durable
    */
-  static SealedSegment compacted(
+  SealedSegment(
       OffsetRange range,
       int bytes,
       SegmentFile file,
       HotBlocks hotBlocks,
       IndexFiles indexFiles,
-      SegmentIndexes indexes) {
-    SealedSegment fresh =
-        new SealedSegment(
-            range.from(), range.to(), bytes, file, hotBlocks, indexFiles, indexes, false);
-    fresh.forced = true;
-    return fresh;
-  }
-
-  @Override
-  public long baseOffset() {
-    return baseOffset;
+      @Nullable SegmentIndexes indexes,
+      boolean forced) {
+    super(range.from(), file, hotBlocks);
+    this.nextOffset = range.to();
+    this.bytes = bytes;
+    this.indexFiles = indexFiles;
+    this.indexes = indexes;
+    this.forced = forced;
+    this.saved = indexes == null;
   }
 
   /** Base offset of the segment behind it. */
@@ -119,16 +65,6 @@ final class SealedSegment implements Segment {
 
   int bytes() {
     return bytes;
-  }
-
-  @Override
-  public SegmentFile file() {
-    return file;
-  }
-
-  @Override
-  public HotBlocks hotBlocks() {
-    return hotBlocks;
   }
 
   @Override

@@ -61,6 +61,18 @@ final class SegmentFile {
     return file;
   }
 
+  /** A lease for try-with-resources. */
+  Lease use() throws IOException {
+    return new Lease(this, lease());
+  }
+
+  record Lease(SegmentFile owner, DiskFile file) implements AutoCloseable {
+    @Override
+    public void close() {
+      owner.unlease();
+    }
+  }
+
   void unlease() {
     DiskFile idle;
     synchronized (this) {

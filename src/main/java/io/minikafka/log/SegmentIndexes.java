@@ -1,7 +1,7 @@
 package io.minikafka.log;
 
 import io.minikafka.record.BatchMarker;
-import io.minikafka.record.Entry;
+import io.minikafka.record.RecordCursor;
 import java.nio.ByteBuffer;
 
 /**
@@ -101,15 +101,13 @@ final class SegmentIndexes {
         position,
         in.getLong(markerAt + BatchMarker.MAX_TIMESTAMP),
         in.getLong(markerAt + BatchMarker.APPEND_TIME));
-    int limit = markerAt + bytes;
-    int at = markerAt + BatchMarker.BYTES;
     // Most small batches end before the next pair is due, and need not be walked.
     if (position + bytes - lastIndexedPosition <= intervalBytes) {
       return;
     }
-    while (at < limit) {
-      addEntry(Entry.offset(in, at), position + (at - markerAt));
-      at += Entry.bytes(in, at);
+    RecordCursor cursor = new RecordCursor(in, markerAt + BatchMarker.BYTES, markerAt + bytes);
+    while (cursor.nextTrusted()) {
+      addEntry(cursor.offset(), position + (cursor.position() - markerAt));
     }
   }
 

@@ -3,7 +3,6 @@ package io.minikafka.log;
 import io.minikafka.record.BatchMarker;
 import io.minikafka.storage.DiskFile;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -23,7 +22,7 @@ final class SegmentPass {
     boolean batch(BatchMarker marker, int position, int bytes) throws IOException;
 
     /** Offsets that an earlier compaction emptied. */
-    void gap(Found.Gap gap) throws IOException;
+    default void gap(Found.Gap gap) throws IOException {}
   }
 
   /**
@@ -35,69 +34,22 @@ final class SegmentPass {
     DiskFile file = segment.file().lease();
     try {
       window.open(file, segment.bytes());
-      return run(window, LogRules.of(log.id(), 0, 0), segment, visitor);
+      SegmentScan scan =
+          new SegmentScan(
+              window, LogRules.of(log.id(), 0, 0), segment.baseOffset(), segment.nextOffset());
+      while (!scan.isDone() && scan.bad().isEmpty()) {
+        Found found = scan.step();
+        if (found instanceof Found.Gap gap) {
+          visitor.gap(gap);
+        } else if (found instanceof Found.Batch batch
+            && !visitor.batch(batch.marker(), batch.position(), batch.bytes())) {
+          return List.of();
+        }
+      }
+      return scan.run().problems();
     } finally {
       segment.file().unlease();
       log.used(segment);
-    }
-  }
-
-  private static List<DamageRange> run(
-      Window window, LogRules rules, SealedSegment segment, Visitor visitor) throws IOException {
-    long base = segment.baseOffset();
-    long limit = segment.nextOffset();
-    SegmentScan scan = new SegmentScan(window, rules, base, limit, 0, Integer.MAX_VALUE);
-    List<DamageRange> damage = new ArrayList<>();
-    boolean lost = false;
-    while (true) {
-      switch (scan.next()) {
-        case Found.Batch batch -> {
-          if (damage.isEmpty() && !visitor.batch(batch.marker(), batch.position(), batch.bytes())) {
-            return damage;
-          }
-        }
-        case Found.Gap gap -> {
-          if (damage.isEmpty()) {
-            visitor.gap(gap);
-          }
-        }
-        case Found.BadBatch bad -> {
-          BatchMarker marker = bad.marker();
-          long to = marker.baseOffset() + marker.span();
-          damage.add(
-              new DamageRange(
-                  marker.baseOffset(), to, base, bad.position(), bad.toPosition(), bad.what()));
-        }
-        case Found.BadRange bad -> {
-          lost = bad.to() == Found.BadRange.UNKNOWN;
-          damage.add(
-              new DamageRange(
-                  bad.from(),
-                  lost ? limit : bad.to(),
-                  base,
-                  bad.position(),
-                  bad.toPosition(),
-                  bad.what()));
-        }
-        case Found.NewerVersion newer ->
-            throw new IOException(
-                "%s holds a batch of version %d at position %d"
-                    .formatted(segment.file().path(), newer.version(), newer.position()));
-        case Found.End end -> {
-          if (!lost && end.nextOffset() < limit) {
-            int at = segment.bytes();
-            damage.add(
-                new DamageRange(
-                    end.nextOffset(),
-                    limit,
-                    base,
-                    at,
-                    at,
-                    "nothing up to the next segment's offset"));
-          }
-          return damage;
-        }
-      }
     }
   }
 }

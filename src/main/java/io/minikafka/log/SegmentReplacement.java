@@ -126,14 +126,7 @@ final class SegmentReplacement {
   }
 
   private SealedSegment publish(GroupCleaning.Result.Written written) {
-    SealedSegment fresh =
-        SealedSegment.compacted(
-            range,
-            written.bytes(),
-            log.file(range.from(), written.file()),
-            log.hotBlocks(),
-            log.indexFiles(),
-            written.indexes());
+    SealedSegment fresh = log.sealed(range, written.bytes(), written.file(), written.indexes());
     fresh.hotBlocks().touch(0, written.bytes());
     log.update(
         now -> {

@@ -4,7 +4,10 @@ import io.minikafka.record.BatchMarker;
 import io.minikafka.record.Entry;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Walks one segment from front to back, believing nothing but the bytes: every batch is checked
@@ -21,6 +24,8 @@ final class SegmentScan {
   // Constant.
   private final Window window;
   private final LogRules rules;
+  private final long baseOffset;
+  private final long nextBase;
   private final long limitOffset;
   private final EntriesCheck entries;
   private final MarkerSearch search;
@@ -30,6 +35,14 @@ final class SegmentScan {
   private int position;
   private long expected;
   private int lastEpoch;
+
+  // What it has found.
+  private final List<DamageRange> bad = new ArrayList<>();
+  private final List<OffsetRange> lost = new ArrayList<>();
+  private boolean endUnknown;
+  private boolean done;
+  private int lastGoodPosition = -1;
+  private int lastMarkerCrc;
 
   /**
    * @param window turned to the segment's file
@@ -47,6 +60,8 @@ final class SegmentScan {
       int indexIntervalBytes) {
     this.window = window;
     this.rules = rules;
+    this.baseOffset = baseOffset;
+    this.nextBase = limitOffset;
     // Offsets in a segment are written as 31 bits above its base.
     long span = Math.min(limitOffset - baseOffset, 1L << 31);
     this.limitOffset = baseOffset + span;
@@ -55,6 +70,78 @@ final class SegmentScan {
     this.entries = new EntriesCheck(window, indexes);
     this.expected = baseOffset;
     this.lastEpoch = lastEpoch;
+  }
+
+  /** For a scan that knows no earlier epoch and needs no indexes. */
+  SegmentScan(Window window, LogRules rules, long baseOffset, long limitOffset) {
+    this(window, rules, baseOffset, limitOffset, 0, Integer.MAX_VALUE);
+  }
+
+  /** Like {@link #next}, but fails at a batch of a newer format. */
+  Found step() throws IOException {
+    Found found = next();
+    if (found instanceof Found.NewerVersion newer) {
+      throw new IOException(
+          "%s holds a batch of version %d at position %d; this broker knows version %d"
+              .formatted(
+                  LogFiles.logName(baseOffset), newer.version(), position, BatchMarker.VERSION));
+    }
+    return found;
+  }
+
+  /** Scans to the end. */
+  SegmentScan run() throws IOException {
+    while (!done) {
+      step();
+    }
+    return this;
+  }
+
+  boolean isDone() {
+    return done;
+  }
+
+  int position() {
+    return position;
+  }
+
+  /** The offset after the last batch or gap whose end is known. */
+  long nextOffset() {
+    return expected;
+  }
+
+  /** The corrupt byte ranges so far. One that ends the file may cover no offset. */
+  List<DamageRange> bad() {
+    return bad;
+  }
+
+  /** {@link #bad}, and at the end of the scan the offsets missing before the next segment. */
+  List<DamageRange> problems() {
+    if (!done || endUnknown || nextBase == Long.MAX_VALUE || expected >= nextBase) {
+      return bad;
+    }
+    DamageRange missing = DamageRange.missingEnd(expected, nextBase, baseOffset, position);
+    return Stream.concat(bad.stream(), Stream.of(missing)).toList();
+  }
+
+  /** The problems that make offsets unreadable. */
+  List<DamageRange> damage() {
+    return problems().stream().filter(range -> range.to() > range.from()).toList();
+  }
+
+  /** The offsets that repairs have skipped. */
+  List<OffsetRange> lost() {
+    return lost;
+  }
+
+  /** Where the last intact batch or gap begins; −1 if there is none. */
+  int lastGoodPosition() {
+    return lastGoodPosition;
+  }
+
+  /** Of the last intact batch; 0 if there is none. */
+  int lastMarkerCrc() {
+    return lastMarkerCrc;
   }
 
   /** Indexes of all good batches so far. */
@@ -70,6 +157,7 @@ final class SegmentScan {
   Found next() throws IOException {
     int size = window.size();
     if (position == size) {
+      done = true;
       return new Found.End(expected);
     }
     int room = Math.min(size - position, BatchMarker.BYTES);
@@ -98,10 +186,9 @@ final class SegmentScan {
     expected = marker.baseOffset() + marker.span();
     if (marker.bytes() > room) {
       position = window.size();
-      return new Found.BadBatch(
+      return badBatch(
           marker,
           at,
-          position,
           "its entries take %d bytes, the file ends after %d".formatted(marker.bytes(), room));
     }
     position = at + BatchMarker.BYTES + marker.bytes();
@@ -111,9 +198,16 @@ final class SegmentScan {
             : "the marker's offset is %d in front and %d inside"
                 .formatted(marker.offset(), marker.baseOffset());
     if (!wrong.isEmpty()) {
-      return new Found.BadBatch(marker, at, position, wrong);
+      return badBatch(marker, at, wrong);
     }
+    lastGoodPosition = at;
+    lastMarkerCrc = markerCrc;
     return new Found.Batch(marker, at, position - at, markerCrc);
+  }
+
+  private Found badBatch(BatchMarker marker, int at, String what) {
+    bad.add(new DamageRange(marker.baseOffset(), expected, baseOffset, at, position, what));
+    return new Found.BadBatch(marker, at, position, what);
   }
 
   private Found gapOrBad() throws IOException {
@@ -122,6 +216,10 @@ final class SegmentScan {
       return badRange("no batch begins there");
     }
     indexes.addEntry(expected, position);
+    lastGoodPosition = position;
+    if (gap.get().lost()) {
+      lost.add(new OffsetRange(expected, expected + gap.get().span()));
+    }
     position += gap.get().bytes();
     expected += gap.get().span();
     return gap.get();
@@ -132,12 +230,12 @@ final class SegmentScan {
     int from = position;
     long fromOffset = expected;
     Optional<MarkerSearch.Place> place = search.after(from, expected, lastEpoch);
-    if (place.isPresent()) {
-      position = place.get().position();
-      expected = place.get().baseOffset();
-      return new Found.BadRange(fromOffset, expected, from, position, what);
-    }
-    position = window.size();
-    return new Found.BadRange(fromOffset, Found.BadRange.UNKNOWN, from, position, what);
+    endUnknown = place.isEmpty();
+    position = place.map(MarkerSearch.Place::position).orElse(window.size());
+    expected = place.map(MarkerSearch.Place::baseOffset).orElse(expected);
+    long to = endUnknown && nextBase < Long.MAX_VALUE ? nextBase : expected;
+    bad.add(new DamageRange(fromOffset, to, baseOffset, from, position, what));
+    return new Found.BadRange(
+        fromOffset, endUnknown ? Found.BadRange.UNKNOWN : to, from, position, what);
   }
 }

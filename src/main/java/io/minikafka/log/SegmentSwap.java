@@ -77,8 +77,7 @@ final class SegmentSwap {
    */
   void finish(Collection<Long> originals) throws IOException {
     for (long base : originals) {
-      disk.delete(LogFiles.offsetIndex(directory, base));
-      disk.delete(LogFiles.timeIndex(directory, base));
+      LogFiles.deleteIndexes(disk, directory, base);
       if (base != range.from()) {
         disk.delete(LogFiles.log(directory, base));
       }

@@ -20,7 +20,7 @@ import java.util.function.LongPredicate;
  * Finds out what lies in the files of one log, and changes nothing: segments are read and checked
  * whole where that is due, else only their last entries are looked at.
  *
- * <p>Used once, by one thread. An {@link IOException} is a read error.
+ * <p>Used once, by one thread. An {@link IOException} is a read error or a batch of a newer format.
  */
 final class Survey {
   /** Of an index file, for the place where its segment ends. */
@@ -43,7 +43,6 @@ final class Survey {
   private int highestEpoch;
   private long durable;
   private long scannedBytes;
-  private String newerVersion = "";
 
   Survey(Disk disk, Path directory, Window window, LogRules rules, int indexIntervalBytes) {
     this.disk = disk;
@@ -71,18 +70,13 @@ final class Survey {
     return scannedBytes;
   }
 
-  /** Empty, or where a newer broker's marker stands: then nothing may be touched. */
-  String newerVersion() {
-    return newerVersion;
-  }
-
   /**
    * Looks at all segments in order.
    *
    * @param toScan says of a base offset whether that segment is read whole
    */
   void run(List<Long> baseOffsets, LongPredicate toScan) throws IOException {
-    for (int i = 0; i < baseOffsets.size() && newerVersion.isEmpty(); i++) {
+    for (int i = 0; i < baseOffsets.size(); i++) {
       boolean isLast = i == baseOffsets.size() - 1;
       long base = baseOffsets.get(i);
       long limit = isLast ? Long.MAX_VALUE : baseOffsets.get(i + 1);
@@ -277,82 +271,40 @@ final class Survey {
       scannedBytes += window.size();
       scans.put(base, new Scan(limit, lastEpoch));
       SegmentScan scan = new SegmentScan(window, rules, base, limit, lastEpoch, indexIntervalBytes);
-      SegmentReport report = report(scan, base, limit);
+      SegmentReport report = report(scan, base);
       highestEpoch = Math.max(highestEpoch, scan.lastEpoch());
       return report;
     }
   }
 
-  private SegmentReport report(SegmentScan scan, long base, long limit) throws IOException {
-    List<DamageRange> bad = new ArrayList<>();
+  private SegmentReport report(SegmentScan scan, long base) throws IOException {
     boolean lost = false;
-    int lastGood = -1;
-    int lastCrc = 0;
     long lastTime = Long.MIN_VALUE;
     long fingerprint = 0;
-    long endOffset = base;
-    for (boolean goesOn = true; goesOn; ) {
-      switch (scan.next()) {
+    while (!scan.isDone()) {
+      switch (scan.step()) {
         case Found.Batch batch -> {
-          lastGood = batch.position();
-          lastCrc = batch.markerCrc();
           lastTime = batch.marker().appendTime();
-          fingerprint = 31 * (31 * fingerprint + lastGood) + lastCrc;
+          fingerprint = 31 * (31 * fingerprint + batch.position()) + batch.markerCrc();
           witness(batch.marker());
         }
-        case Found.Gap gap -> {
-          lastGood = gap.position();
-          witness(gap, scan.lastEpoch());
-        }
+        case Found.Gap gap -> witness(gap, scan.lastEpoch());
         case Found.BadBatch batch -> {
-          BatchMarker marker = batch.marker();
-          lost = marker.bytes() > batch.toPosition() - batch.position() - BatchMarker.BYTES;
-          bad.add(
-              new DamageRange(
-                  marker.baseOffset(),
-                  marker.baseOffset() + marker.span(),
-                  base,
-                  batch.position(),
-                  batch.toPosition(),
-                  batch.what()));
-          witness(marker);
+          lost = batch.marker().bytes() > batch.toPosition() - batch.position() - BatchMarker.BYTES;
+          witness(batch.marker());
         }
-        case Found.BadRange range -> {
-          lost = range.to() == Found.BadRange.UNKNOWN;
-          long last = limit == Long.MAX_VALUE ? range.from() : limit;
-          bad.add(
-              new DamageRange(
-                  range.from(),
-                  lost ? last : range.to(),
-                  base,
-                  range.position(),
-                  range.toPosition(),
-                  range.what()));
-        }
-        case Found.NewerVersion newer -> {
-          newerVersion =
-              "%s holds a batch of version %d at position %d; this broker knows version %d"
-                  .formatted(
-                      LogFiles.log(directory, base).getFileName(),
-                      newer.version(),
-                      newer.position(),
-                      BatchMarker.VERSION);
-          goesOn = false;
-        }
-        case Found.End end -> {
-          endOffset = end.nextOffset();
-          goesOn = false;
-        }
+        case Found.BadRange range -> lost = range.to() == Found.BadRange.UNKNOWN;
+        case Found.NewerVersion _, Found.End _ -> {}
       }
     }
     return new SegmentReport(
         base,
         window.size(),
-        List.copyOf(bad),
-        endOffset,
+        scan.bad(),
+        scan.nextOffset(),
         lost,
-        lastGood,
-        lastCrc,
+        scan.lastGoodPosition(),
+        scan.lastMarkerCrc(),
         lastTime,
         true,
         fingerprint,

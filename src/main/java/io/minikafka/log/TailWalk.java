@@ -118,38 +118,18 @@ final class TailWalk {
   private boolean walkStretch(int from, long offset, int to) throws IOException {
     sawMarker = false;
     long next = offset;
-    boolean first = true;
-    int at = from;
-    while (at < to) {
-      if (to - at < Entry.PLAIN_OVERHEAD_BYTES) {
-        return false;
-      }
-      int in = window.index(at, Entry.PLAIN_OVERHEAD_BYTES);
-      int payload = Entry.payloadBytes(window.buffer(), in);
-      if (payload < 12
-          || payload > Entry.MAX_PAYLOAD_BYTES
-          || payload > to - at - Entry.HEADER_BYTES) {
-        return false;
-      }
-      int bytes = Entry.HEADER_BYTES + payload;
-      in = window.index(at, bytes);
-      ByteBuffer buffer = window.buffer();
-      long found = Entry.offset(buffer, in);
+    EntryCursor cursor = new EntryCursor(window, from, to);
+    while (cursor.next()) {
       // Inside a compacted batch offsets may skip, and the first entries may lie inside one.
-      boolean maySkip = !first && (!sawMarker || lastMarker.isCompacted());
-      boolean follows = maySkip ? found >= next : found == next;
-      if (!follows || Entry.problem(buffer, in, in + bytes) != Problem.NONE) {
+      boolean maySkip = cursor.position() > from && (!sawMarker || lastMarker.isCompacted());
+      boolean follows = maySkip ? cursor.offset() >= next : cursor.offset() == next;
+      if (!follows || (cursor.isMarker() && !marker(cursor.buffer(), cursor.index()))) {
         return false;
       }
-      if (BatchMarker.isMarker(buffer, in) && !marker(buffer, in)) {
-        return false;
-      }
-      next = found + Entry.span(buffer, in);
-      at += bytes;
-      first = false;
+      next = cursor.nextOffset();
     }
     endOffset = next;
-    return true;
+    return cursor.problem() == Problem.NONE;
   }
 
   private boolean marker(ByteBuffer in, int at) {

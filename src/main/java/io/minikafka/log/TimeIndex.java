@@ -91,17 +91,9 @@ final class TimeIndex {
    * behind the end of this entry's batch.
    */
   int firstReaching(long timestamp) {
-    int low = 0;
-    int high = count;
-    while (low < high) {
-      int middle = (low + high) >>> 1;
-      if (maxTimestamp(middle) < timestamp) {
-        low = middle + 1;
-      } else {
-        high = middle;
-      }
-    }
-    return low;
+    return timestamp == Long.MIN_VALUE
+        ? 0
+        : Floor.ordinal(count, this::maxTimestamp, timestamp - 1) + 1;
   }
 
   /** A copy with at most {@code limit} entries, spread over the segment. */

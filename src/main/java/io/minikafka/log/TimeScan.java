@@ -55,7 +55,7 @@ final class TimeScan implements AutoCloseable {
             skipBatch(marker);
             continue;
           }
-        } else if (!cursor.isGap()
+        } else if (cursor.isRecord()
             && cursor.timestamp() >= timestamp
             && cursor.offset() >= state.start()) {
           return new TimeLookup(cursor.offset(), cursor.timestamp());
@@ -85,7 +85,7 @@ final class TimeScan implements AutoCloseable {
             skipBatch(marker);
             continue;
           }
-        } else if (!cursor.isGap() && cursor.offset() >= offset) {
+        } else if (cursor.isRecord() && cursor.offset() >= offset) {
           return new AppendTimeLookup.Found(cursor.offset(), appendTime);
         }
         cursor.advance();
@@ -161,7 +161,7 @@ final class TimeScan implements AutoCloseable {
             skipBatch(marker);
             continue;
           }
-        } else if (!cursor.isGap() && cursor.offset() >= state.start()) {
+        } else if (cursor.isRecord() && cursor.offset() >= state.start()) {
           largest = Math.max(largest, cursor.timestamp());
         }
         cursor.advance();

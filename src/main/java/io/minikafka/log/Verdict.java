@@ -141,10 +141,7 @@ record Verdict(long start, long end, Optional<Cut> cut, List<DamageRange> damage
       return segment.bad();
     }
     List<DamageRange> bad = new ArrayList<>(segment.bad());
-    int at = segment.bytes();
-    bad.add(
-        new DamageRange(
-            end, next, segment.baseOffset(), at, at, "nothing up to the next segment's offset"));
+    bad.add(DamageRange.missingEnd(end, next, segment.baseOffset(), segment.bytes()));
     return bad;
   }
 

@@ -5,6 +5,7 @@ import io.minikafka.storage.DiskFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.Objects;
 import java.util.concurrent.ArrayBlockingQueue;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +31,7 @@ final class Window implements AutoCloseable {
   private ByteBuffer buffer;
   private @Nullable DiskFile file;
   private int size;
+  private volatile boolean cancelled;
 
   /** Position in the file of the buffer's first byte. */
   private int start;
@@ -58,6 +60,15 @@ final class Window implements AutoCloseable {
     this.size = size;
     start = 0;
     filled = 0;
+  }
+
+  DiskFile file() {
+    return Objects.requireNonNull(file);
+  }
+
+  /** Makes every later read of the file fail. Any thread. */
+  void cancel() {
+    cancelled = true;
   }
 
   int size() {
@@ -92,8 +103,11 @@ final class Window implements AutoCloseable {
   }
 
   private void load(int position, int bytes) throws IOException {
-    DiskFile from = file;
-    if (from == null || position < 0 || bytes > size - position || bytes > MOST_BYTES) {
+    if (cancelled) {
+      throw new IOException("the scan was cancelled");
+    }
+    DiskFile from = file();
+    if (position < 0 || bytes > size - position || bytes > MOST_BYTES) {
       throw new IllegalArgumentException(
           "%d bytes at %d of %d bytes".formatted(bytes, position, size));
     }

@@ -7,6 +7,7 @@ import io.minikafka.partition.AppendResult.Refused;
 import io.minikafka.record.BatchMarker;
 import io.minikafka.record.CheckedBatch;
 import io.minikafka.record.Entry;
+import io.minikafka.record.RecordCursor;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -319,8 +320,9 @@ final class AppendQueue {
       }
       ByteBuffer out = batch.buffer();
       long offset = base;
-      for (int at = batch.entriesAt(); at < batch.limit(); at += Entry.bytes(out, at)) {
-        out.putLong(at + Entry.OFFSET, offset++);
+      RecordCursor cursor = new RecordCursor(out, batch.entriesAt(), batch.limit());
+      while (cursor.nextTrusted()) {
+        out.putLong(cursor.position() + Entry.OFFSET, offset++);
       }
       BatchMarker.stamp(
           out, batch.markerAt(), base, before.epoch(), now, before.durable(), partitionHash);

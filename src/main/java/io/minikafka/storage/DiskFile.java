@@ -27,6 +27,18 @@ public interface DiskFile extends Closeable {
    */
   int read(ByteBuffer target, long position) throws IOException;
 
+  /** Copies the bytes from {@code from} up to {@code to} into {@code out} at {@code position}. */
+  default void copyTo(DiskFile out, int from, int to, long position) throws IOException {
+    ByteBuffer block = ByteBuffer.allocate(Math.clamp((long) to - from, 0, 256 << 10));
+    for (int at = from; at < to; at += block.limit()) {
+      block.clear().limit(Math.min(block.capacity(), to - at));
+      if (read(block, at) < block.limit()) {
+        throw new IOException("%s ends before position %d".formatted(this, to));
+      }
+      out.write(block.flip(), position + at - from);
+    }
+  }
+
   long size() throws IOException;
 
   /** Cuts the file to {@code size} bytes; it must not be shorter. */

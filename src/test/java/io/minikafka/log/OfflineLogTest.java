@@ -83,7 +83,6 @@ class OfflineLogTest {
           "good " + b.marker().baseOffset() + "…" + (b.marker().baseOffset() + b.marker().span());
       case Step.Gap gap -> "gap " + gap.offset();
       case Step.Bad bad -> "bad " + bad.from() + "…" + bad.to();
-      case Step.NewerVersion newer -> "version " + newer.version();
     };
   }
 }
