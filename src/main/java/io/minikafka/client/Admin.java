@@ -17,7 +17,7 @@ import java.util.function.Function;
  *
  * <p>Any thread. Every call blocks until it is answered, at most {@code requestTimeoutMs} once
  * connected; it throws {@link ServerException} when the server refuses and {@link
- * ConnectionException} when it cannot be reached or does not answer.
+ * ConnectionException} when it cannot be reached or does not answer. Read-only calls are retried for {@code outageMs} after a lost connection.
  */
 public final class Admin implements AutoCloseable {
   private final ClientRuntime runtime;
@@ -55,7 +55,7 @@ public final class Admin implements AutoCloseable {
   /** Empty if there is no such topic. */
   public Optional<TopicDescription> topic(String name) {
     try {
-      return Optional.of(ask(dialect -> dialect.topic(name)).description());
+      return Optional.of(read(dialect -> dialect.topic(name)).description());
     } catch (ServerException e) {
       if (e.error() == ErrorCode.UNKNOWN_TOPIC) {
         return Optional.empty();
@@ -70,7 +70,7 @@ public final class Admin implements AutoCloseable {
    * @throws UnsupportedByServerException if the server speaks version 0, which cannot list them
    */
   public List<TopicDescription> topics() {
-    return ask(Dialect::topics).stream()
+    return read(Dialect::topics).stream()
         .map(TopicInfo::description)
         .sorted(Comparator.comparing(TopicDescription::name))
         .toList();
@@ -83,12 +83,12 @@ public final class Admin implements AutoCloseable {
    * @throws ServerException UNKNOWN_TOPIC if there is no such topic
    */
   public Map<TopicPartition, CommittedOffset> committedOffsets(String group, String topic) {
-    TopicInfo info = ask(dialect -> dialect.topic(topic));
+    TopicInfo info = read(dialect -> dialect.topic(topic));
     Map<TopicPartition, UUID> partitions = new LinkedHashMap<>();
     for (int i = 0; i < info.partitions(); i++) {
       partitions.put(new TopicPartition(topic, i), info.id());
     }
-    return Failures.await(CommittedLookup.ask(link, group, partitions));
+    return read(dialect -> dialect.groups().committed(group, partitions));
   }
 
   /** Fails what is still waiting. */
@@ -98,7 +98,9 @@ public final class Admin implements AutoCloseable {
     runtime.close();
   }
 
-  private <T> T ask(Function<Dialect, CompletableFuture<T>> question) {
+  private <T> T read(Function<Dialect, CompletableFuture<T>> request) { return Failures.await(link.retrying(request)); }
+
+private <T> T ask(Function<Dialect, CompletableFuture<T>> question) {
     return Failures.await(link.session().thenCompose(session -> question.apply(session.dialect())));
   }
 }

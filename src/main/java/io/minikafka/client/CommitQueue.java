@@ -195,7 +195,7 @@ final class CommitQueue {
         doubtful |= connection.wasGivenUp();
         again(batch);
       }
-      case ServerException refusal when isPassing(refusal.error()) -> {
+      case ServerException refusal when refusal.isTransient() -> {
         notBeforeNanos = timers.nanoTime() + RETRY_NANOS;
         again(batch);
       }
@@ -231,12 +231,7 @@ final class CommitQueue {
         || why instanceof ServerException refusal && refusal.error() == ErrorCode.MESSAGE_TOO_LARGE;
   }
 
-  private static boolean isPassing(ErrorCode error) {
-    return switch (error) {
-      case NOT_LEADER, THROTTLED, SHUTTING_DOWN -> true;
-      default -> false;
-    };
-  }
+  
 
   /**
    * Whether, since it was last asked, a commit may have been left on the way: it could overwrite a

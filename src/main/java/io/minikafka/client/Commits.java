@@ -93,7 +93,7 @@ final class Commits {
           if (seat == null) {
             throw queue.notOwned(partition);
           }
-          seats.put(seat, offset);
+          seats.put(seat, assignment.state(partition).withEpoch(offset));
         });
     Map<AssignedPartition, CommittedOffset> states = new LinkedHashMap<>();
     offsets.forEach((partition, offset) -> states.put(assignment.state(partition), offset));

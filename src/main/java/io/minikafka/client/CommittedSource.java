@@ -1,5 +1,6 @@
 package io.minikafka.client;
 
+import java.util.Optional;
 import io.minikafka.TopicPartition;
 import java.util.Collection;
 import java.util.Map;
@@ -13,4 +14,7 @@ interface CommittedSource {
   /** What is committed of these; those without a commit are missing. */
   CompletableFuture<Map<TopicPartition, CommittedOffset>> committed(
       Collection<AssignedPartition> partitions);
+
+/** Present under {@link ResetPolicy#LATEST}. */
+Optional<LatestStart> latestStart();
 }

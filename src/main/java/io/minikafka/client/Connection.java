@@ -1,5 +1,6 @@
 package io.minikafka.client;
 
+import io.minikafka.protocol.Api;
 import io.minikafka.Timers;
 import io.minikafka.codec.MalformedException;
 import io.minikafka.protocol.Call;
@@ -75,7 +76,9 @@ final class Connection {
   /** Written under lock, once. */
   private volatile @Nullable ConnectionException closedBy;
 
-  /** Written by who greets. */
+  
+
+/** Written by who greets. */
   private volatile int maxRequestBytes = Integer.MAX_VALUE;
 
   /**
@@ -115,7 +118,7 @@ final class Connection {
    * the exchange has failed and {@link Exchange#mayHaveBeenSent} is false.
    */
   <Q, R> Exchange<R> call(Call<Q, R> call, Q request, int timeoutMs) {
-    int id = correlationIds.incrementAndGet();
+    int id = call.api() == Api.HELLO ? Handshake.CORRELATION_ID : correlationIds.incrementAndGet();
     long nowNanos = timers.nanoTime();
     Exchange<R> exchange = new Exchange<>(call, Frame.of(call, id, request), nowNanos, timeoutMs);
     if (exchange.bytes - Frames.LENGTH_BYTES > maxRequestBytes) {
@@ -292,7 +295,9 @@ final class Connection {
   /** Reads one answer and completes its exchange; false when the connection cannot go on. */
   private boolean readAnswer(InputStream in, ByteBuffer head) throws IOException {
     int read = in.readNBytes(head.array(), 0, ANSWER_HEAD_BYTES);
-    if (read < ANSWER_HEAD_BYTES) {
+    // Every request but Hello follows a completed handshake.
+if (correlationIds.get() == 0) { Handshake.check(head, read);  }
+if (read < ANSWER_HEAD_BYTES) {
       throw new EOFException(
           read == 0 ? "the server closed the connection" : "the connection ended inside an answer");
     }

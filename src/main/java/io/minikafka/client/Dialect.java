@@ -26,7 +26,10 @@ sealed interface Dialect permits Version0, Version1 {
   /** Why {@link #produce} cannot carry such a batch; empty if it can. */
   Optional<String> objection(ProducerBatch batch);
 
-  Sent<ProduceReceipt> produce(ProducerBatch batch, Durability durability, int timeoutMs);
+  /** Whether {@link #produce} can send {@link ProducerBatch#precedingBytes}. */
+default boolean hasProduceV2() { return false; }
+
+Sent<ProduceReceipt> produce(ProducerBatch batch, Durability durability, int timeoutMs);
 
   /** Answers in the order of the question. */
   CompletableFuture<List<FetchAnswer>> fetch(FetchQuestion question, int timeoutMs);

@@ -71,7 +71,12 @@ final class Fetcher {
     abandonFetch();
   }
 
-  /** Adds the next records to {@code out}; returns with none at the end of the wait. */
+  /** A long poll without the resumed partition would delay its records. */
+void resumed(AssignedPartition state) {
+if (fetch != null && !fetch.answer().isDone() && !fetch.partitions().contains(state)) { abandonFetch(); }
+}
+
+/** Adds the next records to {@code out}; returns with none at the end of the wait. */
   void poll(Gate gate, long maxWaitNanos, List<ConsumerRecord> out) {
     long deadlineNanos = timers.nanoTime() + maxWaitNanos;
     while (true) {
@@ -118,7 +123,11 @@ final class Fetcher {
     if (done == null || !done.answer().isDone() || !inbox.isEmpty()) {
       return false;
     }
-    fetch = null;
+    if (!assigned.isEmpty() && assigned.stream().allMatch(AssignedPartition::isPaused)) {
+// Keep what was fetched: applications pause everything for back-pressure and resume soon.
+return false; }
+inbox.dropPaused();
+fetch = null;
     if (done.answer().isCompletedExceptionally()) {
       failedToAsk(Failures.of(done.answer().exceptionNow()), done.connection());
       return true;
@@ -127,7 +136,7 @@ final class Fetcher {
     List<FetchAnswer> answers = done.answer().resultNow();
     for (int i = 0; i < answers.size(); i++) {
       AssignedPartition state = done.partitions().get(i);
-      if (state.generation() == done.generations().get(i) && assigned.contains(state)) {
+      if (state.generation() == done.generations().get(i) && !state.isPaused() && assigned.contains(state)) {
         accept(state, answers.get(i));
       }
     }
@@ -147,7 +156,8 @@ final class Fetcher {
               state,
               new LogTruncatedException(
                   state.partition(), state.fetchOffset(), answer.from(), answer.to()));
-      case UNKNOWN_TOPIC, NOT_LEADER -> {
+      case SHUTTING_DOWN -> holdBack(state);
+case UNKNOWN_TOPIC, NOT_LEADER -> {
         if (state.isSeated()) {
           holdBack(state);
         } else {
@@ -157,8 +167,7 @@ final class Fetcher {
       default ->
           fail(
               state,
-              new ServerException(
-                  answer.error(), "%s: %s".formatted(state.partition(), answer.error())));
+              ServerException.of(answer.error(), state.partition()));
     }
   }
 
@@ -231,7 +240,8 @@ final class Fetcher {
     if (question == null) {
       askForUnknown(session);
     }
-    // A fetch without those that are being looked up would park and keep them waiting.
+    if (question != null && question.partitions().getFirst().isOffline() && sendFetch(session)) { return true; }
+// A fetch without those that are being looked up would park and keep them waiting.
     return question == null ? sendFetch(session) : takeFindings();
   }
 
@@ -264,7 +274,13 @@ final class Fetcher {
         asked.partitions().forEach(this::holdBack);
         return false;
       }
-      failedToAsk(why, asked.connection());
+      for (AssignedPartition state : asked.partitions()) {
+if (why instanceof ServerException refusal && refusal.isStorageFailureOf(state.partition())) {
+state.markOffline();
+inbox.addFailure(state, why);
+return true;
+}}
+failedToAsk(why, asked.connection());
     } else {
       failing = false;
       lookup.resolve(asked.partitions(), asked.answer().resultNow());
@@ -281,14 +297,16 @@ final class Fetcher {
     List<AssignedPartition> unknown = new ArrayList<>();
     for (AssignedPartition state : assigned) {
       boolean isKnown = state.isResolved() && !state.isDoubted() && state.topic().isPresent();
-      if (!isKnown && !state.isHeldBack(nowNanos)) {
+      if (!isKnown && !state.isHeldBack(nowNanos) && !(state.isOffline() && state.isPaused())) {
         unknown.add(state);
       }
     }
     if (unknown.isEmpty()) {
       return;
     }
-    CompletableFuture<OffsetLookup.Findings> answer = lookup.ask(unknown);
+    // One offline partition fails a whole lookup, so the others go first.
+if (!unknown.stream().allMatch(AssignedPartition::isOffline)) { unknown.removeIf(AssignedPartition::isOffline); }
+CompletableFuture<OffsetLookup.Findings> answer = lookup.ask(unknown);
     question = new Asked<>(answer, session.connection(), unknown, List.of());
     answer.whenComplete((found, thrown) -> doorbell.ring());
   }
@@ -307,7 +325,7 @@ final class Fetcher {
       boolean readable =
           state.isResolved()
               && !state.isDoubted()
-              && !inbox.hasFailed(state)
+              && !state.isPaused() && !inbox.hasFailed(state)
               && !state.isHeldBack(timers.nanoTime());
       if (topic != null && readable) {
         parts.add(
@@ -341,13 +359,14 @@ final class Fetcher {
     }
   }
 
-  /** A lost connection is borne for a while; everything else is told at once. */
+  /** Lost connections and transient errors are retried for a while; the rest is thrown at once. */
   private void failedToAsk(MinikafkaException why, Connection connection) {
-    if (!(why instanceof ConnectionException lost)) {
-      throw why;
-    }
-    // After an answer that made no sense nothing on this connection can be trusted.
-    connection.close(lost);
+    if (why instanceof ConnectionException lost) {
+// After an answer that made no sense nothing on this connection can be trusted.
+connection.close(lost);
+} else if (why instanceof ServerException refusal && refusal.isTransient()) {
+assigned.forEach(this::holdBack);
+} else { throw why; }
     long nowNanos = timers.nanoTime();
     if (!failing) {
       failing = true;

@@ -1,5 +1,6 @@
 package io.minikafka.client;
 
+import java.util.Iterator;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -26,10 +27,11 @@ final class Inbox {
     parts.add(part);
   }
 
-  /** Whether there are no records. */
-  boolean isEmpty() {
-    return parts.isEmpty();
-  }
+  /** Whether there are no records to return now. */
+boolean isEmpty() { return parts.stream().allMatch(part -> part.state().isPaused()); }
+
+/** Releases the previous response, of which only records of paused partitions are left. */
+void dropPaused() { parts.forEach(FetchedPart::giveBack); parts.clear(); }
 
   /** To be called when the partition's generation is the one that failed. */
   void addFailure(AssignedPartition state, MinikafkaException why) {
@@ -52,7 +54,8 @@ final class Inbox {
       if (failure == null) {
         return;
       }
-      if (failure.generation() == failure.state().generation()) {
+      // A paused partition fails again when it is fetched again.
+if (failure.generation() == failure.state().generation() && !failure.state().isPaused()) {
         throw failure.why();
       }
     }
@@ -80,19 +83,18 @@ final class Inbox {
   }
 
   private boolean drainTo(List<ConsumerRecord> out, int max, List<FetchedPart> drained) {
-    while (out.size() < max && !parts.isEmpty()) {
-      FetchedPart part = parts.element();
-      if (part.isStale()) {
-        parts.remove();
-        continue;
-      }
-      drained.add(part);
+    Iterator<FetchedPart> rest = parts.iterator();
+while (out.size() < max && rest.hasNext()) {
+FetchedPart part = rest.next();
+if (part.isStale()) { rest.remove(); continue; }
+if (part.state().isPaused()) { continue; }
+drained.add(part);
       try {
         if (part.drainTo(out, max)) {
-          parts.remove();
+          rest.remove();
         }
       } catch (CorruptDataException e) {
-        parts.remove();
+        rest.remove();
         drained.forEach(FetchedPart::returned);
         // Whatever was fetched behind it is not to be returned before it.
         part.state().refetchChecked();

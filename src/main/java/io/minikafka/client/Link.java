@@ -1,5 +1,9 @@
 package io.minikafka.client;
 
+import java.util.function.Function;
+import java.util.OptionalLong;
+import io.minikafka.protocol.Api;
+import java.net.ProtocolException;
 import io.minikafka.protocol.ErrorCode;
 import io.minikafka.protocol.Hello;
 import java.io.IOException;
@@ -19,7 +23,9 @@ import org.jspecify.annotations.Nullable;
  * lives only while it tries.
  */
 final class Link implements AutoCloseable {
-  // Constant after construction.
+  private static final int RETRY_MS = 200;
+
+// Constant after construction.
   private final ClientSettings settings;
   private final ClientRuntime runtime;
   private final ReentrantLock lock = new ReentrantLock();
@@ -40,7 +46,9 @@ final class Link implements AutoCloseable {
   /** Written under lock. */
   private volatile @Nullable Session current;
 
-  Link(ClientSettings settings, ClientRuntime runtime) {
+  private volatile boolean everConnected;
+
+Link(ClientSettings settings, ClientRuntime runtime) {
     this.settings = settings;
     this.runtime = runtime;
     this.backoff = new Backoff(settings.backoffMs(), settings.maxBackoffMs());
@@ -107,7 +115,28 @@ final class Link implements AutoCloseable {
     return asked;
   }
 
-  private void failHurried(ConnectionException why) {
+  /**
+ * Sends a request that is safe to repeat. It is repeated after a lost connection, or while the
+ * broker starts or stops, until {@code outageMs} after its first failure.
+ */
+<T> CompletableFuture<T> retrying(Function<Dialect, CompletableFuture<T>> request) {
+  return retrying(request, OptionalLong.empty());
+}
+
+private <T> CompletableFuture<T> retrying(Function<Dialect, CompletableFuture<T>> request, OptionalLong failingSinceNanos) {
+  return session().thenCompose(session -> request.apply(session.dialect()).exceptionallyCompose(thrown -> {
+    long nowNanos = runtime.timers().nanoTime();
+    long sinceNanos = failingSinceNanos.orElse(nowNanos);
+    boolean retriable = Failures.of(thrown) instanceof ServerException refusal ? refusal.isTransient() : !session.connection().isOpen();
+    if (!retriable || nowNanos - sinceNanos >= settings.outageMs() * 1_000_000L) {
+      return CompletableFuture.failedFuture(thrown);
+    }
+    // Not the client's timers: closing cancels those, and the caller would wait forever.
+    return new CompletableFuture<OptionalLong>().completeOnTimeout(OptionalLong.of(sinceNanos), RETRY_MS, TimeUnit.MILLISECONDS).thenCompose(since -> retrying(request, since));
+  }));
+}
+
+private void failHurried(ConnectionException why) {
     CompletableFuture<Session> asked;
     lock.lock();
     try {
@@ -221,7 +250,7 @@ final class Link implements AutoCloseable {
       if (!closed && session.connection().isOpen()) {
         pending = null;
         hurried = null;
-        current = session;
+        current = session; everConnected = true;
         currentSinceNanos = runtime.timers().nanoTime();
         return true;
       }
@@ -303,7 +332,7 @@ final class Link implements AutoCloseable {
       return Attempt.made(
           new Session(
               connection,
-              new Version1(connection, settings.requestTimeoutMs()),
+              new Version1(connection, settings.requestTimeoutMs(), hasProduceV2(answer)),
               new ServerDescription(
                   1, answer.clusterId(), answer.serverVersion(), answer.maxFrame())));
     } catch (ServerException e) {
@@ -316,9 +345,17 @@ final class Link implements AutoCloseable {
       }
       return Attempt.failed("%s refused the greeting: %s".formatted(settings.server(), e), e);
     } catch (MinikafkaException e) {
-      return Attempt.failed(String.valueOf(e.getMessage()), e);
-    }
-  }
+      if (e.getCause() instanceof ProtocolException other) {
+  String message = "%s is not a minikafka data port: %s".formatted(settings.server(), other.getMessage());
+  // At an address that has worked, this can be a proxy whose broker is restarting.
+  return new Attempt(null, new ConnectionException(message, other), !everConnected);
+}
+String hint = everConnected ? "" : "; the handshake failed, so this may be another kind of server, such as Kafka";
+return Attempt.failed(e.getMessage() + hint, e); } }
+
+private static boolean hasProduceV2(Hello.Response hello) {
+  return hello.apis().stream().anyMatch(api -> api.api() == Api.PRODUCE.code() && api.max() >= 2);
+}
 
   private static String version() {
     String version = Link.class.getPackage().getImplementationVersion();

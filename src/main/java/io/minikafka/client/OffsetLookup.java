@@ -104,7 +104,7 @@ final class OffsetLookup {
     for (AssignedPartition state : resuming) {
       if (!committed.containsKey(state.partition()) && reset != ResetPolicy.FAIL) {
         long query = reset == ResetPolicy.EARLIEST ? ListOffsets.START : ListOffsets.HIGH_WATERMARK;
-        queries.put(state.partition(), query);
+        queries.put(state.partition(), state.latestStart().map(start -> start.query(state.id())).orElse(query));
       }
     }
   }
@@ -142,7 +142,7 @@ final class OffsetLookup {
     if (committed != null) {
       state.resolveCommitted(committed);
     } else if (offset != null) {
-      state.resolve(offset);
+      state.resolve(state.latestStart().map(start -> start.firstPosition(state.id(), offset)).orElse(offset));
     } else if (state.start() instanceof StartPoint.Committed start) {
       throw new IllegalStateException(
           "group %s has committed nothing of %s: seek, or choose a reset policy"
@@ -255,8 +255,7 @@ final class OffsetLookup {
       }
       questions.add(new OffsetQuestion(partition, info.id(), query.getValue()));
     }
-    return link.session()
-        .thenCompose(session -> session.dialect().offsets(questions))
+    return link.retrying(dialect -> dialect.offsets(questions))
         .thenApply(
             offsets -> {
               Map<TopicPartition, Long> found = new LinkedHashMap<>();

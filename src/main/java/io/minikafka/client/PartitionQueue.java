@@ -1,5 +1,6 @@
 package io.minikafka.client;
 
+import io.minikafka.record.BatchMarker;
 import io.minikafka.Timers;
 import io.minikafka.TopicPartition;
 import io.minikafka.protocol.ErrorCode;
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * #answered}); callbacks run in batch order without the lock, one thread at a time ({@link
  * #deliver}). What may be sent twice never is: only a batch of which no byte can have left goes
  * back to the sealed ones when a connection ends, and only if none before it has an unknown
- * outcome; else it and all behind it fail.
+ * outcome; else it and all behind it fail. A batch rejected as too large was not written, so it goes back too and is split.
  *
  * <p>Any thread. Nothing blocks but callbacks.
  */
@@ -66,7 +67,7 @@ final class PartitionQueue {
 
   // Constant after construction.
   private final Owner owner;
-  private final TopicPartition partition;
+  private final TopicPartition partition; private final BatchLimit limit;
   private final ReentrantLock lock = new ReentrantLock();
 
   // Guarded by lock.
@@ -80,7 +81,7 @@ final class PartitionQueue {
   private boolean delivering;
   private @Nullable ProducerBatch newest;
 
-  PartitionQueue(Owner owner, TopicPartition partition) {
+  PartitionQueue(Owner owner, TopicPartition partition, BatchLimit limit) { this.limit = limit;
     this.owner = owner;
     this.partition = partition;
   }
@@ -108,10 +109,11 @@ final class PartitionQueue {
       if (owner.hasEnded()) {
         return false;
       }
-      ProducerBatch batch = open;
+      int batchBytes = Math.min(owner.settings().batchBytes(), limit.maxBytes() - BatchMarker.BYTES);
+ProducerBatch batch = open;
       if (batch != null
           && (!batch.topic().equals(topic)
-              || batch.entriesBytes() + bytes > owner.settings().batchBytes())) {
+              || batch.entriesBytes() + bytes > batchBytes)) {
         seal();
         batch = null;
       }
@@ -120,7 +122,7 @@ final class PartitionQueue {
       }
       batch.append(timestamp, key, value, headers, bytes, callback);
       if (batch.count() >= owner.settings().batchRecords()
-          || batch.entriesBytes() >= owner.settings().batchBytes()
+          || batch.entriesBytes() >= batchBytes
           || hasNothingToWaitFor()) {
         seal();
       }
@@ -175,7 +177,7 @@ final class PartitionQueue {
         if (session == null) {
           break;
         }
-        if (!underWay.maySendOn(session.connection())) {
+        if (!underWay.maySendOn(session.connection()) || !prepareFirst(session.dialect())) {
           return;
         }
         batch = sealed.remove();
@@ -215,7 +217,22 @@ final class PartitionQueue {
     }
   }
 
-  /** Null if it failed, and the batch with it: there was no memory for the request, say. */
+  /** Makes the first sealed batch fit the limit; false if it must wait for those in flight. */
+private boolean prepareFirst(Dialect dialect) {
+ProducerBatch batch = sealed.element();
+if (!batch.isSettled() && batch.count() > 1 && batch.wireBytes() > limit.maxBytes()) {
+List<ProducerBatch> parts = batch.split(limit.maxBytes());
+sealed.remove();
+parts.reversed().forEach(sealed::addFirst);
+batch = parts.getFirst();
+}
+int preceding = underWay.retriableBytes();
+batch.precedingBytes(dialect.hasProduceV2() ? preceding : 0);
+// An older broker would append a small batch after rejecting a larger one.
+return dialect.hasProduceV2() || batch.wireBytes() >= preceding || limit.isKnownToFit(preceding);
+}
+
+/** Null if it failed, and the batch with it: there was no memory for the request, say. */
   private @Nullable Sent<ProduceReceipt> send(ProducerBatch batch, Session session) {
     ProducerSettings settings = owner.settings();
     try {
@@ -321,16 +338,21 @@ final class PartitionQueue {
         return;
       }
       if (receipt != null) {
-        underWay.acknowledged(batch, receipt);
+        limit.accepted(batch.wireBytes());
+underWay.acknowledged(batch, receipt);
       } else if (thrown != null && Failures.of(thrown) instanceof ServerException refusal) {
         if (refusal.error() == ErrorCode.UNKNOWN_TOPIC || refusal.error() == ErrorCode.NOT_LEADER) {
           owner.stale(batch.topic());
         }
-        underWay.refused(batch, refusal).ifPresent(this::failBehind);
+        if (refusal.error() == ErrorCode.MESSAGE_TOO_LARGE && batch.retriableBytes() > 0) {
+limit.rejected(batch.retriableBytes());
+underWay.tooLarge(batch, refusal);
+} else { underWay.refused(batch, refusal).ifPresent(this::failBehind); }
       } else {
         connectionEnded(
             thrown == null ? new ConnectionException("no answer", null) : Failures.of(thrown));
       }
+underWay.takeRetries().reversed().forEach(sealed::addFirst);
       if (hasNothingToWaitFor()) {
         seal();
       }

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * <p><b>What an acknowledgement means.</b> The record is in the log, at that offset, as durable as
  * the {@link Ack} says.
  *
- * <p><b>Failures.</b> Nothing is ever sent twice. A batch the server refuses fails alone with a
+ * <p><b>Failures.</b> Nothing is ever written twice. A batch over the topic's {@code max.message.bytes} is split and resent in order, and later batches are built smaller. Any other batch the server refuses fails alone with a
  * {@link ServerException}; batches behind it may have been written, so the order is that of the
  * records that were acknowledged. When a batch was sent and its outcome is unknown (connection
  * lost, time run out) it fails with {@link UnknownOutcomeException}, and so does every later batch

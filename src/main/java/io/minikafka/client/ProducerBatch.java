@@ -1,5 +1,7 @@
 package io.minikafka.client;
 
+import io.minikafka.record.BatchMarker;
+import java.util.ArrayList;
 import io.minikafka.TopicPartition;
 import io.minikafka.record.BatchBuilder;
 import io.minikafka.record.Entry;
@@ -24,12 +26,12 @@ final class ProducerBatch {
   // Constant after construction.
   private final TopicInfo topic;
   private final TopicPartition partition;
-  private final BatchBuilder builder;
+  
   private final CompletableFuture<Void> delivered = new CompletableFuture<>();
 
   // Guarded by the queue's lock until the batch is settled; then the deliverer's alone.
   private @Nullable SendCallback[] callbacks;
-  private long bytes;
+  private BatchBuilder builder; private long bytes; private int precedingBytes; private @Nullable ServerException tooLarge;
   private boolean needsVersion1;
   private @Nullable Sent<ProduceReceipt> sent;
   private @Nullable UnknownOutcomeException behind;
@@ -63,7 +65,49 @@ final class ProducerBatch {
     return builder.entriesBytes();
   }
 
-  /** Bytes taken from the budget for its records. */
+  /** The size that {@code max.message.bytes} limits. */
+int wireBytes() { return BatchMarker.BYTES + entriesBytes(); }
+
+/** The largest {@link #retriableBytes} that was in flight when this batch was sent. */
+int precedingBytes() { return precedingBytes; }
+
+void precedingBytes(int largest) { precedingBytes = largest; }
+
+/** The size that the broker checks; 0 if a rejection is final, because one record is too large. */
+int retriableBytes() { return count() > 1 || precedingBytes > wireBytes() ? Math.max(precedingBytes, wireBytes()) : 0; }
+
+/** The rejection after which this batch awaits a retry; null if it does not. */
+@Nullable ServerException tooLarge() { return tooLarge; }
+
+void tooLarge(@Nullable ServerException rejection) { tooLarge = rejection; }
+
+/**
+ * Divides the records into batches of at most {@code maxBytes}, or of one record. This batch becomes
+ * the last of them, so that a flush that waits for it waits for all.
+ */
+List<ProducerBatch> split(int maxBytes) {
+List<ProducerBatch> parts = new ArrayList<>();
+ByteBuffer entries = builder.version0();
+int at = entries.position();
+for (int first = 0; first < count(); first += parts.getLast().count()) {
+ProducerBatch part = new ProducerBatch(topic, partition, new BatchBuilder(0), 0);
+do {
+part.builder.appendEntry(entries, at);
+at += Entry.bytes(entries, at);
+} while (at < entries.limit() && part.wireBytes() + Entry.bytes(entries, at) <= maxBytes);
+part.callbacks = Arrays.copyOfRange(callbacks, first, first + part.count());
+part.bytes = part.entriesBytes();
+part.needsVersion1 = needsVersion1;
+parts.add(part);
+}
+ProducerBatch last = parts.set(parts.size() - 1, this);
+builder = last.builder;
+callbacks = last.callbacks;
+bytes = last.bytes;
+return parts;
+}
+
+/** Bytes taken from the budget for its records. */
   long bytes() {
     return bytes;
   }
@@ -123,7 +167,9 @@ final class ProducerBatch {
     return receipt != null || failure != null;
   }
 
-  void settle(ProduceReceipt answer) {
+  boolean mayBeWritten() { return receipt != null || failure instanceof UnknownOutcomeException; }
+
+void settle(ProduceReceipt answer) {
     receipt = answer;
   }
 

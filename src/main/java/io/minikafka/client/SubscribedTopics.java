@@ -1,5 +1,6 @@
 package io.minikafka.client;
 
+import org.jspecify.annotations.Nullable;
 import io.minikafka.Timers;
 import io.minikafka.protocol.ErrorCode;
 import java.util.ArrayList;
@@ -25,7 +26,7 @@ final class SubscribedTopics {
 
   private final Timers timers;
   private final long refreshNanos;
-  private final Doorbell bell;
+  private final Doorbell bell; private final @Nullable LatestStart latest;
   private volatile Wanted wanted;
 
   // The heartbeat thread's alone.
@@ -49,7 +50,7 @@ final class SubscribedTopics {
   /**
    * @param bell rung when something else is wanted
    */
-  SubscribedTopics(Timers timers, int refreshMs, Wanted wanted, Doorbell bell) {
+  SubscribedTopics(Timers timers, int refreshMs, Wanted wanted, @Nullable LatestStart latest, Doorbell bell) { this.latest = latest;
     this.timers = timers;
     this.bell = bell;
     this.refreshNanos = refreshMs * 1_000_000L;
@@ -94,7 +95,14 @@ final class SubscribedTopics {
     askedNanos = timers.nanoTime();
     unknownId = false;
     asked = wanted;
-    return switch (asked) {
+    LatestStart start = latest;
+if (start == null || asked.equals(known) || session.dialect().version() == 0) { return describe(session); }
+boolean pattern = asked instanceof Wanted.Matching;
+return describe(session).thenCompose(infos -> start.subscribe(session, infos, pattern));
+}
+
+private CompletableFuture<List<TopicInfo>> describe(Session session) {
+return switch (asked) {
       case Wanted.Named named -> described(session, named.topics());
       case Wanted.Matching matching ->
           session

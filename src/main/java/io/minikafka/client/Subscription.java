@@ -1,5 +1,6 @@
 package io.minikafka.client;
 
+import java.util.Optional;
 import io.minikafka.Timers;
 import io.minikafka.TopicPartition;
 import java.util.ArrayList;
@@ -36,22 +37,23 @@ final class Subscription implements Gate, CommittedSource {
   private final Ownership ownership;
   private final SubscribedTopics topics;
   private final Membership membership;
-  private final Commits commits;
+  private final Commits commits; private final @Nullable LatestStart latest;
 
   // The using thread's alone.
   private RebalanceListener listener;
-  private long autoCommittedNanos;
+  private long autoCommittedNanos; private boolean ending;
   private @Nullable MinikafkaException autoCommitFailure;
 
   Subscription(
-      ClientSettings client,
+      ConsumerSettings consumer,
       GroupSettings settings,
       SubscribedTopics.Wanted wanted,
       RebalanceListener listener,
       ClientRuntime runtime,
       Assignment assignment,
       Doorbell doorbell) {
-    this.settings = settings;
+    ClientSettings client = consumer.client();
+this.settings = settings; this.latest = consumer.reset() == ResetPolicy.LATEST ? new LatestStart(settings, client.requestTimeoutMs()) : null;
     this.timers = runtime.timers();
     this.assignment = assignment;
     this.doorbell = doorbell;
@@ -59,7 +61,7 @@ final class Subscription implements Gate, CommittedSource {
     this.link = new Link(client, runtime);
     Doorbell bell = new Doorbell();
     this.ownership = new Ownership(timers, settings.sessionMs(), doorbell, bell);
-    this.topics = new SubscribedTopics(timers, settings.topicRefreshMs(), wanted, bell);
+    this.topics = new SubscribedTopics(timers, settings.topicRefreshMs(), wanted, latest, bell);
     CommitQueue queue = new CommitQueue(settings.group(), timers, ownership, doorbell, bell);
     this.commits = new Commits(assignment, ownership, queue, doorbell);
     this.membership =
@@ -102,7 +104,7 @@ final class Subscription implements Gate, CommittedSource {
     Map<TopicPartition, UUID> ids = new LinkedHashMap<>();
     partitions.forEach(
         state ->
-            ids.put(state.partition(), state.topic().map(TopicInfo::id).orElse(TopicInfo.NO_ID)));
+            ids.put(state.partition(), state.id().topicId()));
     return committed(ids);
   }
 
@@ -111,8 +113,9 @@ final class Subscription implements Gate, CommittedSource {
    */
   CompletableFuture<Map<TopicPartition, CommittedOffset>> committed(
       Map<TopicPartition, UUID> partitions) {
-    return CommittedLookup.ask(link, settings.group(), partitions);
-  }
+    return link.retrying(dialect -> dialect.groups().committed(settings.group(), partitions)); }
+
+@Override public Optional<LatestStart> latestStart() { return Optional.ofNullable(latest); }
 
   /** A poll begins: all that earlier ones returned is done with. */
   void pollBegan() {
@@ -145,7 +148,9 @@ final class Subscription implements Gate, CommittedSource {
     @Override
     public void failed(Map<TopicPartition, CommittedOffset> offsets, MinikafkaException why) {
       boolean lost = why instanceof CommitRefusedException refusal && refusal.isLost();
-      if (!lost) {
+      // A commit goes unanswered only when the session ends, which the listener hears of too.
+boolean rejoins = why instanceof ConnectionException && !ending;
+if (!lost && !rejoins) {
         autoCommitFailure = why;
       }
     }
@@ -231,7 +236,7 @@ final class Subscription implements Gate, CommittedSource {
    *
    * @param keepSeat whether a static member's partitions are to wait for it
    */
-  void end(boolean keepSeat) {
+  void end(boolean keepSeat) { ending = true;
     try {
       List<Seat> seats = List.copyOf(ownership.held().values());
       if (seats.isEmpty()) {

@@ -16,7 +16,8 @@ import java.util.concurrent.atomic.AtomicLong;
 final class TopicQueues {
   private final PartitionQueue.Owner owner;
   private final ProducerSettings.Keyless keyless;
-  private final AtomicInteger turn = new AtomicInteger(ThreadLocalRandom.current().nextInt());
+  private final BatchLimit limit = new BatchLimit();
+private final AtomicInteger turn = new AtomicInteger(ThreadLocalRandom.current().nextInt());
 
   /** Written under this object's monitor. Never shorter than before. */
   private volatile PartitionQueue[] queues = {};
@@ -72,10 +73,10 @@ final class TopicQueues {
     if (grown.length < news.partitions()) {
       grown = Arrays.copyOf(grown, news.partitions());
       for (int i = queues.length; i < grown.length; i++) {
-        grown[i] = new PartitionQueue(owner, new TopicPartition(news.name(), i));
+        grown[i] = new PartitionQueue(owner, new TopicPartition(news.name(), i), limit);
       }
     }
-    queues = grown;
+    limit.expire(); queues = grown;
     info = news;
     stale = false;
   }

@@ -26,8 +26,7 @@ final class Topics {
   /** From the server. */
   CompletableFuture<TopicInfo> refresh(String name) {
     known.remove(name);
-    return link.session()
-        .thenCompose(session -> session.dialect().topic(name))
+    return link.retrying(dialect -> dialect.topic(name))
         .thenApply(
             info -> {
               known.put(name, info);

@@ -14,7 +14,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** Version 1: topics by id, receipts, times, headers. */
-record Version1(Connection connection, int requestTimeoutMs) implements Dialect {
+record Version1(Connection connection, int requestTimeoutMs, boolean hasProduceV2) implements Dialect {
   /** Plain records (no kind), markers, attributed records, gaps: what the reader understands. */
   private static final int KINDS_READ =
       1 << io.minikafka.record.Entry.KIND_MARKER
@@ -99,7 +99,7 @@ record Version1(Connection connection, int requestTimeoutMs) implements Dialect 
             durability.code(),
             Bytes.of(batch.version1()));
     return Sent.of(
-        connection.call(Produce.V1, request, timeoutMs),
+        batch.precedingBytes() > batch.wireBytes() ? connection.call(Produce.V2, new Produce.RequestV2(batch.precedingBytes(), request), timeoutMs) : connection.call(Produce.V1, request, timeoutMs),
         answer ->
             new ProduceReceipt(
                 answer.baseOffset(),
@@ -174,8 +174,7 @@ record Version1(Connection connection, int requestTimeoutMs) implements Dialect 
       ListOffsets.Answer answer = response.answers().get(i);
       ErrorCode error = ErrorCode.of(answer.error());
       if (error != ErrorCode.NONE) {
-        throw new ServerException(
-            error, "%s: offsets of %s".formatted(error, questions.get(i).partition()));
+        throw ServerException.of(error, questions.get(i).partition());
       }
       offsets.add(answer.offset());
     }

@@ -22,7 +22,9 @@ final class FakeLog {
   private long logStart;
 
   /** A record, and its batch's marker if it is the first of one. */
-  private record Stored(Optional<byte[]> marker, byte[] entry) {}
+  volatile boolean offline;
+
+private record Stored(Optional<byte[]> marker, byte[] entry) {}
 
   FakeLog(PartitionId id) {
     this.id = id;

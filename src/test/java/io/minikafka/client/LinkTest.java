@@ -1,5 +1,6 @@
 package io.minikafka.client;
 
+import java.util.Map;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotSame;
@@ -256,4 +257,23 @@ class LinkTest {
       assertTrue(pauseMs >= least.get(i) && pauseMs <= most.get(i), "pause " + i + ": " + pauseMs);
     }
   }
+
+
+@Test
+void anotherKindOfServerIsNamedAndNotRetried() throws Exception {
+  Map<String, String> replies = Map.of("HTTP/1.1 400 Bad Request\r\n", "HTTP", "SSH-2.0-OpenSSH\r\n", "SSH", "\25\3\3\0\2\2P", "TLS", "-ERR unknown command\r\n", "another protocol");
+  for (Map.Entry<String, String> reply : replies.entrySet()) {
+    try (FakeServer server = FakeServer.version1(); Link link = link(server.client().build())) {
+      server.next(Api.HELLO, request -> {
+        request.connection().getOutputStream().write(Clients.bytes(reply.getKey()));
+        request.drop();
+      });
+
+      String failure = failure(link.session());
+
+      assertEquals(server.address() + " is not a minikafka data port: it speaks " + reply.getValue(), failure);
+      assertEquals(1, server.received(Api.HELLO).size());
+    }
+  }
+}
 }

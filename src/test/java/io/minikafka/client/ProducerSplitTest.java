@@ -1,0 +1,63 @@
+package io.minikafka.client;
+
+import io.minikafka.protocol.Api;
+import java.util.List;
+import io.minikafka.protocol.ErrorCode;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.Test;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import io.minikafka.net.DataPortHarness;
+import io.minikafka.partition.Partition;
+import io.minikafka.partition.PartitionSettings;
+
+/** The producer against brokers without Produce v2, and failures during a retry. */
+@Timeout(60)
+class ProducerSplitTest {
+  private static final FakeServer.Behaviour TOO_LARGE = request -> request.refuse(ErrorCode.MESSAGE_TOO_LARGE, "too large");
+
+  private static Producer pairs(FakeServer server) {
+    return Clients.producer(server, s -> s.batchRecords(2).lingerMs(600_000));
+  }
+
+  /** Sends a large batch (a, b) and then a small one (c, d). */
+  private static List<String> sendLargeThenSmall(Producer producer) throws Exception {
+    Outcomes outcomes = new Outcomes(4);
+    producer.send(Clients.record("a".repeat(2_000)), outcomes.of("a"));
+    producer.send(Clients.record("b".repeat(2_000)), outcomes.of("b"));
+    producer.send(Clients.record("c"), outcomes.of("c"));
+    producer.send(Clients.record("d"), outcomes.of("d"));
+    producer.flush();
+    return outcomes.await();
+  }
+
+  @Test
+  void rejectedBatchIsSplitAndNotOvertaken() throws Exception {
+    for (FakeServer server : List.of(FakeServer.version0(), FakeServer.version1())) {
+      try (server; Producer producer = pairs(server.topic("t", 1))) {
+        server.next(Api.PRODUCE, TOO_LARGE);
+
+        assertEquals(List.of("a@0", "b@1", "c@2", "d@3"), sendLargeThenSmall(producer));
+      }
+    }
+  }
+
+  @Test
+  void overtakenBatchFailsInsteadOfBeingReordered() throws Exception {
+    try (FakeServer server = FakeServer.version1().topic("t", 1); Producer producer = pairs(server)) {
+      sendLargeThenSmall(producer);
+      server.next(Api.PRODUCE, request -> { request.awaitMoreBytes(); TOO_LARGE.on(request); });
+
+      assertEquals(List.of("a!Server", "b!Server", "c@4", "d@5"), sendLargeThenSmall(producer));
+    }
+  }
+
+  @Test
+  void rejectedBatchIsNotRetriedIfALaterOneMayHaveBeenWritten() throws Exception {
+    try (FakeServer server = FakeServer.version1().topic("t", 1); Producer producer = pairs(server)) {
+      sendLargeThenSmall(producer);
+      server.next(Api.PRODUCE, request -> { request.awaitMoreBytes(); TOO_LARGE.on(request); }, FakeServer.Request::drop);
+
+      assertEquals(List.of("a!Server", "b!Server", "c!UnknownOutcome", "d!UnknownOutcome"), sendLargeThenSmall(producer));
+    }
+  }
+}
