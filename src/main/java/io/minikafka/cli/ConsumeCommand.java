@@ -3,26 +3,25 @@ package io.minikafka.cli;
 import io.minikafka.TopicPartition;
 import io.minikafka.client.Admin;
 import io.minikafka.client.ClientSettings;
+import io.minikafka.client.CommittedOffset;
 import io.minikafka.client.Consumer;
-import io.minikafka.client.ConsumerRecord;
 import io.minikafka.client.ConsumerSettings;
 import io.minikafka.client.GroupSettings;
+import io.minikafka.client.OffsetOutOfRangeException;
 import io.minikafka.client.ResetPolicy;
 import io.minikafka.client.TopicDescription;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
-import java.util.LinkedHashSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -62,7 +61,6 @@ import picocli.CommandLine.Spec;
       "  minikafka consume --pattern 'log-.*' --group archive --follow"
     })
 final class ConsumeCommand implements Callable<Integer> {
-  private static final Duration POLL = Duration.ofMillis(250);
 
   @Parameters(paramLabel = "TOPIC", arity = "0..*", description = "What to read; they must exist.")
   List<String> topics = new ArrayList<>();
@@ -129,11 +127,7 @@ final class ConsumeCommand implements Callable<Integer> {
     ConsumerSettings settings =
         ConsumerSettings.builder(client).reset(ResetPolicy.FAIL).losses(this::lost).build();
     try (Consumer consumer = Consumer.open(settings)) {
-      if (member.isPresent()) {
-        consume(consumer, member.get(), printer);
-      } else {
-        consume(consumer, printer);
-      }
+      consume(consumer, client, member, printer);
     }
     return 0;
   }
@@ -161,92 +155,51 @@ final class ConsumeCommand implements Callable<Integer> {
     }
   }
 
-  private void consume(Consumer consumer, RecordPrinter printer) throws IOException {
-    List<TopicPartition> assigned = new ArrayList<>();
-    for (String topic : topics) {
-      assigned.addAll(assigned(topic, consumer.partitionCount(topic)));
-    }
-    // Taken before the first read, so that a busy topic cannot keep the command going.
-    Ends ends = follow ? Ends.none() : Ends.of(consumer, assigned);
-    if (from instanceof StartPoint.Offset(long offset)) {
-      checkStart(offset, consumer, assigned);
-    }
-    consumer.assign(assigned);
-    assigned.forEach(partition -> from.seek(consumer, partition));
-    run(consumer, assigned, ends, printer);
-  }
-
-  private DamagePass damage() {
-    return new DamagePass(skipDamage, group.group, spec.commandLine().getErr());
-  }
-
-  private void run(
-      Consumer consumer, List<TopicPartition> assigned, Ends ends, RecordPrinter printer)
-      throws IOException {
-    DamagePass damage = damage();
-    try {
-      while (!isDone(consumer, assigned, ends, printer)) {
-        for (ConsumerRecord record : damage.poll(consumer, POLL)) {
-          if (!printer.isFull() && ends.wants(record)) {
-            printer.print(record);
-          }
-        }
-        printer.flush();
-        printer.takeOut();
-      }
-    } catch (IOException e) {
-      if (!RecordPrinter.isEndOfReader(e)) {
-        throw e;
-      }
-    } catch (RuntimeException e) {
-      // What was read before the failure is printed before it is told.
-      printer.flush();
-      throw e;
-    }
-  }
-
-  private static boolean isDone(
-      Consumer consumer, List<TopicPartition> assigned, Ends ends, RecordPrinter printer) {
-    return printer.isFull()
-        || assigned.stream()
-            .allMatch(partition -> ends.isReached(partition, consumer.position(partition)));
-  }
-
-  private void consume(Consumer consumer, GroupSettings settings, RecordPrinter printer)
+  private void consume(
+      Consumer consumer,
+      ClientSettings client,
+      Optional<GroupSettings> member,
+      RecordPrinter printer)
       throws IOException {
     Optional<Pattern> matching = compiled();
-    Set<TopicPartition> known = new LinkedHashSet<>();
-    for (String topic : matching.isPresent() ? matched(matching.get()) : topics) {
-      known.addAll(assigned(topic, consumer.partitionCount(topic)));
+    List<TopicPartition> existing;
+    Map<TopicPartition, CommittedOffset> committed = new HashMap<>();
+    try (Admin admin = Admin.open(client)) {
+      List<String> names = matching.isPresent() ? matched(admin, matching.get()) : topics;
+      existing = selected(consumer, names);
+      member.ifPresent(
+          settings ->
+              names.forEach(
+                  name -> committed.putAll(admin.committedOffsets(settings.group(), name))));
     }
-    Ends ends = follow ? Ends.none() : Ends.of(consumer, known);
-    if (from instanceof StartPoint.Offset(long offset)) {
-      checkStart(offset, consumer, uncommitted(settings.group(), known));
+    ConsumeRange range = new ConsumeRange(consumer, existing, committed);
+    ConsumeLoop loop =
+        new ConsumeLoop(
+            consumer,
+            member.isPresent(),
+            range.starts(from, matching.isPresent()),
+            follow ? null : range.ends(),
+            new DamagePass(skipDamage, group.group, spec.commandLine().getErr()),
+            printer);
+    if (member.isEmpty()) {
+      loop.assign(existing);
+      loop.run(() -> loop.assign(selected(consumer, topics)));
+      return;
     }
-    GroupConsume member =
-        new GroupConsume(consumer, settings.group(), known, ends, from, damage(), printer, POLL);
-    try (Interruption interruption = new Interruption(consumer)) {
+    range.checkCommitted(member.get().group());
+    try (Interruption _ = new Interruption(consumer)) {
       if (matching.isPresent()) {
-        consumer.subscribe(matching.get(), settings, member);
+        consumer.subscribe(matching.get(), member.get(), loop);
       } else {
-        consumer.subscribe(topics, settings, member);
+        consumer.subscribe(topics, member.get(), loop);
       }
-      member.run(interruption);
-      // Here, so that an interrupted process waits for the goodbye.
+      loop.run(() -> {});
+      // Closed here, so that an interrupted process waits until it has left the group.
       consumer.close();
+    } catch (OffsetOutOfRangeException e) {
+      throw ConsumeRange.committedOutOfRange(
+          member.get().group(), e.partition(), e.position(), e.logStart(), e.highWatermark());
     }
-  }
-
-  /** Of which --from decides where to begin. */
-  private Set<TopicPartition> uncommitted(String name, Set<TopicPartition> known) {
-    Set<TopicPartition> uncommitted = new LinkedHashSet<>(known);
-    try (Admin admin = Admin.open(broker.settings())) {
-      known.stream()
-          .map(TopicPartition::topic)
-          .distinct()
-          .forEach(topic -> uncommitted.removeAll(admin.committedOffsets(name, topic).keySet()));
-    }
-    return uncommitted;
   }
 
   private Optional<Pattern> compiled() {
@@ -257,48 +210,33 @@ final class ConsumeCommand implements Callable<Integer> {
     }
   }
 
-  private List<String> matched(Pattern regex) throws IOException {
-    List<String> names;
-    try (Admin admin = Admin.open(broker.settings())) {
-      names =
-          admin.topics().stream()
-              .filter(topic -> !topic.internal())
-              .map(TopicDescription::name)
-              .filter(name -> regex.matcher(name).matches())
-              .toList();
-    }
+  private List<String> matched(Admin admin, Pattern regex) throws IOException {
+    List<String> names =
+        admin.topics().stream()
+            .filter(topic -> !topic.internal())
+            .map(TopicDescription::name)
+            .filter(name -> regex.matcher(name).matches())
+            .toList();
     if (names.isEmpty() && !follow) {
       throw new IOException("no topic's name matches " + pattern);
     }
     return names;
   }
 
-  private static void checkStart(
-      long offset, Consumer consumer, Collection<TopicPartition> partitions) throws IOException {
-    Map<TopicPartition, Long> starts = consumer.beginningOffsets(partitions);
-    for (Map.Entry<TopicPartition, Long> end : consumer.endOffsets(partitions).entrySet()) {
-      long start = starts.getOrDefault(end.getKey(), 0L);
-      if (offset < start || offset > end.getValue()) {
-        throw StartPoint.outside(offset, end.getKey(), start, end.getValue());
+  private List<TopicPartition> selected(Consumer consumer, List<String> names) {
+    List<TopicPartition> selected = new ArrayList<>();
+    for (String topic : names) {
+      int count = consumer.partitionCount(topic);
+      for (int number :
+          partitions.isEmpty() ? IntStream.range(0, count).boxed().toList() : partitions) {
+        if (number >= count) {
+          throw new IllegalArgumentException(
+              "--partition is %d, %s has 0 … %d".formatted(number, topic, count - 1));
+        }
+        selected.add(new TopicPartition(topic, number));
       }
     }
-  }
-
-  private List<TopicPartition> assigned(String topic, int count) throws IOException {
-    List<TopicPartition> assigned = new ArrayList<>();
-    if (partitions.isEmpty()) {
-      for (int i = 0; i < count; i++) {
-        assigned.add(new TopicPartition(topic, i));
-      }
-    }
-    for (int number : partitions) {
-      if (number >= count) {
-        throw new IOException(
-            "--partition is %d, %s has 0 … %d".formatted(number, topic, count - 1));
-      }
-      assigned.add(new TopicPartition(topic, number));
-    }
-    return assigned;
+    return selected;
   }
 
   private RecordFormat layout() {

@@ -23,7 +23,6 @@ final class DamagePass {
   private final boolean skips;
   private final @Nullable String group;
   private final PrintWriter err;
-  private final Map<TopicPartition, Long> passed = new HashMap<>();
 
   /** What came last that was not good, and was asked for once more. */
   private final Map<TopicPartition, CorruptDataException> doubted = new HashMap<>();
@@ -80,14 +79,6 @@ final class DamagePass {
     }
     err.println(damage.text() + " and left out");
     consumer.seek(damage.partition(), damage.to());
-    passed.put(damage.partition(), damage.to());
-  }
-
-  /** Behind the damage of each partition that was passed over since this was last asked. */
-  Map<TopicPartition, Long> takePassed() {
-    Map<TopicPartition, Long> taken = Map.copyOf(passed);
-    passed.clear();
-    return taken;
   }
 
   private String wayOn(Damage damage) {

@@ -23,10 +23,6 @@ final class Interruption implements AutoCloseable {
     Runtime.getRuntime().addShutdownHook(hook);
   }
 
-  boolean hasCome() {
-    return come;
-  }
-
   private void interrupt() {
     come = true;
     consumer.wakeup();

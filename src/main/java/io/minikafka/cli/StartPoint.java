@@ -2,9 +2,7 @@ package io.minikafka.cli;
 
 import io.minikafka.HeldOffsets;
 import io.minikafka.TopicPartition;
-import io.minikafka.client.Consumer;
 import java.io.IOException;
-import java.util.List;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
@@ -39,21 +37,6 @@ sealed interface StartPoint {
     return new IOException(
         "--from is %d, %s has %s; beginning, end, -N and a time fit every partition"
             .formatted(offset, partition, HeldOffsets.inWords(start, next)));
-  }
-
-  default void seek(Consumer consumer, TopicPartition partition) {
-    switch (this) {
-      case Beginning() -> consumer.seekToBeginning(List.of(partition));
-      case End() -> consumer.seekToEnd(List.of(partition));
-      case Offset(long offset) -> consumer.seek(partition, offset);
-      case Newest(long count) -> {
-        List<TopicPartition> one = List.of(partition);
-        long start = consumer.beginningOffsets(one).getOrDefault(partition, 0L);
-        long end = consumer.endOffsets(one).getOrDefault(partition, 0L);
-        consumer.seek(partition, Math.max(start, end - count));
-      }
-      case Time(long timestampMs) -> consumer.seekToTime(partition, timestampMs);
-    }
   }
 
   /** Reads what stands on the command line. */

@@ -17,7 +17,8 @@ import java.util.function.Function;
  *
  * <p>Any thread. Every call blocks until it is answered, at most {@code requestTimeoutMs} once
  * connected; it throws {@link ServerException} when the server refuses and {@link
- * ConnectionException} when it cannot be reached or does not answer. Read-only calls are retried for {@code outageMs} after a lost connection.
+ * ConnectionException} when it cannot be reached or does not answer. Read-only calls are retried
+ * for {@code outageMs} after a lost connection.
  */
 public final class Admin implements AutoCloseable {
   private final ClientRuntime runtime;
@@ -98,9 +99,11 @@ public final class Admin implements AutoCloseable {
     runtime.close();
   }
 
-  private <T> T read(Function<Dialect, CompletableFuture<T>> request) { return Failures.await(link.retrying(request)); }
+  private <T> T read(Function<Dialect, CompletableFuture<T>> request) {
+    return Failures.await(link.retrying(request));
+  }
 
-private <T> T ask(Function<Dialect, CompletableFuture<T>> question) {
+  private <T> T ask(Function<Dialect, CompletableFuture<T>> question) {
     return Failures.await(link.session().thenCompose(session -> question.apply(session.dialect())));
   }
 }

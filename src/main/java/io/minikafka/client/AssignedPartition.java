@@ -1,7 +1,7 @@
 package io.minikafka.client;
 
-import io.minikafka.PartitionId;
 import io.minikafka.Names;
+import io.minikafka.PartitionId;
 import io.minikafka.TopicPartition;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -22,7 +22,9 @@ final class AssignedPartition {
   private @Nullable TopicInfo topic;
   private StartPoint start;
   private boolean resolved;
-  private boolean doubted; private boolean paused; private boolean offline;
+  private boolean doubted;
+  private boolean paused;
+  private boolean offline;
   private int generation;
   private long position;
   private int epoch;
@@ -66,23 +68,36 @@ final class AssignedPartition {
     return Optional.ofNullable(topic);
   }
 
-  PartitionId id() { return new PartitionId(topic == null ? TopicInfo.NO_ID : topic.id(), partition.partition()); }
+  PartitionId id() {
+    return new PartitionId(topic == null ? TopicInfo.NO_ID : topic.id(), partition.partition());
+  }
 
-/** Empty under protocol version 0, whose topics have no ids and never grow. */
-Optional<LatestStart> latestStart() {
-return start instanceof StartPoint.Committed group && !id().topicId().equals(TopicInfo.NO_ID) ? group.source().latestStart() : Optional.empty();
-}
+  /** Empty under protocol version 0, whose topics have no ids and never grow. */
+  Optional<LatestStart> latestStart() {
+    return start instanceof StartPoint.Committed group && !id().topicId().equals(TopicInfo.NO_ID)
+        ? group.source().latestStart()
+        : Optional.empty();
+  }
 
-boolean isPaused() { return paused; }
+  boolean isPaused() {
+    return paused;
+  }
 
-void setPaused(boolean paused) { this.paused = paused; }
+  void setPaused(boolean paused) {
+    this.paused = paused;
+  }
 
-/** Whether the last offset lookup reported a storage failure. */
-boolean isOffline() { return offline; }
+  /** Whether the last offset lookup reported a storage failure. */
+  boolean isOffline() {
+    return offline;
+  }
 
-void markOffline() { offline = true; }
+  void markOffline() {
+    offline = true;
+  }
 
-void learn(TopicInfo info) { offline = false;
+  void learn(TopicInfo info) {
+    offline = false;
     topic = info;
     doubted = false;
   }

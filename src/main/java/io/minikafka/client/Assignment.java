@@ -85,11 +85,20 @@ final class Assignment {
     fetcher.sought();
   }
 
-void setPaused(Collection<TopicPartition> partitions, boolean paused) {
-for (AssignedPartition state : partitions.stream().map(this::state).toList()) {
-if (state.isPaused() && !paused) { fetcher.resumed(state); }
-state.setPaused(paused);
-}}
+  void setPaused(Collection<TopicPartition> partitions, boolean paused) {
+    for (AssignedPartition state : partitions.stream().map(this::state).toList()) {
+      if (state.isPaused() && !paused) {
+        fetcher.resumed(state);
+      }
+      state.setPaused(paused);
+    }
+  }
 
-Set<TopicPartition> paused() { return Set.copyOf(assigned.values().stream().filter(AssignedPartition::isPaused).map(AssignedPartition::partition).toList()); }
+  Set<TopicPartition> paused() {
+    return Set.copyOf(
+        assigned.values().stream()
+            .filter(AssignedPartition::isPaused)
+            .map(AssignedPartition::partition)
+            .toList());
+  }
 }

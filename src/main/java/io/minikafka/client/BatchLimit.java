@@ -12,11 +12,17 @@ final class BatchLimit {
   private volatile int acceptedBytes = ALWAYS_ACCEPTED_BYTES;
 
   /** The largest batch of several records to build. */
-  int maxBytes() { return maxBytes; }
+  int maxBytes() {
+    return maxBytes;
+  }
 
-  boolean isKnownToFit(int bytes) { return bytes <= acceptedBytes; }
+  boolean isKnownToFit(int bytes) {
+    return bytes <= acceptedBytes;
+  }
 
-  synchronized void accepted(int bytes) { acceptedBytes = Math.max(acceptedBytes, bytes); }
+  synchronized void accepted(int bytes) {
+    acceptedBytes = Math.max(acceptedBytes, bytes);
+  }
 
   /** Halving needs few retries and ends within a factor of two of the real limit. */
   synchronized void rejected(int bytes) {
@@ -25,5 +31,7 @@ final class BatchLimit {
   }
 
   /** Tries full batches again, in case the limit was raised. */
-  synchronized void expire() { maxBytes = Integer.MAX_VALUE; }
+  synchronized void expire() {
+    maxBytes = Integer.MAX_VALUE;
+  }
 }

@@ -231,8 +231,6 @@ final class CommitQueue {
         || why instanceof ServerException refusal && refusal.error() == ErrorCode.MESSAGE_TOO_LARGE;
   }
 
-  
-
   /**
    * Whether, since it was last asked, a commit may have been left on the way: it could overwrite a
    * later one, unless this member's id and grants end.

@@ -1,9 +1,9 @@
 package io.minikafka.client;
 
-import java.util.Optional;
 import io.minikafka.TopicPartition;
 import java.util.Collection;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** Where committed offsets are asked for. Nothing blocks. */
@@ -15,6 +15,6 @@ interface CommittedSource {
   CompletableFuture<Map<TopicPartition, CommittedOffset>> committed(
       Collection<AssignedPartition> partitions);
 
-/** Present under {@link ResetPolicy#LATEST}. */
-Optional<LatestStart> latestStart();
+  /** Present under {@link ResetPolicy#LATEST}. */
+  Optional<LatestStart> latestStart();
 }

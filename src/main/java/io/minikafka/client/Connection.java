@@ -1,8 +1,8 @@
 package io.minikafka.client;
 
-import io.minikafka.protocol.Api;
 import io.minikafka.Timers;
 import io.minikafka.codec.MalformedException;
+import io.minikafka.protocol.Api;
 import io.minikafka.protocol.Call;
 import io.minikafka.protocol.ErrorCode;
 import io.minikafka.protocol.Frames;
@@ -76,9 +76,7 @@ final class Connection {
   /** Written under lock, once. */
   private volatile @Nullable ConnectionException closedBy;
 
-  
-
-/** Written by who greets. */
+  /** Written by who greets. */
   private volatile int maxRequestBytes = Integer.MAX_VALUE;
 
   /**
@@ -296,8 +294,10 @@ final class Connection {
   private boolean readAnswer(InputStream in, ByteBuffer head) throws IOException {
     int read = in.readNBytes(head.array(), 0, ANSWER_HEAD_BYTES);
     // Every request but Hello follows a completed handshake.
-if (correlationIds.get() == 0) { Handshake.check(head, read);  }
-if (read < ANSWER_HEAD_BYTES) {
+    if (correlationIds.get() == 0) {
+      Handshake.check(head, read);
+    }
+    if (read < ANSWER_HEAD_BYTES) {
       throw new EOFException(
           read == 0 ? "the server closed the connection" : "the connection ended inside an answer");
     }

@@ -132,8 +132,7 @@ public final class Consumer implements AutoCloseable {
           }
           if (now == null) {
             subscription =
-                new Subscription(
-                    settings, group, topics, listener, runtime, assignment, doorbell);
+                new Subscription(settings, group, topics, listener, runtime, assignment, doorbell);
           } else if (now.settings().equals(group)) {
             now.resubscribe(topics, listener);
           } else {
@@ -172,24 +171,30 @@ public final class Consumer implements AutoCloseable {
     return user.use(assignment::partitions);
   }
 
-/**
- * Stops {@code poll} from returning records of these partitions until {@link #resume}. Positions
- * and group membership are unaffected; keep polling. A partition that leaves the assignment is no
- * longer paused when it returns.
- *
- * @throws IllegalArgumentException if a partition is not assigned; nothing is paused
- */
-public void pause(Collection<TopicPartition> partitions) { user.run(() -> assignment.setPaused(partitions, true)); }
+  /**
+   * Stops {@code poll} from returning records of these partitions until {@link #resume}. Positions
+   * and group membership are unaffected; keep polling. A partition that leaves the assignment is no
+   * longer paused when it returns.
+   *
+   * @throws IllegalArgumentException if a partition is not assigned; nothing is paused
+   */
+  public void pause(Collection<TopicPartition> partitions) {
+    user.run(() -> assignment.setPaused(partitions, true));
+  }
 
-/**
- * Continues these partitions at their positions. Those that are not paused are ignored.
- *
- * @throws IllegalArgumentException if a partition is not assigned; nothing is resumed
- */
-public void resume(Collection<TopicPartition> partitions) { user.run(() -> assignment.setPaused(partitions, false)); }
+  /**
+   * Continues these partitions at their positions. Those that are not paused are ignored.
+   *
+   * @throws IllegalArgumentException if a partition is not assigned; nothing is resumed
+   */
+  public void resume(Collection<TopicPartition> partitions) {
+    user.run(() -> assignment.setPaused(partitions, false));
+  }
 
-/** The assigned partitions that are paused. */
-public Set<TopicPartition> paused() { return user.use(assignment::paused); }
+  /** The assigned partitions that are paused. */
+  public Set<TopicPartition> paused() {
+    return user.use(assignment::paused);
+  }
 
   /**
    * Commits all positions: everything that {@code poll} returned, also last. Waits until it is on

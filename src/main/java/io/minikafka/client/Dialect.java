@@ -27,9 +27,11 @@ sealed interface Dialect permits Version0, Version1 {
   Optional<String> objection(ProducerBatch batch);
 
   /** Whether {@link #produce} can send {@link ProducerBatch#precedingBytes}. */
-default boolean hasProduceV2() { return false; }
+  default boolean hasProduceV2() {
+    return false;
+  }
 
-Sent<ProduceReceipt> produce(ProducerBatch batch, Durability durability, int timeoutMs);
+  Sent<ProduceReceipt> produce(ProducerBatch batch, Durability durability, int timeoutMs);
 
   /** Answers in the order of the question. */
   CompletableFuture<List<FetchAnswer>> fetch(FetchQuestion question, int timeoutMs);

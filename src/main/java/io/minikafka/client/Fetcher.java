@@ -72,11 +72,13 @@ final class Fetcher {
   }
 
   /** A long poll without the resumed partition would delay its records. */
-void resumed(AssignedPartition state) {
-if (fetch != null && !fetch.answer().isDone() && !fetch.partitions().contains(state)) { abandonFetch(); }
-}
+  void resumed(AssignedPartition state) {
+    if (fetch != null && !fetch.answer().isDone() && !fetch.partitions().contains(state)) {
+      abandonFetch();
+    }
+  }
 
-/** Adds the next records to {@code out}; returns with none at the end of the wait. */
+  /** Adds the next records to {@code out}; returns with none at the end of the wait. */
   void poll(Gate gate, long maxWaitNanos, List<ConsumerRecord> out) {
     long deadlineNanos = timers.nanoTime() + maxWaitNanos;
     while (true) {
@@ -124,10 +126,11 @@ if (fetch != null && !fetch.answer().isDone() && !fetch.partitions().contains(st
       return false;
     }
     if (!assigned.isEmpty() && assigned.stream().allMatch(AssignedPartition::isPaused)) {
-// Keep what was fetched: applications pause everything for back-pressure and resume soon.
-return false; }
-inbox.dropPaused();
-fetch = null;
+      // Keep what was fetched: applications pause everything for back-pressure and resume soon.
+      return false;
+    }
+    inbox.dropPaused();
+    fetch = null;
     if (done.answer().isCompletedExceptionally()) {
       failedToAsk(Failures.of(done.answer().exceptionNow()), done.connection());
       return true;
@@ -136,7 +139,9 @@ fetch = null;
     List<FetchAnswer> answers = done.answer().resultNow();
     for (int i = 0; i < answers.size(); i++) {
       AssignedPartition state = done.partitions().get(i);
-      if (state.generation() == done.generations().get(i) && !state.isPaused() && assigned.contains(state)) {
+      if (state.generation() == done.generations().get(i)
+          && !state.isPaused()
+          && assigned.contains(state)) {
         accept(state, answers.get(i));
       }
     }
@@ -157,17 +162,14 @@ fetch = null;
               new LogTruncatedException(
                   state.partition(), state.fetchOffset(), answer.from(), answer.to()));
       case SHUTTING_DOWN -> holdBack(state);
-case UNKNOWN_TOPIC, NOT_LEADER -> {
+      case UNKNOWN_TOPIC, NOT_LEADER -> {
         if (state.isSeated()) {
           holdBack(state);
         } else {
           state.doubt();
         }
       }
-      default ->
-          fail(
-              state,
-              ServerException.of(answer.error(), state.partition()));
+      default -> fail(state, ServerException.of(answer.error(), state.partition()));
     }
   }
 
@@ -240,8 +242,10 @@ case UNKNOWN_TOPIC, NOT_LEADER -> {
     if (question == null) {
       askForUnknown(session);
     }
-    if (question != null && question.partitions().getFirst().isOffline() && sendFetch(session)) { return true; }
-// A fetch without those that are being looked up would park and keep them waiting.
+    if (question != null && question.partitions().getFirst().isOffline() && sendFetch(session)) {
+      return true;
+    }
+    // A fetch without those that are being looked up would park and keep them waiting.
     return question == null ? sendFetch(session) : takeFindings();
   }
 
@@ -275,12 +279,14 @@ case UNKNOWN_TOPIC, NOT_LEADER -> {
         return false;
       }
       for (AssignedPartition state : asked.partitions()) {
-if (why instanceof ServerException refusal && refusal.isStorageFailureOf(state.partition())) {
-state.markOffline();
-inbox.addFailure(state, why);
-return true;
-}}
-failedToAsk(why, asked.connection());
+        if (why instanceof ServerException refusal
+            && refusal.isStorageFailureOf(state.partition())) {
+          state.markOffline();
+          inbox.addFailure(state, why);
+          return true;
+        }
+      }
+      failedToAsk(why, asked.connection());
     } else {
       failing = false;
       lookup.resolve(asked.partitions(), asked.answer().resultNow());
@@ -305,8 +311,10 @@ failedToAsk(why, asked.connection());
       return;
     }
     // One offline partition fails a whole lookup, so the others go first.
-if (!unknown.stream().allMatch(AssignedPartition::isOffline)) { unknown.removeIf(AssignedPartition::isOffline); }
-CompletableFuture<OffsetLookup.Findings> answer = lookup.ask(unknown);
+    if (!unknown.stream().allMatch(AssignedPartition::isOffline)) {
+      unknown.removeIf(AssignedPartition::isOffline);
+    }
+    CompletableFuture<OffsetLookup.Findings> answer = lookup.ask(unknown);
     question = new Asked<>(answer, session.connection(), unknown, List.of());
     answer.whenComplete((found, thrown) -> doorbell.ring());
   }
@@ -325,7 +333,8 @@ CompletableFuture<OffsetLookup.Findings> answer = lookup.ask(unknown);
       boolean readable =
           state.isResolved()
               && !state.isDoubted()
-              && !state.isPaused() && !inbox.hasFailed(state)
+              && !state.isPaused()
+              && !inbox.hasFailed(state)
               && !state.isHeldBack(timers.nanoTime());
       if (topic != null && readable) {
         parts.add(
@@ -362,11 +371,13 @@ CompletableFuture<OffsetLookup.Findings> answer = lookup.ask(unknown);
   /** Lost connections and transient errors are retried for a while; the rest is thrown at once. */
   private void failedToAsk(MinikafkaException why, Connection connection) {
     if (why instanceof ConnectionException lost) {
-// After an answer that made no sense nothing on this connection can be trusted.
-connection.close(lost);
-} else if (why instanceof ServerException refusal && refusal.isTransient()) {
-assigned.forEach(this::holdBack);
-} else { throw why; }
+      // After an answer that made no sense nothing on this connection can be trusted.
+      connection.close(lost);
+    } else if (why instanceof ServerException refusal && refusal.isTransient()) {
+      assigned.forEach(this::holdBack);
+    } else {
+      throw why;
+    }
     long nowNanos = timers.nanoTime();
     if (!failing) {
       failing = true;

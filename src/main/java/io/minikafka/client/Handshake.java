@@ -1,9 +1,9 @@
 package io.minikafka.client;
 
-import java.nio.charset.StandardCharsets;
-import java.nio.ByteBuffer;
 import io.minikafka.protocol.Frames;
 import java.net.ProtocolException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 
 /** Recognizes other kinds of servers by their response to Hello. */
 final class Handshake {
@@ -21,7 +21,7 @@ final class Handshake {
     if (hasId && head.getInt(Frames.LENGTH_BYTES) == CORRELATION_ID) {
       return;
     }
-    String start = new String(head.array(), 0, length, StandardCharsets.ISO_8859_1);
+    String start = StandardCharsets.ISO_8859_1.decode(head.slice(0, length)).toString();
     if (start.startsWith("HTTP/") || start.startsWith("<")) {
       throw new ProtocolException("it speaks HTTP");
     } else if (start.startsWith("SSH-")) {

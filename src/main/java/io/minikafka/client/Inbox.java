@@ -1,9 +1,9 @@
 package io.minikafka.client;
 
-import java.util.Iterator;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Iterator;
 import java.util.List;
 
 /**
@@ -28,10 +28,15 @@ final class Inbox {
   }
 
   /** Whether there are no records to return now. */
-boolean isEmpty() { return parts.stream().allMatch(part -> part.state().isPaused()); }
+  boolean isEmpty() {
+    return parts.stream().allMatch(part -> part.state().isPaused());
+  }
 
-/** Releases the previous response, of which only records of paused partitions are left. */
-void dropPaused() { parts.forEach(FetchedPart::giveBack); parts.clear(); }
+  /** Releases the previous response, of which only records of paused partitions are left. */
+  void dropPaused() {
+    parts.forEach(FetchedPart::giveBack);
+    parts.clear();
+  }
 
   /** To be called when the partition's generation is the one that failed. */
   void addFailure(AssignedPartition state, MinikafkaException why) {
@@ -55,7 +60,7 @@ void dropPaused() { parts.forEach(FetchedPart::giveBack); parts.clear(); }
         return;
       }
       // A paused partition fails again when it is fetched again.
-if (failure.generation() == failure.state().generation() && !failure.state().isPaused()) {
+      if (failure.generation() == failure.state().generation() && !failure.state().isPaused()) {
         throw failure.why();
       }
     }
@@ -84,11 +89,16 @@ if (failure.generation() == failure.state().generation() && !failure.state().isP
 
   private boolean drainTo(List<ConsumerRecord> out, int max, List<FetchedPart> drained) {
     Iterator<FetchedPart> rest = parts.iterator();
-while (out.size() < max && rest.hasNext()) {
-FetchedPart part = rest.next();
-if (part.isStale()) { rest.remove(); continue; }
-if (part.state().isPaused()) { continue; }
-drained.add(part);
+    while (out.size() < max && rest.hasNext()) {
+      FetchedPart part = rest.next();
+      if (part.isStale()) {
+        rest.remove();
+        continue;
+      }
+      if (part.state().isPaused()) {
+        continue;
+      }
+      drained.add(part);
       try {
         if (part.drainTo(out, max)) {
           rest.remove();

@@ -1,15 +1,16 @@
 package io.minikafka.client;
 
-import io.minikafka.protocol.OffsetFetch;
-import io.minikafka.protocol.ListOffsets;
-import java.util.UUID;
-import java.util.Map;
-import java.util.HashMap;
-import java.util.concurrent.CompletableFuture;
 import io.minikafka.PartitionId;
+import io.minikafka.protocol.ListOffsets;
+import io.minikafka.protocol.OffsetFetch;
+import java.util.HashMap;
 import java.util.List;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.Map;
 import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+
 /**
  * Where a member with {@link ResetPolicy#LATEST} starts in a partition without a committed offset.
  * The policy is meant to skip what was written before the group began. Starting at the end of a
@@ -18,7 +19,9 @@ import java.util.Set;
  * <p>Thread-safe.
  */
 final class LatestStart {
-  /** Partitions from {@code first} on are newer than the group and start at this ListOffsets query. */
+  /**
+   * Partitions from {@code first} on are newer than the group and start at this ListOffsets query.
+   */
   private record Added(int first, long query) {}
 
   private static final Added NEW_TOPIC = new Added(0, ListOffsets.START);
@@ -37,12 +40,18 @@ final class LatestStart {
    * Records the state of a new subscription. This precedes the join, so that the first commits of
    * members that start together are not mistaken for an earlier run.
    */
-  CompletableFuture<List<TopicInfo>> subscribe(Session session, List<TopicInfo> existing, boolean pattern) {
+  CompletableFuture<List<TopicInfo>> subscribe(
+      Session session, List<TopicInfo> existing, boolean pattern) {
     OffsetFetch.Request all = new OffsetFetch.Request(group.group(), List.of());
-    return session.connection().call(OffsetFetch.V1, all, timeoutMs).answer().thenApply(response -> {
-      learn(existing, response.answers(), pattern);
-      return existing;
-    });
+    return session
+        .connection()
+        .call(OffsetFetch.V1, all, timeoutMs)
+        .answer()
+        .thenApply(
+            response -> {
+              learn(existing, response.answers(), pattern);
+              return existing;
+            });
   }
 
   private void learn(List<TopicInfo> existing, List<OffsetFetch.Answer> commits, boolean pattern) {
@@ -63,7 +72,8 @@ final class LatestStart {
     for (TopicInfo topic : existing) {
       boolean resumed = pattern ? !known.isEmpty() : known.containsKey(topic.id());
       int first = resumed ? known.getOrDefault(topic.id(), 0) : topic.partitions();
-      topics.putIfAbsent(topic.id(), new Added(first, first < topic.partitions() ? query : ListOffsets.START));
+      topics.putIfAbsent(
+          topic.id(), new Added(first, first < topic.partitions() ? query : ListOffsets.START));
     }
   }
 

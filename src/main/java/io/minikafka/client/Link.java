@@ -1,18 +1,18 @@
 package io.minikafka.client;
 
-import java.util.function.Function;
-import java.util.OptionalLong;
 import io.minikafka.protocol.Api;
-import java.net.ProtocolException;
 import io.minikafka.protocol.ErrorCode;
 import io.minikafka.protocol.Hello;
 import java.io.IOException;
+import java.net.ProtocolException;
 import java.net.UnknownHostException;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 final class Link implements AutoCloseable {
   private static final int RETRY_MS = 200;
 
-// Constant after construction.
+  // Constant after construction.
   private final ClientSettings settings;
   private final ClientRuntime runtime;
   private final ReentrantLock lock = new ReentrantLock();
@@ -48,7 +48,7 @@ final class Link implements AutoCloseable {
 
   private volatile boolean everConnected;
 
-Link(ClientSettings settings, ClientRuntime runtime) {
+  Link(ClientSettings settings, ClientRuntime runtime) {
     this.settings = settings;
     this.runtime = runtime;
     this.backoff = new Backoff(settings.backoffMs(), settings.maxBackoffMs());
@@ -116,27 +116,42 @@ Link(ClientSettings settings, ClientRuntime runtime) {
   }
 
   /**
- * Sends a request that is safe to repeat. It is repeated after a lost connection, or while the
- * broker starts or stops, until {@code outageMs} after its first failure.
- */
-<T> CompletableFuture<T> retrying(Function<Dialect, CompletableFuture<T>> request) {
-  return retrying(request, OptionalLong.empty());
-}
+   * Sends a request that is safe to repeat. It is repeated after a lost connection, or while the
+   * broker starts or stops, until {@code outageMs} after its first failure.
+   */
+  <T> CompletableFuture<T> retrying(Function<Dialect, CompletableFuture<T>> request) {
+    return retrying(request, OptionalLong.empty());
+  }
 
-private <T> CompletableFuture<T> retrying(Function<Dialect, CompletableFuture<T>> request, OptionalLong failingSinceNanos) {
-  return session().thenCompose(session -> request.apply(session.dialect()).exceptionallyCompose(thrown -> {
-    long nowNanos = runtime.timers().nanoTime();
-    long sinceNanos = failingSinceNanos.orElse(nowNanos);
-    boolean retriable = Failures.of(thrown) instanceof ServerException refusal ? refusal.isTransient() : !session.connection().isOpen();
-    if (!retriable || nowNanos - sinceNanos >= settings.outageMs() * 1_000_000L) {
-      return CompletableFuture.failedFuture(thrown);
-    }
-    // Not the client's timers: closing cancels those, and the caller would wait forever.
-    return new CompletableFuture<OptionalLong>().completeOnTimeout(OptionalLong.of(sinceNanos), RETRY_MS, TimeUnit.MILLISECONDS).thenCompose(since -> retrying(request, since));
-  }));
-}
+  private <T> CompletableFuture<T> retrying(
+      Function<Dialect, CompletableFuture<T>> request, OptionalLong failingSinceNanos) {
+    return session()
+        .thenCompose(
+            session ->
+                request
+                    .apply(session.dialect())
+                    .exceptionallyCompose(
+                        thrown -> {
+                          long nowNanos = runtime.timers().nanoTime();
+                          long sinceNanos = failingSinceNanos.orElse(nowNanos);
+                          boolean retriable =
+                              Failures.of(thrown) instanceof ServerException refusal
+                                  ? refusal.isTransient()
+                                  : !session.connection().isOpen();
+                          if (!retriable
+                              || nowNanos - sinceNanos >= settings.outageMs() * 1_000_000L) {
+                            return CompletableFuture.failedFuture(thrown);
+                          }
+                          // Not the client's timers: closing cancels those, and the caller would
+                          // wait forever.
+                          return new CompletableFuture<OptionalLong>()
+                              .completeOnTimeout(
+                                  OptionalLong.of(sinceNanos), RETRY_MS, TimeUnit.MILLISECONDS)
+                              .thenCompose(since -> retrying(request, since));
+                        }));
+  }
 
-private void failHurried(ConnectionException why) {
+  private void failHurried(ConnectionException why) {
     CompletableFuture<Session> asked;
     lock.lock();
     try {
@@ -250,7 +265,8 @@ private void failHurried(ConnectionException why) {
       if (!closed && session.connection().isOpen()) {
         pending = null;
         hurried = null;
-        current = session; everConnected = true;
+        current = session;
+        everConnected = true;
         currentSinceNanos = runtime.timers().nanoTime();
         return true;
       }
@@ -346,16 +362,22 @@ private void failHurried(ConnectionException why) {
       return Attempt.failed("%s refused the greeting: %s".formatted(settings.server(), e), e);
     } catch (MinikafkaException e) {
       if (e.getCause() instanceof ProtocolException other) {
-  String message = "%s is not a minikafka data port: %s".formatted(settings.server(), other.getMessage());
-  // At an address that has worked, this can be a proxy whose broker is restarting.
-  return new Attempt(null, new ConnectionException(message, other), !everConnected);
-}
-String hint = everConnected ? "" : "; the handshake failed, so this may be another kind of server, such as Kafka";
-return Attempt.failed(e.getMessage() + hint, e); } }
+        String message =
+            "%s is not a minikafka data port: %s".formatted(settings.server(), other.getMessage());
+        // At an address that has worked, this can be a proxy whose broker is restarting.
+        return new Attempt(null, new ConnectionException(message, other), !everConnected);
+      }
+      String hint =
+          everConnected
+              ? ""
+              : "; the handshake failed, so this may be another kind of server, such as Kafka";
+      return Attempt.failed(e.getMessage() + hint, e);
+    }
+  }
 
-private static boolean hasProduceV2(Hello.Response hello) {
-  return hello.apis().stream().anyMatch(api -> api.api() == Api.PRODUCE.code() && api.max() >= 2);
-}
+  private static boolean hasProduceV2(Hello.Response hello) {
+    return hello.apis().stream().anyMatch(api -> api.api() == Api.PRODUCE.code() && api.max() >= 2);
+  }
 
   private static String version() {
     String version = Link.class.getPackage().getImplementationVersion();

@@ -104,7 +104,9 @@ final class OffsetLookup {
     for (AssignedPartition state : resuming) {
       if (!committed.containsKey(state.partition()) && reset != ResetPolicy.FAIL) {
         long query = reset == ResetPolicy.EARLIEST ? ListOffsets.START : ListOffsets.HIGH_WATERMARK;
-        queries.put(state.partition(), state.latestStart().map(start -> start.query(state.id())).orElse(query));
+        queries.put(
+            state.partition(),
+            state.latestStart().map(start -> start.query(state.id())).orElse(query));
       }
     }
   }
@@ -142,7 +144,8 @@ final class OffsetLookup {
     if (committed != null) {
       state.resolveCommitted(committed);
     } else if (offset != null) {
-      state.resolve(state.latestStart().map(start -> start.firstPosition(state.id(), offset)).orElse(offset));
+      state.resolve(
+          state.latestStart().map(start -> start.firstPosition(state.id(), offset)).orElse(offset));
     } else if (state.start() instanceof StartPoint.Committed start) {
       throw new IllegalStateException(
           "group %s has committed nothing of %s: seek, or choose a reset policy"

@@ -1,10 +1,10 @@
 package io.minikafka.client;
 
-import io.minikafka.record.BatchMarker;
 import io.minikafka.Timers;
 import io.minikafka.TopicPartition;
 import io.minikafka.protocol.ErrorCode;
 import io.minikafka.record.BatchBuilder;
+import io.minikafka.record.BatchMarker;
 import io.minikafka.record.Header;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  * #answered}); callbacks run in batch order without the lock, one thread at a time ({@link
  * #deliver}). What may be sent twice never is: only a batch of which no byte can have left goes
  * back to the sealed ones when a connection ends, and only if none before it has an unknown
- * outcome; else it and all behind it fail. A batch rejected as too large was not written, so it goes back too and is split.
+ * outcome; else it and all behind it fail. A batch rejected as too large was not written, so it
+ * goes back too and is split.
  *
  * <p>Any thread. Nothing blocks but callbacks.
  */
@@ -67,7 +68,8 @@ final class PartitionQueue {
 
   // Constant after construction.
   private final Owner owner;
-  private final TopicPartition partition; private final BatchLimit limit;
+  private final TopicPartition partition;
+  private final BatchLimit limit;
   private final ReentrantLock lock = new ReentrantLock();
 
   // Guarded by lock.
@@ -81,7 +83,8 @@ final class PartitionQueue {
   private boolean delivering;
   private @Nullable ProducerBatch newest;
 
-  PartitionQueue(Owner owner, TopicPartition partition, BatchLimit limit) { this.limit = limit;
+  PartitionQueue(Owner owner, TopicPartition partition, BatchLimit limit) {
+    this.limit = limit;
     this.owner = owner;
     this.partition = partition;
   }
@@ -109,11 +112,11 @@ final class PartitionQueue {
       if (owner.hasEnded()) {
         return false;
       }
-      int batchBytes = Math.min(owner.settings().batchBytes(), limit.maxBytes() - BatchMarker.BYTES);
-ProducerBatch batch = open;
+      int batchBytes =
+          Math.min(owner.settings().batchBytes(), limit.maxBytes() - BatchMarker.BYTES);
+      ProducerBatch batch = open;
       if (batch != null
-          && (!batch.topic().equals(topic)
-              || batch.entriesBytes() + bytes > batchBytes)) {
+          && (!batch.topic().equals(topic) || batch.entriesBytes() + bytes > batchBytes)) {
         seal();
         batch = null;
       }
@@ -218,21 +221,23 @@ ProducerBatch batch = open;
   }
 
   /** Makes the first sealed batch fit the limit; false if it must wait for those in flight. */
-private boolean prepareFirst(Dialect dialect) {
-ProducerBatch batch = sealed.element();
-if (!batch.isSettled() && batch.count() > 1 && batch.wireBytes() > limit.maxBytes()) {
-List<ProducerBatch> parts = batch.split(limit.maxBytes());
-sealed.remove();
-parts.reversed().forEach(sealed::addFirst);
-batch = parts.getFirst();
-}
-int preceding = underWay.retriableBytes();
-batch.precedingBytes(dialect.hasProduceV2() ? preceding : 0);
-// An older broker would append a small batch after rejecting a larger one.
-return dialect.hasProduceV2() || batch.wireBytes() >= preceding || limit.isKnownToFit(preceding);
-}
+  private boolean prepareFirst(Dialect dialect) {
+    ProducerBatch batch = sealed.element();
+    if (!batch.isSettled() && batch.count() > 1 && batch.wireBytes() > limit.maxBytes()) {
+      List<ProducerBatch> parts = batch.split(limit.maxBytes());
+      sealed.remove();
+      parts.reversed().forEach(sealed::addFirst);
+      batch = parts.getFirst();
+    }
+    int preceding = underWay.retriableBytes();
+    batch.precedingBytes(dialect.hasProduceV2() ? preceding : 0);
+    // An older broker would append a small batch after rejecting a larger one.
+    return dialect.hasProduceV2()
+        || batch.wireBytes() >= preceding
+        || limit.isKnownToFit(preceding);
+  }
 
-/** Null if it failed, and the batch with it: there was no memory for the request, say. */
+  /** Null if it failed, and the batch with it: there was no memory for the request, say. */
   private @Nullable Sent<ProduceReceipt> send(ProducerBatch batch, Session session) {
     ProducerSettings settings = owner.settings();
     try {
@@ -339,20 +344,22 @@ return dialect.hasProduceV2() || batch.wireBytes() >= preceding || limit.isKnown
       }
       if (receipt != null) {
         limit.accepted(batch.wireBytes());
-underWay.acknowledged(batch, receipt);
+        underWay.acknowledged(batch, receipt);
       } else if (thrown != null && Failures.of(thrown) instanceof ServerException refusal) {
         if (refusal.error() == ErrorCode.UNKNOWN_TOPIC || refusal.error() == ErrorCode.NOT_LEADER) {
           owner.stale(batch.topic());
         }
         if (refusal.error() == ErrorCode.MESSAGE_TOO_LARGE && batch.retriableBytes() > 0) {
-limit.rejected(batch.retriableBytes());
-underWay.tooLarge(batch, refusal);
-} else { underWay.refused(batch, refusal).ifPresent(this::failBehind); }
+          limit.rejected(batch.retriableBytes());
+          underWay.tooLarge(batch, refusal);
+        } else {
+          underWay.refused(batch, refusal).ifPresent(this::failBehind);
+        }
       } else {
         connectionEnded(
             thrown == null ? new ConnectionException("no answer", null) : Failures.of(thrown));
       }
-underWay.takeRetries().reversed().forEach(sealed::addFirst);
+      underWay.takeRetries().reversed().forEach(sealed::addFirst);
       if (hasNothingToWaitFor()) {
         seal();
       }

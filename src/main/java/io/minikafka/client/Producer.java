@@ -32,14 +32,16 @@ import org.jspecify.annotations.Nullable;
  * <p><b>What an acknowledgement means.</b> The record is in the log, at that offset, as durable as
  * the {@link Ack} says.
  *
- * <p><b>Failures.</b> Nothing is ever written twice. A batch over the topic's {@code max.message.bytes} is split and resent in order, and later batches are built smaller. Any other batch the server refuses fails alone with a
- * {@link ServerException}; batches behind it may have been written, so the order is that of the
- * records that were acknowledged. When a batch was sent and its outcome is unknown (connection
- * lost, time run out) it fails with {@link UnknownOutcomeException}, and so does every later batch
- * of that partition that was sent; those not yet sent fail with {@link NotSentException}. All of
- * them fail in order, so an application that wants to send them again can do so in order. While
- * nothing of a partition is in flight a lost connection costs it nothing: what waits is sent after
- * reconnecting, for at most {@code outageMs}.
+ * <p><b>Failures.</b> Nothing is ever written twice. A batch over the topic's {@code
+ * max.message.bytes} is split and resent in order, and later batches are built smaller. Any other
+ * batch the server refuses fails alone with a {@link ServerException}; batches behind it may have
+ * been written, so the order is that of the records that were acknowledged. When a batch was sent
+ * and its outcome is unknown (connection lost, time run out) it fails with {@link
+ * UnknownOutcomeException}, and so does every later batch of that partition that was sent; those
+ * not yet sent fail with {@link NotSentException}. All of them fail in order, so an application
+ * that wants to send them again can do so in order. While nothing of a partition is in flight a
+ * lost connection costs it nothing: what waits is sent after reconnecting, for at most {@code
+ * outageMs}.
  *
  * <p><b>Bounds.</b> {@code maxBufferedBytes} of records; {@code maxInFlight} batches a partition.
  */

@@ -1,12 +1,12 @@
 package io.minikafka.client;
 
-import io.minikafka.record.BatchMarker;
-import java.util.ArrayList;
 import io.minikafka.TopicPartition;
 import io.minikafka.record.BatchBuilder;
+import io.minikafka.record.BatchMarker;
 import io.minikafka.record.Entry;
 import io.minikafka.record.Header;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -26,12 +26,15 @@ final class ProducerBatch {
   // Constant after construction.
   private final TopicInfo topic;
   private final TopicPartition partition;
-  
+
   private final CompletableFuture<Void> delivered = new CompletableFuture<>();
 
   // Guarded by the queue's lock until the batch is settled; then the deliverer's alone.
   private @Nullable SendCallback[] callbacks;
-  private BatchBuilder builder; private long bytes; private int precedingBytes; private @Nullable ServerException tooLarge;
+  private BatchBuilder builder;
+  private long bytes;
+  private int precedingBytes;
+  private @Nullable ServerException tooLarge;
   private boolean needsVersion1;
   private @Nullable Sent<ProduceReceipt> sent;
   private @Nullable UnknownOutcomeException behind;
@@ -66,48 +69,62 @@ final class ProducerBatch {
   }
 
   /** The size that {@code max.message.bytes} limits. */
-int wireBytes() { return BatchMarker.BYTES + entriesBytes(); }
+  int wireBytes() {
+    return BatchMarker.BYTES + entriesBytes();
+  }
 
-/** The largest {@link #retriableBytes} that was in flight when this batch was sent. */
-int precedingBytes() { return precedingBytes; }
+  /** The largest {@link #retriableBytes} that was in flight when this batch was sent. */
+  int precedingBytes() {
+    return precedingBytes;
+  }
 
-void precedingBytes(int largest) { precedingBytes = largest; }
+  void precedingBytes(int largest) {
+    precedingBytes = largest;
+  }
 
-/** The size that the broker checks; 0 if a rejection is final, because one record is too large. */
-int retriableBytes() { return count() > 1 || precedingBytes > wireBytes() ? Math.max(precedingBytes, wireBytes()) : 0; }
+  /**
+   * The size that the broker checks; 0 if a rejection is final, because one record is too large.
+   */
+  int retriableBytes() {
+    return count() > 1 || precedingBytes > wireBytes() ? Math.max(precedingBytes, wireBytes()) : 0;
+  }
 
-/** The rejection after which this batch awaits a retry; null if it does not. */
-@Nullable ServerException tooLarge() { return tooLarge; }
+  /** The rejection after which this batch awaits a retry; null if it does not. */
+  @Nullable ServerException tooLarge() {
+    return tooLarge;
+  }
 
-void tooLarge(@Nullable ServerException rejection) { tooLarge = rejection; }
+  void tooLarge(@Nullable ServerException rejection) {
+    tooLarge = rejection;
+  }
 
-/**
- * Divides the records into batches of at most {@code maxBytes}, or of one record. This batch becomes
- * the last of them, so that a flush that waits for it waits for all.
- */
-List<ProducerBatch> split(int maxBytes) {
-List<ProducerBatch> parts = new ArrayList<>();
-ByteBuffer entries = builder.version0();
-int at = entries.position();
-for (int first = 0; first < count(); first += parts.getLast().count()) {
-ProducerBatch part = new ProducerBatch(topic, partition, new BatchBuilder(0), 0);
-do {
-part.builder.appendEntry(entries, at);
-at += Entry.bytes(entries, at);
-} while (at < entries.limit() && part.wireBytes() + Entry.bytes(entries, at) <= maxBytes);
-part.callbacks = Arrays.copyOfRange(callbacks, first, first + part.count());
-part.bytes = part.entriesBytes();
-part.needsVersion1 = needsVersion1;
-parts.add(part);
-}
-ProducerBatch last = parts.set(parts.size() - 1, this);
-builder = last.builder;
-callbacks = last.callbacks;
-bytes = last.bytes;
-return parts;
-}
+  /**
+   * Divides the records into batches of at most {@code maxBytes}, or of one record. This batch
+   * becomes the last of them, so that a flush that waits for it waits for all.
+   */
+  List<ProducerBatch> split(int maxBytes) {
+    List<ProducerBatch> parts = new ArrayList<>();
+    ByteBuffer entries = builder.version0();
+    int at = entries.position();
+    for (int first = 0; first < count(); first += parts.getLast().count()) {
+      ProducerBatch part = new ProducerBatch(topic, partition, new BatchBuilder(0), 0);
+      do {
+        part.builder.appendEntry(entries, at);
+        at += Entry.bytes(entries, at);
+      } while (at < entries.limit() && part.wireBytes() + Entry.bytes(entries, at) <= maxBytes);
+      part.callbacks = Arrays.copyOfRange(callbacks, first, first + part.count());
+      part.bytes = part.entriesBytes();
+      part.needsVersion1 = needsVersion1;
+      parts.add(part);
+    }
+    ProducerBatch last = parts.set(parts.size() - 1, this);
+    builder = last.builder;
+    callbacks = last.callbacks;
+    bytes = last.bytes;
+    return parts;
+  }
 
-/** Bytes taken from the budget for its records. */
+  /** Bytes taken from the budget for its records. */
   long bytes() {
     return bytes;
   }
@@ -167,9 +184,11 @@ return parts;
     return receipt != null || failure != null;
   }
 
-  boolean mayBeWritten() { return receipt != null || failure instanceof UnknownOutcomeException; }
+  boolean mayBeWritten() {
+    return receipt != null || failure instanceof UnknownOutcomeException;
+  }
 
-void settle(ProduceReceipt answer) {
+  void settle(ProduceReceipt answer) {
     receipt = answer;
   }
 

@@ -8,7 +8,10 @@ package io.minikafka.client;
 public enum ResetPolicy {
   /** At the first record there is: nothing that can still be read is missed. */
   EARLIEST,
-  /** At the next record to be written: what is there is skipped. In a group, partitions and matching topics that were added after the group began are not skipped. */
+  /**
+   * At the next record to be written: what is there is skipped. In a group, partitions and matching
+   * topics that were added after the group began are not skipped.
+   */
   LATEST,
   /** Nowhere: {@link OffsetOutOfRangeException}, and the application decides. */
   FAIL

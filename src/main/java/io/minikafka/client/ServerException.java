@@ -1,31 +1,44 @@
 package io.minikafka.client;
 
 import io.minikafka.TopicPartition;
-import org.jspecify.annotations.Nullable;
 import io.minikafka.protocol.ErrorCode;
+import org.jspecify.annotations.Nullable;
 
 /** The server understood and refused. What was asked has not been done. */
 public final class ServerException extends MinikafkaException {
   private static final long serialVersionUID = 1;
-  private final ErrorCode error; private final transient @Nullable TopicPartition partition;
+  private final ErrorCode error;
+  private final transient @Nullable TopicPartition partition;
 
-  ServerException(ErrorCode error, String message) { this(error, message, null); }
+  ServerException(ErrorCode error, String message) {
+    this(error, message, null);
+  }
 
-private ServerException(ErrorCode error, String message, @Nullable TopicPartition partition) {
-super(message, null); this.error = error; this.partition = partition; }
+  private ServerException(ErrorCode error, String message, @Nullable TopicPartition partition) {
+    super(message, null);
+    this.error = error;
+    this.partition = partition;
+  }
 
-/** The error of one partition in a response. */
-static ServerException of(ErrorCode error, TopicPartition partition) {
-String problem = error == ErrorCode.STORAGE_FAILED ? "is offline: its storage failed; see the broker log" : "cannot be read";
-return new ServerException(error, "%s: %s %s".formatted(error, partition, problem), partition);
-}
+  /** The error of one partition in a response. */
+  static ServerException of(ErrorCode error, TopicPartition partition) {
+    String problem =
+        error == ErrorCode.STORAGE_FAILED
+            ? "is offline: its storage failed; see the broker log"
+            : "cannot be read";
+    return new ServerException(error, "%s: %s %s".formatted(error, partition, problem), partition);
+  }
 
-boolean isStorageFailureOf(TopicPartition candidate) { return error == ErrorCode.STORAGE_FAILED && candidate.equals(partition); }
+  boolean isStorageFailureOf(TopicPartition candidate) {
+    return error == ErrorCode.STORAGE_FAILED && candidate.equals(partition);
+  }
 
-/** Whether the same request is likely to succeed shortly. */
-boolean isTransient() {
-return error == ErrorCode.NOT_LEADER || error == ErrorCode.THROTTLED || error == ErrorCode.SHUTTING_DOWN;
-}
+  /** Whether the same request is likely to succeed shortly. */
+  boolean isTransient() {
+    return error == ErrorCode.NOT_LEADER
+        || error == ErrorCode.THROTTLED
+        || error == ErrorCode.SHUTTING_DOWN;
+  }
 
   public ErrorCode error() {
     return error;

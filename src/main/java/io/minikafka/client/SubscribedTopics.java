@@ -1,6 +1,5 @@
 package io.minikafka.client;
 
-import org.jspecify.annotations.Nullable;
 import io.minikafka.Timers;
 import io.minikafka.protocol.ErrorCode;
 import java.util.ArrayList;
@@ -13,6 +12,7 @@ import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Which topics a member subscribes to, and what they are called: groups of version 1 speak of ids.
@@ -26,7 +26,8 @@ final class SubscribedTopics {
 
   private final Timers timers;
   private final long refreshNanos;
-  private final Doorbell bell; private final @Nullable LatestStart latest;
+  private final Doorbell bell;
+  private final @Nullable LatestStart latest;
   private volatile Wanted wanted;
 
   // The heartbeat thread's alone.
@@ -50,7 +51,9 @@ final class SubscribedTopics {
   /**
    * @param bell rung when something else is wanted
    */
-  SubscribedTopics(Timers timers, int refreshMs, Wanted wanted, @Nullable LatestStart latest, Doorbell bell) { this.latest = latest;
+  SubscribedTopics(
+      Timers timers, int refreshMs, Wanted wanted, @Nullable LatestStart latest, Doorbell bell) {
+    this.latest = latest;
     this.timers = timers;
     this.bell = bell;
     this.refreshNanos = refreshMs * 1_000_000L;
@@ -96,13 +99,15 @@ final class SubscribedTopics {
     unknownId = false;
     asked = wanted;
     LatestStart start = latest;
-if (start == null || asked.equals(known) || session.dialect().version() == 0) { return describe(session); }
-boolean pattern = asked instanceof Wanted.Matching;
-return describe(session).thenCompose(infos -> start.subscribe(session, infos, pattern));
-}
+    if (start == null || asked.equals(known) || session.dialect().version() == 0) {
+      return describe(session);
+    }
+    boolean pattern = asked instanceof Wanted.Matching;
+    return describe(session).thenCompose(infos -> start.subscribe(session, infos, pattern));
+  }
 
-private CompletableFuture<List<TopicInfo>> describe(Session session) {
-return switch (asked) {
+  private CompletableFuture<List<TopicInfo>> describe(Session session) {
+    return switch (asked) {
       case Wanted.Named named -> described(session, named.topics());
       case Wanted.Matching matching ->
           session

@@ -1,6 +1,5 @@
 package io.minikafka.client;
 
-import java.util.Optional;
 import io.minikafka.Timers;
 import io.minikafka.TopicPartition;
 import java.util.ArrayList;
@@ -9,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -37,11 +37,13 @@ final class Subscription implements Gate, CommittedSource {
   private final Ownership ownership;
   private final SubscribedTopics topics;
   private final Membership membership;
-  private final Commits commits; private final @Nullable LatestStart latest;
+  private final Commits commits;
+  private final @Nullable LatestStart latest;
 
   // The using thread's alone.
   private RebalanceListener listener;
-  private long autoCommittedNanos; private boolean ending;
+  private long autoCommittedNanos;
+  private boolean ending;
   private @Nullable MinikafkaException autoCommitFailure;
 
   Subscription(
@@ -53,7 +55,11 @@ final class Subscription implements Gate, CommittedSource {
       Assignment assignment,
       Doorbell doorbell) {
     ClientSettings client = consumer.client();
-this.settings = settings; this.latest = consumer.reset() == ResetPolicy.LATEST ? new LatestStart(settings, client.requestTimeoutMs()) : null;
+    this.settings = settings;
+    this.latest =
+        consumer.reset() == ResetPolicy.LATEST
+            ? new LatestStart(settings, client.requestTimeoutMs())
+            : null;
     this.timers = runtime.timers();
     this.assignment = assignment;
     this.doorbell = doorbell;
@@ -102,9 +108,7 @@ this.settings = settings; this.latest = consumer.reset() == ResetPolicy.LATEST ?
   public CompletableFuture<Map<TopicPartition, CommittedOffset>> committed(
       Collection<AssignedPartition> partitions) {
     Map<TopicPartition, UUID> ids = new LinkedHashMap<>();
-    partitions.forEach(
-        state ->
-            ids.put(state.partition(), state.id().topicId()));
+    partitions.forEach(state -> ids.put(state.partition(), state.id().topicId()));
     return committed(ids);
   }
 
@@ -113,9 +117,13 @@ this.settings = settings; this.latest = consumer.reset() == ResetPolicy.LATEST ?
    */
   CompletableFuture<Map<TopicPartition, CommittedOffset>> committed(
       Map<TopicPartition, UUID> partitions) {
-    return link.retrying(dialect -> dialect.groups().committed(settings.group(), partitions)); }
+    return link.retrying(dialect -> dialect.groups().committed(settings.group(), partitions));
+  }
 
-@Override public Optional<LatestStart> latestStart() { return Optional.ofNullable(latest); }
+  @Override
+  public Optional<LatestStart> latestStart() {
+    return Optional.ofNullable(latest);
+  }
 
   /** A poll begins: all that earlier ones returned is done with. */
   void pollBegan() {
@@ -149,8 +157,8 @@ this.settings = settings; this.latest = consumer.reset() == ResetPolicy.LATEST ?
     public void failed(Map<TopicPartition, CommittedOffset> offsets, MinikafkaException why) {
       boolean lost = why instanceof CommitRefusedException refusal && refusal.isLost();
       // A commit goes unanswered only when the session ends, which the listener hears of too.
-boolean rejoins = why instanceof ConnectionException && !ending;
-if (!lost && !rejoins) {
+      boolean rejoins = why instanceof ConnectionException && !ending;
+      if (!lost && !rejoins) {
         autoCommitFailure = why;
       }
     }
@@ -236,7 +244,8 @@ if (!lost && !rejoins) {
    *
    * @param keepSeat whether a static member's partitions are to wait for it
    */
-  void end(boolean keepSeat) { ending = true;
+  void end(boolean keepSeat) {
+    ending = true;
     try {
       List<Seat> seats = List.copyOf(ownership.held().values());
       if (seats.isEmpty()) {

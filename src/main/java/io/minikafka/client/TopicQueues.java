@@ -17,7 +17,7 @@ final class TopicQueues {
   private final PartitionQueue.Owner owner;
   private final ProducerSettings.Keyless keyless;
   private final BatchLimit limit = new BatchLimit();
-private final AtomicInteger turn = new AtomicInteger(ThreadLocalRandom.current().nextInt());
+  private final AtomicInteger turn = new AtomicInteger(ThreadLocalRandom.current().nextInt());
 
   /** Written under this object's monitor. Never shorter than before. */
   private volatile PartitionQueue[] queues = {};
@@ -76,7 +76,8 @@ private final AtomicInteger turn = new AtomicInteger(ThreadLocalRandom.current()
         grown[i] = new PartitionQueue(owner, new TopicPartition(news.name(), i), limit);
       }
     }
-    limit.expire(); queues = grown;
+    limit.expire();
+    queues = grown;
     info = news;
     stale = false;
   }

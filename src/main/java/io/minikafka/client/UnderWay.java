@@ -18,11 +18,11 @@ final class UnderWay {
   private int unanswered;
   private @Nullable Connection connection;
 
-/** The largest {@link ProducerBatch#retriableBytes} sent since nothing was last in flight. */
-private int retriableBytes;
+  /** The largest {@link ProducerBatch#retriableBytes} sent since nothing was last in flight. */
+  private int retriableBytes;
 
-/** Whether a batch was rejected as too large and waits for the responses to later ones. */
-private boolean retrying;
+  /** Whether a batch was rejected as too large and waits for the responses to later ones. */
+  private boolean retrying;
 
   /**
    * What the end of a connection leaves.
@@ -43,40 +43,47 @@ private boolean retrying;
 
   /** Whether a batch sent there stays in order: the end of an older connection may yet be told. */
   boolean maySendOn(Connection next) {
-    return !retrying && (unanswered == 0 || connection == next); }
+    return !retrying && (unanswered == 0 || connection == next);
+  }
 
-int retriableBytes() { return unanswered == 0 ? 0 : retriableBytes; }
+  int retriableBytes() {
+    return unanswered == 0 ? 0 : retriableBytes;
+  }
 
-/** The broker rejected a batch that can be retried; see {@link #takeRetries}. */
-void tooLarge(ProducerBatch batch, ServerException rejection) {
-unanswered--;
-batch.sent(null);
-batch.tooLarge(rejection);
-retrying = true;
-}
+  /** The broker rejected a batch that can be retried; see {@link #takeRetries}. */
+  void tooLarge(ProducerBatch batch, ServerException rejection) {
+    unanswered--;
+    batch.sent(null);
+    batch.tooLarge(rejection);
+    retrying = true;
+  }
 
-/**
- * Once nothing is in flight, removes and returns the batches from the first one to retry on, in order.
- * A rejected batch fails instead if a later one may be in the log.
- */
-List<ProducerBatch> takeRetries() {
-if (!retrying || unanswered > 0) { return List.of(); }
-retrying = false;
-boolean overtaken = false;
-for (ProducerBatch batch : batches.reversed()) {
-ServerException rejection = batch.tooLarge();
-if (rejection != null && (overtaken || batch.behind() != null)) { settle(batch, rejection); }
-batch.tooLarge(null);
-overtaken |= batch.mayBeWritten();
-}
-List<ProducerBatch> back = batches.stream().dropWhile(ProducerBatch::isSettled).toList();
-back.forEach(batch -> batches.removeLast());
-return back;
-}
+  /**
+   * Once nothing is in flight, removes and returns the batches from the first one to retry on, in
+   * order. A rejected batch fails instead if a later one may be in the log.
+   */
+  List<ProducerBatch> takeRetries() {
+    if (!retrying || unanswered > 0) {
+      return List.of();
+    }
+    retrying = false;
+    boolean overtaken = false;
+    for (ProducerBatch batch : batches.reversed()) {
+      ServerException rejection = batch.tooLarge();
+      if (rejection != null && (overtaken || batch.behind() != null)) {
+        settle(batch, rejection);
+      }
+      batch.tooLarge(null);
+      overtaken |= batch.mayBeWritten();
+    }
+    List<ProducerBatch> back = batches.stream().dropWhile(ProducerBatch::isSettled).toList();
+    back.forEach(batch -> batches.removeLast());
+    return back;
+  }
 
   void addSent(ProducerBatch batch, Sent<ProduceReceipt> question, Connection on) {
     retriableBytes = Math.max(retriableBytes(), batch.retriableBytes());
-batch.sent(question);
+    batch.sent(question);
     batches.add(batch);
     unanswered++;
     connection = on;
@@ -107,7 +114,9 @@ batch.sent(question);
         Optional<UnknownOutcomeException> outcome = settle(batch, question, why);
         unknown = unknown.isPresent() ? unknown : outcome;
       }
-      if (!batch.isSettled() && (batch.tooLarge() == null || !back.isEmpty())) { batch.tooLarge(null); batch.sent(null);
+      if (!batch.isSettled() && (batch.tooLarge() == null || !back.isEmpty())) {
+        batch.tooLarge(null);
+        batch.sent(null);
         back.add(batch);
       } else if (!back.isEmpty()) {
         // Told before what it is behind it would be out of its turn.

@@ -14,7 +14,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** Version 1: topics by id, receipts, times, headers. */
-record Version1(Connection connection, int requestTimeoutMs, boolean hasProduceV2) implements Dialect {
+record Version1(Connection connection, int requestTimeoutMs, boolean hasProduceV2)
+    implements Dialect {
   /** Plain records (no kind), markers, attributed records, gaps: what the reader understands. */
   private static final int KINDS_READ =
       1 << io.minikafka.record.Entry.KIND_MARKER
@@ -99,7 +100,10 @@ record Version1(Connection connection, int requestTimeoutMs, boolean hasProduceV
             durability.code(),
             Bytes.of(batch.version1()));
     return Sent.of(
-        batch.precedingBytes() > batch.wireBytes() ? connection.call(Produce.V2, new Produce.RequestV2(batch.precedingBytes(), request), timeoutMs) : connection.call(Produce.V1, request, timeoutMs),
+        batch.precedingBytes() > batch.wireBytes()
+            ? connection.call(
+                Produce.V2, new Produce.RequestV2(batch.precedingBytes(), request), timeoutMs)
+            : connection.call(Produce.V1, request, timeoutMs),
         answer ->
             new ProduceReceipt(
                 answer.baseOffset(),

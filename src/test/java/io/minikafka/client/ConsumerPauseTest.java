@@ -1,24 +1,27 @@
 package io.minikafka.client;
 
-import org.junit.jupiter.api.Test;
-import java.time.Duration;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import io.minikafka.protocol.Api;
-import org.junit.jupiter.api.Timeout;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import java.util.List;
-import java.util.Set;
 import static io.minikafka.client.Reading.T0;
 import static io.minikafka.client.Reading.T1;
 import static io.minikafka.client.Reading.fill;
 import static io.minikafka.client.Reading.named;
 import static io.minikafka.client.Reading.read;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.minikafka.protocol.Api;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 @Timeout(60)
 class ConsumerPauseTest {
   @Test
   void pausedPartitionKeepsItsPositionWhileOthersAreRead() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 2); Consumer consumer = Clients.consumer(server, s -> s.maxPollRecords(5).fetchMaxWaitMs(60_000))) {
+    try (FakeServer server = FakeServer.version1().topic("t", 2);
+        Consumer consumer =
+            Clients.consumer(server, s -> s.maxPollRecords(5).fetchMaxWaitMs(60_000))) {
       fill(server, T0, 0, 20);
       consumer.assign(List.of(T0, T1));
       assertEquals(named(0, 5), read(consumer, 5));
@@ -36,7 +39,8 @@ class ConsumerPauseTest {
 
   @Test
   void pausingEverythingKeepsWhatWasFetched() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 1); Consumer consumer = Clients.consumer(server, s -> s.maxPollRecords(5).fetchMaxWaitMs(0))) {
+    try (FakeServer server = FakeServer.version1().topic("t", 1);
+        Consumer consumer = Clients.consumer(server, s -> s.maxPollRecords(5).fetchMaxWaitMs(0))) {
       fill(server, T0, 0, 20);
       consumer.assign(List.of(T0));
       for (int from = 0; from < 20; from += 5) {
@@ -53,7 +57,8 @@ class ConsumerPauseTest {
 
   @Test
   void pauseSurvivesARebalanceUnlessThePartitionIsRevoked() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 2); GroupReading member = GroupReading.of(server)) {
+    try (FakeServer server = FakeServer.version1().topic("t", 2);
+        GroupReading member = GroupReading.of(server)) {
       member.pollUntilHeard("assigned t-0 t-1").consumer.pause(List.of(T0, T1));
       fill(server, T0, 0, 3);
       fill(server, T1, 3, 6);

@@ -1,25 +1,27 @@
 package io.minikafka.client;
 
-import io.minikafka.protocol.Api;
-import java.util.List;
-import io.minikafka.protocol.ErrorCode;
-import org.junit.jupiter.api.Timeout;
-import java.util.Map;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import org.junit.jupiter.api.Test;
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static io.minikafka.client.Reading.T0;
 import static io.minikafka.client.Reading.T1;
 import static io.minikafka.client.Reading.fill;
 import static io.minikafka.client.Reading.named;
 import static io.minikafka.client.Reading.read;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.minikafka.protocol.Api;
+import io.minikafka.protocol.ErrorCode;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** Added partitions, lost connections and offline partitions. */
 @Timeout(60)
 class ConsumerRecoveryTest {
   private static GroupReading latest(FakeServer server, boolean autoCommit) {
-    return GroupReading.of(Clients.consumer(server, s -> s.reset(ResetPolicy.LATEST)), s -> s.autoCommit(autoCommit));
+    return GroupReading.of(
+        Clients.consumer(server, s -> s.reset(ResetPolicy.LATEST)), s -> s.autoCommit(autoCommit));
   }
 
   @Test
@@ -40,7 +42,8 @@ class ConsumerRecoveryTest {
 
   @Test
   void historyOfAPartitionThatTheApplicationNeverCommittedIsNotReplayed() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 2); Producer producer = Clients.producer(server)) {
+    try (FakeServer server = FakeServer.version1().topic("t", 2);
+        Producer producer = Clients.producer(server)) {
       producer.send(Clients.record("old").inPartition(1).at(0)).get();
       server.group.commit(T0, 0);
       try (GroupReading member = latest(server, false)) {
@@ -54,7 +57,8 @@ class ConsumerRecoveryTest {
 
   @Test
   void partitionAddedWhileSubscribedIsNotSkipped() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 1); GroupReading member = latest(server, false)) {
+    try (FakeServer server = FakeServer.version1().topic("t", 1);
+        GroupReading member = latest(server, false)) {
       member.pollUntilHeard("assigned t-0");
       server.grow("t", 2);
       fill(server, T1, 0, 3);
@@ -68,7 +72,8 @@ class ConsumerRecoveryTest {
 
   @Test
   void sessionLostBeforeTheFirstCommitSkipsNothing() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 1); GroupReading member = latest(server, false)) {
+    try (FakeServer server = FakeServer.version1().topic("t", 1);
+        GroupReading member = latest(server, false)) {
       fill(server, T0, 0, 2);
       member.pollUntilHeard("assigned t-0");
       assertEquals(2, member.consumer.position(T0));
@@ -84,7 +89,13 @@ class ConsumerRecoveryTest {
 
   @Test
   void unansweredAutoCommitDoesNotFailPoll() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 1); GroupReading member = GroupReading.of(Consumer.open(ConsumerSettings.builder(server.client().requestTimeoutMs(2_000).build()).build()), s -> s.autoCommitIntervalMs(0))) {
+    try (FakeServer server = FakeServer.version1().topic("t", 1);
+        GroupReading member =
+            GroupReading.of(
+                Consumer.open(
+                    ConsumerSettings.builder(server.client().requestTimeoutMs(2_000).build())
+                        .build()),
+                s -> s.autoCommitIntervalMs(0))) {
       fill(server, T0, 0, 3);
       server.next(Api.OFFSET_COMMIT, request -> {});
 
@@ -96,7 +107,8 @@ class ConsumerRecoveryTest {
 
   @Test
   void lookupsAreRetriedOnANewConnection() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 1); Consumer consumer = Clients.consumer(server);
+    try (FakeServer server = FakeServer.version1().topic("t", 1);
+        Consumer consumer = Clients.consumer(server);
         Admin admin = Admin.open(server.client().build())) {
       fill(server, T0, 0, 3);
       server.next(Api.METADATA, FakeServer.Request::drop);
@@ -111,7 +123,8 @@ class ConsumerRecoveryTest {
 
   @Test
   void brokerShutdownDoesNotFailPoll() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 1); Consumer consumer = Clients.consumer(server)) {
+    try (FakeServer server = FakeServer.version1().topic("t", 1);
+        Consumer consumer = Clients.consumer(server)) {
       fill(server, T0, 0, 3);
       server.next(Api.FETCH, request -> request.refuse(ErrorCode.SHUTTING_DOWN, "stopping"));
       consumer.assign(List.of(T0));
@@ -122,21 +135,25 @@ class ConsumerRecoveryTest {
 
   @Test
   void offlinePartitionIsReportedAndDoesNotBlockTheOthers() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 2); Consumer consumer = Clients.consumer(server)) {
+    try (FakeServer server = FakeServer.version1().topic("t", 2);
+        Consumer consumer = Clients.consumer(server)) {
       fill(server, T0, 0, 3);
       fill(server, T1, 3, 6);
       server.log("t", 0).offline = true;
       consumer.assign(List.of(T0, T1));
 
       ServerException e = assertThrows(ServerException.class, () -> read(consumer, 1));
-      assertEquals("STORAGE_FAILED: t-0 is offline: its storage failed; see the broker log", e.getMessage());
+      assertEquals(
+          "STORAGE_FAILED: t-0 is offline: its storage failed; see the broker log", e.getMessage());
       assertEquals(named(3, 6), readDespiteStorageFailures(consumer));
       server.log("t", 0).offline = false;
       assertEquals(named(0, 3), readDespiteStorageFailures(consumer));
 
       server.log("t", 0).offline = true;
       consumer.seek(T0, 1);
-      assertEquals(e.getMessage(), assertThrows(ServerException.class, () -> read(consumer, 1)).getMessage());
+      assertEquals(
+          e.getMessage(),
+          assertThrows(ServerException.class, () -> read(consumer, 1)).getMessage());
       assertEquals(1, consumer.position(T0));
     }
   }

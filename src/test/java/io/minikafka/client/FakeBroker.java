@@ -235,8 +235,10 @@ final class FakeBroker {
     if (log == null) {
       return ErrorCode.UNKNOWN_TOPIC;
     }
-    if (log.offline) { return ErrorCode.STORAGE_FAILED; }
-boolean inside = offset >= log.start() && offset <= log.end();
+    if (log.offline) {
+      return ErrorCode.STORAGE_FAILED;
+    }
+    boolean inside = offset >= log.start() && offset <= log.end();
     return inside ? ErrorCode.NONE : ErrorCode.OFFSET_OUT_OF_RANGE;
   }
 
@@ -244,7 +246,10 @@ boolean inside = offset >= log.start() && offset <= log.end();
     List<ListOffsets.Answer> answers = new ArrayList<>();
     for (ListOffsets.Query one : query.queries()) {
       FakeLog log = server.find(one.topic(), one.partition());
-      if (log == null || log.offline) { answers.add(new ListOffsets.Answer(one.topic(), one.partition(), error(log, 0).code(), 0, 0, -1, -1, 0));
+      if (log == null || log.offline) {
+        answers.add(
+            new ListOffsets.Answer(
+                one.topic(), one.partition(), error(log, 0).code(), 0, 0, -1, -1, 0));
         continue;
       }
       long offset;

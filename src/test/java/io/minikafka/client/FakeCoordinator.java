@@ -283,8 +283,10 @@ final class FakeCoordinator {
   private OffsetFetch.Response fetch(OffsetFetch.Request fetch) {
     synchronized (group) {
       List<OffsetFetch.Answer> answers = new ArrayList<>();
-      if (fetch.partitions().isEmpty()) { answers.addAll(group.committed.values()); }
-for (PartitionId id : fetch.partitions()) {
+      if (fetch.partitions().isEmpty()) {
+        answers.addAll(group.committed.values());
+      }
+      for (PartitionId id : fetch.partitions()) {
         Optional<OffsetFetch.Answer> found =
             Optional.ofNullable(named(id))
                 .map(group.committed::get)

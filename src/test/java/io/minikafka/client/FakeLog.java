@@ -24,7 +24,7 @@ final class FakeLog {
   /** A record, and its batch's marker if it is the first of one. */
   volatile boolean offline;
 
-private record Stored(Optional<byte[]> marker, byte[] entry) {}
+  private record Stored(Optional<byte[]> marker, byte[] entry) {}
 
   FakeLog(PartitionId id) {
     this.id = id;

@@ -1,6 +1,5 @@
 package io.minikafka.client;
 
-import java.util.Map;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotSame;
@@ -14,6 +13,7 @@ import io.minikafka.protocol.Hello;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -258,22 +258,35 @@ class LinkTest {
     }
   }
 
+  @Test
+  void anotherKindOfServerIsNamedAndNotRetried() throws Exception {
+    Map<String, String> replies =
+        Map.of(
+            "HTTP/1.1 400 Bad Request\r\n",
+            "HTTP",
+            "SSH-2.0-OpenSSH\r\n",
+            "SSH",
+            "\25\3\3\0\2\2P",
+            "TLS",
+            "-ERR unknown command\r\n",
+            "another protocol");
+    for (Map.Entry<String, String> reply : replies.entrySet()) {
+      try (FakeServer server = FakeServer.version1();
+          Link link = link(server.client().build())) {
+        server.next(
+            Api.HELLO,
+            request -> {
+              request.connection().getOutputStream().write(Clients.bytes(reply.getKey()));
+              request.drop();
+            });
 
-@Test
-void anotherKindOfServerIsNamedAndNotRetried() throws Exception {
-  Map<String, String> replies = Map.of("HTTP/1.1 400 Bad Request\r\n", "HTTP", "SSH-2.0-OpenSSH\r\n", "SSH", "\25\3\3\0\2\2P", "TLS", "-ERR unknown command\r\n", "another protocol");
-  for (Map.Entry<String, String> reply : replies.entrySet()) {
-    try (FakeServer server = FakeServer.version1(); Link link = link(server.client().build())) {
-      server.next(Api.HELLO, request -> {
-        request.connection().getOutputStream().write(Clients.bytes(reply.getKey()));
-        request.drop();
-      });
+        String failure = failure(link.session());
 
-      String failure = failure(link.session());
-
-      assertEquals(server.address() + " is not a minikafka data port: it speaks " + reply.getValue(), failure);
-      assertEquals(1, server.received(Api.HELLO).size());
+        assertEquals(
+            server.address() + " is not a minikafka data port: it speaks " + reply.getValue(),
+            failure);
+        assertEquals(1, server.received(Api.HELLO).size());
+      }
     }
   }
-}
 }

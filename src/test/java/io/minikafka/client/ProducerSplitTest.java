@@ -1,19 +1,18 @@
 package io.minikafka.client;
 
-import io.minikafka.protocol.Api;
-import java.util.List;
-import io.minikafka.protocol.ErrorCode;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.Test;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import io.minikafka.net.DataPortHarness;
-import io.minikafka.partition.Partition;
-import io.minikafka.partition.PartitionSettings;
+
+import io.minikafka.protocol.Api;
+import io.minikafka.protocol.ErrorCode;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** The producer against brokers without Produce v2, and failures during a retry. */
 @Timeout(60)
 class ProducerSplitTest {
-  private static final FakeServer.Behaviour TOO_LARGE = request -> request.refuse(ErrorCode.MESSAGE_TOO_LARGE, "too large");
+  private static final FakeServer.Behaviour TOO_LARGE =
+      request -> request.refuse(ErrorCode.MESSAGE_TOO_LARGE, "too large");
 
   private static Producer pairs(FakeServer server) {
     return Clients.producer(server, s -> s.batchRecords(2).lingerMs(600_000));
@@ -33,7 +32,8 @@ class ProducerSplitTest {
   @Test
   void rejectedBatchIsSplitAndNotOvertaken() throws Exception {
     for (FakeServer server : List.of(FakeServer.version0(), FakeServer.version1())) {
-      try (server; Producer producer = pairs(server.topic("t", 1))) {
+      try (server;
+          Producer producer = pairs(server.topic("t", 1))) {
         server.next(Api.PRODUCE, TOO_LARGE);
 
         assertEquals(List.of("a@0", "b@1", "c@2", "d@3"), sendLargeThenSmall(producer));
@@ -43,9 +43,15 @@ class ProducerSplitTest {
 
   @Test
   void overtakenBatchFailsInsteadOfBeingReordered() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 1); Producer producer = pairs(server)) {
+    try (FakeServer server = FakeServer.version1().topic("t", 1);
+        Producer producer = pairs(server)) {
       sendLargeThenSmall(producer);
-      server.next(Api.PRODUCE, request -> { request.awaitMoreBytes(); TOO_LARGE.on(request); });
+      server.next(
+          Api.PRODUCE,
+          request -> {
+            request.awaitMoreBytes();
+            TOO_LARGE.on(request);
+          });
 
       assertEquals(List.of("a!Server", "b!Server", "c@4", "d@5"), sendLargeThenSmall(producer));
     }
@@ -53,11 +59,20 @@ class ProducerSplitTest {
 
   @Test
   void rejectedBatchIsNotRetriedIfALaterOneMayHaveBeenWritten() throws Exception {
-    try (FakeServer server = FakeServer.version1().topic("t", 1); Producer producer = pairs(server)) {
+    try (FakeServer server = FakeServer.version1().topic("t", 1);
+        Producer producer = pairs(server)) {
       sendLargeThenSmall(producer);
-      server.next(Api.PRODUCE, request -> { request.awaitMoreBytes(); TOO_LARGE.on(request); }, FakeServer.Request::drop);
+      server.next(
+          Api.PRODUCE,
+          request -> {
+            request.awaitMoreBytes();
+            TOO_LARGE.on(request);
+          },
+          FakeServer.Request::drop);
 
-      assertEquals(List.of("a!Server", "b!Server", "c!UnknownOutcome", "d!UnknownOutcome"), sendLargeThenSmall(producer));
+      assertEquals(
+          List.of("a!Server", "b!Server", "c!UnknownOutcome", "d!UnknownOutcome"),
+          sendLargeThenSmall(producer));
     }
   }
 }

@@ -236,8 +236,7 @@ class GroupCommandLineIT {
     assertEquals(1, result.exitCode());
     assertEquals(
         "minikafka consume: t-0: the committed offset 1 is outside the log, which has offsets 5 to 9"
-            + " (the next is 10); group reset g --topic t:0 with --to-earliest or --to-latest sets it"
-            + " within\n",
+            + " (the next is 10); run group reset g --topic t:0 with --to-earliest or --to-latest\n",
         result.err());
   }
 
