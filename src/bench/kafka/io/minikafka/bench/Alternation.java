@@ -1,5 +1,11 @@
 package io.minikafka.bench;
 
+import io.minikafka.bench.load.Crew;
+import io.minikafka.bench.load.Throughput;
+import io.minikafka.bench.model.Effort;
+import io.minikafka.bench.model.Limit;
+import io.minikafka.bench.model.Point;
+import io.minikafka.bench.process.Writeback;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,10 +18,10 @@ import java.util.List;
 final class Alternation {
   private Alternation() {}
 
-  /** Producers, one result for each side; see {@link ProduceRun} for why each has a topic. */
-  static List<Tally> ofProducers(Point.Produce point, List<Side> sides, Effort effort)
+  /** Producers, one result for each side; see {@code ProduceRun} for why each has a topic. */
+  static List<Throughput> ofProducers(Point.Produce point, List<Side> sides, Effort effort)
       throws IOException, InterruptedException {
-    List<Tally> tallies = new ArrayList<>();
+    List<Throughput> tallies = new ArrayList<>();
     for (Side side : sides) {
       // Warm up by time. The byte limit only caps the size of each topic.
       for (long left = effort.warmUpNanos(); left > 0; ) {
@@ -24,7 +30,7 @@ final class Alternation {
         }
         side.removeTopics();
       }
-      tallies.add(new Tally());
+      tallies.add(new Throughput());
     }
     for (int rep = 0; rep < effort.reps(); rep++) {
       for (int i = 0; i < sides.size(); i++) {
@@ -32,7 +38,7 @@ final class Alternation {
         Writeback.finish();
         try (Crew crew = side.producers(point, effort)) {
           crew.begin();
-          tallies.get(i).add(crew, side::usage, effort.perRep());
+          tallies.get(i).measure(crew, side::usage, effort.perRep(), 1);
         }
         side.removeTopics();
       }
@@ -41,22 +47,23 @@ final class Alternation {
   }
 
   /** One for each crew. */
-  static List<Tally> of(List<Crew> crews, List<Side> sides, Effort effort)
+  static List<Throughput> of(List<Crew> crews, List<Side> sides, Effort effort)
       throws IOException, InterruptedException {
-    List<Tally> tallies = new ArrayList<>();
+    List<Throughput> tallies = new ArrayList<>();
     for (Crew crew : crews) {
       crew.run(new Limit(effort.warmUpNanos(), Long.MAX_VALUE));
-      tallies.add(new Tally());
+      tallies.add(new Throughput());
     }
     for (int rep = 0; rep < effort.reps(); rep++) {
       for (int i = 0; i < crews.size(); i++) {
         Writeback.finish();
         tallies
             .get(i)
-            .add(
+            .measure(
                 crews.get(i),
                 sides.get(i)::usage,
-                new Limit(effort.perRep().nanos(), Long.MAX_VALUE));
+                new Limit(effort.perRep().nanos(), Long.MAX_VALUE),
+                1);
       }
     }
     return List.copyOf(tallies);

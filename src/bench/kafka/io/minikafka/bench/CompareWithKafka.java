@@ -1,5 +1,10 @@
 package io.minikafka.bench;
 
+import io.minikafka.bench.load.ApiProduce;
+import io.minikafka.bench.model.Conditions;
+import io.minikafka.bench.model.Effort;
+import io.minikafka.bench.model.Point;
+import io.minikafka.bench.output.RowFile;
 import io.minikafka.client.ClientSettings;
 import io.minikafka.client.ServerAddress;
 import io.minikafka.interop.KafkaNode;
@@ -56,10 +61,11 @@ final class CompareWithKafka implements Callable<Integer> {
     String run = clock.instant().truncatedTo(ChronoUnit.SECONDS).toString();
     Effort effort = quick ? effort(1, 50, 20, 300, QUICK_BYTES_PER_REP) : full();
     Path home = program.toAbsolutePath().getParent();
-    Conditions conditions = Conditions.of(run, effort, Revision.at(home == null ? out : home));
+    Conditions conditions =
+        Conditions.of(run, effort, Conditions.revisionAt(home == null ? out : home));
     Files.write(out.resolve("compare-settings.md"), settings());
-    try (RowFile rows = RowFile.open(out);
-        OurSide ours = OurSide.start(program.toAbsolutePath(), out, heap);
+    RowFile rows = RowFile.open(out);
+    try (OurSide ours = OurSide.start(program.toAbsolutePath(), out, heap);
         KafkaSide kafka = KafkaSide.start(out, kafkaHeap)) {
 
       new Comparison(effort, conditions, clock, rows, ours, kafka).run();

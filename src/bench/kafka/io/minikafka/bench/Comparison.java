@@ -1,5 +1,20 @@
 package io.minikafka.bench;
 
+import io.minikafka.bench.load.Crew;
+import io.minikafka.bench.load.Pipe;
+import io.minikafka.bench.load.Throughput;
+import io.minikafka.bench.model.ClientKind;
+import io.minikafka.bench.model.Column;
+import io.minikafka.bench.model.Conditions;
+import io.minikafka.bench.model.Effort;
+import io.minikafka.bench.model.Latencies;
+import io.minikafka.bench.model.LatencySamples;
+import io.minikafka.bench.model.Point;
+import io.minikafka.bench.model.Policy;
+import io.minikafka.bench.model.ProduceShape;
+import io.minikafka.bench.model.Row;
+import io.minikafka.bench.output.RowFile;
+import io.minikafka.bench.run.LatencyRun;
 import java.io.IOException;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
@@ -76,12 +91,7 @@ final class Comparison {
       // Later points of a kind run code that is already compiled.
       long warmUpNanos = effort.warmUpNanos() / (warmed.add(point.getClass()) ? 1 : 4);
       Effort pointEffort =
-          new Effort(
-              effort.reps(),
-              effort.perRep(),
-              warmUpNanos,
-              effort.latencyNanos(),
-              effort.patienceNanos());
+          new Effort(effort.reps(), effort.perRep(), warmUpNanos, effort.latencyNanos());
       switch (point) {
         case Point.Produce produce ->
             compare(produce, Alternation.ofProducers(produce, sides, pointEffort));
@@ -95,7 +105,7 @@ final class Comparison {
       }
     }
     for (Side side : sides) {
-      write(process(side));
+      write(side.processRow().build());
     }
     crossCheck(SMALL_RECORDS);
     crossCheck(LARGE_RECORDS);
@@ -132,37 +142,32 @@ final class Comparison {
     }
   }
 
-  private void compare(Point point, List<Tally> tallies) throws IOException {
-    List<Throughput> results = tallies.stream().map(Tally::throughput).toList();
-    double kafkaRate = results.getFirst().spread(Work::recordsPerSecond).median();
+  private void compare(Point point, List<Throughput> results) throws IOException {
     for (int i = 0; i < sides.size(); i++) {
       Row.Builder row = point.row().text(Column.SYSTEM, sides.get(i).system());
       Throughput result = results.get(i);
       result.fill(row);
-      row.text(Column.DURABILITY, tallies.get(i).durability());
 
       if (i > 0) {
-        row.measured(
-            Column.KAFKA_RATIO, result.spread(Work::recordsPerSecond).median() / kafkaRate);
+        row.measured(Column.KAFKA_RATIO, result.ratioTo(results.getFirst()));
       }
       write(row.build());
     }
   }
 
   private void latency(Point.Latency point) throws IOException, InterruptedException {
-    List<LatencyTally> tallies = List.of(new LatencyTally(), new LatencyTally());
+    List<LatencySamples> tallies = List.of(new LatencySamples(), new LatencySamples());
     for (Side side : sides) {
       try (Pipe pipe = side.pipe(point)) {
-        new LatencyRun(pipe, point.shape())
+        new LatencyRun(pipe, point.shape(), new LatencySamples())
             .run(2 * point.recordsPerSecond(), 0, effort.warmUpNanos());
       }
     }
     for (int rep = 0; rep < effort.reps(); rep++) {
       for (int i = 0; i < sides.size(); i++) {
         try (Pipe pipe = sides.get(i).pipe(point)) {
-          LatencyRun run = new LatencyRun(pipe, point.shape());
+          LatencyRun run = new LatencyRun(pipe, point.shape(), tallies.get(i));
           run.run(point.recordsPerSecond(), effort.latencyNanos() / 4, effort.latencyNanos());
-          tallies.get(i).add(run);
         }
       }
     }
@@ -180,18 +185,6 @@ final class Comparison {
       }
       write(row.build());
     }
-  }
-
-  /** After the run: memory, and how long the start took. */
-  private static Row process(Side side) {
-    Row.Builder row =
-        Row.builder()
-            .text(Column.EXPERIMENT, "process")
-            .text(Column.SYSTEM, side.system())
-            .text(Column.VARIANT, side.heap())
-            .measured(Column.READY_MS, side.readyNanos() / 1e6);
-    ProcessRow.fill(row, new LinuxProcess(side.handle().pid()));
-    return row.build();
   }
 
   private void write(Row row) throws IOException {

@@ -1,5 +1,8 @@
 package io.minikafka.bench;
 
+import io.minikafka.bench.model.Policy;
+import io.minikafka.bench.model.ProduceShape;
+import io.minikafka.bench.model.RecordValues;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,5 +1,9 @@
 package io.minikafka.bench;
 
+import io.minikafka.bench.load.Load;
+import io.minikafka.bench.model.Limit;
+import io.minikafka.bench.model.RecordValues;
+import io.minikafka.bench.model.Work;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -38,7 +42,7 @@ final class KafkaConsume implements Load {
       records += polled.count();
       empty = polled.isEmpty() ? empty + 1 : 0;
       if (empty > MAX_EMPTY_POLLS) {
-        throw new IOException("polls bring no records");
+        throw new IOException("timed out waiting for records");
       }
       if (consumer.position(partition) >= endOffset) {
         consumer.seek(partition, 0);

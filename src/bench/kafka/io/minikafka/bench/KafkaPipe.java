@@ -1,5 +1,7 @@
 package io.minikafka.bench;
 
+import io.minikafka.bench.load.Pipe;
+import io.minikafka.bench.model.ProduceShape;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;

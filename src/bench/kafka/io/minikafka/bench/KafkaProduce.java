@@ -1,5 +1,11 @@
 package io.minikafka.bench;
 
+import io.minikafka.bench.load.ApiProduce;
+import io.minikafka.bench.load.Load;
+import io.minikafka.bench.model.Limit;
+import io.minikafka.bench.model.ProduceShape;
+import io.minikafka.bench.model.RecordValues;
+import io.minikafka.bench.model.Work;
 import java.io.IOException;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
@@ -51,12 +57,7 @@ final class KafkaProduce implements Load {
     if (why != null) {
       throw new IOException("a record was not acknowledged: " + why.getMessage(), why);
     }
-    long records = batches * shape.batchRecords();
-    return new Work(
-        records,
-        records * shape.recordBytes(),
-        batches * shape.frameBytes(),
-        System.nanoTime() - began);
+    return shape.work(batches, System.nanoTime() - began);
   }
 
   @Override

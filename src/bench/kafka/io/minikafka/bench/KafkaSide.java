@@ -1,5 +1,17 @@
 package io.minikafka.bench;
 
+import io.minikafka.bench.load.Crew;
+import io.minikafka.bench.load.Load;
+import io.minikafka.bench.load.Pipe;
+import io.minikafka.bench.model.Effort;
+import io.minikafka.bench.model.Limit;
+import io.minikafka.bench.model.Point;
+import io.minikafka.bench.model.Policy;
+import io.minikafka.bench.model.ProduceShape;
+import io.minikafka.bench.model.RecordValues;
+import io.minikafka.bench.model.Row;
+import io.minikafka.bench.model.Usage;
+import io.minikafka.bench.process.LinuxProcess;
 import io.minikafka.interop.KafkaNode;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -60,11 +72,6 @@ final class KafkaSide implements Side {
   }
 
   @Override
-  public String heap() {
-    return heap;
-  }
-
-  @Override
   public String system() {
     return "kafka";
   }
@@ -77,7 +84,7 @@ final class KafkaSide implements Side {
     for (int i = 0; i < point.producers(); i++) {
       loads.add(new KafkaProduce(clients, topic, i % point.partitions(), point.shape()));
     }
-    return new Crew(loads, effort.patienceNanos());
+    return new Crew(loads);
   }
 
   @Override
@@ -94,7 +101,7 @@ final class KafkaSide implements Side {
       end = filling.run(new Limit(Long.MAX_VALUE, bytes)).records();
     }
     Load load = new KafkaConsume(clients, topic, point.fetchBytes(), point.recordBytes(), end);
-    return new Crew(List.of(load), effort.patienceNanos());
+    return new Crew(List.of(load));
   }
 
   @Override
@@ -140,7 +147,7 @@ final class KafkaSide implements Side {
   @Override
   public Usage usage() {
     OptionalDouble cpuNanos =
-        handle()
+        node.handle()
             .info()
             .totalCpuDuration()
             .map(time -> OptionalDouble.of(time.toNanos()))
@@ -149,13 +156,8 @@ final class KafkaSide implements Side {
   }
 
   @Override
-  public ProcessHandle handle() {
-    return node.handle();
-  }
-
-  @Override
-  public long readyNanos() {
-    return node.readyNanos();
+  public Row.Builder processRow() {
+    return new LinuxProcess(node.handle().pid()).row(system(), heap, node.readyNanos());
   }
 
   @Override

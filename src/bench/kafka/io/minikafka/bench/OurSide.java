@@ -4,6 +4,23 @@ import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
 import io.minikafka.admin.v1.TopicServiceDeleteRequest;
 import io.minikafka.admin.v1.TopicServiceGrpc;
+import io.minikafka.bench.load.ApiConsume;
+import io.minikafka.bench.load.ClientPipe;
+import io.minikafka.bench.load.Crew;
+import io.minikafka.bench.load.Filled;
+import io.minikafka.bench.load.Load;
+import io.minikafka.bench.load.Pipe;
+import io.minikafka.bench.load.Seats;
+import io.minikafka.bench.model.Effort;
+import io.minikafka.bench.model.Lane;
+import io.minikafka.bench.model.Point;
+import io.minikafka.bench.model.Policy;
+import io.minikafka.bench.model.ProduceShape;
+import io.minikafka.bench.model.Row;
+import io.minikafka.bench.model.Usage;
+import io.minikafka.bench.process.OwnBroker;
+import io.minikafka.bench.process.Target;
+import io.minikafka.bench.run.ProduceRun;
 import io.minikafka.client.ClientSettings;
 import io.minikafka.client.ProducerSettings;
 import io.minikafka.client.ServerAddress;
@@ -19,7 +36,7 @@ final class OurSide implements Side {
 
   private final ClientSettings client;
   private final Target target;
-  private final Topics topics;
+
   private final List<List<Lane>> made = new ArrayList<>();
 
   private OurSide(OwnBroker broker) {
@@ -27,7 +44,6 @@ final class OurSide implements Side {
 
     this.client = ClientSettings.of(broker.data());
     this.target = Target.of(broker, OurSide::remove);
-    this.topics = new Topics(target, client, "compare");
   }
 
   /**
@@ -41,30 +57,20 @@ final class OurSide implements Side {
   }
 
   @Override
-  public String heap() {
-    return broker.command().javaOpts().orElseThrow();
-  }
-
-  @Override
   public String system() {
     return "minikafka";
   }
 
   @Override
   public Crew producers(Point.Produce point, Effort effort) throws IOException {
-    List<Load> loads = new ArrayList<>();
-    List<Lane> lanes = create(point.partitions(), point.policy());
-    for (int i = 0; i < point.producers(); i++) {
-      loads.add(new ApiProduce(client, lanes.get(i % lanes.size()), point.shape()));
-    }
-    return new Crew(loads, effort.patienceNanos());
+    return new Crew(ProduceRun.loads(point, create(point.partitions(), point.policy()), client));
   }
 
   @Override
   public Crew consumers(Point.Consume point, Effort effort) throws IOException {
     Filled filled =
         Filled.of(
-            client,
+            target.data(),
             create(1, Policy.NONE),
             point.recordBytes(),
             effort.perRep().wireBytes() / Comparison.PARTS_OF_A_REPETITION);
@@ -77,7 +83,7 @@ final class OurSide implements Side {
             point.fetchBytes(),
             point.recordBytes(),
             filled.ends());
-    return new Crew(List.of(load), effort.patienceNanos());
+    return new Crew(List.of(load));
   }
 
   @Override
@@ -96,7 +102,7 @@ final class OurSide implements Side {
   }
 
   private List<Lane> create(int partitions, Policy policy) throws IOException {
-    List<Lane> lanes = topics.create(partitions, policy);
+    List<Lane> lanes = target.createTopic(partitions, policy);
     made.add(lanes);
     return lanes;
   }
@@ -104,7 +110,7 @@ final class OurSide implements Side {
   @Override
   public void removeTopics() throws IOException {
     for (List<Lane> lanes : made) {
-      topics.remove(lanes);
+      target.deleteTopic(lanes);
     }
     made.clear();
   }
@@ -127,13 +133,8 @@ final class OurSide implements Side {
   }
 
   @Override
-  public ProcessHandle handle() {
-    return ProcessHandle.of(broker.pid()).orElseThrow();
-  }
-
-  @Override
-  public long readyNanos() {
-    return broker.readyNanos();
+  public Row.Builder processRow() {
+    return broker.processRow();
   }
 
   @Override

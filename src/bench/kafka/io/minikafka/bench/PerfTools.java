@@ -1,5 +1,10 @@
 package io.minikafka.bench;
 
+import io.minikafka.bench.model.Column;
+import io.minikafka.bench.model.RecordValues;
+import io.minikafka.bench.model.Row;
+import io.minikafka.bench.model.Spread;
+import io.minikafka.bench.process.Writeback;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;

@@ -1,5 +1,6 @@
 package io.minikafka.bench;
 
+import io.minikafka.bench.output.RowFormat;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -1,5 +1,11 @@
 package io.minikafka.bench;
 
+import io.minikafka.bench.load.Crew;
+import io.minikafka.bench.load.Pipe;
+import io.minikafka.bench.model.Effort;
+import io.minikafka.bench.model.Point;
+import io.minikafka.bench.model.Row;
+import io.minikafka.bench.model.Usage;
 import java.io.IOException;
 
 /**
@@ -25,13 +31,8 @@ interface Side extends AutoCloseable {
   /** What the broker has used so far. */
   Usage usage() throws IOException;
 
-  ProcessHandle handle();
-
-  /** The heap options of the broker. */
-  String heap();
-
-  /** From the broker's launch until it was ready. */
-  long readyNanos();
+  /** The broker's heap options, start-up time and memory. */
+  Row.Builder processRow();
 
   @Override
   void close();

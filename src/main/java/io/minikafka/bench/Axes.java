@@ -1,5 +1,8 @@
 package io.minikafka.bench;
 
+import io.minikafka.bench.model.ClientKind;
+import io.minikafka.bench.model.Policy;
+import io.minikafka.bench.model.RecordValues;
 import io.minikafka.record.Entry;
 import java.util.List;
 
@@ -43,11 +46,13 @@ public record Axes(
     ratesPerSecond.forEach(value -> check("--rate", value, 1, MAX_RATE_PER_S));
   }
 
-  private static void check(String option, int value, int least, int most) {
-    if (value < least || value > most) {
+  /** Returns the value if it is in range. */
+  public static int check(String option, int value, int min, int max) {
+    if (value < min || value > max) {
       throw new IllegalArgumentException(
-          "%s is %d, must be %d to %d".formatted(option, value, least, most));
+          "%s is %d, must be %d to %d".formatted(option, value, min, max));
     }
+    return value;
   }
 
   /** The same, but where {@code given} has values it has those. */

@@ -1,13 +1,33 @@
 package io.minikafka.bench;
 
-import io.minikafka.client.ClientSettings;
+import io.minikafka.bench.floor.FloorResult;
+import io.minikafka.bench.floor.Floors;
+import io.minikafka.bench.model.Column;
+import io.minikafka.bench.model.Conditions;
+import io.minikafka.bench.model.Effort;
+import io.minikafka.bench.model.FloorKey;
+import io.minikafka.bench.model.Latencies;
+import io.minikafka.bench.model.LatencySamples;
+import io.minikafka.bench.model.Point;
+import io.minikafka.bench.model.Row;
+import io.minikafka.bench.process.OwnBroker;
+import io.minikafka.bench.process.Programs;
+import io.minikafka.bench.process.Target;
+import io.minikafka.bench.process.Writeback;
+import io.minikafka.bench.run.ConsumeRun;
+import io.minikafka.bench.run.IdleRun;
+import io.minikafka.bench.run.LatencyRun;
+import io.minikafka.bench.run.ParkedRun;
+import io.minikafka.bench.run.ProduceRun;
+import io.minikafka.bench.run.StartRun;
+import io.minikafka.bench.run.TailRun;
+import io.minikafka.bench.run.WarmUp;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Measures the points of a plan, one after the other, and hands on each row at once. The floor a
@@ -16,13 +36,21 @@ import org.jspecify.annotations.Nullable;
  * <p>One thread. A point that fails ends the run: what was measured is written by then.
  */
 public final class Bench {
+  /** Connections allowed beyond the idle and busy ones. */
+  private static final int SPARE_CONNECTIONS = 100;
+
+  /** Small enough that the broker treats none of the tail experiment's old data as cached. */
+  private static final long HOT_BYTES = 4 << 20;
+
   private final Effort effort;
   private final Conditions conditions;
   private final InstantSource clock;
   private final Output output;
   private final Floors floors;
   private final Optional<Programs> programs;
-  private final @Nullable Brokered brokered;
+  private final Optional<Target> target;
+  private final Optional<ConsumeRun> consumers;
+  private boolean latencyWarmed;
 
   /** Where the rows go, and who is told how far it is. */
   public interface Output {
@@ -56,15 +84,15 @@ public final class Bench {
     this.output = output;
     this.floors = new Floors(directory, effort);
     this.programs = programs;
-    this.brokered = target.map(broker -> new Brokered(broker, effort, clock.millis())).orElse(null);
+    this.target = target;
+    this.consumers = target.map(broker -> new ConsumeRun(effort, broker));
   }
 
   public void run(List<Point> points) throws IOException, InterruptedException {
-    if (brokered != null) {
+    if (target.isPresent()) {
       output.begins(0, points.size(), "warming up");
-      WarmStart.run(brokered.topics, brokered.client, effort, brokered.target);
+      WarmUp.throughput(effort, target.get());
     }
-    boolean isPipeWarm = false;
     try {
       for (int i = 0; i < points.size(); i++) {
         Point point = points.get(i);
@@ -75,114 +103,105 @@ public final class Bench {
           write(floors.measure(floor.get()));
         }
         output.begins(i, points.size(), point.inWords());
-        if (point instanceof Point.Latency latency && !isPipeWarm) {
-          warmPipe(latency.shape(), broker());
-          isPipeWarm = true;
+        if (point instanceof Point.Latency latency && !latencyWarmed) {
+          WarmUp.latency(latency.shape(), effort, target.orElseThrow());
+          latencyWarmed = true;
         }
         Writeback.finish();
-        for (Row row : measure(point)) {
+        for (Row.Builder row : measure(point)) {
           write(row);
         }
       }
-      if (brokered != null && brokered.target.own().isPresent()) {
-        output.begins(points.size() - 1, points.size(), "the broker's process");
-        write(ProcessRow.of(brokered.target.own().get()));
+      Optional<OwnBroker> own = target.flatMap(Target::own);
+      if (own.isPresent()) {
+        output.begins(points.size() - 1, points.size(), "broker process");
+        write(own.get().processRow());
       }
     } finally {
-      if (brokered != null) {
-        brokered.consume.close();
+      if (consumers.isPresent()) {
+        consumers.get().close();
       }
     }
   }
 
-  private void warmPipe(ProduceShape shape, Brokered with)
-      throws IOException, InterruptedException {
-    List<Lane> lanes = with.topics.create(1, Policy.NONE);
-    WarmPipe.run(ClientPipe.of(with.client, lanes.getFirst(), shape), shape, effort);
-    with.topics.remove(lanes);
-  }
-
-  private void write(Row row) throws IOException {
+  private void write(Row.Builder row) throws IOException {
     String now = clock.instant().truncatedTo(ChronoUnit.MILLIS).toString();
-    output.row(conditions.complete(row, now));
+    output.row(conditions.complete(row.build(), now));
   }
 
-  private List<Row> measure(Point point) throws IOException, InterruptedException {
+  private List<Row.Builder> measure(Point point) throws IOException, InterruptedException {
     return switch (point) {
       case Point.Floor floor -> List.of(floors.measure(floor.key()));
-      case Point.Produce produce -> {
-        Brokered with = broker();
-        Row.Builder row =
-            ProduceRun.measure(produce, with.topics, with.client, effort, with.target);
-        yield List.of(compared(produce, row));
-      }
-      case Point.Consume consume -> List.of(compared(consume, broker().consume.measure(consume)));
-      case Point.Latency latency -> List.of(latency(latency, broker()));
-      case Point.Idle idle -> alone().idle(idle);
-      case Point.Parked parked -> alone().parked(parked);
-      case Point.Tail tail -> alone().tail(tail);
-      case Point.Start start ->
-          built(StartRun.measure(start, startable(), effort.warmUpNanos() > 0));
+      case Point.Produce produce ->
+          compared(point, ProduceRun.measure(produce, effort, target.orElseThrow()));
+      case Point.Consume consume -> compared(point, consumers.orElseThrow().measure(consume));
+      case Point.Latency latency -> latency(latency);
+      case Point.Idle idle -> idle(idle);
+      case Point.Parked parked -> isolated(broker -> ParkedRun.measure(parked, effort, broker));
+      case Point.Tail tail ->
+          isolated(broker -> tail(tail, broker), "minikafka.storage.hot-bytes=" + HOT_BYTES);
+      case Point.Start start -> StartRun.measure(start, programs(), effort.warmUpNanos() > 0);
     };
   }
 
-  private Row compared(Point point, Row.Builder row) {
+  private List<Row.Builder> compared(Point point, Row.Builder row) {
     double wireMbPerSecond = row.build().number(Column.WIRE_MB_PER_S).orElse(Double.NaN);
     floorOf(point).ifPresent(floor -> floor.compareRate(row, wireMbPerSecond));
-    return row.build();
+    return List.of(row);
   }
 
-  private Row latency(Point.Latency point, Brokered with) throws IOException, InterruptedException {
-    LatencyResult result =
-        LatencyResult.measure(point, with.topics, with.client, effort, with.target);
-    floorOf(point).ifPresent(floor -> floor.compareLatency(result.row(), result.scheduled()));
+  private List<Row.Builder> latency(Point.Latency point) throws IOException, InterruptedException {
+    LatencySamples samples = new LatencySamples();
+    Row.Builder row = LatencyRun.measure(point, effort, target.orElseThrow(), samples);
+    floorOf(point).ifPresent(floor -> floor.compareLatency(row, samples.scheduled()));
     String tag =
         "%d-per-s-batch-%d-%s"
-            .formatted(
-                point.recordsPerSecond(), point.shape().batchRecords(), point.policy().title());
-    output.samples(tag + "-scheduled", result.scheduled());
-    output.samples(tag + "-sent", result.sent());
-    output.samples(tag + "-ack", result.acknowledged());
-    return result.row().build();
+            .formatted(point.recordsPerSecond(), point.shape().batchRecords(), point.policy());
+    output.samples(tag + "-scheduled", samples.scheduled());
+    output.samples(tag + "-sent", samples.sent());
+    output.samples(tag + "-ack", samples.acknowledged());
+    return List.of(row);
   }
 
-  private Alone alone() {
-    return new Alone(
-        effort, clock, output, Optional.ofNullable(brokered).map(with -> with.target), programs);
+  private List<Row.Builder> idle(Point.Idle point) throws IOException, InterruptedException {
+    return isolated(
+        broker -> IdleRun.measure(point, effort, broker, programs().idleProcess()),
+        "minikafka.net.max-connections=" + (point.connections() + point.busy() + SPARE_CONNECTIONS),
+        "minikafka.net.connection-descriptors-percent=90",
+        "minikafka.http.max-connections=16",
+        "minikafka.storage.open-sealed-segments=64");
   }
 
-  private Programs startable() {
-    return programs.orElseThrow(
-        () -> new IllegalStateException("this point needs a program to start"));
+  private List<Row.Builder> tail(Point.Tail point, Target broker)
+      throws IOException, InterruptedException {
+    LatencySamples alone = new LatencySamples();
+    LatencySamples beside = new LatencySamples();
+    List<Row.Builder> rows = new TailRun(effort, broker).measure(point, alone, beside);
+    output.samples("tail-alone-scheduled", alone.scheduled());
+    output.samples("tail-beside-scheduled", beside.scheduled());
+    return rows;
   }
 
-  static List<Row> built(List<Row.Builder> rows) {
-    return rows.stream().map(Row.Builder::build).toList();
+  private interface Measurement {
+    List<Row.Builder> on(Target broker) throws IOException, InterruptedException;
+  }
+
+  /** Measures on a new broker with these settings, unless the user gave a running broker. */
+  private List<Row.Builder> isolated(Measurement measurement, String... settings)
+      throws IOException, InterruptedException {
+    boolean external = target.isPresent() && target.get().own().isEmpty();
+    try (OwnBroker own = external ? null : programs().start(List.of(settings))) {
+      Target broker = own == null ? target.orElseThrow() : programs().target(own);
+      WarmUp.throughput(effort, broker);
+      return measurement.on(broker);
+    }
+  }
+
+  private Programs programs() throws IOException {
+    return programs.orElseThrow(() -> new IOException("cannot find the minikafka launcher"));
   }
 
   private Optional<FloorResult> floorOf(Point point) {
     return point.floor().flatMap(floors::known);
-  }
-
-  private Brokered broker() {
-    if (brokered == null) {
-      throw new IllegalStateException("this point needs a broker");
-    }
-    return brokered;
-  }
-
-  /** What there is only if there is a broker. */
-  private static final class Brokered {
-    private final Target target;
-    private final ClientSettings client;
-    private final Topics topics;
-    private final ConsumeRun consume;
-
-    Brokered(Target target, Effort effort, long nowMs) {
-      this.target = target;
-      this.client = ClientSettings.builder(target.data()).clientName("minikafka-bench").build();
-      this.topics = new Topics(target, client, "bench-" + nowMs);
-      this.consume = new ConsumeRun(topics, client, effort, target);
-    }
   }
 }

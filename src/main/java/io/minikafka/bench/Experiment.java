@@ -1,8 +1,10 @@
 package io.minikafka.bench;
 
-import static io.minikafka.bench.ClientKind.API;
-import static io.minikafka.bench.ClientKind.RAW;
+import static io.minikafka.bench.model.ClientKind.API;
+import static io.minikafka.bench.model.ClientKind.RAW;
 
+import io.minikafka.bench.model.ClientKind;
+import io.minikafka.bench.model.Policy;
 import java.util.List;
 import java.util.Locale;
 

@@ -1,5 +1,12 @@
 package io.minikafka.bench;
 
+import io.minikafka.bench.load.IdleConnections;
+import io.minikafka.bench.model.ClientKind;
+import io.minikafka.bench.model.FloorKey;
+import io.minikafka.bench.model.Point;
+import io.minikafka.bench.model.Policy;
+import io.minikafka.bench.model.ProduceShape;
+import io.minikafka.bench.run.LatencyRun;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -88,7 +95,7 @@ public record Plan(List<Point> points, List<String> leftOut) {
         ProduceShape shape = new ProduceShape(recordBytes, 1, 1);
         for (ClientKind client : axes.clients()) {
           int producers = GROUP_COMMIT_PRODUCERS;
-          points.add(Point.Produce.together("flush", client, shape, producers, Policy.COMMIT));
+          points.add(new Point.Produce("flush", client, shape, producers, 1, Policy.COMMIT));
           points.add(Point.Produce.apart("flush", client, shape, producers, Policy.COMMIT));
         }
       }
@@ -113,7 +120,7 @@ public record Plan(List<Point> points, List<String> leftOut) {
                     new Point.Produce(experiment, client, shape, producers, partitions, policy);
                 if (shape.windowBytes() > MAX_WINDOW_BYTES) {
                   leftOut.add(
-                      "%s: %d bytes in flight, at most %d are measured"
+                      "%s: %d bytes in flight exceed the limit of %d"
                           .formatted(point.inWords(), shape.windowBytes(), MAX_WINDOW_BYTES));
                 } else {
                   points.add(point);
@@ -156,7 +163,7 @@ public record Plan(List<Point> points, List<String> leftOut) {
     for (int recordBytes : axes.recordBytes()) {
       if (recordBytes < LatencyRun.LEAST_RECORD_BYTES) {
         throw new IllegalArgumentException(
-            "--record-bytes is %d, must be at least %d for latency: a record carries two times"
+            "--record-bytes is %d, must be at least %d for latency: each record holds two timestamps"
                 .formatted(recordBytes, LatencyRun.LEAST_RECORD_BYTES));
       }
       if (!isAsked(axes)) {
@@ -166,8 +173,7 @@ public record Plan(List<Point> points, List<String> leftOut) {
           for (int batchRecords : or(axes.batchRecords(), 1)) {
             Axes.checkBatch(batchRecords, recordBytes);
             for (int inFlight : or(axes.inFlight(), inFlight(batchRecords))) {
-              for (Policy policy :
-                  axes.policies().isEmpty() ? List.of(Policy.NONE) : axes.policies()) {
+              for (Policy policy : or(axes.policies(), Policy.NONE)) {
                 points.add(latency(rate, recordBytes, batchRecords, inFlight, policy));
               }
             }
@@ -189,7 +195,7 @@ public record Plan(List<Point> points, List<String> leftOut) {
         || !axes.policies().isEmpty();
   }
 
-  private static List<Integer> or(List<Integer> asked, int otherwise) {
+  private static <T> List<T> or(List<T> asked, T otherwise) {
     return asked.isEmpty() ? List.of(otherwise) : asked;
   }
 

@@ -1,9 +1,9 @@
 package io.minikafka.cli;
 
 import io.minikafka.bench.Axes;
-import io.minikafka.bench.ClientKind;
 import io.minikafka.bench.Experiment;
-import io.minikafka.bench.Policy;
+import io.minikafka.bench.model.ClientKind;
+import io.minikafka.bench.model.Policy;
 import java.util.List;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -18,7 +18,7 @@ final class BenchAxes {
         names = "--record-bytes",
         paramLabel = "BYTES",
         split = ",",
-        description = "Sizes of the records' values, 1 to 10000000.")
+        description = "Value sizes, 1 to 10000000.")
     List<Integer> recordBytes = List.of();
   }
 
@@ -28,7 +28,7 @@ final class BenchAxes {
         names = "--client",
         paramLabel = "api|raw",
         split = ",",
-        description = "The Java client, or a plain socket (with frames that were encoded before).")
+        description = "Clients: api (the Java client) or raw (pre-encoded requests).")
     List<ClientKind> clients = List.of();
   }
 
@@ -40,21 +40,21 @@ final class BenchAxes {
         names = "--batch",
         paramLabel = "RECORDS",
         split = ",",
-        description = "Records in a batch, 1 to 1000000; the batch at most 16 MiB.")
+        description = "Records per batch, 1 to 1000000. A batch is limited to 16 MiB.")
     List<Integer> batchRecords = List.of();
 
     @Option(
         names = "--in-flight",
         paramLabel = "N",
         split = ",",
-        description = "Batches of a producer that wait for their answers, 1 to 1000.")
+        description = "Batches in flight per producer, 1 to 1000.")
     List<Integer> inFlight = List.of();
 
     @Option(
         names = "--flush",
         paramLabel = "POLICY",
         split = ",",
-        description = "Flush policies of the topics: none, interval, commit.")
+        description = "Topic flush policies: none, interval, commit.")
     List<Policy> policies = List.of();
   }
 
@@ -66,7 +66,7 @@ final class BenchAxes {
         names = "--producers",
         paramLabel = "N",
         split = ",",
-        description = "Producers side by side, each with its own partition, 1 to 1000.")
+        description = "Concurrent producers, 1 to 1000.")
     List<Integer> producers = List.of();
   }
 

@@ -9,14 +9,11 @@ import picocli.CommandLine.Option;
 
 @Command(
     name = "consume",
-    mixinStandardHelpOptions = true,
-    sortOptions = false,
-    description =
-        "How many records a second come out, checksums checked: by record size and fetch size.",
+    description = "Measure consume throughput by record size and fetch size.",
     footer = {
       "",
-      "One consumer is measured at every fetch size; several, and a group of as many, at 1 MiB"
-          + " only, or at the last of --fetch-bytes.",
+      "One consumer runs at every fetch size. Multiple consumers and groups run at 1 MiB, or"
+          + " at the last --fetch-bytes value if 1 MiB is not listed.",
       "",
       "Examples:",
       "  minikafka bench consume",
@@ -30,19 +27,18 @@ final class BenchConsumeCommand extends BenchRun {
       names = "--fetch-bytes",
       paramLabel = "BYTES",
       split = ",",
-      description = "What one fetch asks for, 1024 to 16777216.")
+      description = "Fetch sizes, 1024 to 16777216.")
   List<Integer> fetchBytes = List.of();
 
   @Option(
       names = "--consumers",
       paramLabel = "N",
       split = ",",
-      description = "Consumers side by side, each with its own partition, 1 to 1000.")
+      description = "Concurrent consumers, one partition each, 1 to 1000.")
   List<Integer> consumers = List.of();
 
-  @Override
-  List<Experiment> experiments() {
-    return List.of(Experiment.CONSUME);
+  BenchConsumeCommand() {
+    super(Experiment.CONSUME);
   }
 
   @Override

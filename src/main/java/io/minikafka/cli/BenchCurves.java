@@ -1,5 +1,6 @@
 package io.minikafka.cli;
 
+import java.io.File;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
@@ -7,6 +8,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Has the curves drawn, by a process of its own: what it needs (XChart and {@code java.desktop}) is
@@ -26,25 +29,28 @@ final class BenchCurves {
   List<String> draw(Path directory, String run) throws IOException, InterruptedException {
     Optional<Path> home = ProgramFile.find().map(Path::getParent);
     if (home.isEmpty() || !Files.isDirectory(home.get().resolve("report"))) {
-      err.println("no curves: what draws them is not here; the build puts it into target/report");
+      err.println("plots skipped: the chart libraries (target/report) are not installed");
       return List.of();
     }
     if (ModuleLayer.boot().findModule("java.desktop").isEmpty()) {
-      err.println("no curves: this Java has no module java.desktop");
+      err.println("plots skipped: this Java runtime lacks the java.desktop module");
       return List.of();
     }
     Process drawing = start(home.get(), directory, run);
     String said = new String(drawing.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     int exitCode = drawing.waitFor();
     if (exitCode != 0) {
-      throw new IOException("drawing the curves ended with %d".formatted(exitCode));
+      throw new IOException("plotting failed with exit code %d".formatted(exitCode));
     }
     return said.lines().toList();
   }
 
   private static Process start(Path home, Path directory, String run) throws IOException {
     String classPath =
-        home.resolve("quarkus-app/app/*") + java.io.File.pathSeparator + home.resolve("report/*");
+        Stream.of(
+                "quarkus-app/app/*", "quarkus-app/lib/boot/*", "quarkus-app/lib/main/*", "report/*")
+            .map(jars -> home.resolve(jars).toString())
+            .collect(Collectors.joining(File.pathSeparator));
     return new ProcessBuilder(
             Path.of(System.getProperty("java.home"), "bin", "java").toString(),
             "-cp",

@@ -1,6 +1,6 @@
 package io.minikafka.cli;
 
-import io.minikafka.bench.IdleProcess;
+import io.minikafka.bench.load.IdleProcess;
 import io.minikafka.client.ServerAddress;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -14,7 +14,7 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** What {@code bench idle} starts to hold its idle connections; told what to do line by line. */
-@Command(name = "hold", hidden = true, description = "Holds idle connections, as it is told.")
+@Command(name = "hold", hidden = true, description = "Hold connections for bench idle.")
 final class BenchHoldCommand implements Callable<Integer> {
   @Parameters(
       paramLabel = "HOST:PORT",

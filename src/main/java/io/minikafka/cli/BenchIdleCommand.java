@@ -1,25 +1,19 @@
 package io.minikafka.cli;
 
 import io.minikafka.bench.Experiment;
-import io.minikafka.bench.IdleConnections;
 import io.minikafka.bench.Plan;
-import io.minikafka.bench.Point;
-import java.util.List;
+import io.minikafka.bench.load.IdleConnections;
+import io.minikafka.bench.model.Point;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 @Command(
     name = "idle",
-    mixinStandardHelpOptions = true,
-    sortOptions = false,
-    description =
-        "What idle connections cost: the rate of busy ones beside them, the broker's memory, and its CPU"
-            + " while fetches wait.",
+    description = "Measure the cost of idle connections and waiting fetches.",
     footer = {
       "",
-      "The idle connections are held by another process; no more of them than it may have files"
-          + " open, less 1,000.",
+      "A separate process holds the idle connections, up to its open-file limit minus 1,000.",
       "",
       "Examples:",
       "  minikafka bench idle",
@@ -32,18 +26,17 @@ final class BenchIdleCommand extends BenchRun {
   @Option(
       names = "--connections",
       paramLabel = "N",
-      description = "Idle connections, 1 to 1000000 (10000).")
+      description = "Idle connections, 1 to 1000000. Default: 10000.")
   @Nullable Integer connections;
 
   @Option(
       names = "--busy",
       paramLabel = "N",
-      description = "Busy ones, each with a record at a time, 1 to 1000 (100).")
+      description = "Producing connections, 1 to 1000. Default: 100.")
   @Nullable Integer busy;
 
-  @Override
-  List<Experiment> experiments() {
-    return List.of(Experiment.IDLE, Experiment.PARKED);
+  BenchIdleCommand() {
+    super(Experiment.IDLE, Experiment.PARKED);
   }
 
   @Override
@@ -54,17 +47,9 @@ final class BenchIdleCommand extends BenchRun {
         ? Plan.of(
             new Point.Idle(
                 IdleConnections.most(
-                    within("--connections", connections, idle.connections(), MAX_CONNECTIONS)),
-                within("--busy", busy, idle.busy(), MAX_BUSY)))
+                    BenchOptions.count(
+                        "--connections", connections, idle.connections(), MAX_CONNECTIONS)),
+                BenchOptions.count("--busy", busy, idle.busy(), MAX_BUSY)))
         : usual;
-  }
-
-  private static int within(String option, @Nullable Integer value, int otherwise, int most) {
-    int given = value == null ? otherwise : value;
-    if (given < 1 || given > most) {
-      throw new IllegalArgumentException(
-          "%s is %d, must be 1 to %d".formatted(option, given, most));
-    }
-    return given;
   }
 }

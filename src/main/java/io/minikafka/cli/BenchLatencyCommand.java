@@ -9,13 +9,11 @@ import picocli.CommandLine.Option;
 
 @Command(
     name = "latency",
-    mixinStandardHelpOptions = true,
-    sortOptions = false,
-    description = "How long a record takes from a fixed schedule to a consumer.",
+    description = "Measure end-to-end latency at a fixed send rate.",
     footer = {
       "",
-      "Without --rate, --batch, --in-flight and --flush: the six combinations of"
-          + " docs/BENCHMARKS.md. With any of them: every combination of what is given.",
+      "Runs six standard points by default. With --rate, --batch, --in-flight or --flush,"
+          + " runs every combination of the given values.",
       "",
       "Examples:",
       "  minikafka bench latency",
@@ -26,14 +24,13 @@ final class BenchLatencyCommand extends BenchRun {
       names = "--rate",
       paramLabel = "RECORDS",
       split = ",",
-      description = "Records a second, 1 to 1000000.")
+      description = "Records per second, 1 to 1000000.")
   List<Integer> ratesPerSecond = List.of();
 
   @Mixin BenchAxes.Records records;
 
-  @Override
-  List<Experiment> experiments() {
-    return List.of(Experiment.LATENCY);
+  BenchLatencyCommand() {
+    super(Experiment.LATENCY);
   }
 
   @Override

@@ -1,15 +1,14 @@
 package io.minikafka.cli;
 
-import io.minikafka.bench.Effort;
+import io.minikafka.bench.Axes;
+import io.minikafka.bench.model.Effort;
 import io.minikafka.client.ServerAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 
 /** What all commands of {@code bench} that measure have in common. */
 final class BenchOptions {
@@ -21,94 +20,87 @@ final class BenchOptions {
       names = "--broker",
       paramLabel = "HOST:PORT",
       converter = BrokerOption.Address.class,
-      description = "Measure this running broker instead of one that is started for the run.")
+      description = "Measure a running broker instead of starting a temporary one.")
   @Nullable ServerAddress broker;
 
   @Option(
       names = "--admin",
       paramLabel = "HOST:PORT",
       converter = BrokerOption.Address.class,
-      description =
-          "Its HTTP port; without it, what the broker uses is not known and the topics of the run"
-              + " stay.")
+      description = "HTTP address of --broker, for reading metrics and deleting test topics.")
   @Nullable ServerAddress admin;
 
   @Option(
       names = "--out",
       paramLabel = "DIR",
       defaultValue = "bench-results",
-      description = "Where rows.csv and rows.jsonl grow (bench-results).")
+      description = "Directory for rows.csv and rows.jsonl. Default: bench-results.")
   Path out = Path.of("bench-results");
 
   @Option(
       names = "--data-dir",
       paramLabel = "DIR",
-      description =
-          "Where the started broker and the floors make their files, which go at the end (--out).")
+      description = "Directory for temporary data, on the disk to measure. Default: --out.")
   @Nullable Path dataDir;
 
-  @Option(
-      names = "--reps",
-      paramLabel = "N",
-      description = "Repetitions of a point: median, least and most are kept (3).")
+  @Option(names = "--reps", paramLabel = "N", description = "Repetitions per point. Default: 3.")
   @Nullable Integer reps;
 
   @Option(
       names = "--time",
       paramLabel = "DURATION",
       converter = DurationConverter.class,
-      description = "How long a repetition lasts at most (500ms).")
+      description = "Time limit per repetition. Default: 500ms.")
   @Nullable Duration time;
 
   @Option(
       names = "--max-mb",
       paramLabel = "MB",
-      description = "Megabytes after which a repetition ends earlier (512).")
+      description = "Data limit per repetition, in megabytes. Default: 512.")
   @Nullable Integer maxMb;
 
   @Option(
       names = "--warm-up",
       paramLabel = "DURATION",
       converter = DurationConverter.class,
-      description = "Before the first repetition of each point (300ms).")
+      description = "Warm-up time per point. Default: 300ms.")
   @Nullable Duration warmUp;
 
   @Option(
       names = "--latency-time",
       paramLabel = "DURATION",
       converter = DurationConverter.class,
-      description = "How long each latency is measured (10s).")
+      description = "Duration of each latency measurement. Default: 10s.")
   @Nullable Duration latencyTime;
 
   @Option(
       names = "--quick",
-      description = "Few points, a moment each: to see that it works. Its figures mean nothing.")
+      description = "Run a short smoke test. Its figures are not meaningful.")
   boolean quick;
 
   @Option(
       names = "--revision",
       paramLabel = "TEXT",
-      description = "What the rows call what is measured (what git says of the program's place).")
+      description = "Value of the revision column. Default: the launcher's Git revision.")
   @Nullable String revision;
 
   @Option(
       names = "--broker-java-opts",
       paramLabel = "OPTIONS",
-      description = "JAVA_OPTS of the started broker, -Xmx128m say (those of this command).")
+      description = "JAVA_OPTS of the temporary broker, such as -Xmx128m. Default: inherited.")
   @Nullable String brokerJavaOpts;
 
   @Option(
       names = "--peer",
       paramLabel = "DIR",
       description =
-          "Where another minikafka is whose start is compared with (plain, beside this one, if it is"
-              + " there).")
+          "Directory of another launcher for bench start. Default: target/plain, if built.")
   @Nullable Path peer;
 
   @Option(
       names = "-D",
       paramLabel = "NAME=VALUE",
-      description = "A setting of the started broker; may be repeated.")
+      description = "A setting of the temporary broker. Repeatable.")
   Map<String, String> settings = new LinkedHashMap<>();
 
   Path dataDir() {
@@ -116,52 +108,39 @@ final class BenchOptions {
   }
 
   /**
-   * @throws ParameterException naming the option that is out of its bounds, or that excludes
+   * @throws IllegalArgumentException naming the option that is out of its bounds, or that excludes
    *     another
    */
-  Effort effort(CommandSpec spec) {
-    checkBroker(spec);
+  Effort effort() {
+    checkBroker();
     return Effort.of(
-        within(spec, "--reps", reps, quick ? 1 : 3, 1, MAX_REPS),
-        within(spec, "--time", time, quick ? 50 : 500, 1),
-        within(spec, "--warm-up", warmUp, quick ? 20 : 300, 0),
-        within(spec, "--latency-time", latencyTime, quick ? 300 : 10_000, 1),
-        1_000_000L * within(spec, "--max-mb", maxMb, quick ? 8 : 512, 1, MAX_MB));
+        count("--reps", reps, quick ? 1 : 3, MAX_REPS),
+        within("--time", time, quick ? 50 : 500, 1),
+        within("--warm-up", warmUp, quick ? 20 : 300, 0),
+        within("--latency-time", latencyTime, quick ? 300 : 10_000, 1),
+        1_000_000L * count("--max-mb", maxMb, quick ? 8 : 512, MAX_MB));
   }
 
-  private void checkBroker(CommandSpec spec) {
+  private void checkBroker() {
     if (broker == null && admin != null) {
-      throw new ParameterException(spec.commandLine(), "--admin needs a --broker");
+      throw new IllegalArgumentException("--admin requires --broker");
     }
     if (broker != null && (brokerJavaOpts != null || !settings.isEmpty())) {
-      throw new ParameterException(
-          spec.commandLine(),
-          "--broker-java-opts and -D are for a broker that is started, --broker names one that runs");
+      throw new IllegalArgumentException(
+          "--broker-java-opts and -D cannot be combined with --broker");
     }
   }
 
-  private static int within(
-      CommandSpec spec,
-      String option,
-      @Nullable Integer value,
-      int otherwise,
-      int least,
-      int most) {
-    int given = value == null ? otherwise : value;
-    if (given < least || given > most) {
-      throw new ParameterException(
-          spec.commandLine(), "%s is %d, must be %d to %d".formatted(option, given, least, most));
-    }
-    return given;
+  static int count(String option, @Nullable Integer value, int otherwise, int max) {
+    return Axes.check(option, value == null ? otherwise : value, 1, max);
   }
 
   /** In nanoseconds. */
   private static long within(
-      CommandSpec spec, String option, @Nullable Duration value, int otherwiseMs, int leastMs) {
+      String option, @Nullable Duration value, int otherwiseMs, int leastMs) {
     Duration given = value == null ? Duration.ofMillis(otherwiseMs) : value;
     if (given.toMillis() < leastMs || given.compareTo(LONGEST) > 0) {
-      throw new ParameterException(
-          spec.commandLine(),
+      throw new IllegalArgumentException(
           "%s is %s, must be %d ms to %s"
               .formatted(
                   option,

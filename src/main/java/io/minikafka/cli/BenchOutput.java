@@ -2,11 +2,11 @@ package io.minikafka.cli;
 
 import io.minikafka.Counted;
 import io.minikafka.bench.Bench;
-import io.minikafka.bench.Column;
-import io.minikafka.bench.HistogramFile;
-import io.minikafka.bench.Latencies;
-import io.minikafka.bench.Row;
-import io.minikafka.bench.RowFile;
+import io.minikafka.bench.model.Column;
+import io.minikafka.bench.model.Latencies;
+import io.minikafka.bench.model.Row;
+import io.minikafka.bench.output.HistogramFile;
+import io.minikafka.bench.output.RowFile;
 import java.io.Console;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.time.temporal.ChronoUnit;
 
 /**
  * Writes the rows and says how far it is: on a terminal in one line that is written again and
@@ -37,17 +38,6 @@ final class BenchOutput implements Bench.Output {
     this.began = clock.instant();
     Console console = System.console();
     this.isTerminal = console != null && console.isTerminal();
-  }
-
-  /** What is told at the end. */
-  record Summary(int rows, Duration time) {
-    String inWords(Path directory) {
-      return "%s in %s, in %s"
-          .formatted(
-              Counted.of(rows, "row"),
-              DurationConverter.inWords(time.truncatedTo(java.time.temporal.ChronoUnit.SECONDS)),
-              directory.resolve("rows.csv"));
-    }
   }
 
   @Override
@@ -74,19 +64,25 @@ final class BenchOutput implements Bench.Output {
     samples.write(tag, latencies, clock.millis());
   }
 
-  Summary end() {
-    return new Summary(written, Duration.between(began, clock.instant()));
+  String summary(Path directory) {
+    Duration time = Duration.between(began, clock.instant()).truncatedTo(ChronoUnit.SECONDS);
+    return "wrote %s to %s in %s"
+        .formatted(
+            Counted.of(written, "row"),
+            directory.resolve("rows.csv"),
+            DurationConverter.inWords(time));
   }
 
   private static String result(Row row) {
     String ofOwnKind =
         switch (row.text(Column.EXPERIMENT)) {
-          case "parked" -> "%s ms of CPU a second".formatted(row.text(Column.BROKER_CPU_MS_PER_S));
+          case "parked" ->
+              "%s ms of CPU per second".formatted(row.text(Column.BROKER_CPU_MS_PER_S));
           case "start" ->
-              "ready after %s ms, at best %s ms"
+              "ready after %s ms, fastest %s ms"
                   .formatted(row.text(Column.READY_MS), row.text(Column.READY_MS_MIN));
           case "process" ->
-              "%s MB resident, %s MB at most"
+              "%s MB resident, %s MB peak"
                   .formatted(row.text(Column.BROKER_RSS_MB), row.text(Column.BROKER_PEAK_RSS_MB));
           default -> rateOrLatency(row) + perConnection(row);
         };
@@ -95,7 +91,7 @@ final class BenchOutput implements Bench.Output {
     String p99 = row.text(Column.PEER_P99_RATIO);
     return (variant.isEmpty() ? "" : variant + ": ")
         + ofOwnKind
-        + (peer.isEmpty() ? "" : ", %s of its peer".formatted(peer))
+        + (peer.isEmpty() ? "" : ", %s × the reference".formatted(peer))
         + (p99.isEmpty() ? "" : " (p99 %s)".formatted(p99))
         + (row.text(Column.NOTE).isEmpty() ? "" : "; " + row.text(Column.NOTE));
   }
@@ -110,7 +106,7 @@ final class BenchOutput implements Bench.Output {
 
   private static String rateOrLatency(Row row) {
     String ratio = row.text(Column.FLOOR_RATIO);
-    String toTheFloor = ratio.isEmpty() ? "" : ", %s of the floor".formatted(ratio);
+    String toTheFloor = ratio.isEmpty() ? "" : ", %s × the baseline".formatted(ratio);
     String p50 = row.text(Column.SCHEDULED_P50_US);
     if (!p50.isEmpty()) {
       return "p50 %s µs, p99 %s µs%s".formatted(p50, row.text(Column.SCHEDULED_P99_US), toTheFloor);

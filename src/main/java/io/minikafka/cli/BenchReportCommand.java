@@ -1,10 +1,10 @@
 package io.minikafka.cli;
 
 import io.minikafka.Counted;
-import io.minikafka.bench.Column;
-import io.minikafka.bench.ReportPage;
-import io.minikafka.bench.Row;
-import io.minikafka.bench.RowFile;
+import io.minikafka.bench.model.Column;
+import io.minikafka.bench.model.Row;
+import io.minikafka.bench.output.ReportPage;
+import io.minikafka.bench.output.RowFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,7 +20,7 @@ import picocli.CommandLine.Spec;
     name = "report",
     mixinStandardHelpOptions = true,
     sortOptions = false,
-    description = "Makes a page with curves out of the rows of a run; the rows stay.",
+    description = "Write a Markdown report with plots from saved results.",
     footer = {
       "",
       "Examples:",
@@ -32,7 +32,7 @@ final class BenchReportCommand implements Callable<Integer> {
       names = "--out",
       paramLabel = "DIR",
       defaultValue = "bench-results",
-      description = "Where the rows are and the page goes (bench-results).")
+      description = "Directory with rows.csv; receives the report. Default: bench-results.")
   Path out = Path.of("bench-results");
 
   @Option(
@@ -40,7 +40,7 @@ final class BenchReportCommand implements Callable<Integer> {
       paramLabel = "RUN",
       split = ",",
       description =
-          "Which runs, as their rows have them (the last); the curves are of the first of them.")
+          "Values of the run column to include; the first is plotted. Default: the latest.")
   List<String> runs = List.of();
 
   @Spec CommandSpec spec;
@@ -52,7 +52,7 @@ final class BenchReportCommand implements Callable<Integer> {
     List<Row> rows = all.stream().filter(row -> wanted.contains(row.text(Column.RUN))).toList();
     for (String run : wanted) {
       if (rows.stream().noneMatch(row -> row.text(Column.RUN).equals(run))) {
-        throw new IOException("%s has no rows of run '%s'".formatted(out, run));
+        throw new IOException("%s has no rows for run '%s'".formatted(out, run));
       }
     }
     List<String> images = new BenchCurves(spec.commandLine().getErr()).draw(out, wanted.getFirst());

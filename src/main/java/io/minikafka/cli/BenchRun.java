@@ -2,23 +2,22 @@ package io.minikafka.cli;
 
 import io.minikafka.bench.Axes;
 import io.minikafka.bench.Bench;
-import io.minikafka.bench.Conditions;
-import io.minikafka.bench.Effort;
 import io.minikafka.bench.Experiment;
-import io.minikafka.bench.HistogramFile;
 import io.minikafka.bench.Plan;
-import io.minikafka.bench.Programs;
-import io.minikafka.bench.Revision;
-import io.minikafka.bench.RowFile;
-import io.minikafka.bench.Target;
+import io.minikafka.bench.model.Conditions;
+import io.minikafka.bench.model.Effort;
+import io.minikafka.bench.output.HistogramFile;
+import io.minikafka.bench.output.RowFile;
+import io.minikafka.bench.process.Programs;
+import io.minikafka.bench.process.Target;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
@@ -27,14 +26,16 @@ import picocli.CommandLine.Spec;
 /**
  * What the commands that measure do: plan, find or start a broker, measure, tell where rows are.
  */
+@Command(mixinStandardHelpOptions = true, sortOptions = false)
 abstract class BenchRun implements Callable<Integer> {
   @Mixin BenchOptions options;
   @Spec CommandSpec spec;
 
-  BenchRun() {}
+  private final List<Experiment> experiments;
 
-  /** What is measured, in this order. */
-  abstract List<Experiment> experiments();
+  BenchRun(Experiment... experiments) {
+    this.experiments = List.of(experiments);
+  }
 
   /** What the options say of the axes. */
   Axes given() {
@@ -43,25 +44,35 @@ abstract class BenchRun implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    Effort effort = options.effort(spec);
-    Plan plan = plan();
+    Effort effort;
+    Plan plan;
+    try {
+      effort = options.effort();
+      plan = Plan.together(experiments.stream().map(this::plan).toList());
+    } catch (IllegalArgumentException e) {
+      throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()));
+    }
+    if (plan.points().isEmpty()) {
+      throw new ParameterException(
+          spec.commandLine(), "nothing to measure: " + plan.leftOut().getFirst());
+    }
     InstantSource clock = InstantSource.system();
     Conditions conditions =
         Conditions.of(
             clock.instant().truncatedTo(ChronoUnit.SECONDS).toString(), effort, revision());
-    BenchOutput.Summary summary;
-    try (RowFile rows = RowFile.open(options.out);
-        HistogramFile samples = HistogramFile.open(options.out);
+    String summary;
+    RowFile rows = RowFile.open(options.out);
+    try (HistogramFile samples = HistogramFile.open(options.out);
         BenchTarget target = BenchTarget.of(plan, options, spec)) {
       BenchOutput output = new BenchOutput(spec.commandLine().getErr(), rows, samples, clock);
       Optional<Target> broker = target.target();
       Optional<Programs> programs = target.programs();
       new Bench(effort, conditions, clock, broker, programs, options.dataDir(), output)
           .run(plan.points());
-      summary = output.end();
+      summary = output.summary(options.out);
     }
-    plan.leftOut().forEach(point -> spec.commandLine().getErr().println("left out: " + point));
-    spec.commandLine().getErr().println(summary.inWords(options.out));
+    plan.leftOut().forEach(point -> spec.commandLine().getErr().println("skipped: " + point));
+    spec.commandLine().getErr().println(summary);
     return 0;
   }
 
@@ -71,27 +82,10 @@ abstract class BenchRun implements Callable<Integer> {
     return Plan.of(experiment, all.or(given()), options.quick);
   }
 
-  private Plan plan() {
-    List<Plan> plans = new ArrayList<>();
-    try {
-      for (Experiment experiment : experiments()) {
-        plans.add(plan(experiment));
-      }
-    } catch (IllegalArgumentException e) {
-      throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()));
-    }
-    Plan plan = Plan.together(plans);
-    if (plan.points().isEmpty()) {
-      throw new ParameterException(
-          spec.commandLine(), "nothing is left to be measured: " + plan.leftOut().getFirst());
-    }
-    return plan;
-  }
-
   private String revision() {
     if (options.revision != null) {
       return options.revision;
     }
-    return Revision.at(ProgramFile.find().map(Path::getParent).orElse(Path.of(".")));
+    return Conditions.revisionAt(ProgramFile.find().map(Path::getParent).orElse(Path.of(".")));
   }
 }

@@ -4,6 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.minikafka.bench.load.IdleConnections;
+import io.minikafka.bench.model.ClientKind;
+import io.minikafka.bench.model.FloorKey;
+import io.minikafka.bench.model.Point;
+import io.minikafka.bench.model.Policy;
+import io.minikafka.bench.model.ProduceShape;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -108,7 +114,7 @@ class PlanTest {
                 Experiment.PRODUCE.full().or(axes(List.of(10_000), List.of(10_000))),
                 false));
     assertRefused(
-        "--record-bytes is 15, must be at least 16 for latency: a record carries two times",
+        "--record-bytes is 15, must be at least 16 for latency: each record holds two timestamps",
         () ->
             Plan.of(
                 Experiment.LATENCY, Experiment.LATENCY.full().or(axes(List.of(15), NONE)), false));

@@ -3,9 +3,9 @@ package io.minikafka.interop;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.minikafka.bench.Column;
-import io.minikafka.bench.Row;
-import io.minikafka.bench.RowFile;
+import io.minikafka.bench.model.Column;
+import io.minikafka.bench.model.Row;
+import io.minikafka.bench.output.RowFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.minikafka.bench.Column;
-import io.minikafka.bench.Row;
-import io.minikafka.bench.RowFile;
+import io.minikafka.bench.model.Column;
+import io.minikafka.bench.model.Row;
+import io.minikafka.bench.output.RowFile;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -254,10 +254,10 @@ class BenchIT {
     assertRefused("--batch is 0, must be 1 to 1000000", "flush", "--batch", "0");
     assertRefused("--time is 0 s, must be 1 ms to 3600 s", "scaling", "--time", "0");
     assertRefused("--connections is 0, must be 1 to 1000000", "idle", "--connections", "0");
-    assertRefused("--admin needs a --broker", "all", "--admin", "localhost:1");
+    assertRefused("--admin requires --broker", "all", "--admin", "localhost:1");
     assertRefused("--client", "consume", "--client", "c");
     assertRefused(
-        "nothing is left to be measured: ",
+        "nothing to measure: ",
         "produce",
         "--in-flight",
         "1000",

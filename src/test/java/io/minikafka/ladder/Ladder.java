@@ -26,6 +26,9 @@ final class Ladder {
   private static final String[] WORDS = {ROOT, "codec"};
   private static final String[] FORMATS = {ROOT, "codec", "record", "protocol"};
   private static final String[] STORE = {ROOT, "codec", "text", "record", "protocol", "storage"};
+  private static final String[] BENCH = {
+    "bench", "bench.model", "bench.output", "bench.process", "bench.load"
+  };
   private static final String[] GRPC = {"io.grpc.", "com.google.protobuf.", "com.google.common."};
   private static final String[] CDI = {"jakarta.", "io.quarkus.", "org.eclipse.microprofile."};
 
@@ -75,15 +78,21 @@ final class Ladder {
               .using("io.smallrye.config.", "io.vertx.core.", "io.micrometer.core.")
               .using("org.jboss.logmanager.", "com.sun.management."),
           rung("client").on(WORDS).on("record", "protocol"),
-          rung("bench")
-              .on(WORDS)
-              .on("record", "protocol", "client", "text")
-              .using("org.HdrHistogram.", "com.sun.management."),
+          rung("bench.model").on(FORMATS).using("org.HdrHistogram.", "com.sun.management."),
+          rung("bench.output")
+              .on("text", "bench.model")
+              .using("org.HdrHistogram.", "com.fasterxml.jackson."),
+          rung("bench.process").on(WORDS).on("client", "bench.model"),
+          rung("bench.load").on(FORMATS).on("client", "bench.model").using("com.sun.management."),
+          rung("bench.floor").on("bench.model", "bench.load"),
+          rung("bench.run").on(WORDS).on("client", "bench.model", "bench.process", "bench.load"),
+          rung("bench").on(FORMATS).on(BENCH).on("bench.floor", "bench.run"),
           // In a process of its own, with java.desktop; nobody imports it.
-          rung("bench.report").on(WORDS).on("bench").using("org.knowm.xchart."),
+          rung("bench.report").on("bench.model", "bench.output").using("org.knowm.xchart."),
           rung("cli")
               .on(STORE)
-              .on("partition", "log", "client", "bench", STUBS)
+              .on("partition", "log", "client", STUBS)
+              .on(BENCH)
               .using(GRPC)
               .using("picocli.", "com.fasterxml.jackson.", "com.google.rpc."),
           rung("main")

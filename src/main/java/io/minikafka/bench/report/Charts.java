@@ -1,9 +1,9 @@
 package io.minikafka.bench.report;
 
-import io.minikafka.bench.Column;
-import io.minikafka.bench.Curves;
-import io.minikafka.bench.Row;
-import io.minikafka.bench.RowFile;
+import io.minikafka.bench.model.Column;
+import io.minikafka.bench.model.Row;
+import io.minikafka.bench.output.Curves;
+import io.minikafka.bench.output.RowFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

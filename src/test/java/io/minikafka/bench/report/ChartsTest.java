@@ -3,7 +3,7 @@ package io.minikafka.bench.report;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.minikafka.bench.RowFile;
+import io.minikafka.bench.output.RowFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,0 +1,115 @@
+package io.minikafka.bench.load;
+
+import io.minikafka.client.ServerAddress;
+import io.minikafka.protocol.ErrorCode;
+import io.minikafka.protocol.Frames;
+import java.io.EOFException;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.StandardSocketOptions;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.channels.SocketChannel;
+
+/**
+ * A bare connection: frames out, frames in, nothing else. Blocking; one thread, but {@link #close}
+ * may come from any and ends what waits.
+ */
+public final class RawLink implements AutoCloseable {
+  public static final int SOCKET_BUFFER_BYTES = 4 << 20;
+
+  private final SocketChannel channel;
+  private ByteBuffer in;
+
+  public RawLink(SocketChannel channel, int initialBufferBytes) {
+    this.channel = channel;
+    this.in = direct(initialBufferBytes).limit(0);
+  }
+
+  public static RawLink connect(ServerAddress server) throws IOException {
+    SocketChannel channel = SocketChannel.open();
+    try {
+      configure(channel).connect(new InetSocketAddress(server.host(), server.port()));
+      return new RawLink(channel, 256 << 10);
+    } catch (IOException | RuntimeException e) {
+      channel.close();
+      throw e;
+    }
+  }
+
+  public static SocketChannel configure(SocketChannel channel) throws IOException {
+    return channel
+        .setOption(StandardSocketOptions.SO_SNDBUF, SOCKET_BUFFER_BYTES)
+        .setOption(StandardSocketOptions.SO_RCVBUF, SOCKET_BUFFER_BYTES)
+        .setOption(StandardSocketOptions.TCP_NODELAY, true);
+  }
+
+  public static ByteBuffer direct(int bytes) {
+    return ByteBuffer.allocateDirect(bytes).order(ByteOrder.LITTLE_ENDIAN);
+  }
+
+  public void write(ByteBuffer frames) throws IOException {
+    while (frames.hasRemaining()) {
+      channel.write(frames);
+    }
+  }
+
+  /**
+   * The body of the next answer; a view that is valid until the next call.
+   *
+   * @throws IOException also if the answer is an error
+   */
+  ByteBuffer answer() throws IOException {
+    need(Frames.LENGTH_BYTES);
+    int length = in.getInt(in.position());
+    if (length < Frames.RESPONSE_HEADER_BYTES) {
+      throw new IOException("invalid response length %d".formatted(length));
+    }
+    need(Frames.LENGTH_BYTES + length);
+    int at = in.position() + Frames.LENGTH_BYTES;
+    ErrorCode error = ErrorCode.of(Short.toUnsignedInt(in.getShort(at + Integer.BYTES)));
+    if (error != ErrorCode.NONE) {
+      throw new IOException("the broker returned " + error);
+    }
+    ByteBuffer body =
+        in.slice(at + Frames.RESPONSE_HEADER_BYTES, length - Frames.RESPONSE_HEADER_BYTES)
+            .order(ByteOrder.LITTLE_ENDIAN);
+    in.position(at + length);
+    return body;
+  }
+
+  /** Whether {@link #answer} would return without asking the socket. */
+  boolean hasAnswer() {
+    return in.remaining() >= Frames.LENGTH_BYTES
+        && in.remaining() - Frames.LENGTH_BYTES >= in.getInt(in.position());
+  }
+
+  /** Reads until so many bytes are there; what was handed out before may be overwritten. */
+  private void need(int bytes) throws IOException {
+    if (in.remaining() >= bytes) {
+      return;
+    }
+    if (in.capacity() < bytes) {
+      in = direct(Integer.highestOneBit(bytes - 1) << 1).put(in).flip();
+    } else if (in.capacity() - in.position() < bytes) {
+      in.compact().flip();
+    } else if (!in.hasRemaining()) {
+      in.clear().limit(0);
+    }
+    while (in.remaining() < bytes) {
+      int end = in.limit();
+      in.mark().limit(in.capacity()).position(end);
+      int read = channel.read(in);
+      int filled = in.position();
+      in.limit(filled).reset();
+      if (read < 0) {
+        throw new EOFException("the broker closed the connection");
+      }
+    }
+  }
+
+  @Override
+  public void close() throws IOException {
+    channel.close();
+  }
+}

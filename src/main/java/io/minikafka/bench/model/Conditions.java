@@ -1,0 +1,69 @@
+package io.minikafka.bench.model;
+
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * What holds for all rows of a run, and the load average, which is asked for each row.
+ *
+ * @param run when it began, ISO 8601
+ * @param effort how often and how long, in words
+ */
+public record Conditions(
+    String run, String effort, String revision, String jdk, String kernel, int cores) {
+  private static final String UNKNOWN = "unknown";
+
+  /** Of this process and machine. */
+  public static Conditions of(String run, Effort effort, String revision) {
+    return new Conditions(
+        run,
+        effort.inWords(),
+        revision,
+        System.getProperty("java.vm.vendor") + " " + Runtime.version(),
+        System.getProperty("os.name")
+            + " "
+            + System.getProperty("os.version")
+            + " "
+            + System.getProperty("os.arch"),
+        Runtime.getRuntime().availableProcessors());
+  }
+
+  public Row complete(Row row, String measuredAt) {
+    double load = ManagementFactory.getOperatingSystemMXBean().getSystemLoadAverage();
+    return row.with()
+        .text(Column.RUN, run)
+        .text(Column.MEASURED_AT, measuredAt)
+        .measured(Column.LOAD1, load < 0 ? Double.NaN : load)
+        .count(Column.CORES, cores)
+        .text(Column.EFFORT, effort)
+        .text(Column.REVISION, revision)
+        .text(Column.JDK, jdk)
+        .text(Column.KERNEL, kernel)
+        .build();
+  }
+
+  /**
+   * What git says of the checkout that a directory lies in, with {@code -dirty} if files were
+   * changed; {@code unknown} if it is none.
+   */
+  public static String revisionAt(Path directory) {
+    try {
+      Process git =
+          new ProcessBuilder("git", "describe", "--always", "--dirty", "--abbrev=12", "--exclude=*")
+              .directory(directory.toFile())
+              .redirectError(ProcessBuilder.Redirect.DISCARD)
+              .start();
+      String said = new String(git.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
+      boolean ended = git.waitFor(10, TimeUnit.SECONDS);
+      return ended && git.exitValue() == 0 && !said.isEmpty() ? said : UNKNOWN;
+    } catch (IOException e) {
+      return UNKNOWN;
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return UNKNOWN;
+    }
+  }
+}

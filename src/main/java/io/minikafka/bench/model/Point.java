@@ -1,0 +1,220 @@
+package io.minikafka.bench.model;
+
+import io.minikafka.Counted;
+import java.util.Optional;
+
+/** One thing to be measured; gives a row, or two that were measured in alternation. Immutable. */
+public sealed interface Point {
+  /** In a few words, for the one who waits. */
+  String inWords();
+
+  /** What it is compared with; empty if no floor does the like. */
+  default Optional<FloorKey> floor() {
+    return Optional.empty();
+  }
+
+  /** A row that has its place on the axes, and nothing that was measured. */
+  Row.Builder row();
+
+  private static Row.Builder newRow(String experiment) {
+    return Row.builder().text(Column.EXPERIMENT, experiment).text(Column.SYSTEM, "minikafka");
+  }
+
+  private static Row.Builder producerRow(
+      String experiment, ClientKind client, ProduceShape shape, int producers, Policy policy) {
+    return newRow(experiment)
+        .text(Column.CLIENT, client.title())
+        .count(Column.RECORD_BYTES, shape.recordBytes())
+        .count(Column.BATCH_RECORDS, shape.batchRecords())
+        .count(Column.FRAME_BYTES, shape.frameBytes())
+        .count(Column.PRODUCERS, producers)
+        .count(Column.IN_FLIGHT, shape.inFlight())
+        .text(Column.FLUSH_POLICY, policy.title());
+  }
+
+  /**
+   * Producers as fast as they can.
+   *
+   * @param experiment produce, flush or scaling
+   * @param partitions as many as there are producers, or one for all
+   */
+  record Produce(
+      String experiment,
+      ClientKind client,
+      ProduceShape shape,
+      int producers,
+      int partitions,
+      Policy policy)
+      implements Point {
+    /** Each producer with a partition of its own. */
+    public static Produce apart(
+        String experiment, ClientKind client, ProduceShape shape, int producers, Policy policy) {
+      return new Produce(experiment, client, shape, producers, producers, policy);
+    }
+
+    @Override
+    public String inWords() {
+      return "%s %s: %s × %d B, %s%s, %d in flight, flush %s"
+          .formatted(
+              experiment,
+              client.title(),
+              Counted.of(shape.batchRecords(), "record"),
+              shape.recordBytes(),
+              Counted.of(producers, "producer"),
+              partitions < producers ? " into one partition" : "",
+              shape.inFlight(),
+              policy.title());
+    }
+
+    @Override
+    public Optional<FloorKey> floor() {
+      return Optional.of(
+          policy.produceFloor(Math.toIntExact(shape.frameBytes()), shape.inFlight()));
+    }
+
+    @Override
+    public Row.Builder row() {
+      return producerRow(experiment, client, shape, producers, policy)
+          .count(Column.PARTITIONS, partitions);
+    }
+  }
+
+  /**
+   * Consumers, each of its own partition, as fast as they can.
+   *
+   * @param group whether a group gives the partitions
+   */
+  record Consume(ClientKind client, int recordBytes, int fetchBytes, int consumers, boolean group)
+      implements Point {
+    @Override
+    public String inWords() {
+      return "consume %s: %d B records, fetches of %d B, %s%s"
+          .formatted(
+              client.title(),
+              recordBytes,
+              fetchBytes,
+              Counted.of(consumers, "consumer"),
+              group ? " in a group" : "");
+    }
+
+    @Override
+    public Optional<FloorKey> floor() {
+      return Optional.of(FloorKey.source(fetchBytes));
+    }
+
+    @Override
+    public Row.Builder row() {
+      return newRow("consume")
+          .text(Column.CLIENT, client.title())
+          .count(Column.RECORD_BYTES, recordBytes)
+          .count(Column.FETCH_BYTES, fetchBytes)
+          .count(Column.CONSUMERS, consumers)
+          .count(Column.GROUP, group ? 1 : 0)
+          .text(Column.FLUSH_POLICY, Policy.NONE.title());
+    }
+  }
+
+  /** From the schedule through the broker to a consumer. */
+  record Latency(int recordsPerSecond, ProduceShape shape, Policy policy) implements Point {
+    @Override
+    public String inWords() {
+      return "latency: %d records/s of %d B in batches of %d, flush %s"
+          .formatted(recordsPerSecond, shape.recordBytes(), shape.batchRecords(), policy.title());
+    }
+
+    @Override
+    public Optional<FloorKey> floor() {
+      return Optional.of(policy.latencyFloor(Math.toIntExact(shape.frameBytes())));
+    }
+
+    @Override
+    public Row.Builder row() {
+      return producerRow("latency", ClientKind.API, shape, 1, policy)
+          .count(Column.CONSUMERS, 1)
+          .count(Column.RATE_PER_S, recordsPerSecond);
+    }
+  }
+
+  /**
+   * Busy connections without idle ones, and beside them.
+   *
+   * @param connections that are idle, held by another process
+   * @param busy that send a record at a time
+   */
+  record Idle(int connections, int busy) implements Point {
+    public static final ProduceShape SHAPE = new ProduceShape(100, 1, 1);
+
+    @Override
+    public String inWords() {
+      return "idle: %s, %d busy".formatted(Counted.of(connections, "idle connection"), busy);
+    }
+
+    @Override
+    public Row.Builder row() {
+      return producerRow("idle", ClientKind.RAW, SHAPE, busy, Policy.NONE);
+    }
+  }
+
+  /** What a broker costs that has nothing to do, without and with fetches that wait. */
+  record Parked(int fetches) implements Point {
+    @Override
+    public String inWords() {
+      return "parked: CPU use with %d waiting fetches".formatted(fetches);
+    }
+
+    @Override
+    public Row.Builder row() {
+      return newRow("parked").text(Column.CLIENT, ClientKind.RAW.title());
+    }
+  }
+
+  /** A latency without a reader of old data, and beside one. */
+  record Tail(int recordsPerSecond, int readMegabytesPerSecond) implements Point {
+    public Latency latency() {
+      ProduceShape shape = new ProduceShape(100, 1, ProduceShape.CLIENTS_IN_FLIGHT);
+      return new Latency(recordsPerSecond, shape, Policy.NONE);
+    }
+
+    @Override
+    public String inWords() {
+      return "tail: %d records/s with a cold reader at %d MB/s"
+          .formatted(recordsPerSecond, readMegabytesPerSecond);
+    }
+
+    @Override
+    public Row.Builder row() {
+      return latency().row().text(Column.EXPERIMENT, "tail");
+    }
+  }
+
+  /** From the launch of a broker until it is ready. */
+  record Start(int starts) implements Point {
+    @Override
+    public String inWords() {
+      return "start: " + Counted.of(starts, "broker start");
+    }
+
+    @Override
+    public Row.Builder row() {
+      return newRow("start");
+    }
+  }
+
+  /** A floor for its own sake. */
+  record Floor(FloorKey key) implements Point {
+    @Override
+    public String inWords() {
+      return "floor: " + key.inWords();
+    }
+
+    @Override
+    public Row.Builder row() {
+      return newRow("floor")
+          .text(Column.SYSTEM, "machine")
+          .text(Column.CLIENT, "nio")
+          .count(Column.FRAME_BYTES, key.frameBytes())
+          .count(Column.IN_FLIGHT, key.window())
+          .text(Column.FLOOR, key.inWords());
+    }
+  }
+}

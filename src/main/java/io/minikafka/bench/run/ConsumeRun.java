@@ -1,0 +1,106 @@
+package io.minikafka.bench.run;
+
+import io.minikafka.bench.load.ApiConsume;
+import io.minikafka.bench.load.Crew;
+import io.minikafka.bench.load.Filled;
+import io.minikafka.bench.load.Load;
+import io.minikafka.bench.load.RawConsume;
+import io.minikafka.bench.load.Seats;
+import io.minikafka.bench.load.Throughput;
+import io.minikafka.bench.model.Effort;
+import io.minikafka.bench.model.Lane;
+import io.minikafka.bench.model.Point;
+import io.minikafka.bench.model.Policy;
+import io.minikafka.bench.model.Row;
+import io.minikafka.bench.process.Target;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Measures consumers. Keeps the partitions it has filled until other ones are needed, so points of
+ * the same records should stand together. One thread.
+ */
+public final class ConsumeRun {
+  /** Enough to be read for a while before it begins again, and to stay in the page cache. */
+  private static final int PARTS_OF_A_REPETITION = 4;
+
+  private final Effort effort;
+  private final Target target;
+  private @Nullable Filled filled;
+  private int groups;
+
+  public ConsumeRun(Effort effort, Target target) {
+
+    this.effort = effort;
+    this.target = target;
+  }
+
+  public Row.Builder measure(Point.Consume point) throws IOException, InterruptedException {
+    Filled data = filled(point);
+    try (Crew crew = new Crew(loads(point, data))) {
+      crew.warmUp(effort.warmUp(1));
+      return new Throughput()
+          .measure(crew, target::usage, effort.perRep(), effort.reps())
+          .fill(point.row());
+    }
+  }
+
+  private Filled filled(Point.Consume point) throws IOException {
+    Filled now = filled;
+    if (now != null
+        && now.recordBytes() == point.recordBytes()
+        && now.lanes().size() == point.consumers()) {
+      return now;
+    }
+    close();
+    long bytes = Math.max(1, effort.perRep().wireBytes() / PARTS_OF_A_REPETITION);
+    List<Lane> lanes = target.createTopic(point.consumers(), Policy.NONE);
+    Filled made = Filled.of(target.data(), lanes, point.recordBytes(), bytes);
+    filled = made;
+    return made;
+  }
+
+  private List<Load> loads(Point.Consume point, Filled data) throws IOException {
+    groups++;
+    Optional<String> group =
+        point.group()
+            ? Optional.of(data.lanes().getFirst().topic() + "-group-" + groups)
+            : Optional.empty();
+    Seats seats = new Seats(point.consumers());
+    List<Load> loads = new ArrayList<>();
+    for (Lane lane : data.lanes()) {
+      loads.add(
+          switch (point.client()) {
+            case API ->
+                new ApiConsume(
+                    target.client(),
+                    lane,
+                    group,
+                    seats,
+                    point.fetchBytes(),
+                    point.recordBytes(),
+                    data.ends());
+            case RAW ->
+                new RawConsume(
+                    target.data(),
+                    lane,
+                    point.fetchBytes(),
+                    point.recordBytes(),
+                    data.ends().getOrDefault(lane.topicPartition(), 0L));
+          });
+    }
+    return loads;
+  }
+
+  /** Deletes what it has filled. */
+  public void close() throws IOException {
+    Filled last = filled;
+    filled = null;
+    if (last != null) {
+      target.deleteTopic(last.lanes());
+    }
+  }
+}

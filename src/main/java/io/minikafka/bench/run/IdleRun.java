@@ -1,0 +1,111 @@
+package io.minikafka.bench.run;
+
+import io.minikafka.bench.load.Crew;
+import io.minikafka.bench.load.IdleProcess;
+import io.minikafka.bench.load.Load;
+import io.minikafka.bench.load.RawProduce;
+import io.minikafka.bench.load.Throughput;
+import io.minikafka.bench.model.Column;
+import io.minikafka.bench.model.Effort;
+import io.minikafka.bench.model.Lane;
+import io.minikafka.bench.model.Limit;
+import io.minikafka.bench.model.Point;
+import io.minikafka.bench.model.Policy;
+import io.minikafka.bench.model.Row;
+import io.minikafka.bench.process.LinuxProcess;
+import io.minikafka.bench.process.Settled;
+import io.minikafka.bench.process.Target;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Busy connections without idle ones and beside them, in alternation; and what an idle one costs
+ * the broker's memory. Stateless.
+ */
+public final class IdleRun {
+
+  private static final int PARTITIONS = 10;
+
+  /** Many small requests: a repetition is longer than others, for a ratio that means something. */
+  private static final int TIMES_A_REPETITION = 4;
+
+  private static final String CONNECTIONS = "minikafka_connections";
+
+  /** Of so many connections, not only their code is cold. */
+  private static final int TIMES_A_WARM_UP = 10;
+
+  private static final double KIB = 1024;
+
+  private IdleRun() {}
+
+  public static List<Row.Builder> measure(
+      Point.Idle point, Effort effort, Target target, List<String> idleProcess)
+      throws IOException, InterruptedException {
+    List<Lane> lanes = target.createTopic(PARTITIONS, Policy.NONE);
+    Limit limit =
+        new Limit(TIMES_A_REPETITION * effort.perRep().nanos(), effort.perRep().wireBytes());
+    Throughput alone = new Throughput();
+    Throughput beside = new Throughput();
+    double kibPerConnection = Double.NaN;
+    try (Crew crew = new Crew(loads(point, lanes, target));
+        IdleProcess idle = IdleProcess.start(idleProcess, target.data())) {
+      crew.warmUp(effort.warmUp(TIMES_A_WARM_UP));
+      for (int rep = 0; rep < effort.reps(); rep++) {
+        alone.measure(crew, target::usage, limit, 1);
+        // Of the first time only: memory that was given once is found again the next time.
+        double before = rep == 0 ? settled(target) : Double.NaN;
+        double open = target.metric(CONNECTIONS).orElse(Double.MAX_VALUE);
+        idle.open(point.connections());
+        if (rep == 0) {
+          kibPerConnection = (settled(target) - before) / KIB / point.connections();
+        }
+        beside.measure(crew, target::usage, limit, 1);
+        idle.closeAll();
+        // The next repetition must start without idle connections.
+        target.awaitMetric(CONNECTIONS, count -> count <= open);
+      }
+    }
+    target.deleteTopic(lanes);
+    return rows(point, alone, beside, kibPerConnection, target);
+  }
+
+  private static List<Load> loads(Point.Idle point, List<Lane> lanes, Target target)
+      throws IOException {
+    List<Load> loads = new ArrayList<>();
+    for (int i = 0; i < point.busy(); i++) {
+      loads.add(new RawProduce(target.data(), lanes.get(i % lanes.size()), Point.Idle.SHAPE));
+    }
+    return loads;
+  }
+
+  /** NaN, which leaves the column empty, if the broker's process cannot be inspected. */
+  private static double settled(Target target) throws IOException, InterruptedException {
+    Optional<LinuxProcess> process = target.process();
+    return process.isPresent()
+        ? Settled.residentBytes(process.get()).orElse(Double.NaN)
+        : Double.NaN;
+  }
+
+  private static List<Row.Builder> rows(
+      Point.Idle point,
+      Throughput alone,
+      Throughput beside,
+      double kibPerConnection,
+      Target target) {
+    Row.Builder without = alone.fill(point.row().text(Column.VARIANT, "alone"));
+    Row.Builder with =
+        point
+            .row()
+            .text(Column.VARIANT, "beside idle connections")
+            .count(Column.IDLE_CONNECTIONS, point.connections())
+            .measured(Column.KIB_PER_CONNECTION, kibPerConnection);
+    beside.fill(with).measured(Column.PEER_RATIO, beside.ratioTo(alone));
+    target.process().ifPresent(process -> process.fillPeak(with));
+    if (!Double.isNaN(kibPerConnection) && !Settled.canCollect()) {
+      with.text(Column.NOTE, "memory measured without a full GC: jcmd not found");
+    }
+    return List.of(without, with);
+  }
+}

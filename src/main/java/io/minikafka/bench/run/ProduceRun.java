@@ -1,0 +1,68 @@
+package io.minikafka.bench.run;
+
+import io.minikafka.bench.load.ApiProduce;
+import io.minikafka.bench.load.Crew;
+import io.minikafka.bench.load.Load;
+import io.minikafka.bench.load.RawProduce;
+import io.minikafka.bench.load.Throughput;
+import io.minikafka.bench.model.Column;
+import io.minikafka.bench.model.Effort;
+import io.minikafka.bench.model.Lane;
+import io.minikafka.bench.model.Point;
+import io.minikafka.bench.model.Row;
+import io.minikafka.bench.process.Target;
+import io.minikafka.client.ClientSettings;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Measures producers. Each repetition has a topic of its own, deleted before the next: so all find
+ * memory for what they write that was given back a moment ago, as the sink that they are compared
+ * with does, which truncates its file. A virtual machine may wait for its host whenever it touches
+ * memory it has not had lately, and that is no figure of a broker. Stateless.
+ */
+public final class ProduceRun {
+  /** Who waits for memory of the host warms up until it has a repetition's. */
+  private static final int LARGE_FRAME_BYTES = 64 << 10;
+
+  private static final int TIMES_A_WARM_UP = 5;
+
+  private ProduceRun() {}
+
+  public static Row.Builder measure(Point.Produce point, Effort effort, Target target)
+      throws IOException, InterruptedException {
+    Row.Builder row = point.row();
+    Throughput tally = new Throughput();
+    boolean warmsUp = effort.warmUpNanos() > 0;
+    for (int rep = warmsUp ? -1 : 0; rep < effort.reps(); rep++) {
+      List<Lane> lanes = target.createTopic(point.partitions(), point.policy());
+      try (Crew crew = new Crew(loads(point, lanes, target.client()))) {
+        if (rep < 0) {
+          boolean large = point.shape().frameBytes() >= LARGE_FRAME_BYTES;
+          crew.warmUp(effort.warmUp(large ? TIMES_A_WARM_UP : 1));
+        } else {
+          crew.begin();
+          tally.measure(crew, target::usage, effort.perRep(), 1);
+          row.text(Column.DURABILITY, crew.durability());
+        }
+      }
+      target.deleteTopic(lanes);
+    }
+    return tally.fill(row);
+  }
+
+  public static List<Load> loads(Point.Produce point, List<Lane> lanes, ClientSettings client)
+      throws IOException {
+    List<Load> loads = new ArrayList<>();
+    for (int i = 0; i < point.producers(); i++) {
+      Lane lane = lanes.get(i % lanes.size());
+      loads.add(
+          switch (point.client()) {
+            case API -> new ApiProduce(client, lane, point.shape());
+            case RAW -> new RawProduce(client.server(), lane, point.shape());
+          });
+    }
+    return loads;
+  }
+}
