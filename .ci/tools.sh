@@ -1,0 +1,30 @@
+# shellcheck shell=bash
+# Installs the packages in tools.txt and adds them to PATH and NODE_PATH. Source it from the project directory.
+# A failed install is only a warning: the tests that need the program are skipped.
+tools=${MINIKAFKA_TOOLS:-${XDG_CACHE_HOME:-${HOME:-/tmp}/.cache}/minikafka-tools}
+
+install_debian() {
+  local apt=(env DEBIAN_FRONTEND=noninteractive apt-get -qq)
+  [ "$(dpkg-query -W -f '${db:Status-Status}\n' "$@" 2>&1 | sort -u)" != installed ] || return 0
+  [ "$(id -u)" -eq 0 ] || apt=(sudo -n "${apt[@]}")
+  "${apt[@]}" update
+  "${apt[@]}" install --no-install-recommends "$@"
+}
+
+install_conda() {
+  [ "$(cat "$tools/conda/packages" 2>/dev/null)" != "$*" ] || return 0
+  micromamba create -q -y -p "$tools/conda" -c conda-forge "$@" && echo "$*" >"$tools/conda/packages"
+}
+
+install_npm() {
+  npm install --prefix "$tools/npm" --prefer-offline --no-audit --no-fund --loglevel=error "$@"
+}
+
+for registry in debian conda npm; do
+  packages=$(awk -v registry="$registry" '$1 == registry { printf "%s ", $2 }' .ci/tools.txt)
+  # shellcheck disable=SC2086 # one word per package
+  [ -z "$packages" ] || "install_$registry" $packages \
+    || echo "WARNING: cannot install ${packages}from $registry; tests that need them may be skipped" >&2
+done
+export PATH="$PATH:$tools/conda/bin:$tools/npm/node_modules/.bin"
+export NODE_PATH="$tools/npm/node_modules${NODE_PATH:+:$NODE_PATH}"
