@@ -69,6 +69,8 @@ export JAVA_HOME
 say "JDK $jdk"
 # Flags an older java would refuse stand here, not in .mvn/jvm.config: plain mvn then says what it needs.
 MAVEN_OPTS="--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow ${MAVEN_OPTS:-}"
+# A build without checks is too short for the optimizing compiler to pay off.
+case " $* " in *' -DskipTests '*) MAVEN_OPTS="-XX:TieredStopAtLevel=1 $MAVEN_OPTS" ;; esac
 export MAVEN_OPTS
 
 # ---- Maven

@@ -16,6 +16,8 @@
     <project.reporting.outputEncoding>UTF-8</project.reporting.outputEncoding>
     <!-- Only a Maven property reaches the code generator; in application.properties it is ignored. -->
     <quarkus.grpc.codegen.proto-directory>${project.basedir}/proto</quarkus.grpc.codegen.proto-directory>
+    <!-- Post-processing parses all generated code only to make stubs mockable, which no test needs. -->
+    <quarkus.generate.code.grpc-post-processing.skip>true</quarkus.generate.code.grpc-post-processing.skip>
     <!-- Set by a coverage tool; empty in the default build. -->
     <argLine/>
     <jvm.flags>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</jvm.flags>
@@ -40,7 +42,21 @@
     <dependency-plugin.version>3.11.0</dependency-plugin.version>
     <resources-plugin.version>3.3.1</resources-plugin.version>
     <spotless-plugin.version>3.11.0</spotless-plugin.version>
+    <assembly-plugin.version>3.7.1</assembly-plugin.version>
+    <install-plugin.version>3.1.4</install-plugin.version>
     <exec-plugin.version>3.6.4</exec-plugin.version>
+
+    <!-- -DskipTests only builds the product: no test compilation, format check or Error Prone. -->
+    <skipTests>false</skipTests>
+    <maven.test.skip>${skipTests}</maven.test.skip>
+    <!-- The all-tests profile turns Error Prone on, so -Dtest=... runs without it. -->
+    <lint.skip>true</lint.skip>
+    <errorprone.flags>-XepDisableWarningsInGeneratedCode -Xep:MissingSummary:OFF</errorprone.flags>
+
+    <!-- The five packages of the client jar. They depend only on the JDK. -->
+    <client.sources>%regex[io/minikafka/((codec|record|protocol|client)/.+|[^/]+)\.java]</client.sources>
+    <client.classes>${project.build.directory}/client-classes</client.classes>
+    <artifact.prefix>${project.build.directory}/${project.build.finalName}</artifact.prefix>
 
     <!-- true: no AOT caches; everything starts as plain Java does. -->
     <train.skip>false</train.skip>
@@ -238,16 +254,6 @@
             </googleJavaFormat>
           </java>
         </configuration>
-        <executions>
-          <execution>
-            <id>format</id>
-            <!-- Early: an unformatted file is told before anything is compiled. -->
-            <phase>validate</phase>
-            <goals>
-              <goal>check</goal>
-            </goals>
-          </execution>
-        </executions>
       </plugin>
 
       <plugin>
@@ -266,32 +272,32 @@
         </executions>
       </plugin>
 
-      <!-- error-prone runs inside Maven's JVM; the exports it needs stand in .mvn/jvm.config. -->
       <plugin>
         <artifactId>maven-compiler-plugin</artifactId>
         <version>${compiler-plugin.version}</version>
         <configuration>
           <parameters>true</parameters>
           <showWarnings>true</showWarnings>
-          <compilerArgs>
-            <arg>-XDcompilePolicy=simple</arg>
-            <arg>--should-stop=ifError=FLOW</arg>
-            <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-            <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/target/generated-.* -XepDisableWarningsInGeneratedCode -Xep:MissingSummary:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.minikafka -XepOpt:NullAway:UnannotatedSubPackages=io\.minikafka\.admin\.v1 -XepOpt:NullAway:TreatGeneratedAsUnannotated=true -XepOpt:NullAway:ExcludedFieldAnnotations=jakarta.inject.Inject,io.quarkus.grpc.GrpcClient,io.quarkus.test.common.http.TestHTTPResource,picocli.CommandLine.Option,picocli.CommandLine.Parameters,picocli.CommandLine.Mixin,picocli.CommandLine.Spec,picocli.CommandLine.ParentCommand,org.junit.jupiter.api.io.TempDir</arg>
-          </compilerArgs>
-          <annotationProcessorPaths>
-            <path>
-              <groupId>com.google.errorprone</groupId>
-              <artifactId>error_prone_core</artifactId>
-              <version>${errorprone.version}</version>
-            </path>
-            <path>
-              <groupId>com.uber.nullaway</groupId>
-              <artifactId>nullaway</artifactId>
-              <version>${nullaway.version}</version>
-            </path>
-          </annotationProcessorPaths>
         </configuration>
+        <executions>
+          <!-- The client for Java 21. The compile goal would make its output the project's main artifact;
+               testCompile does not. -->
+          <execution>
+            <id>client</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>testCompile</goal>
+            </goals>
+            <configuration>
+              <skip>false</skip>
+              <release>21</release>
+              <compileSourceRoots>${project.build.sourceDirectory}</compileSourceRoots>
+              <testIncludes>${client.sources}</testIncludes>
+              <outputDirectory>${client.classes}</outputDirectory>
+              <proc>none</proc>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
 
       <!-- target/minikafka, beside target/quarkus-app; keeps its executable bit. -->
@@ -362,7 +368,7 @@
         </executions>
       </plugin>
 
-      <!-- What a program needs that only produces and consumes: these five packages and the JDK. -->
+      <!-- The client jar and its sources. -->
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>
         <version>${jar-plugin.version}</version>
@@ -375,19 +381,77 @@
             </goals>
             <configuration>
               <classifier>client</classifier>
-              <includes>
-                <include>io/minikafka/*.class</include>
-                <include>io/minikafka/codec/**</include>
-                <include>io/minikafka/record/**</include>
-                <include>io/minikafka/protocol/**</include>
-                <include>io/minikafka/client/**</include>
-              </includes>
+              <classesDirectory>${client.classes}</classesDirectory>
               <archive>
                 <addMavenDescriptor>false</addMavenDescriptor>
                 <manifestEntries>
                   <Automatic-Module-Name>io.minikafka.client</Automatic-Module-Name>
                 </manifestEntries>
               </archive>
+            </configuration>
+          </execution>
+          <execution>
+            <id>client-sources</id>
+            <phase>package</phase>
+            <goals>
+              <goal>jar</goal>
+            </goals>
+            <configuration>
+              <classifier>client-sources</classifier>
+              <classesDirectory>${project.build.sourceDirectory}</classesDirectory>
+              <includes>${client.sources}</includes>
+              <archive>
+                <addMavenDescriptor>false</addMavenDescriptor>
+              </archive>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+
+      <!-- A classifier shares the broker's dependencies, so the client is also installed with a POM of its own. -->
+      <plugin>
+        <artifactId>maven-install-plugin</artifactId>
+        <version>${install-plugin.version}</version>
+        <executions>
+          <execution>
+            <id>client</id>
+            <phase>install</phase>
+            <goals>
+              <goal>install-file</goal>
+            </goals>
+            <configuration>
+              <groupId>${project.groupId}</groupId>
+              <artifactId>minikafka-client</artifactId>
+              <version>${project.version}</version>
+              <packaging>jar</packaging>
+              <generatePom>true</generatePom>
+              <file>${artifact.prefix}-client.jar</file>
+              <sources>${artifact.prefix}-client-sources.jar</sources>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+
+      <!-- target/minikafka-VERSION.tar.gz -->
+      <plugin>
+        <artifactId>maven-assembly-plugin</artifactId>
+        <version>${assembly-plugin.version}</version>
+        <executions>
+          <execution>
+            <id>archive</id>
+            <phase>package</phase>
+            <goals>
+              <goal>single</goal>
+            </goals>
+            <configuration>
+              <descriptors>src/main/dist/assembly.xml</descriptors>
+              <appendAssemblyId>false</appendAssemblyId>
+              <attach>false</attach>
+              <tarLongFileMode>posix</tarLongFileMode>
+              <overrideUid>0</overrideUid>
+              <overrideGid>0</overrideGid>
+              <overrideUserName>root</overrideUserName>
+              <overrideGroupName>root</overrideGroupName>
             </configuration>
           </execution>
         </executions>
@@ -416,7 +480,8 @@
           <systemPropertyVariables>
             <java.util.logging.manager>org.jboss.logmanager.LogManager</java.util.logging.manager>
             <it.launcher>${project.build.directory}/minikafka</it.launcher>
-            <it.client.jar>${project.build.directory}/${project.build.finalName}-client.jar</it.client.jar>
+            <it.client.jar>${artifact.prefix}-client.jar</it.client.jar>
+            <it.artifact.prefix>${artifact.prefix}</it.artifact.prefix>
           </systemPropertyVariables>
           <!-- What most of these start is over before C2 has done anything for it; Launcher.AS_SHIPPED is for the others. -->
           <environmentVariables>
@@ -439,6 +504,96 @@
   </build>
 
   <profiles>
+    <!-- Format check and Error Prone. In a profile, so that -DskipTests does not download them. -->
+    <profile>
+      <id>checks</id>
+      <activation>
+        <property>
+          <name>skipTests</name>
+          <value>!true</value>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>com.diffplug.spotless</groupId>
+            <artifactId>spotless-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>format</id>
+                <phase>validate</phase>
+                <goals>
+                  <goal>check</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+          <!-- Error Prone runs in Maven's JVM, with the exports from .mvn/jvm.config. -->
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>exec-maven-plugin</artifactId>
+            <dependencies>
+              <dependency>
+                <groupId>com.google.errorprone</groupId>
+                <artifactId>error_prone_core</artifactId>
+                <version>${errorprone.version}</version>
+              </dependency>
+              <dependency>
+                <groupId>com.uber.nullaway</groupId>
+                <artifactId>nullaway</artifactId>
+                <version>${nullaway.version}</version>
+              </dependency>
+            </dependencies>
+            <executions>
+              <execution>
+                <id>lint</id>
+                <phase>process-test-classes</phase>
+                <goals>
+                  <goal>java</goal>
+                </goals>
+                <configuration>
+                  <skip>${lint.skip}</skip>
+                  <mainClass>io.minikafka.build.Lint</mainClass>
+                  <includePluginDependencies>true</includePluginDependencies>
+                  <includeProjectDependencies>false</includeProjectDependencies>
+                  <additionalClasspathElements>${project.build.testOutputDirectory}</additionalClasspathElements>
+                  <cleanupDaemonThreads>false</cleanupDaemonThreads>
+                  <arguments>
+                    <argument>${project.basedir}</argument>
+                    <argument>${project.build.outputDirectory}${path.separator}${lint.classpath}</argument>
+                    <argument>
+                      ${errorprone.flags} -Xep:NullAway:ERROR
+                      -XepOpt:NullAway:AnnotatedPackages=io.minikafka
+                      -XepOpt:NullAway:UnannotatedSubPackages=io\.minikafka\.admin\.v1
+                      -XepOpt:NullAway:TreatGeneratedAsUnannotated=true
+                      -XepOpt:NullAway:ExcludedFieldAnnotations=jakarta.inject.Inject,io.quarkus.grpc.GrpcClient,picocli.CommandLine.Option,picocli.CommandLine.Parameters,picocli.CommandLine.Mixin,picocli.CommandLine.Spec,picocli.CommandLine.ParentCommand
+                    </argument>
+                    <argument>${errorprone.flags} -Xep:NullAway:OFF</argument>
+                  </arguments>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-dependency-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>lint</id>
+                <phase>test-compile</phase>
+                <goals>
+                  <goal>build-classpath</goal>
+                </goals>
+                <configuration>
+                  <outputProperty>lint.classpath</outputProperty>
+                  <!-- Without a file, the class path is printed. -->
+                  <outputFile>${project.build.directory}/lint-classpath.txt</outputFile>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <!-- All unit tests, two classes at a time. Those that need Quarkus stay together in one process: it
          is booted once for all that have the same profile. So do those whose threads race, for the sake of
          C2, whose code leaves them more ways to meet. With -Dtest=… one process runs them all. -->
@@ -449,6 +604,9 @@
           <name>!test</name>
         </property>
       </activation>
+      <properties>
+        <lint.skip>${maven.test.skip}</lint.skip>
+      </properties>
       <build>
         <plugins>
           <plugin>
@@ -481,6 +639,22 @@
         </plugins>
       </build>
     </profile>
+    <!-- Also runs the long tests against Apache Kafka and its clients. -->
+    <profile>
+      <id>interop</id>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-failsafe-plugin</artifactId>
+            <configuration>
+              <systemPropertyVariables>
+                <interop>true</interop>
+              </systemPropertyVariables>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <!-- target/plain: the same program packaged as Quarkus does by default, without AOT caches. What bench
          start compares the start of target/minikafka with. -->
     <profile>
@@ -490,12 +664,15 @@
         <quarkus.package.output-directory>plain/quarkus-app</quarkus.package.output-directory>
         <launcher.directory>${project.build.directory}/plain</launcher.directory>
         <train.skip>true</train.skip>
+        <assembly.skipAssembly>true</assembly.skipAssembly>
       </properties>
     </profile>
     <!-- JMH microbenchmarks. The comparison with Kafka is src/bench/kafka/run. -->
     <profile>
       <id>bench</id>
       <properties>
+        <!-- The benchmarks are compiled with the tests. -->
+        <maven.test.skip>false</maven.test.skip>
         <jmh.version>1.37</jmh.version>
         <bench.args/>
       </properties>
