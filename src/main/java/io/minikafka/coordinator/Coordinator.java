@@ -233,7 +233,7 @@ public final class Coordinator {
   }
 
   private void stalled(long ms) {
-    LOG.log(Level.WARNING, "the broker stood still for {0} ms; sessions are extended by that", ms);
+    LOG.log(Level.WARNING, "Broker stalled for {0} ms; extending group sessions", ms);
     around.observer().onGroupsStalled(ms);
     mailbox.post(new Mail.Tell(new GroupEvent.Stalled(ms)));
   }

@@ -65,8 +65,7 @@ final class Loader implements Replay.Sink {
     try {
       return new Loader(settings, withMembers).load(offsetsLog, true);
     } catch (Replay.CorruptException e) {
-      throw new IOException(
-          e.getMessage() + "; a check of all bytes of that log names no damage there", e);
+      throw new IOException(e.getMessage() + "; verifying the log found no corruption there", e);
     }
   }
 
@@ -87,7 +86,7 @@ final class Loader implements Replay.Sink {
     } catch (IOException e) {
       e.addSuppressed(why);
       throw new IOException(
-          "%s; the check of that log failed: %s".formatted(why.getMessage(), e.getMessage()), e);
+          "%s; verifying the log failed: %s".formatted(why.getMessage(), e.getMessage()), e);
     }
   }
 
@@ -115,20 +114,20 @@ final class Loader implements Replay.Sink {
     LOG.log(
         Level.WARNING,
         () ->
-            ("the offsets log is damaged from offset %d to %d: what was written there after %s is"
-                    + " lost. Groups that may have gone back: %s")
+            ("the offsets log is corrupt from offset %d to %d: records written there after %s are"
+                    + " lost. Groups that may have lost commits: %s")
                 .formatted(
                     damage.from(),
                     damage.to() - 1,
                     damage.sinceMs() == 0
-                        ? "its beginning"
+                        ? "the log start"
                         : Instant.ofEpochMilli(damage.sinceMs()).toString(),
                     named(names)));
   }
 
   private static String named(List<String> names) {
     if (names.isEmpty()) {
-      return "none that are known";
+      return "none known";
     }
     String first = String.join(", ", names.subList(0, Math.min(NAMED_GROUPS, names.size())));
     return names.size() <= NAMED_GROUPS

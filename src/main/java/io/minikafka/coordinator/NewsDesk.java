@@ -23,14 +23,14 @@ final class NewsDesk {
           LOG.log(
               Level.DEBUG,
               () ->
-                  "group '%s': %s was granted to %s under %d"
+                  "group '%s': %s assigned to %s with grant %d"
                       .formatted(
                           granted.group(), granted.partition(), granted.member(), granted.grant()));
       case GroupNews.Ended ended ->
           LOG.log(
               Level.DEBUG,
               () ->
-                  "group '%s': %s is no longer with %s under %d (%s)"
+                  "group '%s': %s revoked from %s with grant %d (%s)"
                       .formatted(
                           ended.group(),
                           ended.partition(),
@@ -42,7 +42,7 @@ final class NewsDesk {
         LOG.log(
             Level.WARNING,
             () ->
-                "group '%s': the commit of %s lay at %d, beyond the log that is left; it was set back to %d"
+                "group '%s': committed offset of %s was %d, beyond the log end; lowered to %d"
                     .formatted(
                         clamped.group(),
                         named(clamped.topic(), clamped.partition()),
@@ -54,7 +54,7 @@ final class NewsDesk {
         LOG.log(
             Level.INFO,
             () ->
-                "group '%s': the commit of %s at %d was dropped, nobody uses it and its data is gone"
+                "group '%s': committed offset of %s at %d expired; the group is empty and the records were deleted"
                     .formatted(
                         expired.group(),
                         named(expired.topic(), expired.partition()),

@@ -120,7 +120,7 @@ final class OffsetsLog {
   private void append(BatchBuilder builder, Consumer<AppendResult> done) {
     switch (BatchCheck.version1(Bytes.of(builder.version1()))) {
       case BatchCheck.Refused(String reason) ->
-          throw new IllegalStateException("a batch of our own making is refused: " + reason);
+          throw new IllegalStateException("invalid offsets log batch: " + reason);
       case CheckedBatch checked -> partition.appendHere(checked, Durability.FLUSHED, done);
     }
   }

@@ -48,7 +48,7 @@ record Opening(Groups groups, List<Step> steps, Status.Loaded loaded, long nowMs
       }
       LOG.log(
           Level.WARNING,
-          "what is left of the damaged offsets log contradicts itself; its members must join again",
+          "Membership in the corrupt offsets log is inconsistent; all members must rejoin",
           e);
     }
     return open(Loader.load(offsetsLog, settings, false), around, run, began, toMs);

@@ -97,7 +97,7 @@ final class Replay {
         case ReadResult.Entries(Blob blob, long behind) -> {
           if (behind <= next) {
             blob.release();
-            throw new IOException("the offsets log gives nothing at offset %d".formatted(next));
+            throw new IOException("the offsets log returned no data at offset %d".formatted(next));
           }
           next = read(blob, next, behind);
         }
@@ -154,7 +154,7 @@ final class Replay {
           checkMarker(checkedMarker);
         }
         if (record == null && reader.remaining() > 0) {
-          throw new CorruptEntryException(reader.nextOffset(), "it goes beyond what was read");
+          throw new CorruptEntryException(reader.nextOffset(), "the entry is truncated");
         }
         if (record == null) {
           break;
@@ -197,7 +197,7 @@ final class Replay {
     } catch (MalformedException e) {
       throw new IOException(
           ("the offsets log holds a record at offset %d that this build cannot read (%s); a newer"
-                  + " one wrote it. Nothing was changed")
+                  + " version wrote it. No changes made")
               .formatted(record.offset(), e.getMessage()),
           e);
     }

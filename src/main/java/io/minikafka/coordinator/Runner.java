@@ -45,10 +45,11 @@ final class Runner implements Mailbox.Handler<Mail> {
 
   private static final System.Logger LOG = System.getLogger(Runner.class.getName());
   private static final Failed LOADING =
-      new Failed(Cause.LOADING, "the offsets log is being read; try again");
+      new Failed(Cause.LOADING, "the group coordinator is loading; retry");
   private static final Failed STOPPED =
       new Failed(Cause.SHUTTING_DOWN, "the broker is shutting down");
-  private static final Failed BUG = new Failed(Cause.INTERNAL, "the broker failed; see its log");
+  private static final Failed BUG =
+      new Failed(Cause.INTERNAL, "internal error; see the broker log");
 
   // Constant after construction.
   private final CoordinatorSettings settings;
@@ -118,7 +119,7 @@ final class Runner implements Mailbox.Handler<Mail> {
         take(next.event(), next.atNanos(), round);
       }
     } catch (RuntimeException | Error bug) {
-      LOG.log(Level.ERROR, "the rules of groups failed; the offsets log is read anew", bug);
+      LOG.log(Level.ERROR, "Group coordinator failed; reloading __consumer_offsets", bug);
       failAndReload(BUG);
       round.looks.forEach(look -> look.refused().accept(refusal));
       ended.run();
@@ -382,8 +383,8 @@ final class Runner implements Mailbox.Handler<Mail> {
       unavailable(String.valueOf(e.getMessage()));
       return;
     } catch (RuntimeException e) {
-      LOG.log(Level.ERROR, "the records of the offsets log make no sense together", e);
-      unavailable("the records of the offsets log make no sense together (" + e + ")");
+      LOG.log(Level.ERROR, "the offsets log is inconsistent", e);
+      unavailable("the offsets log is inconsistent (" + e + ")");
       return;
     }
     log = new OffsetsLog(partition, around.wallClock());
@@ -419,7 +420,9 @@ final class Runner implements Mailbox.Handler<Mail> {
 
   private void unavailable(String reason) {
     noRoom.forgetRun();
-    unavailable(reason, new Failed(Cause.STORAGE_FAILED, "groups are not served: " + reason));
+    unavailable(
+        reason,
+        new Failed(Cause.STORAGE_FAILED, "the group coordinator is unavailable: " + reason));
   }
 
   private void unavailable(String reason, Failed failed) {
@@ -431,7 +434,7 @@ final class Runner implements Mailbox.Handler<Mail> {
     if (stopping) {
       LOG.log(Level.DEBUG, failed.message());
     } else {
-      LOG.log(Level.ERROR, () -> "%s. Trying again in %d ms".formatted(failed.message(), RETRY_MS));
+      LOG.log(Level.ERROR, () -> "%s. Retrying in %d ms".formatted(failed.message(), RETRY_MS));
       around
           .timers()
           .after(TimeUnit.MILLISECONDS.toNanos(RETRY_MS), () -> outbox.post(new Mail.Load()));

@@ -85,7 +85,7 @@ final class Tickets {
     try {
       done.accept(reply);
     } catch (RuntimeException e) {
-      LOG.log(Level.ERROR, "whoever asked could not take the answer", e);
+      LOG.log(Level.ERROR, "Group response callback failed", e);
     }
   }
 }

@@ -46,7 +46,7 @@ final class Checks {
   static Optional<Refused> duration(String field, long ms, GroupLimits limits) {
     if (ms < limits.minSessionMs() || ms > limits.maxSessionMs()) {
       return invalid(
-          "%s %d is outside %d … %d"
+          "%s %d must be between %d and %d"
               .formatted(field, ms, limits.minSessionMs(), limits.maxSessionMs()));
     }
     return Optional.empty();
@@ -67,7 +67,7 @@ final class Checks {
   static Optional<Refused> assignor(String title) {
     return title.isEmpty() || Assignor.titled(title).isPresent()
         ? Optional.empty()
-        : invalid("assignor '%s' is unknown; there are %s".formatted(title, Assignor.titles()));
+        : invalid("unknown assignor '%s'. Valid assignors: %s".formatted(title, Assignor.titles()));
   }
 
   static Optional<Refused> metadata(String metadata, GroupLimits limits) {
@@ -88,7 +88,7 @@ final class Checks {
     int limit = table.limits.maxGroups();
     return table.group(group).isPresent() || table.groups.size() < limit
         ? Optional.empty()
-        : GroupError.LIMIT_REACHED.refuse("groups: the limit is %d".formatted(limit));
+        : GroupError.LIMIT_REACHED.refuse("too many groups; the limit is %d".formatted(limit));
   }
 
   /** Refuses a change that must be written as one batch and is too large for that. */
@@ -179,14 +179,14 @@ final class Checks {
     }
     return new Refused(
         GroupError.UNKNOWN_MEMBER,
-        "member '%s' was expelled from group %s: join under a new id"
+        "member '%s' was evicted from group %s; rejoin with a new member id"
             .formatted(gone.id(), gone.group.name));
   }
 
   static Refused fenced(String instance) {
     return new Refused(
         GroupError.FENCED_INSTANCE,
-        "another process took the place of instance '%s'".formatted(instance));
+        "fenced by a newer member with instance id '%s'".formatted(instance));
   }
 
   private static Optional<Refused> invalid(String message) {

@@ -30,7 +30,9 @@ final class Departures {
       turn.begin(group.get());
       new Joins(turn)
           .withdraw(
-              group.get(), leave.member(), new Refused(GroupError.UNKNOWN_MEMBER, "it has left"));
+              group.get(),
+              leave.member(),
+              new Refused(GroupError.UNKNOWN_MEMBER, "the member left the group"));
       turn.answer(leave.ticket(), new GroupResult.Done());
       return;
     }
@@ -101,9 +103,9 @@ final class Departures {
       end(member, EndReason.LEASE_OVER);
     } else if (overNow) {
       dismiss(member, Checks.unknown(member.group.name, member.id()));
-      removeSeated(member, EndReason.EXPIRED, "'s session was over");
+      removeSeated(member, EndReason.EXPIRED, "'s session expired");
     } else if (member.isLive() && !member.held && member.earliestLetGoMs() <= turn.nowMs) {
-      expel(member, " did not let go in time and was expelled");
+      expel(member, " exceeded the rebalance timeout and was evicted");
     } else {
       new Heartbeats(turn).waited(member);
     }

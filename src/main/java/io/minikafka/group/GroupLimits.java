@@ -46,13 +46,13 @@ public record GroupLimits(
   public GroupLimits {
     if (minSessionMs < 3 || maxSessionMs < minSessionMs) {
       throw new IllegalArgumentException(
-          "sessions of %d … %d ms".formatted(minSessionMs, maxSessionMs));
+          "invalid session timeout range: %d to %d ms".formatted(minSessionMs, maxSessionMs));
     }
     if (maxGroups < 1 || maxMembers < 1 || maxTopics < 1 || maxNameLength < 1) {
-      throw new IllegalArgumentException("a bound below 1");
+      throw new IllegalArgumentException("a count limit is below 1");
     }
     if (maxMetadataBytes < 0 || joinWindowMs < 0 || offsetsRetentionMs < 0 || maxRebalances < 0) {
-      throw new IllegalArgumentException("a bound below 0");
+      throw new IllegalArgumentException("a limit is negative");
     }
   }
 }

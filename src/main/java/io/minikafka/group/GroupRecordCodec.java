@@ -207,7 +207,7 @@ public final class GroupRecordCodec {
     int type = U8.read(in);
     int version = U8.read(in);
     if (version != VERSION) {
-      throw new MalformedException("key type %d of version %d".formatted(type, version));
+      throw new MalformedException("key type %d has unknown version %d".formatted(type, version));
     }
     return switch (type) {
       case COMMIT -> COMMIT_KEY.readAll(in);

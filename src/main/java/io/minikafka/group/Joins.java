@@ -9,7 +9,7 @@ import java.util.Set;
 /** JoinGroup of both versions: who may come in, and when. */
 final class Joins {
   private static final Refused SUPERSEDED =
-      new Refused(GroupError.REBALANCE_IN_PROGRESS, "a later join took its place");
+      new Refused(GroupError.REBALANCE_IN_PROGRESS, "superseded by a newer join request");
 
   private final Turn turn;
   private final GroupLimits limits;
@@ -76,7 +76,8 @@ final class Joins {
           join.ticket(),
           new Refused(
               GroupError.UNKNOWN_MEMBER,
-              "member '%s' speaks version %d".formatted(member.id(), member.saved.version())));
+              "member '%s' joined with protocol version %d"
+                  .formatted(member.id(), member.saved.version())));
       return;
     }
     if (join.version() == 1 && Checks.refused(turn, join.ticket(), changed(member, join))) {
@@ -113,7 +114,7 @@ final class Joins {
       return Optional.empty();
     }
     return GroupError.INVALID_REQUEST.refuse(
-        "member '%s': its %s and stays so".formatted(member.id(), what));
+        "member '%s': %s and cannot change on rejoin".formatted(member.id(), what));
   }
 
   private void fromNew(GroupEvent.Join join) {
@@ -143,7 +144,8 @@ final class Joins {
         turn.refuse(
             join.ticket(),
             GroupError.LIMIT_REACHED,
-            "members of group %s: the limit is %d".formatted(group.name, limits.maxMembers()));
+            "too many members in group %s; the limit is %d"
+                .formatted(group.name, limits.maxMembers()));
         return;
       }
     }

@@ -43,7 +43,7 @@ final class NativeCommits {
         turn.table.topics.partition(commit.topic(), commit.partition());
     if (partition.isEmpty()) {
       String name = commit.topic() + "-" + Integer.toUnsignedString(commit.partition());
-      turn.refuse(commit.ticket(), GroupError.UNKNOWN_TOPIC, "no partition " + name);
+      turn.refuse(commit.ticket(), GroupError.UNKNOWN_TOPIC, "unknown partition " + name);
       return;
     }
     CommitPart part = new CommitPart(partition.get(), 0, commit.offset(), 0, "");
@@ -74,7 +74,7 @@ final class NativeCommits {
     return part.grant() == 0
         ? offsets.offline(group, part.partition(), part.offset(), ends)
         : GroupError.ILLEGAL_GENERATION.refuse(
-            "%s: grant %d without a member; it is 0 then"
+            "%s: grant is %d but must be 0 without a member"
                 .formatted(part.partition(), part.grant()));
   }
 
@@ -92,7 +92,7 @@ final class NativeCommits {
   private static Optional<Refused> owner0(Member member, PartitionId partition, int generation) {
     if (!Version0.isCurrent(member, generation)) {
       return GroupError.ILLEGAL_GENERATION.refuse(
-          "generation %s is not the group's, or not the one of the last join"
+          "generation %s is stale; rejoin the group"
               .formatted(Integer.toUnsignedString(generation)));
     }
     Holding holding = member.owned.get(partition);

@@ -38,7 +38,7 @@ final class OffsetRules {
       Optional<Refused> refusal =
           turn.table.topics.hasPartition(part.partition())
               ? fence.apply(part).or(() -> check(part, ends))
-              : GroupError.UNKNOWN_TOPIC.refuse("no partition " + part.partition());
+              : GroupError.UNKNOWN_TOPIC.refuse("unknown partition " + part.partition());
       if (message.isEmpty() && refusal.isPresent()) {
         message = refusal.get().message();
       }
@@ -86,7 +86,7 @@ final class OffsetRules {
     }
     if (offset < 0) {
       return GroupError.OFFSET_OUT_OF_RANGE.refuse(
-          "%s: offset %s is above 2⁶³−1".formatted(partition, Long.toUnsignedString(offset)));
+          "%s: offset %s is out of range".formatted(partition, Long.toUnsignedString(offset)));
     }
     long end = ends.end(partition).orElse(Long.MAX_VALUE);
     if (offset > end) {
@@ -100,7 +100,7 @@ final class OffsetRules {
   Optional<Refused> checkWithoutMember(String group) {
     return turn.table.group(group).filter(Group::isInUse).isPresent()
         ? GroupError.UNKNOWN_MEMBER.refuse(
-            "group %s has members: a commit must name one".formatted(group))
+            "group %s has members; a commit requires a member id".formatted(group))
         : Checks.room(turn.table, group);
   }
 

@@ -104,7 +104,8 @@ final class ResetRules {
       refusal =
           seen.add(change.partition())
               ? check(change, set)
-              : GroupError.INVALID_REQUEST.refuse(title(change.partition()) + " is named twice");
+              : GroupError.INVALID_REQUEST.refuse(
+                  title(change.partition()) + " is listed more than once");
       if (refusal.isPresent()) {
         return refusal;
       }
@@ -132,11 +133,11 @@ final class ResetRules {
     PartitionId partition = change.partition();
     Optional<CommittedOffset> committed = turn.table.offsets(set.group()).get(partition);
     if (!turn.table.topics.hasPartition(partition)) {
-      return moved("there is no partition %s any more".formatted(title(partition)));
+      return moved("partition %s no longer exists".formatted(title(partition)));
     }
     if (!committed.equals(change.expected())) {
       return moved(
-          "%s was committed meanwhile: %s"
+          "%s was committed after the plan was made: %s"
               .formatted(title(partition), inWords(change.expected(), committed)));
     }
     OptionalLong start = set.starts().start(partition);
@@ -261,7 +262,7 @@ final class ResetRules {
   private static String inWords(Optional<CommittedOffset> before, Optional<CommittedOffset> now) {
     String was = inWords(before);
     return was.equals(inWords(now))
-        ? "it stays " + was
+        ? "it is still " + was
         : "it was %s and is %s".formatted(was, inWords(now));
   }
 

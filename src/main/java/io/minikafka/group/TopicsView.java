@@ -100,7 +100,7 @@ public final class TopicsView {
       if (was.isEmpty()) {
         changes.put(topic.name(), "topic %s was created".formatted(topic.name()));
       } else if (!was.get().id().equals(topic.id())) {
-        changes.put(topic.name(), "topic %s was created again".formatted(topic.name()));
+        changes.put(topic.name(), "topic %s was recreated".formatted(topic.name()));
       } else if (was.get().partitions() != topic.partitions()) {
         changes.put(
             topic.name(),

@@ -92,7 +92,7 @@ final class Version0 {
     turn.refuse(
         beat.ticket(),
         GroupError.REBALANCE_IN_PROGRESS,
-        "group %s is at generation %d: join again"
+        "group %s is at generation %d; rejoin the group"
             .formatted(member.group.name, member.group.generation()));
   }
 

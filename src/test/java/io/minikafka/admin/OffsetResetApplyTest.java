@@ -177,7 +177,8 @@ class OffsetResetApplyTest extends GroupChangesBench {
     apply(one);
     Refusal refusal = refused(() -> apply(other));
     assertEquals("STATE_MOVED", refusal.reason());
-    assertEquals("a-0 was committed meanwhile: it was at 40 and is at 0", refusal.message());
+    assertEquals(
+        "a-0 was committed after the plan was made: it was at 40 and is at 0", refusal.message());
     assertEquals("UNKNOWN_PLAN", refused(() -> apply(other)).reason());
   }
 
@@ -227,7 +228,7 @@ class OffsetResetApplyTest extends GroupChangesBench {
         new Refusal(
             Status.Code.FAILED_PRECONDITION,
             "STATE_MOVED",
-            "a-1 was committed meanwhile: it stays at 40",
+            "a-1 was committed after the plan was made: it is still at 40",
             Map.of()),
         refused(() -> apply(token)));
   }
@@ -241,7 +242,7 @@ class OffsetResetApplyTest extends GroupChangesBench {
         new Refusal(
             Status.Code.FAILED_PRECONDITION,
             "STATE_MOVED",
-            "a-1 was committed meanwhile: it was at 40 and is at 41",
+            "a-1 was committed after the plan was made: it was at 40 and is at 41",
             Map.of()),
         refused(() -> apply(token)));
     assertEquals(Map.of("a-1", "41 note"), committed("g"));
@@ -252,7 +253,7 @@ class OffsetResetApplyTest extends GroupChangesBench {
     String token = plan(reset("g", "b")).getToken();
     commit("g", "b", 0, 0);
     assertEquals(
-        "b-0 was committed meanwhile: it was not committed and is at 0",
+        "b-0 was committed after the plan was made: it was not committed and is at 0",
         refused(() -> apply(token)).message());
   }
 

@@ -273,7 +273,7 @@ class CoordinatorTest {
       assertTrue(told.isDone());
       assertEquals(
           List.of(
-              "group 'g': the commit of orders/0 (%s) lay at 90, beyond the log that is left; it was set back to 40"
+              "group 'g': committed offset of orders/0 (%s) was 90, beyond the log end; lowered to 40"
                   .formatted(cut)),
           log.lines());
     }

@@ -155,6 +155,6 @@ class OffsetsLogDamageTest {
     next.start();
     String reason = assertInstanceOf(Status.Unavailable.class, next.coordinator.status()).reason();
     assertTrue(reason.startsWith("the offsets log cannot be read: corrupt entry at"), reason);
-    assertTrue(reason.endsWith("a check of all bytes of that log names no damage there"), reason);
+    assertTrue(reason.endsWith("verifying the log found no corruption there"), reason);
   }
 }

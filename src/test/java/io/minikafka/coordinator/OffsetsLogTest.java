@@ -182,7 +182,7 @@ class OffsetsLogTest {
     IOException refused = assertThrows(IOException.class, () -> replay(log));
     assertEquals(
         "the offsets log holds a record at offset 1 that this build cannot read (key type 9); a"
-            + " newer one wrote it. Nothing was changed",
+            + " newer version wrote it. No changes made",
         refused.getMessage());
   }
 
