@@ -60,7 +60,8 @@ public class WakeBenchmark {
 
     void fetch(int partition, long offset, int[] answered) {
       Fetch.Partition part = new Fetch.Partition(topic.id(), partition, offset, 0, FETCH_BYTES);
-      session.request(
+      broker.dispatcher.handle(
+          session,
           Fetch.V1,
           new Fetch.Request(MAX_WAIT_MS, 1, FETCH_BYTES, KINDS_READ, List.of(part)),
           reply -> {
@@ -88,7 +89,7 @@ public class WakeBenchmark {
             EngineObserver.NONE);
     Topic topic = broker.create("t", 2);
     HandPeer peer = new HandPeer();
-    Session session = broker.dispatcher.open(TestBroker.caller(1), peer);
+    Session session = broker.data.open(TestBroker.caller(1), peer);
     Stage made = new Stage(directory, broker, topic, session, peer);
     for (int i = 0; i < others; i++) {
       made.fetch(1, 0, new int[1]);

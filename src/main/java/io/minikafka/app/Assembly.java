@@ -10,6 +10,7 @@ import io.minikafka.broker.HttpUse;
 import io.minikafka.broker.api.BrokerIdentity;
 import io.minikafka.broker.api.GroupClients;
 import io.minikafka.broker.api.StopSignal;
+import io.minikafka.broker.data.DataPlane;
 import io.minikafka.broker.data.ParkedFetches;
 import io.minikafka.broker.groups.GroupInspection;
 import io.minikafka.broker.groups.GroupTopics;
@@ -23,6 +24,7 @@ import io.minikafka.coordinator.Surroundings;
 import io.minikafka.log.LogDirectory;
 import io.minikafka.log.NewerVersionException;
 import io.minikafka.net.DataServer;
+import io.minikafka.net.NativeProtocol;
 import io.minikafka.net.http.HttpConnections;
 import io.minikafka.net.memory.NetMemory;
 import io.minikafka.ops.EngineGauges;
@@ -334,23 +336,24 @@ final class Assembly {
       TopicAdministration administration,
       Coordinator coordinator,
       IntSupplier port) {
-    RequestDispatcher dispatcher =
-        new RequestDispatcher(
+    DataPlane data =
+        new DataPlane(
             topics,
-            administration,
             coordinator,
             parkedFetches,
-            identity(port),
             EngineSettings.limits(settings),
-            new RequestDispatcher.Surroundings(
-                threads.timers(), threads.worker(), memory, groupClients, observers));
+            threads.timers(),
+            threads.worker(),
+            memory,
+            groupClients,
+            observers);
+    RequestDispatcher dispatcher = new RequestDispatcher(data, administration, identity(port));
     return new DataServer(
         around.vertx,
         EngineSettings.net(settings, budget),
         memory,
-        dispatcher,
-        threads.timers(),
-        observers,
+        data,
+        List.of(new NativeProtocol(dispatcher, data.limits().maxFrameBytes())),
         InstantSource.system(),
         () -> ConfigProvider.getConfig().getValue("quarkus.http.port", Integer.class));
   }

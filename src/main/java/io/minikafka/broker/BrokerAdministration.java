@@ -5,6 +5,7 @@ import io.minikafka.Timers;
 import io.minikafka.broker.api.ConnectionDescription;
 import io.minikafka.broker.api.ConnectionPage;
 import io.minikafka.broker.api.Connections;
+import io.minikafka.broker.api.Paging;
 import io.minikafka.coordinator.Coordinator;
 import io.minikafka.coordinator.Status;
 import io.minikafka.partition.Partition;
@@ -32,11 +33,6 @@ import java.util.function.Supplier;
  * nothing changes.
  */
 public final class BrokerAdministration {
-  /** Connections of a page when the caller does not say. */
-  public static final int DEFAULT_PAGE_SIZE = 100;
-
-  /** Most connections of a page. */
-  public static final int MAX_PAGE_SIZE = 1000;
 
   /** Groups wait for the disk: a description is not to wait for them when that stands still. */
   static final long GROUPS_WAIT_MS = 1_000;
@@ -133,19 +129,15 @@ public final class BrokerAdministration {
   /**
    * Connections by number.
    *
-   * @param pageSize at most so many; 0 for {@link #DEFAULT_PAGE_SIZE}; more than {@link
-   *     #MAX_PAGE_SIZE} is taken for that
+   * @param pageSize see {@link Paging#size}
    * @param after only those with a higher number
    */
   public CompletableFuture<Result<ConnectionPage>> connections(
       Caller caller, int pageSize, long after) {
-    if (pageSize < 0) {
-      return CompletableFuture.completedFuture(
-          Result.refused(
-              Refusal.invalid(
-                  "page_size", "page_size is %d, must be 0 or more".formatted(pageSize))));
-    }
-    int size = pageSize == 0 ? DEFAULT_PAGE_SIZE : Math.min(pageSize, MAX_PAGE_SIZE);
+    return Paging.size(pageSize).compose(size -> page(size, after));
+  }
+
+  private CompletableFuture<Result<ConnectionPage>> page(int size, long after) {
     return connections
         .list(after, size + 1)
         .thenApply(
@@ -179,7 +171,7 @@ public final class BrokerAdministration {
         Refusal.of(
             Refusal.Kind.NOT_FOUND,
             "UNKNOWN_CONNECTION",
-            "there is no connection %d; it may have ended meanwhile".formatted(id)));
+            "Unknown connection %d; it may have closed".formatted(id)));
   }
 
   private static void log(Caller caller, ConnectionDescription closed) {

@@ -1,8 +1,10 @@
 package io.minikafka.net;
 
+import io.minikafka.net.WireProtocol.Framing;
 import io.minikafka.net.memory.FrameRoom;
 import io.minikafka.net.memory.IncomingFrame;
 import io.minikafka.net.memory.NetMemory;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Which frames of a connection come in now, and with how much room: none while it has too much
@@ -35,8 +37,8 @@ final class Admission implements FrameDecoder.Gate {
 
     void close(CloseReason reason);
 
-    /** See {@link FrameDecoder.Gate#accepts}. */
-    boolean accepts(int firstFour, int fifth);
+    /** See {@link FrameDecoder.Gate#framing}. */
+    @Nullable Framing framing(int firstFour, int fifth);
 
     /** The client has ended. */
     void clientGone();
@@ -57,20 +59,20 @@ final class Admission implements FrameDecoder.Gate {
   }
 
   @Override
-  public boolean accepts(int firstFour, int fifth) {
-    return client.accepts(firstFour, fifth);
+  public @Nullable Framing framing(int firstFour, int fifth) {
+    return client.framing(firstFour, fifth);
   }
 
   @Override
   public int admit(int frameBytes, int hereBytes) {
     int first = Math.min(frameBytes, memory.isRoomy() ? FIRST_BYTES : LEAST_FIRST_BYTES);
-    long least = (long) first + Connection.REQUEST_BYTES;
+    long least = (long) first + Request.OVERHEAD_BYTES;
     long taken = hasRoomFor(frameBytes) ? room.begin(frameBytes, hereBytes, least) : 0;
-    return hold(taken > 0) ? (int) taken - Connection.REQUEST_BYTES : 0;
+    return hold(taken > 0) ? (int) taken - Request.OVERHEAD_BYTES : 0;
   }
 
   private boolean hasRoomFor(int frameBytes) {
-    long bytes = (long) frameBytes + Connection.REQUEST_BYTES;
+    long bytes = (long) frameBytes + Request.OVERHEAD_BYTES;
     return !client.takesNone()
         && NetMemory.fits(client.busyBytes(), bytes, settings.connectionInFlightBytes());
   }

@@ -1,11 +1,13 @@
 package io.minikafka.net;
 
 import io.minikafka.net.memory.NetMemory;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPromise;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.RejectedExecutionException;
@@ -34,18 +36,18 @@ final class Answers {
   private final Runnable flushTask;
 
   /** Settled by other threads; emptied by the event loop. */
-  private final Queue<Pending> arrived = new ConcurrentLinkedQueue<>();
+  private final Queue<Request> arrived = new ConcurrentLinkedQueue<>();
 
   private final AtomicBoolean emptying = new AtomicBoolean();
 
   // Touched only by the event loop.
-  private final Deque<Pending> ordered = new ArrayDeque<>();
-  private @Nullable Pending deferred;
+  private final Deque<Request> ordered = new ArrayDeque<>();
+  private @Nullable Request deferred;
   private @Nullable Runnable startDeferred;
   private int queued;
   private boolean inBurst;
   private boolean flushScheduled;
-  private boolean closeWhenSent;
+  private boolean closing;
   private boolean closed;
   private long unsentBytes;
   private long unsentMemoryBytes;
@@ -54,13 +56,12 @@ final class Answers {
   /** The connection; called on the event loop. */
   interface Listener {
     /** The request's frame is no longer needed. */
-    void onSettled(Pending request);
+    void onSettled(Request request);
 
     /** The client has taken answers. */
     void onSent();
 
-    /** An answer ends the connection and has been taken. */
-    void onLastSent();
+    void close(CloseReason reason);
 
     /** The client has gone, and will never take what was answered. */
     void clientGone();
@@ -101,8 +102,8 @@ final class Answers {
   }
 
   /** Announces a request whose answer will come. */
-  void expect(Pending request) {
-    if (request.keepsOrder()) {
+  void expect(Request request) {
+    if (request.ordered) {
       ordered.add(request);
     }
   }
@@ -111,7 +112,7 @@ final class Answers {
    * Starts a request at once, or when all before it that keep order are answered. At most one can
    * be deferred; see {@link #isBlocked}.
    */
-  void startInTurn(Pending request, Runnable start) {
+  void startInTurn(Request request, Runnable start) {
     if (ordered.peek() == request) {
       start.run();
     } else {
@@ -136,10 +137,10 @@ final class Answers {
   }
 
   /** The answer is there. Once a request, on any thread. */
-  void settle(Pending request, Outcome outcome) {
-    request.outcome = outcome;
+  void settle(Request request, Response response) {
+    request.response = response;
     if (socket.executor().inEventLoop()) {
-      deliver(request, outcome);
+      deliver(request, response);
       flushLater();
       return;
     }
@@ -154,19 +155,19 @@ final class Answers {
     }
   }
 
-  private static void drop(Pending request) {
+  private static void drop(Request request) {
     request.frame.release();
-    if (request.outcome != null) {
-      request.outcome.discard();
+    if (request.response != null) {
+      request.response.discard();
     }
   }
 
   private void deliverArrived() {
     emptying.set(false);
-    Pending next;
+    Request next;
     while ((next = arrived.poll()) != null) {
-      if (next.outcome != null) {
-        deliver(next, next.outcome);
+      if (next.response != null) {
+        deliver(next, next.response);
       }
     }
     if (!inBurst) {
@@ -174,18 +175,19 @@ final class Answers {
     }
   }
 
-  private void deliver(Pending request, Outcome outcome) {
+  private void deliver(Request request, Response response) {
     try {
       if (closed) {
-        outcome.discard();
-      } else if (!request.keepsOrder()) {
-        send(request, outcome);
+        response.discard();
+      } else if (!request.ordered) {
+        send(response);
       } else if (ordered.peek() == request) {
-        send(ordered.remove(), outcome);
+        ordered.remove();
+        send(response);
         sendInOrder();
       } else {
         queued++;
-        request.queuedBytes = Connection.REQUEST_BYTES + outcome.heapBytes();
+        request.queuedBytes = Request.OVERHEAD_BYTES + response.heapBytes();
         memory.addAnswers(request.queuedBytes);
       }
     } finally {
@@ -196,13 +198,13 @@ final class Answers {
 
   private void sendInOrder() {
     while (true) {
-      Pending head = ordered.peek();
+      Request head = ordered.peek();
       if (head == null) {
         return;
       }
       if (head.queuedBytes > 0) {
         ordered.remove();
-        send(head, dequeue(head));
+        send(dequeue(head));
       } else if (head == deferred && startDeferred != null) {
         Runnable start = startDeferred;
         deferred = null;
@@ -214,21 +216,28 @@ final class Answers {
     }
   }
 
-  private Outcome dequeue(Pending request) {
+  private Response dequeue(Request request) {
     queued--;
     memory.releaseAnswers(request.queuedBytes);
-    return Objects.requireNonNull(request.outcome);
+    return Objects.requireNonNull(request.response);
   }
 
-  private void send(Pending request, Outcome outcome) {
-    if (closeWhenSent) {
-      outcome.discard();
+  private void send(Response response) {
+    if (closing) {
+      response.discard();
       return;
     }
-    outcome.encode(request.correlationId, encoder);
-    closeWhenSent = outcome.closes();
-    if (encoder.bytes() >= FLUSH_BYTES || closeWhenSent) {
+    response.encode(encoder);
+    Optional<CloseReason> reason = response.closes();
+    closing = reason.isPresent();
+    if (encoder.bytes() >= FLUSH_BYTES || closing) {
       flush();
+    }
+    if (reason.isPresent()) {
+      var _ =
+          socket
+              .writeAndFlush(Unpooled.EMPTY_BUFFER)
+              .addListener(_ -> listener.close(reason.get()));
     }
   }
 
@@ -252,7 +261,7 @@ final class Answers {
     }
     ChannelPromise sent = socket.newPromise();
     ResponseEncoder.Handed handed = encoder.writeTo(socket, this::taken, sent);
-    boolean last = closeWhenSent;
+
     unsentBytes += handed.bytes();
     unsentMemoryBytes += handed.memoryBytes();
     sent.addListener(
@@ -263,8 +272,7 @@ final class Answers {
           handed.release();
           if (!done.isSuccess()) {
             listener.clientGone();
-          } else if (last) {
-            listener.onLastSent();
+
           } else {
             listener.onSent();
           }
@@ -280,13 +288,13 @@ final class Answers {
   void close() {
     closed = true;
     encoder.dropAll();
-    for (Pending request : ordered) {
+    for (Request request : ordered) {
       if (request.queuedBytes > 0) {
         dequeue(request).discard();
       }
     }
     ordered.clear();
-    Pending neverStarted = deferred;
+    Request neverStarted = deferred;
     deferred = null;
     startDeferred = null;
     if (neverStarted != null) {

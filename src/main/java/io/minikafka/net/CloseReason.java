@@ -1,7 +1,7 @@
 package io.minikafka.net;
 
 /** Why the broker closes a connection; the words metrics use. */
-enum CloseReason {
+public enum CloseReason {
   TOO_MANY_CONNECTIONS("connection limit"),
   FRAME_TOO_LONG("frame too long"),
   FRAME_TOO_SHORT("frame too short"),

@@ -3,15 +3,10 @@ package io.minikafka.net;
 import io.minikafka.Caller;
 import io.minikafka.Pressure;
 import io.minikafka.broker.api.ConnectionDescription;
-import io.minikafka.broker.api.Reply;
 import io.minikafka.broker.data.Session;
-import io.minikafka.codec.MalformedException;
+import io.minikafka.net.WireProtocol.Framing;
 import io.minikafka.net.memory.FrameRoom;
-import io.minikafka.protocol.Api;
-import io.minikafka.protocol.Call;
-import io.minikafka.protocol.Calls;
-import io.minikafka.protocol.ErrorCode;
-import io.minikafka.protocol.Frames;
+import io.minikafka.net.memory.NetMemory;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -20,13 +15,15 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.socket.DuplexChannel;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One client's connection: frames become requests, in the order they came, and answers become
@@ -38,17 +35,12 @@ import java.util.concurrent.RejectedExecutionException;
  *
  * <p><b>Back-pressure.</b> No frame is let in while requests and unsent answers exceed the bound,
  * while a partition is under pressure, while all connections together use up their memory, or while
- * too much waits for an earlier request of version 0.
+ * too much waits for an earlier ordered request.
  *
  * <p><b>Threads.</b> The channel's event loop, except for {@link #execute} and the answers.
  */
 final class Connection extends ChannelInboundHandlerAdapter
     implements Admission.Client, Answers.Listener, Session.Peer {
-  /** What a request counts besides its frame: small ones are not free. */
-  static final int REQUEST_BYTES = 1024;
-
-  /** Estimated heap that a decoded message retains per byte on the wire. */
-  static final int HEAP_PER_BYTE = 4;
 
   /** Requests in flight whose responses may be far larger than they are. */
   private static final int MAX_LARGE_RESPONSES = 4;
@@ -60,7 +52,8 @@ final class Connection extends ChannelInboundHandlerAdapter
   private final NetSettings settings;
   private final ChannelHandlerContext socket;
   private final FrameDecoder decoder;
-  private final Answers answers;
+  final Answers answers;
+  final NetMemory memory;
   private final Session session;
   private final Watch watch;
   private final FrameRoom room;
@@ -69,6 +62,7 @@ final class Connection extends ChannelInboundHandlerAdapter
   private final Instant openedAt;
 
   // Touched only by the event loop.
+  private @Nullable Consumer<Request> handler;
   private long inFlightBytes;
   private int inFlight;
   private int largeResponses;
@@ -93,18 +87,19 @@ final class Connection extends ChannelInboundHandlerAdapter
    */
   Connection(DataPort port, ChannelHandlerContext socket, Caller caller, String peer) {
     this.port = port;
-    this.settings = port.settings();
+    this.settings = port.server.settings;
+    this.memory = port.server.memory;
     this.socket = socket;
-    this.room = new FrameRoom(port.memory(), this::execute, this::resumeLater);
-    this.admission = new Admission(settings, port.memory(), room, this);
+    this.room = new FrameRoom(memory, this::execute, this::resumeLater);
+    this.admission = new Admission(settings, memory, room, this);
     this.decoder = new FrameDecoder(settings.maxFrameBytes(), admission);
     ResponseEncoder encoder =
-        new ResponseEncoder(socket.alloc(), port.memory(), settings.sendfileMinBytes());
-    this.answers = new Answers(socket, port.memory(), encoder, this, port::watched);
-    this.session = port.dispatcher().open(caller, this);
-    this.watch = new Watch(settings, decoder, port.nanoTime());
+        new ResponseEncoder(socket.alloc(), memory, settings.sendfileMinBytes());
+    this.answers = new Answers(socket, memory, encoder, this, port::watched);
+    this.session = port.server.data.open(caller, this);
+    this.watch = new Watch(settings, decoder, port.server.data.timers().nanoTime());
     this.peer = peer;
-    this.openedAt = port.now();
+    this.openedAt = port.server.clock.instant();
   }
 
   /** Takes its place in front of the handler that {@link #socket} belongs to. */
@@ -122,8 +117,8 @@ final class Connection extends ChannelInboundHandlerAdapter
   // What comes in.
 
   @Override
-  public boolean accepts(int firstFour, int fifth) {
-    WrongProtocol wrong = port.wrongProtocol();
+  public @Nullable Framing framing(int firstFour, int fifth) {
+    WrongProtocol wrong = port.server.wrongProtocol;
     Optional<CloseReason> reason = wrong.detect(firstFour, fifth);
     if (reason.isPresent() && fifth >= 0) {
       wrong.log(reason.get(), peer);
@@ -132,83 +127,30 @@ final class Connection extends ChannelInboundHandlerAdapter
       }
       close(reason.get());
     }
-    return reason.isEmpty();
+    List<WireProtocol> all = port.server.protocols;
+    WireProtocol chosen =
+        all.stream().filter(one -> one.recognizes(firstFour, fifth)).findFirst().orElseThrow();
+    if (reason.isPresent() || (fifth < 0 && !chosen.equals(all.getLast()))) {
+      return null;
+    }
+    handler = chosen.open(session, socket.channel().localAddress());
+    return chosen.framing();
   }
 
   @Override
   public void channelRead(ChannelHandlerContext context, Object message) {
-    ByteBuf frame = (ByteBuf) message;
-    int at = frame.readerIndex();
-    version = frame.getUnsignedByte(at + 1);
-    int correlationId = frame.getIntLE(at + 2);
-    Pending request = new Pending(version, correlationId, frame, room.handOver());
+    Request request = new Request(this, (ByteBuf) message, room.handOver());
     inFlightBytes += request.bytes;
     inFlight++;
     requests++;
     answers.beginBurst();
-    answers.expect(request);
-    Optional<Api> api = Api.of(frame.getUnsignedByte(at));
-    Optional<Call<?, ?>> call = api.flatMap(known -> Calls.of(known, version));
-    if (call.isPresent()) {
-      start(call.get(), request);
-    } else {
-      ErrorCode code = api.isEmpty() ? ErrorCode.UNKNOWN_API : ErrorCode.UNSUPPORTED_VERSION;
-      answers.settle(request, new Outcome.Unknown(version, code));
-    }
+    Objects.requireNonNull(handler).accept(request);
   }
 
-  private <Q, R> void start(Call<Q, R> call, Pending request) {
-    ByteBuf frame = request.frame;
-    ByteBuffer body =
-        frame
-            .nioBuffer(0, frame.writerIndex())
-            .order(ByteOrder.LITTLE_ENDIAN)
-            .position(frame.readerIndex() + Frames.REQUEST_HEADER_BYTES);
-    long heapBytes = heapBytes(call, body);
-    if (heapBytes > 0 && !port.memory().tryReserveHeap(heapBytes, call.api() == Api.FETCH)) {
-      String message =
-          "Not enough broker heap for a request of %d bytes. Retry, send a smaller request or give the broker more memory"
-              .formatted(body.remaining());
-      settle(call, request, Reply.failure(ErrorCode.LIMIT_REACHED, message));
-      return;
-    }
-    request.heapBytes = heapBytes;
-    request.largeResponse = call.api() == Api.OFFSET_FETCH && call.version() > 0;
+  void onBegun(Request request, int requestVersion) {
+    version = requestVersion;
     largeResponses += request.largeResponse ? 1 : 0;
-    Q decoded;
-    try {
-      // Version 0 never minded what follows a request.
-      decoded = call.version() == 0 ? call.request().read(body) : call.request().readAll(body);
-    } catch (MalformedException e) {
-      settle(
-          call, request, Reply.failure(ErrorCode.INVALID_REQUEST, String.valueOf(e.getMessage())));
-      return;
-    }
-    if (call.version() == 0 && call.api() == Api.FETCH) {
-      answers.startInTurn(
-          request, () -> session.request(call, decoded, reply -> settle(call, request, reply)));
-    } else {
-      session.request(call, decoded, reply -> settle(call, request, reply));
-    }
-  }
-
-  /** Heap to reserve before decoding; 0 if back-pressure on frames already limits the request. */
-  private static long heapBytes(Call<?, ?> call, ByteBuffer body) {
-    long bytes = body.remaining();
-    if (call.api() == Api.FETCH) {
-      return REQUEST_BYTES + HEAP_PER_BYTE * bytes;
-    }
-    if (call.api() == Api.PRODUCE) {
-      // Records stay in the frame; only the topic name of version 0 is copied.
-      boolean named = call.version() == 0 && bytes >= Integer.BYTES;
-      bytes = named ? Math.min(bytes, body.getInt(body.position())) : 0;
-    }
-    // Twice: the response has an element for each element of the request.
-    return HEAP_PER_BYTE * bytes <= REQUEST_BYTES ? 0 : 2 * HEAP_PER_BYTE * bytes;
-  }
-
-  private <R> void settle(Call<?, R> call, Pending request, Reply<R> reply) {
-    answers.settle(request, new Outcome.Replied<>(call, reply, settings.maxFrameBytes()));
+    answers.expect(request);
   }
 
   @Override
@@ -239,7 +181,7 @@ final class Connection extends ChannelInboundHandlerAdapter
     try {
       socket.executor().execute(() -> port.watched(work));
     } catch (RejectedExecutionException e) {
-      LOG.log(Level.DEBUG, "an event loop has ended with work for it", e);
+      LOG.log(Level.DEBUG, "Dropped a task: the event loop has stopped", e);
     }
   }
 
@@ -261,15 +203,15 @@ final class Connection extends ChannelInboundHandlerAdapter
   // What goes out.
 
   @Override
-  public void onSettled(Pending request) {
+  public void onSettled(Request request) {
     request.frame.release();
     inFlightBytes -= request.bytes;
     inFlight--;
     largeResponses -= request.largeResponse ? 1 : 0;
     if (request.heapBytes > 0) {
-      port.memory().releaseHeap(request.heapBytes);
+      memory.releaseHeap(request.heapBytes);
     }
-    port.memory().release(request.bytes);
+    memory.release(request.bytes);
     if (!closed) {
       resumeLater();
       closeIfDone();
@@ -304,15 +246,10 @@ final class Connection extends ChannelInboundHandlerAdapter
   }
 
   @Override
-  public void onLastSent() {
-    close(CloseReason.NOT_ALLOWED);
-  }
-
-  @Override
   public boolean congested() {
     congested =
         answers.unsentBytes() > settings.connectionInFlightBytes()
-            || (port.memory().hasManyAnswers() && answers.unsentMemoryBytes() > 0);
+            || (memory.hasManyAnswers() && answers.unsentMemoryBytes() > 0);
     return congested;
   }
 
@@ -324,7 +261,7 @@ final class Connection extends ChannelInboundHandlerAdapter
   }
 
   long id() {
-    return session.caller().connection();
+    return session.id();
   }
 
   /** Empty once it has ended. */
@@ -384,7 +321,7 @@ final class Connection extends ChannelInboundHandlerAdapter
     boolean busy = inFlight > 0 || answers.unsentBytes() > 0 || decoder.unfinishedFrame() > 0;
     var unsent = socket.channel().unsafe().outboundBuffer();
     long held = inFlightBytes + answers.unsentMemoryBytes();
-    boolean contended = port.memory().isContended();
+    boolean contended = memory.isContended();
     Optional<CloseReason> reason =
         watch.look(
             nowNanos,
@@ -422,9 +359,9 @@ final class Connection extends ChannelInboundHandlerAdapter
   public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
     if (cause instanceof IOException) {
       // A client that went away without saying so: nothing to tell anybody.
-      LOG.log(Level.DEBUG, "a connection broke", cause);
+      LOG.log(Level.DEBUG, "Connection lost", cause);
     } else {
-      LOG.log(Level.ERROR, "a connection failed and is closed", cause);
+      LOG.log(Level.ERROR, "Closing a connection after an unexpected error", cause);
       port.ifOutOfMemory(cause);
     }
     close(CloseReason.FAILED);

@@ -2,9 +2,7 @@ package io.minikafka.net;
 
 import io.minikafka.Caller;
 import io.minikafka.Timers;
-import io.minikafka.broker.wire.RequestDispatcher;
 import io.minikafka.net.http.HttpBounds;
-import io.minikafka.net.memory.NetMemory;
 import io.vertx.core.AbstractVerticle;
 import io.vertx.core.Promise;
 import io.vertx.core.net.NetServer;
@@ -12,7 +10,6 @@ import io.vertx.core.net.NetServerOptions;
 import io.vertx.core.net.NetSocket;
 import io.vertx.core.net.SocketAddress;
 import io.vertx.core.net.impl.NetSocketInternal;
-import java.time.Instant;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -31,7 +28,7 @@ final class DataPort extends AbstractVerticle {
 
   private static final int LOOKS_PER_TIMEOUT = 8;
 
-  private final DataServer server;
+  final DataServer server;
   private final int vertxPort;
   private final CompletableFuture<Void> drained = new CompletableFuture<>();
   private final Set<Connection> connections = new LinkedHashSet<>();
@@ -48,37 +45,13 @@ final class DataPort extends AbstractVerticle {
     this.vertxPort = vertxPort;
   }
 
-  NetSettings settings() {
-    return server.settings();
-  }
-
-  NetMemory memory() {
-    return server.memory();
-  }
-
-  RequestDispatcher dispatcher() {
-    return server.dispatcher();
-  }
-
-  WrongProtocol wrongProtocol() {
-    return server.wrongProtocol();
-  }
-
-  long nanoTime() {
-    return server.timers().nanoTime();
-  }
-
-  Instant now() {
-    return server.clock().instant();
-  }
-
   @Override
   public void start(Promise<Void> started) {
     NetServerOptions options =
         new NetServerOptions().setTcpNoDelay(true).setReuseAddress(true).setTcpKeepAlive(true);
     NetServer made = vertx.createNetServer(options).connectHandler(this::accept);
     listener = made;
-    made.listen(vertxPort, settings().host())
+    made.listen(vertxPort, server.settings.host())
         .<Void>mapEmpty()
         .onSuccess(listening -> scheduleLook())
         .onComplete(started);
@@ -112,8 +85,8 @@ final class DataPort extends AbstractVerticle {
     Connection connection =
         new Connection(this, socket, caller, peer == null ? "" : hostAndPort(host, peer.port()));
     connections.add(connection);
-    server.table().add(caller.connection(), connection);
-    server.observer().onConnection(true);
+    server.table.add(caller.connection(), connection);
+    server.data.observer().onConnection(true);
     connection.begin();
   }
 
@@ -125,7 +98,9 @@ final class DataPort extends AbstractVerticle {
     long everyMs = LONGEST_LOOK_MS;
     for (long timeoutMs :
         new long[] {
-          settings().idleTimeoutMs(), settings().frameTimeoutMs(), settings().sendTimeoutMs()
+          server.settings.idleTimeoutMs(),
+          server.settings.frameTimeoutMs(),
+          server.settings.sendTimeoutMs()
         }) {
       if (timeoutMs > 0) {
         everyMs = Math.min(everyMs, Math.max(1, timeoutMs / LOOKS_PER_TIMEOUT));
@@ -133,6 +108,7 @@ final class DataPort extends AbstractVerticle {
     }
     nextLook =
         server
+            .data
             .timers()
             .after(
                 TimeUnit.MILLISECONDS.toNanos(everyMs),
@@ -140,7 +116,7 @@ final class DataPort extends AbstractVerticle {
   }
 
   private void look() {
-    long now = nanoTime();
+    long now = server.data.timers().nanoTime();
     List.copyOf(connections).forEach(connection -> connection.look(now));
     if (!drained.isDone()) {
       scheduleLook();
@@ -159,23 +135,23 @@ final class DataPort extends AbstractVerticle {
 
   void ifOutOfMemory(Throwable failure) {
     if (failure instanceof OutOfMemoryError) {
-      server.observer().onOutOfMemory(String.valueOf(failure.getMessage()));
+      server.data.observer().onOutOfMemory(String.valueOf(failure.getMessage()));
     }
   }
 
   /** A connection is about to be closed from this side. */
   void closing(CloseReason reason) {
     if (reason != CloseReason.STOPPING) {
-      server.observer().onConnectionRefused(reason.text());
+      server.data.observer().onConnectionRefused(reason.text());
     }
   }
 
   /** A connection has ended. */
   void ended(Connection connection) {
     if (connections.remove(connection)) {
-      server.table().remove(connection.id());
+      server.table.remove(connection.id());
       server.left();
-      server.observer().onConnection(false);
+      server.data.observer().onConnection(false);
       completeIfDrained();
     }
   }

@@ -1,9 +1,8 @@
 package io.minikafka.net;
 
-import io.minikafka.EngineObserver;
 import io.minikafka.Timers;
 import io.minikafka.broker.api.Connections;
-import io.minikafka.broker.wire.RequestDispatcher;
+import io.minikafka.broker.data.DataPlane;
 import io.minikafka.net.memory.NetMemory;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Vertx;
@@ -34,14 +33,13 @@ public final class DataServer {
   private static final AtomicInteger FREE_PORTS = new AtomicInteger();
 
   private final Vertx vertx;
-  private final NetSettings settings;
-  private final NetMemory memory;
-  private final RequestDispatcher dispatcher;
-  private final Timers timers;
-  private final EngineObserver observer;
-  private final InstantSource clock;
-  private final ConnectionTable table;
-  private final WrongProtocol wrongProtocol;
+  final NetSettings settings;
+  final NetMemory memory;
+  final DataPlane data;
+  final List<WireProtocol> protocols;
+  final InstantSource clock;
+  final ConnectionTable table;
+  final WrongProtocol wrongProtocol;
 
   private final List<DataPort> ports = new CopyOnWriteArrayList<>();
   private final AtomicInteger connections = new AtomicInteger();
@@ -51,7 +49,8 @@ public final class DataServer {
   private final CompletableFuture<Void> stopped = new CompletableFuture<>();
 
   /**
-   * @param memory also the pool that {@code dispatcher} borrows from
+   * @param memory also the pool that {@code data} borrows from
+   * @param protocols tried in order; the last must recognize every connection
    * @param clock wall clock, for the times at which connections were opened
    * @param httpPort named to HTTP and gRPC clients that connect to the data port
    */
@@ -59,19 +58,17 @@ public final class DataServer {
       Vertx vertx,
       NetSettings settings,
       NetMemory memory,
-      RequestDispatcher dispatcher,
-      Timers timers,
-      EngineObserver observer,
+      DataPlane data,
+      List<WireProtocol> protocols,
       InstantSource clock,
       IntSupplier httpPort) {
     this.vertx = vertx;
     this.settings = settings;
     this.memory = memory;
-    this.dispatcher = dispatcher;
-    this.timers = timers;
-    this.observer = observer;
+    this.data = data;
+    this.protocols = List.copyOf(protocols);
     this.clock = clock;
-    this.wrongProtocol = new WrongProtocol(httpPort, settings.maxFrameBytes(), timers);
+    this.wrongProtocol = new WrongProtocol(httpPort, settings.maxFrameBytes(), data.timers());
     this.table = new ConnectionTable(this::connections, settings.maxConnections());
   }
 
@@ -111,10 +108,12 @@ public final class DataServer {
     CompletableFuture<Void> drained =
         CompletableFuture.allOf(
             ports.stream().map(DataPort::drain).toArray(CompletableFuture<?>[]::new));
-    dispatcher.stop();
+    data.stop();
     Timers.Timer limit =
-        timers.after(
-            TimeUnit.MILLISECONDS.toNanos(drainTimeoutMs), () -> ports.forEach(DataPort::closeAll));
+        data.timers()
+            .after(
+                TimeUnit.MILLISECONDS.toNanos(drainTimeoutMs),
+                () -> ports.forEach(DataPort::closeAll));
     drained
         .thenCompose(
             done -> {
@@ -144,18 +143,6 @@ public final class DataServer {
     return table;
   }
 
-  WrongProtocol wrongProtocol() {
-    return wrongProtocol;
-  }
-
-  ConnectionTable table() {
-    return table;
-  }
-
-  InstantSource clock() {
-    return clock;
-  }
-
   /** Lets one more connection in, or says why not. */
   Optional<CloseReason> admit() {
     if (stopping.get()) {
@@ -174,25 +161,5 @@ public final class DataServer {
 
   long nextConnectionId() {
     return connectionIds.incrementAndGet();
-  }
-
-  NetSettings settings() {
-    return settings;
-  }
-
-  NetMemory memory() {
-    return memory;
-  }
-
-  RequestDispatcher dispatcher() {
-    return dispatcher;
-  }
-
-  Timers timers() {
-    return timers;
-  }
-
-  EngineObserver observer() {
-    return observer;
   }
 }

@@ -1,11 +1,12 @@
 package io.minikafka.net;
 
-import io.minikafka.protocol.Frames;
+import io.minikafka.net.WireProtocol.Framing;
 import io.minikafka.record.BatchMarker;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import java.nio.ByteOrder;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import org.jspecify.annotations.Nullable;
@@ -50,7 +51,7 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
   /** The gate said no. */
   private boolean held;
 
-  private boolean accepted;
+  private @Nullable Framing framing;
   private boolean decoding;
   private boolean ended;
 
@@ -77,15 +78,13 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
   /** Who decides what comes in. */
   interface Gate {
     /**
-     * Whether to decode a connection that starts with these bytes. If not, the gate has either
-     * closed it or needs the fifth byte.
+     * The framing of a connection that starts with these bytes. If null, the gate has either closed
+     * it or needs the fifth byte.
      *
      * @param firstFour big-endian
      * @param fifth -1 if it has not arrived
      */
-    default boolean accepts(int firstFour, int fifth) {
-      return true;
-    }
+    @Nullable Framing framing(int firstFour, int fifth);
 
     /**
      * Whether a frame of so many bytes may come in now.
@@ -249,7 +248,7 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
 
   private void decode(ChannelHandlerContext socket, ByteBuf in) {
     while (!ended) {
-      if ((lengthBytes < Frames.LENGTH_BYTES || !accepted) && !readLength(in)) {
+      if ((lengthBytes < Integer.BYTES || framing == null) && !readLength(in)) {
         return;
       }
       if (firstBytes == 0) {
@@ -297,22 +296,23 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
       length = 0;
       framesBegun += in.isReadable() ? 1 : 0;
     }
-    while (lengthBytes < Frames.LENGTH_BYTES && in.isReadable()) {
-      length |= in.readUnsignedByte() << (8 * lengthBytes);
+    while (lengthBytes < Integer.BYTES && in.isReadable()) {
+      length = length << 8 | in.readUnsignedByte();
       lengthBytes++;
     }
-    if (lengthBytes < Frames.LENGTH_BYTES) {
+    if (lengthBytes < Integer.BYTES) {
       return false;
     }
-    if (!accepted) {
+    if (framing == null) {
       int fifth = in.isReadable() ? in.getUnsignedByte(in.readerIndex()) : -1;
-      accepted = gate.accepts(Integer.reverseBytes(length), fifth);
-      if (!accepted) {
+      framing = gate.framing(length, fifth);
+      if (framing == null) {
         return false;
       }
     }
+    length = framing.order().equals(ByteOrder.BIG_ENDIAN) ? length : Integer.reverseBytes(length);
     // Above 2^31-1 it is negative.
-    if (length < Frames.REQUEST_HEADER_BYTES || length > maxFrameBytes) {
+    if (length < framing.minFrameBytes() || length > maxFrameBytes) {
       end();
       gate.badLength(length);
       return false;

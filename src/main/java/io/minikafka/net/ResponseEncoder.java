@@ -3,13 +3,9 @@ package io.minikafka.net;
 import io.minikafka.codec.Blob;
 import io.minikafka.codec.Bytes;
 import io.minikafka.codec.Chain;
-import io.minikafka.codec.Codec;
-import io.minikafka.codec.LengthSink;
 import io.minikafka.codec.Sink;
 import io.minikafka.net.memory.NetMemory;
 import io.minikafka.net.memory.PooledLoan;
-import io.minikafka.protocol.ErrorCode;
-import io.minikafka.protocol.Frames;
 import io.minikafka.storage.FileSlice;
 import io.minikafka.storage.LocalFile;
 import io.netty.buffer.ByteBuf;
@@ -20,8 +16,10 @@ import io.netty.util.ReferenceCountUtil;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -32,9 +30,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Used by the connection's event loop only; ended by {@link #writeTo} or {@link #dropAll}.
  */
-final class ResponseEncoder implements Sink {
-  /** Of an answer with a bound of its own, or of a few numbers only. */
-  static final long UNBOUNDED = Long.MAX_VALUE;
+public final class ResponseEncoder implements Sink {
 
   private static final int BUFFER_BYTES = 512;
 
@@ -61,14 +57,7 @@ final class ResponseEncoder implements Sink {
   private long copiedBytes;
   private long lentBytes;
 
-  // Of the frame being written.
-  private int partsBefore;
-  private int loansBefore;
-  private @Nullable ByteBuf head;
-  private int headIndex;
-  private long bytesBefore;
-  private long copiedBytesBefore;
-  private long lentBytesBefore;
+  /** Blobs that the current frame has taken over. */
   private int blobs;
 
   ResponseEncoder(ByteBufAllocator allocator, NetMemory memory, int sendfileMinBytes) {
@@ -88,77 +77,43 @@ final class ResponseEncoder implements Sink {
   }
 
   /** How long an answer may be that is made in memory, as much as others take now. */
-  long room() {
+  public long room() {
     return memory.answerRoom();
   }
 
   /**
-   * Appends a frame.
+   * Appends a length and the content. On failure it appends nothing and releases all the blobs, for
+   * which it runs {@code content} again.
    *
-   * @param maxFrameBytes the longest frame that may come of it, which is found out before it is
-   *     made; {@link #UNBOUNDED}
-   * @return false, and nothing was appended and the body is released, if it would be longer
-   * @throws UncheckedIOException if bytes of a file could not be read; also without a trace
+   * @param order of the length only; the sink writes numbers little-endian
+   * @throws UncheckedIOException if a file cannot be read
    */
-  <R> boolean frame(int correlationId, Codec<R> body, R response, long maxFrameBytes) {
-    if (maxFrameBytes != UNBOUNDED
-        && LengthSink.of(body, response) + Frames.RESPONSE_HEADER_BYTES > maxFrameBytes) {
-      body.write(response, new DiscardingSink(0));
-      return false;
-    }
-    begin(correlationId, ErrorCode.NONE);
-    boolean written = false;
-    try {
-      body.write(response, this);
-      written = true;
-    } finally {
-      if (written) {
-        end();
-      } else {
-        int owned = blobs;
-        rollBack();
-        body.write(response, new DiscardingSink(owned));
-      }
-    }
-    return true;
-  }
-
-  /** Appends an error. */
-  void error(int correlationId, ErrorCode code) {
-    begin(correlationId, code);
-    end();
-  }
-
-  /** Appends an error with its body. */
-  void error(int correlationId, ErrorCode code, Frames.Failure failure) {
-    begin(correlationId, code);
-    Frames.Failure.CODEC.write(failure, this);
-    end();
-  }
-
-  private void begin(int correlationId, ErrorCode code) {
-    ByteBuf start = room(Frames.LENGTH_BYTES + Frames.RESPONSE_HEADER_BYTES);
-    partsBefore = parts.size();
-    loansBefore = loans.size();
-    head = start;
-    headIndex = start.writerIndex();
-    bytesBefore = bytes;
-    copiedBytesBefore = copiedBytes;
-    lentBytesBefore = lentBytes;
+  public void frame(ByteOrder order, Consumer<Sink> content) {
+    ByteBuf head = room(Integer.BYTES);
+    int headIndex = head.writerIndex();
+    int partsBefore = parts.size();
+    int loansBefore = loans.size();
+    long bytesBefore = bytes;
+    long copiedBefore = copiedBytes;
+    long lentBefore = lentBytes;
     blobs = 0;
-    u32(0);
-    Frames.responseHeader(correlationId, code, this);
-  }
-
-  private void end() {
-    if (head != null) {
-      head.setIntLE(headIndex, (int) (bytes - bytesBefore - Frames.LENGTH_BYTES));
-      head = null;
+    try {
+      u32(0);
+      content.accept(this);
+    } catch (RuntimeException | Error e) {
+      rollBack(head.writerIndex(headIndex), partsBefore, loansBefore);
+      bytes = bytesBefore;
+      copiedBytes = copiedBefore;
+      lentBytes = lentBefore;
+      content.accept(new DiscardingSink(blobs));
+      throw e;
     }
+    int length = (int) (bytes - bytesBefore - Integer.BYTES);
+    head.setInt(
+        headIndex, order.equals(ByteOrder.BIG_ENDIAN) ? length : Integer.reverseBytes(length));
   }
 
-  private void rollBack() {
-    ByteBuf start = head;
+  private void rollBack(ByteBuf start, int partsBefore, int loansBefore) {
     if (tail != null && tail != start) {
       tail.release();
     }
@@ -171,14 +126,7 @@ final class ResponseEncoder implements Sink {
     List<Blob> taken = loans.subList(loansBefore, loans.size());
     taken.forEach(Blob::release);
     taken.clear();
-    if (start != null) {
-      start.writerIndex(headIndex);
-    }
     tail = start;
-    head = null;
-    bytes = bytesBefore;
-    copiedBytes = copiedBytesBefore;
-    lentBytes = lentBytesBefore;
   }
 
   /**
@@ -203,7 +151,7 @@ final class ResponseEncoder implements Sink {
     }
     Handed handed =
         new Handed(
-            bytes, copiedBytes, copiedBytes + lentBytes, untold + bytesOf(parts.get(last)), loans);
+            memory, bytes, copiedBytes, memoryBytes(), untold + bytesOf(parts.get(last)), loans);
     memory.addAnswers(copiedBytes);
     socket.write(parts.get(last), sent);
     parts.clear();
@@ -227,37 +175,19 @@ final class ResponseEncoder implements Sink {
     return part instanceof SliceRegion region ? region.count() : ((ByteBuf) part).readableBytes();
   }
 
-  /** What the socket has been given. */
-  final class Handed {
-    private final long bytes;
-    private final long copiedBytes;
-    private final long memoryBytes;
-    private final long untoldBytes;
-    private final List<Blob> loans;
-
-    private Handed(
-        long bytes, long copiedBytes, long memoryBytes, long untoldBytes, List<Blob> loans) {
-      this.bytes = bytes;
-      this.copiedBytes = copiedBytes;
-      this.memoryBytes = memoryBytes;
-      this.untoldBytes = untoldBytes;
-      this.loans = loans;
-    }
-
-    long bytes() {
-      return bytes;
-    }
-
-    /** Those of them that are in memory. */
-    long memoryBytes() {
-      return memoryBytes;
-    }
-
-    /** Those at the end, of which {@code onTaken} is not told. */
-    long untoldBytes() {
-      return untoldBytes;
-    }
-
+  /**
+   * What the socket has been given.
+   *
+   * @param memoryBytes the part that is in memory
+   * @param untoldBytes the part at the end, which is not reported to {@code onTaken}
+   */
+  record Handed(
+      NetMemory memory,
+      long bytes,
+      long copiedBytes,
+      long memoryBytes,
+      long untoldBytes,
+      List<Blob> loans) {
     void release() {
       memory.releaseAnswers(copiedBytes);
       loans.forEach(Blob::release);

@@ -178,7 +178,7 @@ class BrokerServiceTest extends TopicServiceBench {
     Refusal refusal = refused(() -> close(5, false));
     assertEquals(Status.Code.NOT_FOUND, refusal.code());
     assertEquals("UNKNOWN_CONNECTION", refusal.reason());
-    assertEquals("there is no connection 5; it may have ended meanwhile", refusal.message());
+    assertEquals("Unknown connection 5; it may have closed", refusal.message());
     assertEquals(List.of(6L), List.copyOf(broker.connections().open.keySet()));
   }
 

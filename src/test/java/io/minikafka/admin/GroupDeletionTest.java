@@ -72,7 +72,7 @@ class GroupDeletionTest extends GroupChangesBench {
   @Test
   void whatIsWrongWithTheDeletionOfOffsetsIsNamedWhereItStands() {
     assertEquals(
-        Map.of("partitions", "no partition is named"),
+        Map.of("partitions", "At least one partition is required"),
         refused(() -> groups.deleteOffsets(offsets("g").clearPartitions().build())).fields());
     Refusal unknown =
         refused(

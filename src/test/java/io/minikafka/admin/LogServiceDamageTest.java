@@ -131,7 +131,7 @@ class LogServiceDamageTest {
         new Refusal(
             Status.Code.DATA_LOSS,
             "DAMAGED_RANGE",
-            "offsets 15 to 19 of harmed-0 are damaged (%s); what is behind begins at offset 20"
+            "offsets 15 to 19 of harmed-0 are corrupt (%s); the next readable offset is 20"
                 .formatted(described().getCause()),
             Map.of()),
         refusal);

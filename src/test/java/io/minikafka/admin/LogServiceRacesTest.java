@@ -153,8 +153,7 @@ class LogServiceRacesTest {
     assertEquals(Status.Code.RESOURCE_EXHAUSTED, full.code());
     assertEquals("LIMIT_REACHED", full.reason());
     assertEquals(
-        "2 verifications are under way, as many as may be at once; try again when one has ended",
-        full.message());
+        "2 verifications are running, which is the limit; retry when one ends", full.message());
     first.cancel(null);
     calls.awaitCancelled();
     Iterator<LogServiceVerifyResponse> third = log.client.logs.verify(HarmedLog.all());

@@ -273,7 +273,7 @@ class LogServiceStreamsTest {
     assertEquals(Status.Code.NOT_FOUND, topic.code());
     assertEquals("UNKNOWN_TOPIC", topic.reason());
     Refusal unnamed = refused(() -> verify(LogServiceVerifyRequest.newBuilder().setPartition(0)));
-    assertEquals(Map.of("topic", "a partition is named, but no topic"), unnamed.fields());
+    assertEquals(Map.of("topic", "A partition requires a topic"), unnamed.fields());
   }
 
   @Test

@@ -250,13 +250,13 @@ class LogServiceTest {
   void appendsThatCannotBeAreRefusedAndNothingIsAppended() {
     create(1, "max.message.bytes", "1024", "cleanup.policy", "compact");
     Refusal none = refused(() -> append(appending()));
-    assertEquals(Map.of("records", "records are 0, must be 1 to 100"), none.fields());
+    assertEquals(Map.of("records", "record count is 0, must be 1 to 100"), none.fields());
     LogServiceAppendRequest.Builder many = appending();
     for (int i = 0; i < 101; i++) {
       many.addRecords(AppendRecord.newBuilder().setKey(ByteString.copyFromUtf8("k")));
     }
     assertEquals(
-        Map.of("records", "records are 101, must be 1 to 100"),
+        Map.of("records", "record count is 101, must be 1 to 100"),
         refused(() -> append(many)).fields());
     Refusal large =
         refused(() -> append(appending().addRecords(keyed("a")).addRecords(keyed("b"))));
@@ -321,7 +321,7 @@ class LogServiceTest {
     Refusal unnamed =
         refused(
             () -> client.logs.flush(LogServiceFlushRequest.newBuilder().setPartition(0).build()));
-    assertEquals(Map.of("topic", "a partition is named, but no topic"), unnamed.fields());
+    assertEquals(Map.of("topic", "A partition requires a topic"), unnamed.fields());
     assertEquals(
         "UNKNOWN_TOPIC",
         refused(() -> client.logs.flush(LogServiceFlushRequest.newBuilder().setTopic("no").build()))

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Test;
 @TestProfile(FakeBrokerProfile.class)
 class OffsetResetApplyTest extends GroupChangesBench {
   private static final String GONE =
-      "there is no such plan: it is older than 10 minutes, was applied, or was given up for newer"
+      "Unknown plan: it expired after 10 minutes, was applied, or was discarded for newer"
           + " ones or at a restart; plan again";
 
   @Test
@@ -52,8 +52,8 @@ class OffsetResetApplyTest extends GroupChangesBench {
     assertEquals(
         List.of(
             "a-0 0 > 40, 0 replayed, 40 skipped",
-            "a-1 0 > -, 0 replayed, 0 skipped [nothing was committed before, and nothing is again]",
-            "a-2 0 > -, 0 replayed, 0 skipped [nothing was committed before, and nothing is again]"),
+            "a-1 0 > -, 0 replayed, 0 skipped [no offset was committed before the reset; the commit is removed]",
+            "a-2 0 > -, 0 replayed, 0 skipped [no offset was committed before the reset; the commit is removed]"),
         lines(undone.getPartitionsList()));
     assertTrue(undone.getResetAt().getSeconds() > 0);
     assertEquals(Map.of("a-0", "40 note", "b-0", "0 note"), committed("g"));
@@ -280,7 +280,7 @@ class OffsetResetApplyTest extends GroupChangesBench {
     broker.groups().topicsChanged();
     Refusal refusal = refused(() -> apply(token));
     assertEquals("STATE_MOVED", refusal.reason());
-    assertEquals("the topic of b-0 was deleted meanwhile; plan again", refusal.message());
+    assertEquals("the topic of b-0 was deleted after planning; plan again", refusal.message());
     assertEquals(Map.of(), committed("g"));
   }
 
@@ -351,7 +351,7 @@ class OffsetResetApplyTest extends GroupChangesBench {
     broker.groups().topicsChanged();
     assertEquals(
         List.of(
-            "b-0 0 > -, 0 replayed, 0 skipped [nothing was committed before, and nothing is again]"),
+            "b-0 0 > -, 0 replayed, 0 skipped [no offset was committed before the reset; the commit is removed]"),
         lines(undo("g").getPartitionsList()));
   }
 

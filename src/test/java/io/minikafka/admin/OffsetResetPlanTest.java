@@ -79,7 +79,7 @@ class OffsetResetPlanTest extends GroupChangesBench {
   @Test
   void groupThatDoesNotExistIsSaidSo() {
     var plan = plan(reset("new", "b"));
-    assertEquals(List.of("the group does not exist: the reset makes it"), plan.getWarningsList());
+    assertEquals(List.of("the group does not exist: the reset creates it"), plan.getWarningsList());
     assertEquals(GroupState.GROUP_STATE_EMPTY, plan.getState());
     assertEquals(List.of("b-0 - > 0, 0 replayed, 0 skipped"), lines(plan.getPartitionsList()));
   }
@@ -89,7 +89,7 @@ class OffsetResetPlanTest extends GroupChangesBench {
     var plan = plan(reset("ghost", "b").setShift(0));
     assertEquals(List.of("the group does not exist", "no offset changes"), plan.getWarningsList());
     assertEquals(
-        List.of("b-0 - > -, 0 replayed, 0 skipped [nothing is committed: it is left as it is]"),
+        List.of("b-0 - > -, 0 replayed, 0 skipped [no committed offset; left unchanged]"),
         lines(plan.getPartitionsList()));
   }
 
@@ -101,12 +101,12 @@ class OffsetResetPlanTest extends GroupChangesBench {
     assertEquals(
         List.of(
             "a-0 40 > 20, 20 replayed, 0 skipped, to the start"
-                + " [7 lies below the log start: it is set to that, 20]"),
+                + " [7 is below the log start; set to 20]"),
         planned(reset("g").setOffset(7)));
     assertEquals(
         List.of(
             "a-0 40 > 100, 0 replayed, 60 skipped, to the end"
-                + " [101 lies beyond the end: it is set to that, 100]"),
+                + " [101 is beyond the log end; set to 100]"),
         planned(reset("g").setOffset(101)));
     assertEquals(
         List.of("a-0 40 > 100, 0 replayed, 60 skipped"), planned(reset("g").setOffset(100)));
@@ -130,20 +130,20 @@ class OffsetResetPlanTest extends GroupChangesBench {
     assertEquals(
         List.of(
             "a-0 40 > 100, 0 replayed, 60 skipped"
-                + " [no record is of 1970-01-01T00:00:09Z or later: it is set to the end]"),
+                + " [no record at or after 1970-01-01T00:00:09Z; set to the end]"),
         planned(reset("g").setTimestamp(at(9, 0))));
     broker.setTime(Instant.ofEpochSecond(100));
     assertEquals(
         List.of(
             "a-0 40 > 100, 0 replayed, 60 skipped"
-                + " [no record is of 1970-01-01T00:01:30Z or later: it is set to the end]"),
+                + " [no record at or after 1970-01-01T00:01:30Z; set to the end]"),
         planned(reset("g").setDuration(Duration.newBuilder().setSeconds(10))));
   }
 
   @Test
   void shiftIsFromWhatIsCommittedAndWithoutACommitNothingIsShifted() {
     commit("g", "a", 0, 40);
-    String left = "a-1 - > -, 0 replayed, 0 skipped [nothing is committed: it is left as it is]";
+    String left = "a-1 - > -, 0 replayed, 0 skipped [no committed offset; left unchanged]";
     assertEquals(
         List.of("a-0 40 > 30, 10 replayed, 0 skipped", left),
         planned(reset("g").addPartitions(of("a", 1, 0)).setShift(-10)));
@@ -151,12 +151,12 @@ class OffsetResetPlanTest extends GroupChangesBench {
     assertEquals(
         List.of(
             "a-0 40 > 0, 40 replayed, 0 skipped, to the start"
-                + " [-9223372036854775768 lies below the log start: it is set to that, 0]"),
+                + " [-9223372036854775768 is below the log start; set to 0]"),
         planned(reset("g").setShift(Long.MIN_VALUE)));
     assertEquals(
         List.of(
             "a-0 40 > 100, 0 replayed, 60 skipped, to the end"
-                + " [9223372036854775807 lies beyond the end: it is set to that, 100]"),
+                + " [9223372036854775807 is beyond the log end; set to 100]"),
         planned(reset("g").setShift(Long.MAX_VALUE)));
   }
 
@@ -170,7 +170,7 @@ class OffsetResetPlanTest extends GroupChangesBench {
         List.of(
             "a-0 40 > 90, 0 replayed, 50 skipped",
             "a-1 50 > 50, 0 replayed, 0 skipped"
-                + " [group other has committed nothing here: it is left as it is]",
+                + " [group other has no committed offset here; left unchanged]",
             "a-2 - > 95, 0 replayed, 95 skipped"),
         planned(reset("g").setFromGroup("other")));
     assertEquals(
@@ -195,7 +195,7 @@ class OffsetResetPlanTest extends GroupChangesBench {
       live.append(Fixtures.keyed(), Durability.TOPIC, done -> {});
     }
     commit("g", "c", 0, 3);
-    String bound = " [the topic is compacted: fewer records than that may be there]";
+    String bound = " [the topic is compacted: there may be fewer records than offsets]";
     assertEquals(List.of("c-0 3 > 0, 3 replayed, 0 skipped" + bound), planned(reset("g")));
     assertEquals(List.of("c-0 3 > 3, 0 replayed, 0 skipped"), planned(reset("g").setOffset(3)));
   }
@@ -207,10 +207,11 @@ class OffsetResetPlanTest extends GroupChangesBench {
     assertEquals(
         List.of(
             "a-0 40 > 14, 26 replayed, 0 skipped"
-                + " [10 … 14 are damaged and lie in the way and 1 more range]"),
+                + " [consumers will reach corrupt offsets 10 to 14 and 1 more range]"),
         planned(reset("g").setOffset(14)));
     assertEquals(
-        List.of("a-0 40 > 15, 25 replayed, 0 skipped [50 … 50 are damaged and lie in the way]"),
+        List.of(
+            "a-0 40 > 15, 25 replayed, 0 skipped [consumers will reach corrupt offsets 50 to 50]"),
         planned(reset("g").setOffset(15)));
     assertEquals(List.of("a-0 40 > 51, 0 replayed, 11 skipped"), planned(reset("g").setOffset(51)));
   }
@@ -228,7 +229,7 @@ class OffsetResetPlanTest extends GroupChangesBench {
         new Refusal(
             Status.Code.FAILED_PRECONDITION,
             "PARTITION_OFFLINE",
-            "a-1 is offline (no luck): where its log starts and ends is not known",
+            "a-1 is offline (no luck): its start and end offsets are unknown",
             Map.of()),
         refused(() -> plan(reset("g", "a"))));
     assertEquals(1, plan(reset("g").addPartitions(of("a", 0))).getPartitionsCount());
@@ -239,27 +240,26 @@ class OffsetResetPlanTest extends GroupChangesBench {
     store("a", 2).failLookup = Optional.of(new IOException("no luck"));
     Refusal refusal = refused(() -> plan(reset("g", "a").setTimestamp(at(1, 0))));
     assertEquals("STORAGE_FAILED", refusal.reason());
-    assertEquals("looking for a time in a-2 failed: no luck", refusal.message());
+    assertEquals("Timestamp lookup in a-2 failed: no luck", refusal.message());
   }
 
   @Test
   void whatIsWrongWithTheSelectionIsNamedWhereItStands() {
     wrong(
         "partitions",
-        "group 'g' has committed nothing and nobody in it has subscribed to anything; name"
-            + " partitions",
+        "group 'g' has no committed offsets and no subscriptions; specify the" + " partitions",
         reset("g"));
     wrong(
         "partitions[1]",
-        "a-0 is named twice",
+        "a-0 is listed twice",
         reset("g").addPartitions(of("a", 0)).addPartitions(of("a")));
     wrong(
         "partitions[0].partitions[1]",
-        "a-1 is named twice",
+        "a-1 is listed twice",
         reset("g").addPartitions(of("a", 1, 1)));
     wrong(
         "partitions[0].topic",
-        "topic '__consumer_offsets' belongs to the broker; no group reads it",
+        "topic '__consumer_offsets' is internal and cannot be consumed by a group",
         reset("g", "__consumer_offsets"));
     wrong("group", "group is empty", reset("", "a"));
     wrong("group", "group has 201 characters; the limit is 200", reset("g".repeat(201), "a"));
@@ -277,12 +277,12 @@ class OffsetResetPlanTest extends GroupChangesBench {
 
   @Test
   void whatIsWrongWithTheTargetIsNamedWhereItStands() {
-    wrong("target", "no target is named", reset("g", "a").clearEarliest());
+    wrong("target", "A reset target is required", reset("g", "a").clearEarliest());
     wrong("offset", "offset is -1, must be 0 or more", reset("g", "a").setOffset(-1));
     for (Timestamp never :
         List.of(
             at(253_402_300_800L, 0), at(-62_135_596_801L, 0), at(0, -1), at(0, 1_000_000_000))) {
-      wrong("timestamp", "timestamp is no time", reset("g", "a").setTimestamp(never));
+      wrong("timestamp", "timestamp must be between", reset("g", "a").setTimestamp(never));
     }
     for (long[] wrong : List.of(new long[] {-1, 0}, new long[] {0, -1})) {
       wrong(
@@ -295,10 +295,10 @@ class OffsetResetPlanTest extends GroupChangesBench {
         "duration",
         "duration is more than 315576000000 s",
         reset("g", "a").setDuration(Duration.newBuilder().setSeconds(315_576_000_001L)));
-    wrong("offsets.offsets", "offsets names no partition", to("g"));
+    wrong("offsets.offsets", "At least one offset is required", to("g"));
     wrong(
         "partitions",
-        "partitions must be empty: the offsets name their own",
+        "partitions must be empty: the offsets already specify them",
         to("g", offset("a", 0, 1)).addPartitions(of("a")));
     wrong(
         "offsets.offsets[1].offset",
@@ -306,7 +306,7 @@ class OffsetResetPlanTest extends GroupChangesBench {
         to("g", offset("a", 0, 1), offset("a", 1, -5)));
     wrong(
         "offsets.offsets[1].partition",
-        "a-0 is named twice",
+        "a-0 is listed twice",
         to("g", offset("a", 0, 1), offset("a", 0, 2)));
     assertEquals(
         Map.of("offsets.offsets[0].topic", "there is no topic 'x'"),

@@ -72,9 +72,9 @@ class TopicServiceDeleteRecordsTest extends TopicServiceBench {
             Map.of()),
         partition);
     Refusal twice = refused(() -> client.topics.deleteRecords(deletion("t", 0, 2, 0, 2).build()));
-    assertEquals(Map.of("targets", "partition 0 is named twice"), twice.fields());
+    assertEquals(Map.of("targets", "partition 0 is listed twice"), twice.fields());
     Refusal none = refused(() -> client.topics.deleteRecords(deletion("t").build()));
-    assertEquals(Map.of("targets", "no partition is named"), none.fields());
+    assertEquals(Map.of("targets", "At least one partition is required"), none.fields());
     assertEquals(0, describe("t").getPartitions(0).getLogStartOffset());
   }
 }

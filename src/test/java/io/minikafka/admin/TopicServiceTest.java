@@ -137,7 +137,7 @@ class TopicServiceTest extends TopicServiceBench {
         new Refusal(
             Status.Code.PERMISSION_DENIED,
             "FORBIDDEN",
-            "topic '__x' belongs to the broker and cannot be changed",
+            "topic '__x' is internal and cannot be changed",
             Map.of());
     assertEquals(
         forbidden,

@@ -8,8 +8,10 @@ import io.minikafka.partition.Partition;
 import io.minikafka.record.BatchBuilder;
 import io.minikafka.record.BatchCheck;
 import io.minikafka.record.CheckedBatch;
+import io.minikafka.record.Entry;
 import io.minikafka.record.RecordReader;
 import io.minikafka.record.RecordView;
+import io.minikafka.topic.Topic;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -73,5 +75,15 @@ public final class Entries {
       found.add(next.offset() + ":" + value);
     }
     return found;
+  }
+
+  /** Fills partition 0 with a record, a valid entry of a kind that no build reads, and a record. */
+  public static void appendAroundUnknownKind(TestBroker broker, Topic topic) throws Exception {
+    ByteBuffer entry = ByteBuffer.allocate(32).order(ByteOrder.LITTLE_ENDIAN);
+    entry.putLong(1).putInt(16).putInt(0).putLong(0).putInt(Entry.kwordOf(9, 0)).putInt(1).flip();
+    Entry.stampChecksum(entry, 0);
+    append(topic.partitions().getFirst(), batch("before"));
+    broker.store(topic, 0).appendRaw(entry, 2);
+    append(topic.partitions().getFirst(), batch("after"));
   }
 }

@@ -8,6 +8,7 @@ import io.minikafka.broker.api.BrokerIdentity;
 import io.minikafka.broker.api.BrokerLimits;
 import io.minikafka.broker.api.BufferPool;
 import io.minikafka.broker.api.GroupClients;
+import io.minikafka.broker.data.DataPlane;
 import io.minikafka.broker.data.ParkedFetches;
 import io.minikafka.broker.groups.GroupTopics;
 import io.minikafka.broker.topics.TopicAdministration;
@@ -16,6 +17,8 @@ import io.minikafka.coordinator.Coordinator;
 import io.minikafka.coordinator.CoordinatorSettings;
 import io.minikafka.coordinator.Surroundings;
 import io.minikafka.group.GroupLimits;
+import io.minikafka.net.NativeProtocol;
+import io.minikafka.net.WireProtocol;
 import io.minikafka.partition.FlushPolicy;
 import io.minikafka.partition.Partition;
 import io.minikafka.partition.PartitionSettings;
@@ -43,6 +46,7 @@ public final class TestBroker implements AutoCloseable {
   public final ParkedFetches parkedFetches;
   public final Topics topics;
   public final TopicAdministration administration;
+  public final DataPlane data;
   public final RequestDispatcher dispatcher;
   public final Coordinator coordinator;
   public final GroupClients clients = new GroupClients();
@@ -108,15 +112,18 @@ public final class TestBroker implements AutoCloseable {
                 new GroupTopics(topics, List.of()),
                 observer));
     groups = Optional.of(coordinator);
+    data =
+        new DataPlane(
+            topics, coordinator, parkedFetches, limits, timers, worker, pool, clients, observer);
     dispatcher =
         new RequestDispatcher(
-            topics,
+            data,
             administration,
-            coordinator,
-            parkedFetches,
-            new BrokerIdentity(CLUSTER, "test", () -> new Metadata.Node(NODE, "localhost", port)),
-            limits,
-            new RequestDispatcher.Surroundings(timers, worker, pool, clients, observer));
+            new BrokerIdentity(CLUSTER, "test", () -> new Metadata.Node(NODE, "localhost", port)));
+  }
+
+  public List<WireProtocol> protocols() {
+    return List.of(new NativeProtocol(dispatcher, data.limits().maxFrameBytes()));
   }
 
   public void boundTo(int actualPort) {

@@ -86,7 +86,7 @@ class BrokerCommandLineIT {
       assertEquals(-1, client.getInputStream().read());
       Launcher.Result again = rig.run("connections", "close", id);
       assertEquals(1, again.exitCode());
-      assertTrue(again.err().contains("there is no connection " + id), again::err);
+      assertTrue(again.err().contains("Unknown connection " + id), again::err);
     }
     assertEquals(2, rig.run("connections", "close", "x").exitCode());
   }

@@ -125,7 +125,7 @@ class GroupResetIT {
     String table =
         "TOPIC  PARTITION  OLD  NEW  REPLAYED  SKIPPED  CLAMPED\n"
             + "t              0   70  100         0       30  to end\n"
-            + "t-0: 500 lies beyond the end: it is set to that, 100\n";
+            + "t-0: 500 is beyond the log end; set to 100\n";
 
     assertEquals(
         table + "nothing was changed\n",
@@ -159,7 +159,7 @@ class GroupResetIT {
     assertEquals(
         "TOPIC  PARTITION  OLD  NEW  REPLAYED  SKIPPED  CLAMPED\n"
             + "t              0    -    -         0        0        -\n"
-            + "t-0: nothing is committed: it is left as it is\n"
+            + "t-0: no committed offset; left unchanged\n"
             + "the group does not exist\n"
             + "no offset changes\n"
             + "nothing was changed: group ghost has committed nothing there\n",
@@ -267,8 +267,7 @@ class GroupResetIT {
     assertEquals(0, committed());
     String beyond = rig.ok("group", "reset", "g", "--to-time", "2100-01-01T00:00:00Z", "--yes");
     assertTrue(
-        beyond.contains("t-0: no record is of 2100-01-01T00:00:00Z or later: it is set to the end"),
-        beyond);
+        beyond.contains("t-0: no record at or after 2100-01-01T00:00:00Z; set to the end"), beyond);
     assertEquals(100, committed());
     Launcher.Result noZone =
         rig.run("group", "reset", "g", "--to-time", "2026-01-31T12:00:00", "--yes");

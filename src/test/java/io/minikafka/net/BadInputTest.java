@@ -75,7 +75,7 @@ class BadInputTest extends DataPortHarness {
         Requests.produce0(7, "nope", 0, RECORD),
         Requests.produce1(7, new java.util.UUID(0, 1), 0, Wire.batch(RECORD)),
         ErrorCode.UNKNOWN_TOPIC,
-        "no topic with the id");
+        "Unknown topic id");
   }
 
   @Test
@@ -353,6 +353,6 @@ class BadInputTest extends DataPortHarness {
   @Test
   void kindsThatTheClientMustKnow() throws Exception {
     byte[] fetch = Wire.body().u32(0).u32(0).u32(100).u32(1).u32(0).frame(4, 1, 7);
-    assertRefused(fetch, ErrorCode.INVALID_REQUEST, "bits 0 (batch marker) and 1");
+    assertRefused(fetch, ErrorCode.INVALID_REQUEST, "bits 0 (batch header) and 1");
   }
 }

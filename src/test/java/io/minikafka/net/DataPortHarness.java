@@ -106,6 +106,10 @@ public abstract class DataPortHarness {
     return 256 << 20;
   }
 
+  protected List<WireProtocol> protocols() {
+    return broker.protocols();
+  }
+
   protected FlushPolicy policy() {
     return FlushPolicy.NONE;
   }
@@ -114,9 +118,7 @@ public abstract class DataPortHarness {
   void startPort() throws Exception {
     memory = new NetMemory(settings().totalInFlightBytes(), requestHeapBytes());
     broker = new TestBroker(directory, policy(), limits(), timers, worker, memory, observed);
-    server =
-        new DataServer(
-            vertx, settings(), memory, broker.dispatcher, timers, observed, CLOCK, () -> 8123);
+    server = new DataServer(vertx, settings(), memory, broker.data, protocols(), CLOCK, () -> 8123);
     port = server.start().get(20, TimeUnit.SECONDS);
     broker.boundTo(port);
   }

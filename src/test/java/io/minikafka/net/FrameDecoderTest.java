@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.it.BufferLeaks;
+import io.minikafka.net.WireProtocol.Framing;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;
@@ -43,6 +44,11 @@ class FrameDecoderTest {
 
     void letInOne() {
       one = true;
+    }
+
+    @Override
+    public Framing framing(int firstFour, int fifth) {
+      return NativeProtocol.FRAMING;
     }
 
     @Override

@@ -107,8 +107,7 @@ class LimitsTest extends DataPortHarness {
     io.vertx.core.Vertx other = io.vertx.core.Vertx.vertx();
     try {
       DataServer second =
-          new DataServer(
-              other, taken, memory, broker.dispatcher, timers, observed, CLOCK, () -> 8123);
+          new DataServer(other, taken, memory, broker.data, broker.protocols(), CLOCK, () -> 8123);
       ExecutionException failure =
           assertThrows(ExecutionException.class, () -> second.start().get(20, TimeUnit.SECONDS));
       assertTrue(failure.getCause() instanceof BindException, String.valueOf(failure.getCause()));

@@ -147,7 +147,7 @@ class LongPollTest extends DataPortHarness {
     WireClient one = connect();
     Answer refused = one.ask(Requests.fetch1(9, 700, 1, topic.id(), 0, 0));
     assertEquals(ErrorCode.LIMIT_REACHED.code(), refused.error());
-    assertTrue(refused.str().startsWith("3 fetches are waiting already"));
+    assertTrue(refused.str().startsWith("3 fetch slots are in use"));
     assertEquals(
         ErrorCode.INTERNAL_ERROR.code(),
         connect().ask(Requests.fetch0(9, 700, "t", 0, 0, 100)).error());

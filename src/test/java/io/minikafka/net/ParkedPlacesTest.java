@@ -31,7 +31,7 @@ class ParkedPlacesTest extends DataPortHarness {
     Answer refused = greedy.ask(Requests.fetch1(99, 700, 1, topic.id(), 0, 0));
 
     assertEquals(ErrorCode.LIMIT_REACHED.code(), refused.error());
-    assertTrue(refused.str().startsWith("16 fetches of this connection are waiting already"));
+    assertTrue(refused.str().startsWith("16 fetches are already parked on this connection"));
     connect().send(Requests.fetch1(1, 700, 1, topic.id(), 0, 0));
     awaitParked(SHARE + 1);
     connect().ask(Requests.produce0(3, "t", 0, Wire.record(0, "k", "v")));
@@ -53,7 +53,7 @@ class ParkedPlacesTest extends DataPortHarness {
     Answer refused = connect().ask(Requests.fetch1(1, 700, 1, topic.id(), 0, 0));
 
     assertEquals(ErrorCode.LIMIT_REACHED.code(), refused.error());
-    assertTrue(refused.str().startsWith("40 fetches are waiting already, or fewer"));
+    assertTrue(refused.str().startsWith("40 fetch slots are in use"));
   }
 
   @Test

@@ -57,9 +57,8 @@ final class PortProcess {
             vertx,
             settings,
             memory,
-            broker.dispatcher,
-            timers,
-            EngineObserver.NONE,
+            broker.data,
+            broker.protocols(),
             java.time.InstantSource.system(),
             () -> 0);
     System.out.println("port " + server.start().get());

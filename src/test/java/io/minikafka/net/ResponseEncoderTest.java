@@ -127,7 +127,7 @@ class ResponseEncoderTest {
   }
 
   private boolean encode(int id, Blob... blobs) {
-    return encoder.frame(id, BLOBS, List.of(blobs), Long.MAX_VALUE);
+    return NativeResponse.frame(encoder, id, ErrorCode.NONE, BLOBS, List.of(blobs), Long.MAX_VALUE);
   }
 
   @Test
@@ -162,8 +162,14 @@ class ResponseEncoderTest {
 
   @Test
   void errorsWithAndWithoutABody() throws IOException {
-    encoder.error(1, ErrorCode.UNKNOWN_API);
-    encoder.error(2, ErrorCode.FORBIDDEN, new Frames.Failure("no", Bytes.EMPTY));
+    NativeResponse.error(encoder, 1, ErrorCode.UNKNOWN_API);
+    NativeResponse.frame(
+        encoder,
+        2,
+        ErrorCode.FORBIDDEN,
+        Frames.Failure.CODEC,
+        new Frames.Failure("no", Bytes.EMPTY),
+        100);
     assertArrayEquals(
         Wire.concat(frame(1, 11, new byte[0]), frame(2, 22, Wire.body().str("no").u32(0).bytes())),
         sent());
@@ -174,7 +180,7 @@ class ResponseEncoderTest {
     assertTrue(encode(1, Bytes.of(content(0, 10))));
     byte[] expected = frame(1, 0, Wire.body().u32(1).blob(content(0, 10)).bytes());
     List<Blob> blobs = List.of(slice(0, 3 << 20), loan(5000), loan(5), slice(0, 5), slice(0, 1500));
-    assertFalse(encoder.frame(2, BLOBS, blobs, 4 << 20 >> 1));
+    assertFalse(NativeResponse.frame(encoder, 2, ErrorCode.NONE, BLOBS, blobs, 4 << 20 >> 1));
     assertEquals(0, leases.get());
     assertEquals(expected.length, encoder.bytes());
     assertTrue(encode(3, slice(0, 5)));
@@ -194,13 +200,13 @@ class ResponseEncoderTest {
 
   @Test
   void blobThatCannotBeReadLeavesNoTraceAndReleasesThoseBehindIt() throws IOException {
-    encoder.error(1, ErrorCode.UNKNOWN_API);
+    NativeResponse.error(encoder, 1, ErrorCode.UNKNOWN_API);
     FileSlice beyondTheEnd = slice(FILE_BYTES - 5, 10);
     Blob chain = Chain.of(List.of(slice(0, 2000), beyondTheEnd, slice(0, 5)));
     assertThrows(
         UncheckedIOException.class, () -> encode(2, slice(0, 2000), loan(9), chain, loan(5000)));
     assertEquals(0, leases.get());
-    encoder.error(3, ErrorCode.UNKNOWN_API);
+    NativeResponse.error(encoder, 3, ErrorCode.UNKNOWN_API);
     assertArrayEquals(Wire.concat(frame(1, 11, new byte[0]), frame(3, 11, new byte[0])), sent());
   }
 

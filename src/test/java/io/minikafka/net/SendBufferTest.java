@@ -52,9 +52,8 @@ class SendBufferTest extends DataPortHarness {
             vertx,
             with(settings(), wanted),
             memory,
-            broker.dispatcher,
-            timers,
-            observed,
+            broker.data,
+            broker.protocols(),
             CLOCK,
             () -> 8123);
     DataPort port = new DataPort(server, 0);

@@ -214,9 +214,11 @@ class Version1Test extends DataPortHarness {
         client.ask(produce(id, Integer.MAX_VALUE, 0, 0, good)),
         ErrorCode.UNKNOWN_TOPIC,
         "no partition 2147483647");
+    assertFails(client.ask(produce(id, 0, 2, 0, good)), ErrorCode.NOT_LEADER, "the request has 2");
     assertFails(
-        client.ask(produce(id, 0, 2, 0, good)), ErrorCode.NOT_LEADER, "the request names 2");
-    assertFails(client.ask(produce(id, 0, 0, 3, good)), ErrorCode.INVALID_REQUEST, "durability 3");
+        client.ask(produce(id, 0, 0, 3, good)),
+        ErrorCode.INVALID_REQUEST,
+        "durability is 3, must be 0 to 2");
     assertFails(client.ask(produce(id, 0, 0, 0, RECORD)), ErrorCode.CORRUPT_MESSAGE, "marker");
     byte[] large = Wire.record(0, 1234, "k", new byte[1 << 20]);
     assertFails(
@@ -234,7 +236,7 @@ class Version1Test extends DataPortHarness {
     assertFails(
         client.ask(produce(topic.id(), 0, 0, 0, Wire.batch(RECORD))),
         ErrorCode.FORBIDDEN,
-        "__own belongs to the broker");
+        "internal topic '__own'");
     byte[] version0 = Wire.body().str("__own").u32(0).u32(1).blob(RECORD).frame(3, 0, 9);
     assertEquals(ErrorCode.INVALID_REQUEST.code(), client.ask(version0).error());
     assertTrue(client.isClosed());

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.it.BufferLeaks;
+import io.minikafka.net.WireProtocol.Framing;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelOutboundBuffer;
@@ -36,6 +37,11 @@ class WatchTest {
   /** Lets everything in, until it does not. */
   private static final class Open implements FrameDecoder.Gate {
     boolean admits = true;
+
+    @Override
+    public Framing framing(int firstFour, int fifth) {
+      return NativeProtocol.FRAMING;
+    }
 
     @Override
     public int admit(int frameBytes, int hereBytes) {

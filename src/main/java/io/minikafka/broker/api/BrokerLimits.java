@@ -1,5 +1,8 @@
 package io.minikafka.broker.api;
 
+import io.minikafka.protocol.ErrorCode;
+import java.util.function.Consumer;
+
 /**
  * What one request, or all of a kind together, may take of the broker.
  *
@@ -27,8 +30,15 @@ public record BrokerLimits(
     return maxFrameBytes - FRAME_ROOM_BYTES;
   }
 
-  /** How many partitions a request may name if each takes {@code answerBytes} in the answer. */
-  public int maxPartitions(int answerBytes) {
-    return Math.min(MAX_PARTITIONS_A_REQUEST, maxFrameBytes / 2 / answerBytes);
+  /**
+   * Fails a request that names too many partitions, at {@code answerBytes} each in the response.
+   */
+  public <R> boolean rejects(int partitions, int answerBytes, Consumer<Reply<R>> done) {
+    int limit = Math.min(MAX_PARTITIONS_A_REQUEST, maxFrameBytes / 2 / answerBytes);
+    if (partitions > limit) {
+      String message = "%d partitions in one request; the limit is %d".formatted(partitions, limit);
+      done.accept(Reply.failure(ErrorCode.LIMIT_REACHED, message));
+    }
+    return partitions > limit;
   }
 }

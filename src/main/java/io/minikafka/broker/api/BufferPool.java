@@ -1,7 +1,9 @@
 package io.minikafka.broker.api;
 
 import io.minikafka.codec.Blob;
+import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.function.ToIntFunction;
 
 /**
  * Lends memory for answers that do not go straight from a file to the socket. Any thread.
@@ -16,6 +18,28 @@ public interface BufferPool {
 
   /** Little-endian memory of that size, with undefined content. */
   Loan take(int bytes);
+
+  /**
+   * Copies a blob into pooled memory and releases it, also on failure.
+   *
+   * @param rewrite may edit the copy in place; returns its new length
+   */
+  default Loan copy(Blob blob, ToIntFunction<ByteBuffer> rewrite) throws IOException {
+    Loan loan = null;
+    try {
+      loan = take(blob.length());
+      blob.copyTo(loan.buffer());
+      loan.cutTo(rewrite.applyAsInt(loan.buffer()));
+      return loan;
+    } catch (IOException | RuntimeException | Error e) {
+      if (loan != null) {
+        loan.release();
+      }
+      throw e;
+    } finally {
+      blob.release();
+    }
+  }
 
   /** Memory that was lent, and the blob it becomes. Released once, like any blob. */
   interface Loan extends Blob {

@@ -1,6 +1,7 @@
 package io.minikafka.broker.api;
 
 import io.minikafka.protocol.ErrorCode;
+import io.minikafka.topic.Refusal;
 import java.util.function.Function;
 
 /**
@@ -29,6 +30,18 @@ public sealed interface Reply<R> {
 
   static <R> Reply<R> failure(ErrorCode code, String message) {
     return new Failure<>(code, message);
+  }
+
+  static <R> Reply<R> failure(Refusal refusal) {
+    return failure(refusal.code(), refusal.message());
+  }
+
+  static <R> Reply<R> internalError() {
+    return failure(ErrorCode.INTERNAL_ERROR, "Internal error; see the broker log");
+  }
+
+  static <R> Reply<R> shuttingDown() {
+    return failure(ErrorCode.SHUTTING_DOWN, "The broker is shutting down");
   }
 
   /** The same with another response. */

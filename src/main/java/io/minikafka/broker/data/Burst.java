@@ -12,14 +12,14 @@ import java.util.function.Consumer;
  * The batches that came in one read of a connection: offered one by one, written together, so that
  * many small produces to a partition are one write. One thread.
  */
-public final class Burst {
+final class Burst {
   /** Written without waiting for the end of the read: more would not make the write cheaper. */
   static final int FULL_BYTES = 256 << 10;
 
   private final List<Partition> undrained = new ArrayList<>();
   private int bytes;
 
-  public void offer(
+  void offer(
       Partition partition, CheckedBatch batch, Durability wanted, Consumer<AppendResult> done) {
     if (partition.offer(batch, wanted, done)) {
       undrained.add(partition);

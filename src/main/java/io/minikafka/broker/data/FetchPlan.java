@@ -4,12 +4,12 @@ import io.minikafka.partition.Partition;
 import java.util.List;
 
 /**
- * What a fetch reads, and how its answer is put together; one for each version of the protocol.
- * Used by one thread at a time.
+ * What a fetch reads; {@link FetchRun} decides when and on which thread. Used by one thread at a
+ * time.
  *
  * @param <R> the response
  */
-public interface FetchPlan<R> {
+interface FetchPlan<R> {
   /** The partitions whose progress may complete the fetch. */
   List<Partition> watched();
 

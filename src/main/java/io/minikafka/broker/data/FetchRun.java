@@ -1,7 +1,5 @@
 package io.minikafka.broker.data;
 
-import io.minikafka.EngineObserver;
-import io.minikafka.Timers;
 import io.minikafka.Timers.Timer;
 import io.minikafka.broker.api.Reply;
 import io.minikafka.partition.Partition;
@@ -9,7 +7,6 @@ import io.minikafka.protocol.ErrorCode;
 import java.lang.System.Logger.Level;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -26,17 +23,15 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <R> the response
  */
-public final class FetchRun<R> {
+final class FetchRun<R> {
   private static final System.Logger LOG = System.getLogger(FetchRun.class.getName());
 
   private final FetchPlan<R> plan;
   private final List<Partition> watched;
   private final Session session;
-  private final Executor worker;
-  private final Timers timers;
-  private final ParkedFetches parkedFetches;
+  private final DataPlane data;
   private final long deadlineNanos;
-  private final EngineObserver observer;
+
   private final Consumer<Reply<R>> done;
 
   // Touched only by the connection's thread.
@@ -63,24 +58,14 @@ public final class FetchRun<R> {
   /**
    * @param maxWaitNanos 0 or less: answers with what is there
    */
-  public FetchRun(
-      FetchPlan<R> plan,
-      Session session,
-      Executor worker,
-      Timers timers,
-      ParkedFetches parkedFetches,
-      long maxWaitNanos,
-      EngineObserver observer,
-      Consumer<Reply<R>> done) {
+  FetchRun(FetchPlan<R> plan, Session session, long maxWaitNanos, Consumer<Reply<R>> done) {
     this.plan = plan;
     this.watched = plan.watched();
     this.session = session;
-    this.worker = worker;
-    this.timers = timers;
-    this.parkedFetches = parkedFetches;
+    this.data = session.data();
     this.last = maxWaitNanos <= 0;
-    this.deadlineNanos = timers.nanoTime() + Math.max(maxWaitNanos, 0);
-    this.observer = observer;
+    this.deadlineNanos = data.timers().nanoTime() + Math.max(maxWaitNanos, 0);
+
     this.done = done;
   }
 
@@ -89,7 +74,7 @@ public final class FetchRun<R> {
     return watched;
   }
 
-  public void start() {
+  void start() {
     session.waits(this);
     read();
   }
@@ -135,13 +120,14 @@ public final class FetchRun<R> {
     }
     session.workerReadBegins();
     try {
-      worker.execute(
-          () -> {
-            Optional<FetchPlan.Attempt<R>> attempt = tryRead();
-            session.peer().execute(() -> afterWorkerRead(attempt));
-          });
+      data.worker()
+          .execute(
+              () -> {
+                Optional<FetchPlan.Attempt<R>> attempt = tryRead();
+                session.peer().execute(() -> afterWorkerRead(attempt));
+              });
     } catch (RejectedExecutionException e) {
-      answer(Reply.failure(ErrorCode.SHUTTING_DOWN, "the broker is shutting down"));
+      answer(Reply.shuttingDown());
       session.workerReadEnds();
     }
   }
@@ -156,9 +142,9 @@ public final class FetchRun<R> {
     try {
       step.run();
     } catch (RuntimeException e) {
-      LOG.log(Level.ERROR, "a fetch failed", e);
+      LOG.log(Level.ERROR, "Fetch failed", e);
       if (state != State.ANSWERED) {
-        answer(Reply.failure(ErrorCode.INTERNAL_ERROR, "the broker failed; see its log"));
+        answer(Reply.internalError());
       }
     }
   }
@@ -167,7 +153,7 @@ public final class FetchRun<R> {
     try {
       return Optional.of(plan.read());
     } catch (RuntimeException e) {
-      LOG.log(Level.ERROR, "a fetch failed", e);
+      LOG.log(Level.ERROR, "Fetch failed", e);
       return Optional.empty();
     }
   }
@@ -176,7 +162,7 @@ public final class FetchRun<R> {
     if (state == State.ANSWERED) {
       outcome.ifPresent(attempt -> plan.discard(attempt.response()));
     } else if (outcome.isEmpty()) {
-      answer(Reply.failure(ErrorCode.INTERNAL_ERROR, "the broker failed; see its log"));
+      answer(Reply.internalError());
     } else {
       state = State.WAITING;
       answerOrWait(outcome.get());
@@ -189,12 +175,12 @@ public final class FetchRun<R> {
       return;
     }
     if (!parked) {
-      long waitNanos = deadlineNanos - timers.nanoTime();
+      long waitNanos = deadlineNanos - data.timers().nanoTime();
       if (waitNanos <= 0) {
         answerWith(attempt);
         return;
       }
-      timer = timers.after(waitNanos, this::finish);
+      timer = data.timers().after(waitNanos, this::finish);
       Optional<String> refusal = park();
       if (refusal.isPresent()) {
         plan.discard(attempt.response());
@@ -212,23 +198,23 @@ public final class FetchRun<R> {
    * @return why it may not wait
    */
   private Optional<String> park() {
-    int share = parkedFetches.share();
+    int share = data.parkedFetches().share();
     if (session.parkedFetches >= share) {
       return Optional.of(
-          "%d fetches of this connection are waiting already; one may have a hundredth of net.max-parked-fetches"
+          "%d fetches are already parked on this connection, which is its share of net.max-parked-fetches"
               .formatted(share));
     }
-    return parkedFetches.park(this)
+    return data.parkedFetches().park(this)
         ? Optional.empty()
         : Optional.of(
-            "%d fetches are waiting already, or fewer for many partitions; the limit is net.max-parked-fetches"
-                .formatted(parkedFetches.limit()));
+            "%d fetch slots are in use (net.max-parked-fetches); a fetch of many partitions takes several"
+                .formatted(data.parkedFetches().limit()));
   }
 
   /** Only what is answered counts as fetched, not what was read while waiting for more. */
   private void answerWith(FetchPlan.Attempt<R> attempt) {
     if (attempt.bytes() > 0) {
-      observer.onFetched(attempt.records(), attempt.bytes());
+      data.observer().onFetched(attempt.records(), attempt.bytes());
     }
     answer(Reply.answer(attempt.response()));
   }
@@ -275,7 +261,7 @@ public final class FetchRun<R> {
     }
     if (parked) {
       session.parkedFetches--;
-      parkedFetches.unpark(this);
+      data.parkedFetches().unpark(this);
     }
     done.accept(reply);
   }

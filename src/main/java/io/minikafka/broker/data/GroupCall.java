@@ -22,8 +22,7 @@ public final class GroupCall<R> implements Consumer<GroupReply> {
   /**
    * @param reply makes an answer of every result but a refusal
    */
-  public GroupCall(
-      Session session, Consumer<Reply<R>> done, Function<GroupResult, Reply<R>> reply) {
+  GroupCall(Session session, Consumer<Reply<R>> done, Function<GroupResult, Reply<R>> reply) {
     this.session = session;
     this.done = done;
     this.reply = reply;

@@ -1,15 +1,19 @@
 package io.minikafka.broker.data;
 
 import io.minikafka.PartitionId;
-import io.minikafka.broker.api.Reply;
 import io.minikafka.partition.Partition;
 import io.minikafka.protocol.ErrorCode;
+import io.minikafka.topic.Refusal;
+import io.minikafka.topic.Result;
 import io.minikafka.topic.Topic;
 import io.minikafka.topic.Topics;
+import java.lang.System.Logger.Level;
+import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.UUID;
 
-/** Finds the partition a request names, or says what is unknown. Any thread. */
+/** Resolves the topics and partitions that a request names. Any thread. */
 public final class Locator {
   private final Topics topics;
 
@@ -17,47 +21,62 @@ public final class Locator {
     this.topics = topics;
   }
 
-  public sealed interface Located {}
+  /** A partition with its topic. */
+  public record Target(Topic topic, Partition partition) {
+    public int number() {
+      return partition.id().partition();
+    }
 
-  public record Found(Topic topic, Partition partition) implements Located {}
-
-  public record Missing(String message) implements Located {
-    public <R> Reply<R> reply() {
-      return Reply.failure(ErrorCode.UNKNOWN_TOPIC, message);
+    public String text() {
+      return topic.name() + "-" + number();
     }
   }
 
-  /**
-   * @param partition as it came over the wire
-   */
-  public Located locate(UUID topic, int partition) {
-    Optional<Topic> found = topics.topic(topic);
-    return found.isEmpty()
-        ? new Missing("there is no topic with the id " + topic)
-        : locate(found.get(), partition);
+  public Result<Topic> topic(String name) {
+    Optional<Topic> found = topics.topic(name);
+    return found.isEmpty() ? Result.refused(Refusal.unknownTopic(name)) : Result.done(found.get());
   }
 
-  public Located locate(String topic, int partition) {
+  /** The partition number is a signed or an unsigned 32-bit value, as the client sent it. */
+  public Result<Target> locate(UUID topic, long partition) {
     Optional<Topic> found = topics.topic(topic);
-    // Not echoed: the name is the client's, of any length.
     return found.isEmpty()
-        ? new Missing("there is no topic of that name")
-        : locate(found.get(), partition);
+        ? Result.refused(ErrorCode.UNKNOWN_TOPIC, "Unknown topic id " + topic)
+        : in(found.get(), partition);
   }
 
-  /** Says in one line that the disk failed: what was to be done, and of which topic. */
-  public void warn(System.Logger log, String what, PartitionId id, Exception e) {
+  public Result<Target> locate(String topic, long partition) {
+    return topic(topic).flatMap(found -> in(found, partition));
+  }
+
+  public static Result<Target> in(Topic topic, long partition) {
+    Optional<Partition> found = topic.partition((int) partition);
+    return found.isEmpty()
+        ? Result.refused(ErrorCode.UNKNOWN_TOPIC, topic.noPartition(partition))
+        : Result.done(new Target(topic, found.get()));
+  }
+
+  /** One partition, a whole topic or, if the topic is empty, everything; by topic and number. */
+  public Result<List<Target>> select(String topic, OptionalInt partition) {
+    if (topic.isEmpty()) {
+      return partition.isPresent()
+          ? Result.refused(Refusal.invalid("topic", "A partition requires a topic"))
+          : Result.done(topics.topics().stream().flatMap(each -> all(each).stream()).toList());
+    }
+    return partition.isPresent()
+        ? locate(topic, partition.getAsInt()).map(List::of)
+        : topic(topic).map(Locator::all);
+  }
+
+  private static List<Target> all(Topic topic) {
+    return topic.partitions().stream().map(partition -> new Target(topic, partition)).toList();
+  }
+
+  /** Logs a storage failure as one line that names the topic. */
+  void warn(System.Logger log, String what, PartitionId id, Exception e) {
     String name = topics.nameOf(id.topicId()).orElseGet(() -> id.topicId().toString());
     log.log(
-        System.Logger.Level.WARNING,
-        () -> "%s %s/%d failed: %s".formatted(what, name, id.partition(), e.getMessage()));
-    log.log(System.Logger.Level.DEBUG, "where that came from", e);
-  }
-
-  private static Located locate(Topic topic, int partition) {
-    Optional<Partition> found = topic.partition(partition);
-    return found.isEmpty()
-        ? new Missing(topic.noPartition(Integer.toUnsignedLong(partition)))
-        : new Found(topic, found.get());
+        Level.WARNING, "%s %s/%d failed: %s".formatted(what, name, id.partition(), e.getMessage()));
+    log.log(Level.DEBUG, "Stack trace of the failure", e);
   }
 }

@@ -4,10 +4,8 @@ import io.minikafka.Caller;
 import io.minikafka.Pressure;
 import io.minikafka.broker.api.ConnectionDescription;
 import io.minikafka.broker.api.Reply;
-import io.minikafka.broker.wire.RequestDispatcher;
 import io.minikafka.group.GroupEvent;
-import io.minikafka.protocol.Api;
-import io.minikafka.protocol.Call;
+import io.minikafka.group.GroupResult;
 import java.util.ArrayDeque;
 import java.util.HashSet;
 import java.util.List;
@@ -17,17 +15,18 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongFunction;
 
 /**
  * One client's connection as the broker sees it: who calls, what it has waiting, and the produces
  * of the present read burst.
  *
- * <p><b>Life-cycle.</b> Made by {@link RequestDispatcher#open}; ended by {@link #close}, after
- * which no request may follow. Every request is answered exactly once, also by close.
+ * <p><b>Life-cycle.</b> Made by {@link DataPlane#open}; ended by {@link #close}, after which no
+ * request may follow. Every request is answered exactly once, also by close.
  *
  * <p><b>Threads.</b> All methods on the connection's own thread, which is what its peer runs work
- * on. Answers come on any thread, possibly before {@link #request} returns.
+ * on. Answers come on any thread, possibly before the handler returns.
  *
  * <p><b>Misuse.</b> After requests {@link #endOfBurst} must follow before the thread does anything
  * else: until then nothing is written to the partitions they name, by anybody.
@@ -36,7 +35,7 @@ public final class Session {
   /** Reads of one connection that run on the worker at the same time. */
   private static final int MAX_WORKER_READS = 4;
 
-  private final RequestDispatcher dispatcher;
+  private final DataPlane data;
   private final Peer peer;
   private final Burst burst = new Burst();
 
@@ -81,8 +80,8 @@ public final class Session {
     boolean congested();
   }
 
-  public Session(RequestDispatcher dispatcher, Caller caller, Peer peer) {
-    this.dispatcher = dispatcher;
+  Session(DataPlane data, Caller caller, Peer peer) {
+    this.data = data;
     this.caller = caller;
     this.peer = peer;
   }
@@ -91,20 +90,12 @@ public final class Session {
     return caller;
   }
 
-  /**
-   * Starts a request. Bytes that the request views must stay as they are until it is answered.
-   *
-   * @param done gets the reply, exactly once
-   */
-  public <Q, R> void request(Call<Q, R> call, Q request, Consumer<Reply<R>> done) {
-    if (call.api() != Api.PRODUCE) {
-      // What was asked before is done before: a lookup sees the produces sent ahead of it.
-      burst.drain();
-    }
-    dispatcher.handle(this, call, request, done);
+  /** The number of the connection. */
+  public long id() {
+    return caller.connection();
   }
 
-  /** No more requests are at hand: writes what they brought. */
+  /** Writes the queued produces. Also call it before any other request, which must see them. */
   public void endOfBurst() {
     burst.drain();
   }
@@ -118,7 +109,7 @@ public final class Session {
   public void held(boolean isHeld) {
     held = isHeld;
     if (inGroups) {
-      dispatcher.coordinator().held(caller.connection(), isHeld);
+      data.coordinator().held(caller.connection(), isHeld);
     }
   }
 
@@ -128,8 +119,8 @@ public final class Session {
     List.copyOf(waiting).forEach(FetchRun::abandon);
     groupCalls.forEach(GroupCall::abandon);
     if (inGroups) {
-      dispatcher.clients().gone(caller);
-      dispatcher.coordinator().disconnected(caller.connection());
+      data.clients().gone(caller);
+      data.coordinator().disconnected(caller.connection());
     }
   }
 
@@ -138,7 +129,11 @@ public final class Session {
     caller = new Caller(caller.connection(), caller.principal(), clientName, caller.host());
   }
 
-  public Burst burst() {
+  DataPlane data() {
+    return data;
+  }
+
+  Burst burst() {
     return burst;
   }
 
@@ -188,14 +183,18 @@ public final class Session {
   }
 
   /** Asks the coordinator; the call is abandoned if the client goes before the answer comes. */
-  public void ask(LongFunction<GroupEvent> event, GroupCall<?> call) {
+  public <R> void ask(
+      LongFunction<GroupEvent> event,
+      Consumer<Reply<R>> done,
+      Function<GroupResult, Reply<R>> reply) {
+    GroupCall<R> call = new GroupCall<>(this, done, reply);
     groupCalls.add(call);
-    dispatcher.clients().heard(caller);
-    dispatcher.coordinator().ask(caller.connection(), event, call);
+    data.clients().heard(caller);
+    data.coordinator().ask(caller.connection(), event, call);
     if (!inGroups) {
       inGroups = true;
       if (held) {
-        dispatcher.coordinator().held(caller.connection(), true);
+        data.coordinator().held(caller.connection(), true);
       }
     }
   }
@@ -233,7 +232,7 @@ public final class Session {
   }
 
   /** A number that goes round, for fairness between the partitions of a fetch. */
-  public int nextRotation() {
+  int nextRotation() {
     return rotation++ & Integer.MAX_VALUE;
   }
 }

@@ -6,6 +6,7 @@ import io.minikafka.Timers;
 import io.minikafka.TopicPartition;
 import io.minikafka.broker.api.Feed;
 import io.minikafka.broker.api.GroupClients;
+import io.minikafka.broker.api.Paging;
 import io.minikafka.coordinator.Coordinator;
 import io.minikafka.group.GroupChoice;
 import io.minikafka.group.GroupDescription;
@@ -46,11 +47,6 @@ import java.util.stream.Stream;
  * now and why.
  */
 public final class GroupInspection {
-  /** Groups of a page when the caller does not say. */
-  public static final int DEFAULT_PAGE_SIZE = 100;
-
-  /** Most groups of a page. */
-  public static final int MAX_PAGE_SIZE = 1000;
 
   /** Most groups to be watched by name. */
   public static final int MAX_WATCHED = 100;
@@ -91,19 +87,12 @@ public final class GroupInspection {
   /**
    * Groups by name.
    *
-   * @param pageSize at most so many; 0 for {@link #DEFAULT_PAGE_SIZE}; more than {@link
-   *     #MAX_PAGE_SIZE} is taken for that
+   * @param pageSize see {@link Paging#size}
    * @param after only names behind this one; empty for the beginning
    */
   public CompletableFuture<Result<GroupPage>> list(Caller caller, int pageSize, String after) {
-    if (pageSize < 0) {
-      return CompletableFuture.completedFuture(
-          Result.refused(
-              Refusal.invalid(
-                  "page_size", "page_size is %d, must be 0 or more".formatted(pageSize))));
-    }
-    int size = pageSize == 0 ? DEFAULT_PAGE_SIZE : Math.min(pageSize, MAX_PAGE_SIZE);
-    return gather(choice(Optional.empty()).behind(after), size, new ArrayList<>());
+    return Paging.size(pageSize)
+        .compose(size -> gather(choice(Optional.empty()).behind(after), size, new ArrayList<>()));
   }
 
   /** Asks again until the page is full, as one look gives only so many partitions. */
@@ -187,7 +176,7 @@ public final class GroupInspection {
       return Result.refused(
           Refusal.invalid(
               "groups",
-              "%d groups are named, at most %d can be watched; name none to watch all"
+              "%d groups requested, the limit is %d; omit groups to watch all"
                   .formatted(groups.size(), MAX_WATCHED)));
     }
     Duration every = interval.orElse(DEFAULT_INTERVAL);
@@ -272,7 +261,7 @@ public final class GroupInspection {
             ? failure.getCause()
             : failure;
     if (cause instanceof RejectedExecutionException) {
-      return Result.refused(Refusal.of(ErrorCode.SHUTTING_DOWN, "the broker is shutting down"));
+      return Result.refused(ErrorCode.SHUTTING_DOWN, "the broker is shutting down");
     }
     return Result.refused(GroupRefusals.of(Coordinator.RefusedException.of(cause).failed()));
   }

@@ -65,29 +65,21 @@ public final class GroupTopics implements Surroundings.Topics {
   public CompletableFuture<Partition> offsetsLog() {
     return topics
         .ensureInternal(OFFSETS_LOG.topic(), 1, settings)
+        .thenCompose(created -> created.compose(this::configured))
         .thenCompose(
-            outcome ->
-                switch (outcome) {
-                  case Result.Done<TopicEntry>(TopicEntry entry) -> configured(entry);
-                  case Result.Refused<TopicEntry>(Refusal error) -> failed(error);
-                });
+            result -> result instanceof Result.Refused<?>(Refusal error) ? failed(error) : found());
   }
 
   /** One that exists may have been made under other settings. */
-  private CompletableFuture<Partition> configured(TopicEntry entry) {
-    return switch (entry.own().with(settings)) {
-      case Result.Done<?>(Object wanted) when wanted.equals(entry.own()) -> found();
-      case Result.Done<?> other ->
-          topics
-              .alter(entry.name(), settings, false)
-              .thenCompose(
-                  outcome ->
-                      switch (outcome) {
-                        case Result.Done<TopicEntry> done -> found();
-                        case Result.Refused<TopicEntry>(Refusal error) -> failed(error);
-                      });
-      case Result.Refused<?>(Refusal error) -> failed(error);
-    };
+  private CompletableFuture<Result<TopicEntry>> configured(TopicEntry entry) {
+    return entry
+        .own()
+        .with(settings)
+        .compose(
+            wanted ->
+                wanted.equals(entry.own())
+                    ? CompletableFuture.completedFuture(Result.done(entry))
+                    : topics.alter(entry.name(), settings, false));
   }
 
   private CompletableFuture<Partition> found() {
@@ -96,11 +88,13 @@ public final class GroupTopics implements Surroundings.Topics {
         .flatMap((Topic topic) -> topic.partition(OFFSETS_LOG.partition()))
         .map(CompletableFuture::completedFuture)
         .orElseGet(
-            () -> CompletableFuture.failedFuture(new IOException("the offsets log is gone")));
+            () ->
+                CompletableFuture.failedFuture(
+                    new IOException("The offsets topic does not exist")));
   }
 
   private static CompletableFuture<Partition> failed(Refusal error) {
     return CompletableFuture.failedFuture(
-        new IOException("the offsets log cannot be made: " + error.message()));
+        new IOException("Cannot create the offsets topic: " + error.message()));
   }
 }

@@ -5,8 +5,10 @@ import io.minikafka.Counted;
 import io.minikafka.PartitionId;
 import io.minikafka.Timers;
 import io.minikafka.broker.api.Feed;
+import io.minikafka.broker.api.Paging;
+import io.minikafka.broker.data.Locator;
+import io.minikafka.broker.data.Locator.Target;
 import io.minikafka.broker.data.ParkedFetches;
-import io.minikafka.broker.logs.LogTargets.Target;
 import io.minikafka.partition.Durability;
 import io.minikafka.partition.PartitionStore;
 import io.minikafka.partition.Repair;
@@ -24,6 +26,7 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
 import java.util.function.Function;
 
 /**
@@ -35,11 +38,6 @@ import java.util.function.Function;
  * <p><b>Errors</b> are values; they name the field and the bound.
  */
 public final class LogAdministration {
-  /** Segments of a page when the caller does not say. */
-  public static final int DEFAULT_PAGE_SIZE = 100;
-
-  /** Most segments of a page. */
-  public static final int MAX_PAGE_SIZE = 1000;
 
   /** Verifications at once: each has a window of 1 to 17 MiB, and reads as fast as it may. */
   static final int MAX_VERIFICATIONS = 2;
@@ -49,15 +47,15 @@ public final class LogAdministration {
 
   private static final System.Logger LOG = System.getLogger(LogAdministration.class.getName());
 
-  private final LogTargets targets;
+  private final Locator targets;
   private final Executor worker;
   private final RecordAppends appends;
 
   private final Topics topics;
   private final Surroundings around;
   private final LogRepairs repairs;
-  private final Places verifications = new Places(MAX_VERIFICATIONS);
-  private final Places tails = new Places(MAX_TAILS);
+  private final Semaphore verifications = new Semaphore(MAX_VERIFICATIONS);
+  private final Semaphore tails = new Semaphore(MAX_TAILS);
 
   /**
    * What is needed from the surroundings.
@@ -85,7 +83,7 @@ public final class LogAdministration {
 
   public LogAdministration(Topics topics, Surroundings around) {
     this.topics = topics;
-    this.targets = new LogTargets(topics);
+    this.targets = new Locator(topics);
     this.around = around;
     this.worker = around.worker;
     this.appends = new RecordAppends(around.wallClock);
@@ -99,19 +97,16 @@ public final class LogAdministration {
    * @param partition empty for all of the topic
    */
   public Result<Feed<VerifyReport>> verify(Caller caller, String topic, OptionalInt partition) {
-    return switch (targets.some(topic, partition)) {
-      case Result.Refused<List<Target>>(Refusal refusal) -> Result.refused(refusal);
-      case Result.Done<List<Target>>(List<Target> all) ->
-          verifications.take()
-              ? Result.done(
-                  new VerifyFeed(
-                      all,
-                      around.verifyBytesPerSecond,
-                      worker,
-                      around.timers,
-                      verifications::giveBack))
-              : full("verifications", verifications);
-    };
+    return acquire(
+            targets.select(topic, partition), verifications, MAX_VERIFICATIONS + " verifications")
+        .map(
+            all ->
+                new VerifyFeed(
+                    all,
+                    around.verifyBytesPerSecond,
+                    worker,
+                    around.timers,
+                    verifications::release));
   }
 
   /**
@@ -120,28 +115,24 @@ public final class LogAdministration {
    * @param tail its numbers in their bounds
    */
   public Result<Feed<TailItem>> tail(Caller caller, String topic, int partition, Tail tail) {
-    return switch (targets.one(topic, partition)) {
-      case Result.Refused<Target>(Refusal refusal) -> Result.refused(refusal);
-      case Result.Done<Target>(Target target) ->
-          tails.take()
-              ? Result.done(
-                  new TailFeed(
-                      target,
-                      tail,
-                      worker,
-                      around.timers,
-                      () -> topics.partition(target.partition().id()).isPresent(),
-                      tails::giveBack))
-              : full("tails", tails);
-    };
+    return acquire(targets.locate(topic, partition), tails, MAX_TAILS + " tails")
+        .map(
+            target ->
+                new TailFeed(
+                    target,
+                    tail,
+                    worker,
+                    around.timers,
+                    () -> topics.partition(target.partition().id()).isPresent(),
+                    tails::release));
   }
 
-  private static <T> Result<T> full(String what, Places places) {
-    return Result.refused(
-        Refusal.of(
+  private static <T> Result<T> acquire(Result<T> found, Semaphore permits, String limit) {
+    return found instanceof Result.Refused || permits.tryAcquire()
+        ? found
+        : Result.refused(
             ErrorCode.LIMIT_REACHED,
-            "%d %s are under way, as many as may be at once; try again when one has ended"
-                .formatted(places.limit(), what)));
+            limit + " are running, which is the limit; retry when one ends");
   }
 
   /**
@@ -156,7 +147,7 @@ public final class LogAdministration {
       RepairAction action,
       long offset,
       boolean validateOnly) {
-    return switch (targets.one(topic, partition)) {
+    return switch (targets.locate(topic, partition)) {
       case Result.Refused<Target>(Refusal refusal) -> now(Result.refused(refusal));
       case Result.Done<Target>(Target target) -> {
         CompletableFuture<Result<Repair>> answer =
@@ -176,7 +167,7 @@ public final class LogAdministration {
           "partition %s was repaired (%s offsets %d to %d, copies %s)"
               .formatted(
                   target.text(),
-                  repair.action() == RepairAction.CUT ? "cut" : "skipped",
+                  repair.action() == RepairAction.CUT ? "truncated" : "skipped",
                   repair.lostFrom(),
                   repair.lostTo() - 1,
                   repair.copies()));
@@ -186,24 +177,18 @@ public final class LogAdministration {
   /**
    * Segments of a partition, oldest first.
    *
-   * @param pageSize at most so many; 0 for {@link #DEFAULT_PAGE_SIZE}; more than {@link
-   *     #MAX_PAGE_SIZE} is taken for that
+   * @param pageSize see {@link Paging#size}
    * @param from none whose base offset is below it
    */
   public CompletableFuture<Result<SegmentPage>> segments(
       Caller caller, String topic, int partition, int pageSize, long from) {
-    if (pageSize < 0) {
-      return now(
-          Result.refused(
-              Refusal.invalid(
-                  "page_size", "page_size is %d, must be 0 or more".formatted(pageSize))));
-    }
-    int size = pageSize == 0 ? DEFAULT_PAGE_SIZE : Math.min(pageSize, MAX_PAGE_SIZE);
-    return switch (targets.one(topic, partition)) {
-      case Result.Refused<Target>(Refusal refusal) -> now(Result.refused(refusal));
-      case Result.Done<Target>(Target target) ->
-          CompletableFuture.supplyAsync(() -> page(target, size, from), worker);
-    };
+    return Paging.size(pageSize)
+        .compose(
+            size ->
+                targets
+                    .locate(topic, partition)
+                    .compose(
+                        at -> CompletableFuture.supplyAsync(() -> page(at, size, from), worker)));
   }
 
   private static Result<SegmentPage> page(Target target, int size, long from) {
@@ -216,10 +201,8 @@ public final class LogAdministration {
                   found.subList(0, size), OptionalLong.of(found.get(size).baseOffset())));
     } catch (IOException e) {
       return Result.refused(
-          Refusal.of(
-              ErrorCode.STORAGE_FAILED,
-              "the segments of %s cannot be looked at: %s"
-                  .formatted(target.text(), e.getMessage())));
+          ErrorCode.STORAGE_FAILED,
+          "Cannot list the segments of %s: %s".formatted(target.text(), e.getMessage()));
     }
   }
 
@@ -242,13 +225,11 @@ public final class LogAdministration {
           if (found.isInternal()) {
             return now(
                 Result.refused(
-                    Refusal.of(
-                        ErrorCode.FORBIDDEN,
-                        "topic '%s' belongs to the broker and cannot be written"
-                            .formatted(topic))));
+                    ErrorCode.FORBIDDEN,
+                    "topic '%s' is internal and cannot be written".formatted(topic)));
           }
           if (partition.isPresent()
-              && LogTargets.in(found, partition.getAsInt())
+              && Locator.in(found, partition.getAsInt())
                   instanceof Result.Refused<Target>(Refusal refusal)) {
             return now(Result.refused(refusal));
           }
@@ -277,19 +258,19 @@ public final class LogAdministration {
    */
   public CompletableFuture<Result<List<FlushedPartition>>> flush(
       Caller caller, String topic, OptionalInt partition) {
-    return switch (targets.some(topic, partition)) {
-      case Result.Refused<List<Target>>(Refusal refusal) -> now(Result.refused(refusal));
-      case Result.Done<List<Target>>(List<Target> all) -> {
-        List<Target> wanted =
-            topic.isEmpty()
-                ? all.stream().filter(target -> isDirty(target.partition().snapshot())).toList()
-                : all;
-        List<CompletableFuture<FlushedPartition>> flushed =
-            wanted.stream().map(LogAdministration::flush).toList();
-        yield CompletableFuture.allOf(flushed.toArray(CompletableFuture<?>[]::new))
-            .thenApply(done -> Result.done(flushed.stream().map(CompletableFuture::join).toList()));
-      }
-    };
+    return targets
+        .select(topic, partition)
+        .compose(
+            all -> {
+              List<CompletableFuture<FlushedPartition>> flushed =
+                  all.stream()
+                      .filter(one -> !topic.isEmpty() || isDirty(one.partition().snapshot()))
+                      .map(LogAdministration::flush)
+                      .toList();
+              return CompletableFuture.allOf(flushed.toArray(CompletableFuture<?>[]::new))
+                  .thenApply(
+                      _ -> Result.done(flushed.stream().map(CompletableFuture::join).toList()));
+            });
   }
 
   private static boolean isDirty(PartitionStore.Snapshot now) {
@@ -315,10 +296,7 @@ public final class LogAdministration {
 
   private <T> CompletableFuture<Result<T>> onTopic(
       String name, Function<Topic, CompletableFuture<Result<T>>> question) {
-    return switch (targets.topic(name)) {
-      case Result.Refused<Topic>(Refusal refusal) -> now(Result.refused(refusal));
-      case Result.Done<Topic>(Topic topic) -> question.apply(topic);
-    };
+    return targets.topic(name).compose(question);
   }
 
   private static void log(Caller caller, String what) {

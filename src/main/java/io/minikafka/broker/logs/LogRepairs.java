@@ -1,8 +1,8 @@
 package io.minikafka.broker.logs;
 
+import io.minikafka.broker.data.Locator.Target;
 import io.minikafka.broker.data.ParkedFetches;
 import io.minikafka.broker.logs.LogAdministration.Cuts;
-import io.minikafka.broker.logs.LogTargets.Target;
 import io.minikafka.partition.Repair;
 import io.minikafka.partition.RepairAction;
 import io.minikafka.partition.RepairResult;
@@ -33,7 +33,7 @@ final class LogRepairs {
               Refusal.of(
                   Refusal.Kind.STATE,
                   "NOT_POSSIBLE",
-                  "the broker goes by what is in %s; skip the damage, nothing else is lost then"
+                  "Cannot truncate %s while the broker uses it; skip the corrupt range instead"
                       .formatted(target.text()))));
     }
     return target
@@ -52,9 +52,8 @@ final class LogRepairs {
       case null -> {
         if (failure instanceof IOException e) {
           yield Result.refused(
-              Refusal.of(
-                  ErrorCode.STORAGE_FAILED,
-                  "repairing %s failed: %s".formatted(target.text(), e.getMessage())));
+              ErrorCode.STORAGE_FAILED,
+              "repairing %s failed: %s".formatted(target.text(), e.getMessage()));
         }
         throw new CompletionException(failure);
       }

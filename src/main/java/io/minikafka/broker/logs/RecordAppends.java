@@ -1,5 +1,6 @@
 package io.minikafka.broker.logs;
 
+import io.minikafka.broker.data.Appender;
 import io.minikafka.codec.Bytes;
 import io.minikafka.partition.AppendResult;
 import io.minikafka.partition.AppendResult.Appended;
@@ -23,6 +24,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntFunction;
 
 /**
  * Appends a few records of an operator: one batch for each partition they go to, through the same
@@ -92,7 +94,7 @@ final class RecordAppends {
           Result.refused(
               Refusal.invalid(
                   "records",
-                  "records are %d, must be 1 to %d".formatted(records.size(), MAX_RECORDS))));
+                  "record count is %d, must be 1 to %d".formatted(records.size(), MAX_RECORDS))));
     }
     List<Lot> lots = lots(topic, partition, records);
     Map<Lot, CheckedBatch> batches = new LinkedHashMap<>();
@@ -161,16 +163,9 @@ final class RecordAppends {
     }
   }
 
-  private interface Filling {
-    /**
-     * @param index of the record in its batch
-     */
-    AppendedRecord of(int index);
-  }
-
-  private static void fill(AppendedRecord[] answers, Lot lot, Filling filling) {
+  private static void fill(AppendedRecord[] answers, Lot lot, IntFunction<AppendedRecord> filling) {
     for (int i = 0; i < lot.ordinals.size(); i++) {
-      answers[lot.ordinals.get(i)] = filling.of(i);
+      answers[lot.ordinals.get(i)] = filling.apply(i);
     }
   }
 
@@ -192,10 +187,7 @@ final class RecordAppends {
               message,
               List.of(new FieldError("records", message)));
       case KEYLESS -> Refusal.invalid("records", message);
-      case DISK_FULL -> Refusal.of(ErrorCode.DISK_FULL, message);
-      case STORAGE_FAILED -> Refusal.of(ErrorCode.STORAGE_FAILED, message);
-      case DELETED -> Refusal.of(ErrorCode.UNKNOWN_TOPIC, message);
-      case SHUTTING_DOWN -> Refusal.of(ErrorCode.SHUTTING_DOWN, message);
+      default -> Refusal.of(Appender.code(refused.reason()), message);
     };
   }
 

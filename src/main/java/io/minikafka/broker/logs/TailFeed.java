@@ -3,7 +3,7 @@ package io.minikafka.broker.logs;
 import io.minikafka.HeldOffsets;
 import io.minikafka.Timers;
 import io.minikafka.broker.api.Feed;
-import io.minikafka.broker.logs.LogTargets.Target;
+import io.minikafka.broker.data.Locator.Target;
 import io.minikafka.codec.Blob;
 import io.minikafka.partition.DamagedRange;
 import io.minikafka.partition.Partition;
@@ -11,7 +11,9 @@ import io.minikafka.partition.PartitionStore;
 import io.minikafka.partition.ReadResult;
 import io.minikafka.protocol.ErrorCode;
 import io.minikafka.record.BatchMarker;
+import io.minikafka.record.CorruptEntryException;
 import io.minikafka.record.Entry;
+import io.minikafka.record.RecordCursor;
 import io.minikafka.record.RecordView;
 import io.minikafka.topic.Refusal;
 import io.minikafka.topic.Result;
@@ -133,7 +135,7 @@ final class TailFeed implements Feed<TailItem> {
 
   private void read() {
     if (!isThere.getAsBoolean()) {
-      trouble = refuse(ErrorCode.UNKNOWN_TOPIC, "topic '%s' is gone".formatted(name()));
+      trouble = refuse(ErrorCode.UNKNOWN_TOPIC, "Topic '%s' was deleted".formatted(name()));
       return;
     }
     try {
@@ -159,6 +161,8 @@ final class TailFeed implements Feed<TailItem> {
                     ErrorCode.STORAGE_FAILED,
                     "%s cannot be read: %s".formatted(target.text(), offline.reason()));
       }
+    } catch (CorruptEntryException e) {
+      trouble = refuse(ErrorCode.DAMAGED_RANGE, target.text() + ": " + e.getMessage());
     } catch (IOException e) {
       trouble =
           refuse(
@@ -192,34 +196,25 @@ final class TailFeed implements Feed<TailItem> {
   }
 
   private void walk(ByteBuffer in, long behind) {
-    for (int at = 0; at < in.limit(); at += Entry.bytes(in, at)) {
-      if (Entry.problem(in, at, in.limit()) != Entry.Problem.NONE || !Entry.checksumHolds(in, at)) {
-        trouble =
-            refuse(
-                ErrorCode.DAMAGED_RANGE,
-                "the record at offset %d of %s is not as it was written; verify says more"
-                    .formatted(next, target.text()));
-        return;
-      }
-      long from = Entry.offset(in, at);
-      int kword = Entry.kword(in, at);
-      switch (Entry.kind(kword)) {
-        case Entry.KIND_MARKER ->
-            appendTime = OptionalLong.of(BatchMarker.read(in, at).appendTime());
-        case Entry.KIND_GAP -> {
-          long to = from + Entry.span(in, at);
-          boolean lost = (Entry.flags(kword) & Entry.FLAG_LOST) != 0;
-          items.add(new TailItem.Gap(Math.max(next, from), to, lost));
-          next = to;
-        }
-        case Entry.PLAIN, Entry.KIND_ATTRIBUTED -> {
-          if (from >= next) {
-            items.add(item(new RecordView(in, at)));
-            next = from + 1;
+    RecordCursor cursor = new RecordCursor(in, 0, in.limit());
+    while (cursor.next() && Entry.checksumHolds(in, cursor.position())) {
+      switch (cursor.type()) {
+        case BATCH_HEADER ->
+            appendTime = OptionalLong.of(BatchMarker.read(in, cursor.position()).appendTime());
+        case GAP ->
+            items.add(
+                new TailItem.Gap(
+                    Math.max(next, cursor.offset()), cursor.nextOffset(), cursor.isLostGap()));
+        case RECORD -> {
+          if (cursor.offset() >= next) {
+            items.add(item(new RecordView(in, cursor.position())));
           }
         }
-        default -> next = from + Entry.span(in, at);
       }
+      next = Math.max(next, cursor.nextOffset());
+    }
+    if (cursor.position() < in.limit()) {
+      throw new CorruptEntryException(next, "invalid length or checksum");
     }
     next = behind;
   }
@@ -238,7 +233,7 @@ final class TailFeed implements Feed<TailItem> {
             .orElse("damaged");
     return refuse(
         ErrorCode.DAMAGED_RANGE,
-        "offsets %d to %d of %s are damaged (%s); what is behind begins at offset %d"
+        "offsets %d to %d of %s are corrupt (%s); the next readable offset is %d"
             .formatted(damaged.from(), damaged.to() - 1, target.text(), cause, damaged.to()));
   }
 

@@ -2,7 +2,7 @@ package io.minikafka.broker.logs;
 
 import io.minikafka.Timers;
 import io.minikafka.broker.api.Feed;
-import io.minikafka.broker.logs.LogTargets.Target;
+import io.minikafka.broker.data.Locator.Target;
 import io.minikafka.partition.LogCheck;
 import io.minikafka.partition.LogCheck.Finding;
 import io.minikafka.partition.LogStats;

@@ -124,7 +124,7 @@ record ChosenPartition(Topic topic, Partition partition, OptionalLong wanted) {
       if (topic.isEmpty()) {
         unknown(field, "there is no topic '%s'".formatted(Echo.of(name)));
       } else if (topic.get().isInternal()) {
-        invalid(field, "topic '%s' belongs to the broker; no group reads it".formatted(name));
+        invalid(field, "topic '%s' is internal and cannot be consumed by a group".formatted(name));
         return Optional.empty();
       }
       return topic;
@@ -137,7 +137,7 @@ record ChosenPartition(Topic topic, Partition partition, OptionalLong wanted) {
       } else if (seen.add(partition.get().id())) {
         chosen.add(new ChosenPartition(topic, partition.get(), wanted));
       } else {
-        invalid(field, "%s is named twice".formatted(new TopicPartition(topic.name(), number)));
+        invalid(field, "%s is listed twice".formatted(new TopicPartition(topic.name(), number)));
       }
     }
 

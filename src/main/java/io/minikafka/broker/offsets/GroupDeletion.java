@@ -1,9 +1,7 @@
 package io.minikafka.broker.offsets;
 
 import io.minikafka.Caller;
-import io.minikafka.PartitionId;
 import io.minikafka.coordinator.Coordinator;
-import io.minikafka.coordinator.GroupReply;
 import io.minikafka.group.GroupEvent;
 import io.minikafka.group.GroupResult;
 import io.minikafka.topic.Echo;
@@ -56,48 +54,34 @@ public final class GroupDeletion {
       Caller caller, String group, List<PartitionSelection> partitions, boolean validateOnly) {
     if (partitions.isEmpty()) {
       return CompletableFuture.completedFuture(
-          Result.refused(Refusal.invalid("partitions", "no partition is named")));
+          Result.refused(Refusal.invalid("partitions", "At least one partition is required")));
     }
-    return switch (ChosenPartition.named(topics, partitions)) {
-      case Result.Refused<List<ChosenPartition>>(Refusal refusal) ->
-          CompletableFuture.completedFuture(Result.refused(refusal));
-      case Result.Done<List<ChosenPartition>>(List<ChosenPartition> chosen) -> {
-        List<PartitionId> ids = chosen.stream().map(ChosenPartition::id).toList();
-        yield ask(
-            caller,
-            "offsets of group '%s' were deleted".formatted(Echo.of(group)),
-            validateOnly,
-            ticket -> new GroupEvent.DeleteOffsets(ticket, group, ids, validateOnly));
-      }
-    };
+    String what = "offsets of group '%s' were deleted".formatted(Echo.of(group));
+    return ChosenPartition.named(topics, partitions)
+        .map(chosen -> chosen.stream().map(ChosenPartition::id).toList())
+        .compose(
+            ids ->
+                ask(
+                    caller,
+                    what,
+                    validateOnly,
+                    ticket -> new GroupEvent.DeleteOffsets(ticket, group, ids, validateOnly)));
   }
 
   private CompletableFuture<Result<List<CommittedPartition>>> ask(
       Caller caller, String what, boolean validateOnly, LongFunction<GroupEvent> event) {
-    CompletableFuture<GroupReply> answer = new CompletableFuture<>();
-    coordinator.ask(0, event, answer::complete);
-    return answer.thenApply(reply -> deleted(caller, what, validateOnly, reply));
+    return GroupAudit.ask(coordinator, GroupResult.OffsetsSet.class, event)
+        .thenApply(result -> result.map(set -> deleted(caller, what, validateOnly, set)));
   }
 
-  private Result<List<CommittedPartition>> deleted(
-      Caller caller, String what, boolean validateOnly, GroupReply reply) {
-    return switch (GroupAudit.result(reply)) {
-      case Result.Refused<GroupResult>(Refusal refusal) -> Result.refused(refusal);
-      case Result.Done<GroupResult>(GroupResult.OffsetsSet set) -> {
-        List<CommittedPartition> deleted = committed(set);
-        if (!validateOnly) {
-          GroupAudit.log(
-              caller,
-              what,
-              deleted.stream()
-                  .map(one -> one.topic() + "-" + one.partition() + " at " + one.offset())
-                  .toList());
-        }
-        yield Result.done(deleted);
-      }
-      case Result.Done<GroupResult>(GroupResult other) ->
-          throw new IllegalStateException("a deletion is answered " + other);
-    };
+  private List<CommittedPartition> deleted(
+      Caller caller, String what, boolean validateOnly, GroupResult.OffsetsSet set) {
+    List<CommittedPartition> deleted = committed(set);
+    if (!validateOnly) {
+      var lines = deleted.stream().map(p -> p.topic() + "-" + p.partition() + " at " + p.offset());
+      GroupAudit.log(caller, what, lines.toList());
+    }
+    return deleted;
   }
 
   private List<CommittedPartition> committed(GroupResult.OffsetsSet set) {

@@ -6,7 +6,6 @@ import io.minikafka.broker.groups.GroupInspection;
 import io.minikafka.broker.groups.GroupRefusals;
 import io.minikafka.broker.offsets.PartitionReset.Clamp;
 import io.minikafka.coordinator.Coordinator;
-import io.minikafka.coordinator.GroupReply;
 import io.minikafka.group.CommittedOffset;
 import io.minikafka.group.GroupError;
 import io.minikafka.group.GroupEvent;
@@ -107,7 +106,7 @@ public final class OffsetResets {
                                     seen.from(),
                                     answer::isCancelled))),
             worker)
-        .thenApply(this::kept)
+        .thenApply(planned -> planned.map(plans::keep))
         .exceptionally(GroupInspection::refused)
         .whenComplete(
             (planned, failure) -> {
@@ -118,13 +117,6 @@ public final class OffsetResets {
               }
             });
     return answer;
-  }
-
-  private Result<OffsetPlan> kept(Result<ResetPlans.Draft> planned) {
-    return switch (planned) {
-      case Result.Done<ResetPlans.Draft>(ResetPlans.Draft draft) -> Result.done(plans.keep(draft));
-      case Result.Refused<ResetPlans.Draft>(Refusal refusal) -> Result.refused(refusal);
-    };
   }
 
   /**
@@ -141,7 +133,7 @@ public final class OffsetResets {
               Refusal.of(
                   Refusal.Kind.NOT_FOUND,
                   UNKNOWN_PLAN,
-                  "there is no such plan: it is older than %d minutes, was applied, or was given up"
+                  "Unknown plan: it expired after %d minutes, was applied, or was discarded"
                           .formatted(ResetPlans.LIFE.toMinutes())
                       + " for newer ones or at a restart; plan again")));
     }
@@ -151,21 +143,20 @@ public final class OffsetResets {
       plans.drop(plan);
       return CompletableFuture.completedFuture(Result.refused(gone.get()));
     }
-    CompletableFuture<GroupReply> answer = new CompletableFuture<>();
-    coordinator.ask(
-        0,
-        ticket ->
-            new GroupEvent.SetOffsets(
-                ticket,
-                plan.group(),
-                plan.changes(),
-                force,
-                validateOnly,
-                OptionalLong.of(plan.generation()),
-                coordinator.logStarts(),
-                coordinator.logEnds()),
-        answer::complete);
-    return answer.thenApply(reply -> applied(caller, plan, validateOnly, reply));
+    return GroupAudit.ask(
+            coordinator,
+            GroupResult.OffsetsSet.class,
+            ticket ->
+                new GroupEvent.SetOffsets(
+                    ticket,
+                    plan.group(),
+                    plan.changes(),
+                    force,
+                    validateOnly,
+                    OptionalLong.of(plan.generation()),
+                    coordinator.logStarts(),
+                    coordinator.logEnds()))
+        .thenApply(reply -> applied(caller, plan, validateOnly, reply));
   }
 
   /** A topic that was deleted has no name any more but in the plan. */
@@ -178,14 +169,14 @@ public final class OffsetResets {
             id ->
                 GroupRefusals.of(
                     GroupError.STATE_MOVED,
-                    "the topic of %s was deleted meanwhile; plan again".formatted(plan.name(id))));
+                    "the topic of %s was deleted after planning; plan again"
+                        .formatted(plan.name(id))));
   }
 
   private Result<AppliedReset> applied(
-      Caller caller, OffsetPlan plan, boolean validateOnly, GroupReply reply) {
-    Result<GroupResult> result = GroupAudit.result(reply);
+      Caller caller, OffsetPlan plan, boolean validateOnly, Result<GroupResult.OffsetsSet> result) {
     switch (result) {
-      case Result.Done<GroupResult>(GroupResult.OffsetsSet(long generation, var previous)) -> {
+      case Result.Done(GroupResult.OffsetsSet(long generation, var previous)) -> {
         if (!validateOnly) {
           plans.drop(plan);
           List<String> changed =
@@ -197,9 +188,8 @@ public final class OffsetResets {
         }
         return Result.done(new AppliedReset(plan.group(), generation, plan.partitions()));
       }
-      case Result.Done<GroupResult>(GroupResult other) ->
-          throw new IllegalStateException("a reset is answered " + other);
-      case Result.Refused<GroupResult>(Refusal refusal) -> {
+
+      case Result.Refused(Refusal refusal) -> {
         if (canBeApplied(refusal)) {
           plans.giveBack(plan);
         } else {
@@ -224,38 +214,29 @@ public final class OffsetResets {
    */
   public CompletableFuture<Result<UndoneReset>> undo(
       Caller caller, String group, boolean force, boolean validateOnly) {
-    CompletableFuture<GroupReply> answer = new CompletableFuture<>();
-    coordinator.ask(
-        0,
-        ticket ->
-            new GroupEvent.UndoReset(ticket, group, force, validateOnly, coordinator.logEnds()),
-        answer::complete);
-    return answer.thenApply(reply -> undone(caller, group, validateOnly, reply));
+    return GroupAudit.ask(
+            coordinator,
+            GroupResult.Undone.class,
+            ticket ->
+                new GroupEvent.UndoReset(ticket, group, force, validateOnly, coordinator.logEnds()))
+        .thenApply(reply -> reply.map(done -> undone(caller, group, validateOnly, done)));
   }
 
-  private Result<UndoneReset> undone(
-      Caller caller, String group, boolean validateOnly, GroupReply reply) {
-    return switch (GroupAudit.result(reply)) {
-      case Result.Refused<GroupResult>(Refusal refusal) -> Result.refused(refusal);
-      case Result.Done<GroupResult>(GroupResult.Undone undone) -> {
-        List<PartitionReset> partitions =
-            undone.offsets().stream().map(this::undone).sorted(PartitionReset.ORDER).toList();
-        if (!validateOnly) {
-          GroupAudit.log(
-              caller,
-              "a reset of group '%s' was undone".formatted(Echo.of(group)),
-              partitions.stream().map(GroupAudit::inWords).toList());
-        }
-        yield Result.done(
-            new UndoneReset(
-                undone.generation(),
-                Instant.ofEpochMilli(undone.resetAtMs()),
-                partitions,
-                undone.groupGone()));
-      }
-      case Result.Done<GroupResult>(GroupResult other) ->
-          throw new IllegalStateException("an undo is answered " + other);
-    };
+  private UndoneReset undone(
+      Caller caller, String group, boolean validateOnly, GroupResult.Undone undone) {
+    List<PartitionReset> partitions =
+        undone.offsets().stream().map(this::undone).sorted(PartitionReset.ORDER).toList();
+    if (!validateOnly) {
+      GroupAudit.log(
+          caller,
+          "a reset of group '%s' was undone".formatted(Echo.of(group)),
+          partitions.stream().map(GroupAudit::inWords).toList());
+    }
+    return new UndoneReset(
+        undone.generation(),
+        Instant.ofEpochMilli(undone.resetAtMs()),
+        partitions,
+        undone.groupGone());
   }
 
   private PartitionReset undone(UndoneOffset one) {
@@ -277,6 +258,8 @@ public final class OffsetResets {
         Math.max(0, one.reset() - Math.max(to, start)),
         Math.max(0, to - Math.max(one.reset(), start)),
         Clamp.NONE,
-        now.isEmpty() ? List.of("nothing was committed before, and nothing is again") : List.of());
+        now.isEmpty()
+            ? List.of("no offset was committed before the reset; the commit is removed")
+            : List.of());
   }
 }

@@ -40,7 +40,7 @@ final class ResetPlanner {
   private static final System.Logger LOG = System.getLogger(ResetPlanner.class.getName());
 
   private static final Refusal WITHDRAWN =
-      Refusal.of(Refusal.Kind.ABORTED, "WITHDRAWN", "whoever asked for the plan has given it up");
+      Refusal.of(Refusal.Kind.ABORTED, "WITHDRAWN", "The plan request was cancelled");
 
   private final Topics topics;
   private final InstantSource clock;
@@ -85,11 +85,7 @@ final class ResetPlanner {
     if (wrong.isPresent()) {
       return Result.refused(wrong.get());
     }
-    return switch (choose(question)) {
-      case Result.Refused<List<ChosenPartition>>(Refusal refusal) -> Result.refused(refusal);
-      case Result.Done<List<ChosenPartition>>(List<ChosenPartition> chosen) ->
-          plan(question, chosen);
-    };
+    return choose(question).flatMap(chosen -> plan(question, chosen));
   }
 
   private static Optional<Refusal> check(Question question) {
@@ -103,13 +99,13 @@ final class ResetPlanner {
                   Refusal.Kind.NOT_FOUND,
                   GroupError.UNKNOWN_GROUP.name(),
                   "there is no group '%s'".formatted(Echo.of(name)),
-                  GroupAudit.field("from_group", "there is no such group")));
+                  List.of(new Refusal.FieldError("from_group", "Unknown group"))));
       case ResetTarget.Offsets(List<PartitionOffset> offsets) when offsets.isEmpty() ->
-          Optional.of(Refusal.invalid("offsets.offsets", "offsets names no partition"));
+          Optional.of(Refusal.invalid("offsets.offsets", "At least one offset is required"));
       case ResetTarget.Offsets offsets when !question.partitions().isEmpty() ->
           Optional.of(
               Refusal.invalid(
-                  "partitions", "partitions must be empty: the offsets name their own"));
+                  "partitions", "partitions must be empty: the offsets already specify them"));
       default -> Optional.empty();
     };
   }
@@ -131,7 +127,7 @@ final class ResetPlanner {
         ? Result.refused(
             Refusal.invalid(
                 "partitions",
-                "group '%s' has committed nothing and nobody in it has subscribed to anything; name"
+                "group '%s' has no committed offsets and no subscriptions; specify the"
                         .formatted(Echo.of(question.group()))
                     + " partitions"))
         : used;
@@ -151,7 +147,7 @@ final class ResetPlanner {
             Refusal.of(
                 Refusal.Kind.STATE,
                 "PARTITION_OFFLINE",
-                "%s is offline (%s): where its log starts and ends is not known"
+                "%s is offline (%s): its start and end offsets are unknown"
                     .formatted(one.name(), log.offline())));
       }
       Optional<CommittedOffset> old = question.committed(one.id());
@@ -163,11 +159,10 @@ final class ResetPlanner {
           changes.add(new OffsetChange(one.id(), old, reset.newOffset().orElseThrow(), 0, ""));
         }
       } catch (IOException e) {
-        LOG.log(Level.WARNING, "looking for a time in " + one.name() + " failed", e);
+        LOG.log(Level.WARNING, "Timestamp lookup in " + one.name() + " failed", e);
         return Result.refused(
-            Refusal.of(
-                ErrorCode.STORAGE_FAILED,
-                "looking for a time in %s failed: %s".formatted(one.name(), e.getMessage())));
+            ErrorCode.STORAGE_FAILED,
+            "Timestamp lookup in %s failed: %s".formatted(one.name(), e.getMessage()));
       }
     }
     GroupSummary.State state =
@@ -205,7 +200,7 @@ final class ResetPlanner {
       case ResetTarget.Ago ago -> at(partition, ResetTimes.before(now, ago));
       case ResetTarget.Shift(long by) ->
           old.map(commit -> Aim.at(shifted(commit.offset(), by)))
-              .orElseGet(() -> Aim.leave("nothing is committed: it is left as it is"));
+              .orElseGet(() -> Aim.leave("no committed offset; left unchanged"));
       case ResetTarget.FromGroup(String other) ->
           question
               .from()
@@ -214,7 +209,7 @@ final class ResetPlanner {
               .orElseGet(
                   () ->
                       Aim.leave(
-                          "group %s has committed nothing here: it is left as it is"
+                          "group %s has no committed offset here; left unchanged"
                               .formatted(other)));
       case ResetTarget.Offsets offsets -> Aim.at(one.wanted().orElseThrow());
     };
@@ -225,7 +220,7 @@ final class ResetPlanner {
     return found.equals(TimeLookup.NONE)
         ? new Aim(
             OptionalLong.of(partition.highWatermark()),
-            List.of("no record is of %s or later: it is set to the end".formatted(time)))
+            List.of("no record at or after %s; set to the end".formatted(time)))
         : Aim.at(found.offset());
   }
 
@@ -249,16 +244,16 @@ final class ResetPlanner {
     Clamp clamp = Clamp.NONE;
     if (wanted < start) {
       clamp = Clamp.TO_LOG_START;
-      warnings.add("%d lies below the log start: it is set to that, %d".formatted(wanted, start));
+      warnings.add("%d is below the log start; set to %d".formatted(wanted, start));
     } else if (wanted > end) {
       clamp = Clamp.TO_END;
-      warnings.add("%d lies beyond the end: it is set to that, %d".formatted(wanted, end));
+      warnings.add("%d is beyond the log end; set to %d".formatted(wanted, end));
     }
     long at = Math.clamp(before.orElse(start), start, end);
     long replayed = Math.max(0, at - now);
     long skipped = Math.max(0, now - at);
     if (replayed + skipped > 0 && one.partition().settings().store().cleanup().compacts()) {
-      warnings.add("the topic is compacted: fewer records than that may be there");
+      warnings.add("the topic is compacted: there may be fewer records than offsets");
     }
     inTheWay(one.partition(), now, end).ifPresent(warnings::add);
     return reset(one, before, OptionalLong.of(now), replayed, skipped, clamp, warnings);
@@ -273,7 +268,7 @@ final class ResetPlanner {
     return ahead.isEmpty()
         ? Optional.empty()
         : Optional.of(
-            "%d … %d are damaged and lie in the way%s"
+            "consumers will reach corrupt offsets %d to %d%s"
                 .formatted(
                     ahead.getFirst().from(),
                     ahead.getFirst().to() - 1,
@@ -298,7 +293,7 @@ final class ResetPlanner {
     List<String> warnings = new ArrayList<>();
     boolean changes = resets.stream().anyMatch(PartitionReset::isChange);
     if (question.at().isEmpty()) {
-      warnings.add("the group does not exist" + (changes ? ": the reset makes it" : ""));
+      warnings.add("the group does not exist" + (changes ? ": the reset creates it" : ""));
     }
     if (!changes) {
       warnings.add("no offset changes");

@@ -25,12 +25,12 @@ final class ResetTimes {
           Optional.of(
               Refusal.invalid(
                   "target",
-                  "no target is named; it is one of earliest, latest, offset, timestamp, duration,"
+                  "A reset target is required: one of earliest, latest, offset, timestamp, duration,"
                       + " shift, from_group, offsets"));
       case ResetTarget.Time(long seconds, int nanos)
           when seconds < MIN_SECONDS || seconds > MAX_SECONDS || nanos < 0 || nanos >= NANOS ->
           Optional.of(
-              Refusal.invalid("timestamp", "timestamp is no time between the years 0001 and 9999"));
+              Refusal.invalid("timestamp", "timestamp must be between the years 0001 and 9999"));
       case ResetTarget.Ago(long seconds, int nanos) when seconds < 0 || nanos < 0 ->
           Optional.of(Refusal.invalid("duration", "duration is negative, must be 0 or more"));
       case ResetTarget.Ago(long seconds, int nanos)

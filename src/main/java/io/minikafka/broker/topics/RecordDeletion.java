@@ -53,7 +53,7 @@ final class RecordDeletion {
 
   private static Optional<Refusal> check(Topic topic, List<LogStart> wanted, List<Step> steps) {
     if (wanted.isEmpty()) {
-      return Optional.of(Refusal.invalid("partitions", "no partition is named"));
+      return Optional.of(Refusal.invalid("partitions", "At least one partition is required"));
     }
     Set<Integer> seen = new HashSet<>();
     for (LogStart next : wanted) {
@@ -65,7 +65,7 @@ final class RecordDeletion {
       if (!seen.add(next.partition())) {
         return Optional.of(
             Refusal.invalid(
-                "partitions", "partition %d is named twice".formatted(next.partition())));
+                "partitions", "partition %d is listed twice".formatted(next.partition())));
       }
       String offline = partition.get().snapshot().offline();
       if (!offline.isEmpty()) {
@@ -101,14 +101,14 @@ final class RecordDeletion {
       try {
         long durable = step.partition.snapshot().durable();
         if (step.offset > durable) {
-          throw new IOException("only what lies below %d is durable".formatted(durable));
+          throw new IOException("only offsets below %d are durable".formatted(durable));
         }
         step.partition.trimTo(step.offset);
         done.add(start(step, start(step.partition)));
       } catch (IOException e) {
         return Result.refused(
             ErrorCode.STORAGE_FAILED,
-            "deleting records of partition %d of topic '%s' failed (%s); done are %s"
+            "deleting records of partition %d of topic '%s' failed (%s); completed: %s"
                 .formatted(number(step), topic.name(), e.getMessage(), done));
       }
     }

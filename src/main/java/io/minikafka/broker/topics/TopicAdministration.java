@@ -3,6 +3,8 @@ package io.minikafka.broker.topics;
 import io.minikafka.Caller;
 import io.minikafka.Counted;
 import io.minikafka.broker.api.BrokerLimits;
+import io.minikafka.broker.api.Paging;
+import io.minikafka.broker.data.Locator;
 import io.minikafka.protocol.ErrorCode;
 import io.minikafka.topic.Refusal;
 import io.minikafka.topic.Result;
@@ -31,11 +33,6 @@ import java.util.function.Supplier;
  * be looked at but not changed from here: {@link ErrorCode#FORBIDDEN}.
  */
 public final class TopicAdministration {
-  /** Topics of a page when the caller does not say. */
-  public static final int DEFAULT_PAGE_SIZE = 100;
-
-  /** Most topics of a page. */
-  public static final int MAX_PAGE_SIZE = 1000;
 
   private static final System.Logger LOG = System.getLogger(TopicAdministration.class.getName());
 
@@ -72,17 +69,15 @@ public final class TopicAdministration {
   /**
    * Topics by name.
    *
-   * @param pageSize at most so many; 0 for {@link #DEFAULT_PAGE_SIZE}; more than {@link
-   *     #MAX_PAGE_SIZE} is taken for that
+   * @param pageSize see {@link Paging#size}
    * @param after only names behind this one; empty for the beginning
    * @param internal whether the broker's own are listed too
    */
   public Result<TopicPage> list(Caller caller, int pageSize, String after, boolean internal) {
-    if (pageSize < 0) {
-      return Result.refused(
-          Refusal.invalid("page_size", "page_size is %d, must be 0 or more".formatted(pageSize)));
-    }
-    int size = pageSize == 0 ? DEFAULT_PAGE_SIZE : Math.min(pageSize, MAX_PAGE_SIZE);
+    return Paging.size(pageSize).flatMap(size -> page(size, after, internal));
+  }
+
+  private Result<TopicPage> page(int size, String after, boolean internal) {
     List<TopicEntry> found =
         topics.topics().stream()
             .map(Topic::entry)
@@ -97,10 +92,7 @@ public final class TopicAdministration {
   }
 
   public Result<TopicDescription> describe(Caller caller, String name) {
-    return topics
-        .topic(name)
-        .map(topic -> Result.done(describe(topic)))
-        .orElseGet(() -> Result.refused(Refusal.unknownTopic(name)));
+    return new Locator(topics).topic(name).map(this::describe);
   }
 
   /**
@@ -144,7 +136,7 @@ public final class TopicAdministration {
         () ->
             audited(
                 caller,
-                "given partitions",
+                "expanded",
                 validateOnly,
                 topics.addPartitions(name, partitions, validateOnly)));
   }
@@ -172,7 +164,7 @@ public final class TopicAdministration {
             answer.thenAccept(
                 outcome -> {
                   if (outcome instanceof Result.Done<List<LogStart>>(List<LogStart> done)) {
-                    log(caller, "cut to " + done, topic.get().entry());
+                    log(caller, "trimmed to " + done, topic.get().entry());
                   }
                 });
           }
@@ -187,7 +179,7 @@ public final class TopicAdministration {
         ? now(
             Result.refused(
                 ErrorCode.FORBIDDEN,
-                "topic '%s' belongs to the broker and cannot be changed".formatted(name)))
+                "topic '%s' is internal and cannot be changed".formatted(name)))
         : change.get();
   }
 
@@ -227,15 +219,13 @@ public final class TopicAdministration {
     CompletableFuture<Result<TopicDescription>> answer =
         change.thenApply(
             outcome ->
-                switch (outcome) {
-                  case Result.Refused<TopicEntry>(Refusal error) -> Result.refused(error);
-                  case Result.Done<TopicEntry>(TopicEntry entry) -> {
-                    if (!validateOnly) {
-                      log(caller, what, entry);
-                    }
-                    yield Result.done(describe(entry, validateOnly));
-                  }
-                });
+                outcome.map(
+                    entry -> {
+                      if (!validateOnly) {
+                        log(caller, what, entry);
+                      }
+                      return describe(entry, validateOnly);
+                    }));
     answer.whenComplete(
         (outcome, failure) -> {
           if (answer.isCancelled()) {

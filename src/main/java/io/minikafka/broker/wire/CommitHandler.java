@@ -1,6 +1,5 @@
 package io.minikafka.broker.wire;
 
-import io.minikafka.Caller;
 import io.minikafka.PartitionId;
 import io.minikafka.broker.api.BrokerLimits;
 import io.minikafka.broker.api.Reply;
@@ -19,8 +18,6 @@ import io.minikafka.protocol.OffsetFetch;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.function.Function;
-import java.util.function.LongFunction;
 
 /**
  * APIs 6 and 7: how far a group has read. Any thread; never blocks. The rules are the
@@ -41,16 +38,14 @@ final class CommitHandler {
   }
 
   void commitVersion0(
-      Caller caller,
       OffsetCommit.RequestV0 request,
       Session session,
       Consumer<Reply<OffsetCommit.ResponseV0>> done) {
-    ask(
-        session,
+    session.ask(
         ticket ->
             new GroupEvent.Commit0(
                 ticket,
-                caller.connection(),
+                session.id(),
                 request.group(),
                 request.member(),
                 request.generation(),
@@ -63,11 +58,8 @@ final class CommitHandler {
   }
 
   void commit(
-      Caller caller,
-      OffsetCommit.Request request,
-      Session session,
-      Consumer<Reply<OffsetCommit.Response>> done) {
-    if (tooMany(request.partitions().size(), COMMIT_ANSWER_BYTES, done)) {
+      OffsetCommit.Request request, Session session, Consumer<Reply<OffsetCommit.Response>> done) {
+    if (limits.rejects(request.partitions().size(), COMMIT_ANSWER_BYTES, done)) {
       return;
     }
     List<CommitPart> parts =
@@ -81,12 +73,11 @@ final class CommitHandler {
                         part.epoch(),
                         part.metadata()))
             .toList();
-    ask(
-        session,
+    session.ask(
         ticket ->
             new GroupEvent.Commit(
                 ticket,
-                caller.connection(),
+                session.id(),
                 request.group(),
                 request.member(),
                 parts,
@@ -107,12 +98,10 @@ final class CommitHandler {
   }
 
   void offsetVersion0(
-      Caller caller,
       OffsetFetch.RequestV0 request,
       Session session,
       Consumer<Reply<OffsetFetch.ResponseV0>> done) {
-    ask(
-        session,
+    session.ask(
         ticket ->
             new GroupEvent.FetchOffset0(
                 ticket, request.group(), request.topic(), request.partition()),
@@ -128,15 +117,11 @@ final class CommitHandler {
   }
 
   void offsets(
-      Caller caller,
-      OffsetFetch.Request request,
-      Session session,
-      Consumer<Reply<OffsetFetch.Response>> done) {
-    if (tooMany(request.partitions().size(), FETCH_ANSWER_BYTES, done)) {
+      OffsetFetch.Request request, Session session, Consumer<Reply<OffsetFetch.Response>> done) {
+    if (limits.rejects(request.partitions().size(), FETCH_ANSWER_BYTES, done)) {
       return;
     }
-    ask(
-        session,
+    session.ask(
         ticket -> new GroupEvent.FetchOffsets(ticket, request.group(), request.partitions()),
         done,
         result ->
@@ -164,25 +149,5 @@ final class CommitHandler {
             () ->
                 new OffsetFetch.Answer(
                     partition.topicId(), partition.partition(), false, 0, 0, 0, ""));
-  }
-
-  private <R> boolean tooMany(int partitions, int answerBytes, Consumer<Reply<R>> done) {
-    int limit = limits.maxPartitions(answerBytes);
-    if (partitions <= limit) {
-      return false;
-    }
-    done.accept(
-        Reply.failure(
-            ErrorCode.LIMIT_REACHED,
-            "%d partitions in one request; the limit is %d".formatted(partitions, limit)));
-    return true;
-  }
-
-  private <R> void ask(
-      Session session,
-      LongFunction<GroupEvent> event,
-      Consumer<Reply<R>> done,
-      Function<GroupResult, Reply<R>> reply) {
-    session.ask(event, new GroupCall<>(session, done, reply));
   }
 }

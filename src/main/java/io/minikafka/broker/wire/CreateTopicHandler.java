@@ -1,12 +1,10 @@
 package io.minikafka.broker.wire;
 
-import io.minikafka.Caller;
 import io.minikafka.broker.api.Reply;
 import io.minikafka.broker.data.Session;
 import io.minikafka.broker.topics.TopicAdministration;
 import io.minikafka.broker.topics.TopicDescription;
 import io.minikafka.protocol.CreateTopic;
-import io.minikafka.protocol.ErrorCode;
 import io.minikafka.topic.Refusal;
 import io.minikafka.topic.Result;
 import io.minikafka.topic.SettingChange;
@@ -25,27 +23,22 @@ final class CreateTopicHandler {
   }
 
   void createVersion0(
-      Caller caller,
       CreateTopic.RequestV0 request,
       Session session,
       Consumer<Reply<CreateTopic.ResponseV0>> done) {
     create(
-        caller,
         new CreateTopic.Request(request.topic(), request.partitions(), false, List.of()),
         session,
         reply -> done.accept(reply.map(response -> new CreateTopic.ResponseV0())));
   }
 
   void create(
-      Caller caller,
-      CreateTopic.Request request,
-      Session session,
-      Consumer<Reply<CreateTopic.Response>> done) {
+      CreateTopic.Request request, Session session, Consumer<Reply<CreateTopic.Response>> done) {
     List<SettingChange> settings =
         request.settings().stream().map(s -> SettingChange.set(s.key(), s.value())).toList();
     topics
         .create(
-            caller,
+            session.caller(),
             request.topic(),
             Integer.toUnsignedLong(request.partitions()),
             settings,
@@ -61,13 +54,12 @@ final class CreateTopicHandler {
     return switch (outcome) {
       case Result.Done<TopicDescription>(TopicDescription topic) ->
           Reply.answer(new CreateTopic.Response(topic.entry().id(), topic.entry().partitions()));
-      case Result.Refused<TopicDescription>(Refusal error) ->
-          Reply.failure(error.code(), error.message());
+      case Result.Refused<TopicDescription>(Refusal error) -> Reply.failure(error);
     };
   }
 
   private static Reply<CreateTopic.Response> failed(Throwable failure) {
-    LOG.log(Level.ERROR, "creating a topic failed", failure);
-    return Reply.failure(ErrorCode.INTERNAL_ERROR, "the broker failed; see its log");
+    LOG.log(Level.ERROR, "Topic creation failed", failure);
+    return Reply.internalError();
   }
 }

@@ -1,105 +1,121 @@
 package io.minikafka.broker.wire;
 
-import io.minikafka.Caller;
-import io.minikafka.EngineObserver;
-import io.minikafka.Timers;
-import io.minikafka.broker.api.BrokerLimits;
-import io.minikafka.broker.api.BufferPool;
 import io.minikafka.broker.api.Reply;
-import io.minikafka.broker.data.FetchPlan;
-import io.minikafka.broker.data.FetchRun;
-import io.minikafka.broker.data.ParkedFetches;
+import io.minikafka.broker.data.DataPlane;
+import io.minikafka.broker.data.FetchEncoder;
+import io.minikafka.broker.data.Fetcher;
+import io.minikafka.broker.data.Fetcher.Limits;
+import io.minikafka.broker.data.Fetcher.PartitionData;
+import io.minikafka.broker.data.Fetcher.Position;
 import io.minikafka.broker.data.Session;
 import io.minikafka.protocol.ErrorCode;
 import io.minikafka.protocol.Fetch;
-import io.minikafka.topic.Topics;
-import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
+import io.minikafka.record.Entry;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 
-/**
- * API 4: reads from many partitions at once and waits if there is too little. Never blocks the
- * connection's thread.
- */
+/** API 4: translates both versions to and from {@link Fetcher}. */
 final class FetchHandler {
-  private final Surroundings around;
+  /** Entry kinds that cannot be converted for a client. */
+  private static final int REQUIRED_KINDS = 1 << Entry.KIND_MARKER | 1 << Entry.KIND_ATTRIBUTED;
 
-  /**
-   * What fetches need from their surroundings.
-   *
-   * @param worker runs reads that may block
-   * @param pool memory for what is not sent straight from a file
-   * @param observer told what is answered
-   */
-  record Surroundings(
-      Topics topics,
-      ParkedFetches parkedFetches,
-      Timers timers,
-      Executor worker,
-      BufferPool pool,
-      BrokerLimits limits,
-      EngineObserver observer) {}
+  // Response sizes without records and topic names.
+  private static final long HEADER_BYTES = 64;
+  private static final int V0_PARTITION_BYTES = 4 + 4 + 2 + 8 + 8 + 4;
+  private static final int V1_PARTITION_BYTES = 16 + 4 + 2 + 8 + 8 + 4 + 8 + 8 + 4;
 
-  FetchHandler(Surroundings around) {
-    this.around = around;
+  private final DataPlane data;
+
+  FetchHandler(DataPlane data) {
+    this.data = data;
   }
 
-  void fetch(
-      Caller caller, Fetch.Request request, Session session, Consumer<Reply<Fetch.Response>> done) {
-    int readable = V1FetchPlan.REQUIRED_KINDS;
-    if ((request.kinds() & readable) != readable) {
-      done.accept(
-          Reply.failure(
-              ErrorCode.INVALID_REQUEST,
-              "kinds is %#x; bits 0 (batch marker) and 1 (attributed record) must be set"
-                  .formatted(request.kinds())));
+  void fetch(Fetch.Request request, Session session, Consumer<Reply<Fetch.Response>> done) {
+    if ((request.kinds() & REQUIRED_KINDS) != REQUIRED_KINDS) {
+      String message =
+          "kinds is %#x; bits 0 (batch header) and 1 (attributed record) must be set"
+              .formatted(request.kinds());
+      done.accept(Reply.failure(ErrorCode.INVALID_REQUEST, message));
       return;
     }
-    int count = request.partitions().size();
-    if (tooMany(count, V1FetchPlan.ANSWER_HEAD_BYTES, done)) {
+    List<Fetch.Partition> asked = request.partitions();
+    if (data.limits().rejects(asked.size(), V1_PARTITION_BYTES, done)) {
       return;
     }
-    // Asking for no bytes is asking not to wait.
-    int maxWaitMs = request.minBytes() == 0 || count == 0 ? 0 : request.maxWaitMs();
-    run(new V1FetchPlan(around, request, session.nextRotation()), session, maxWaitMs, done);
+    List<Position> positions = new ArrayList<>(asked.size());
+    for (Fetch.Partition one : asked) {
+      var located = data.locator().locate(one.topic(), one.partition());
+      positions.add(new Position(located, one.offset(), one.lastEpoch(), one.maxBytes()));
+    }
+    long overhead = HEADER_BYTES + (long) V1_PARTITION_BYTES * asked.size();
+    Fetcher.fetch(
+        session,
+        positions,
+        new Limits(request.maxWaitMs(), request.minBytes(), request.maxBytes(), overhead, false),
+        (request.kinds() & 1 << Entry.KIND_GAP) != 0
+            ? FetchEncoder.STORED
+            : (entries, partition, from) -> GapRemoval.copy(entries, data.pool()),
+        reply ->
+            done.accept(
+                reply.map(all -> new Fetch.Response(zip(asked, all, FetchHandler::version1)))));
   }
 
   void fetchVersion0(
-      Caller caller,
-      Fetch.RequestV0 request,
-      Session session,
-      Consumer<Reply<Fetch.ResponseV0>> done) {
-    int count = request.partitions().size();
-    if (tooMany(count, V0FetchPlan.ANSWER_HEAD_BYTES, done)) {
+      Fetch.RequestV0 request, Session session, Consumer<Reply<Fetch.ResponseV0>> done) {
+    List<Fetch.PartitionV0> asked = request.partitions();
+    if (data.limits().rejects(asked.size(), V0_PARTITION_BYTES, done)) {
       return;
     }
-    int maxWaitMs = count == 0 ? 0 : request.maxWaitMs();
-    run(new V0FetchPlan(around, request, session.nextRotation()), session, maxWaitMs, done);
-  }
-
-  private <R> boolean tooMany(int count, int answerBytes, Consumer<Reply<R>> done) {
-    int limit = around.limits.maxPartitions(answerBytes);
-    if (count <= limit) {
-      return false;
+    List<Position> positions = new ArrayList<>(asked.size());
+    long overhead = HEADER_BYTES;
+    for (Fetch.PartitionV0 one : asked) {
+      var located = data.locator().locate(one.topic(), one.partition());
+      positions.add(new Position(located, one.offset(), 0, one.maxBytes()));
+      // UTF-8 takes at most three bytes per char.
+      overhead += V0_PARTITION_BYTES + 3L * one.topic().length();
     }
-    done.accept(
-        Reply.failure(
-            ErrorCode.LIMIT_REACHED,
-            "a fetch of %d partitions; the limit is %d".formatted(count, limit)));
-    return true;
+    Fetcher.fetch(
+        session,
+        positions,
+        new Limits(request.maxWaitMs(), 1, Integer.MAX_VALUE, overhead, true),
+        (entries, log, from) -> V0Conversion.convert(entries, log.hash(), from, data.pool()),
+        reply ->
+            done.accept(
+                reply.map(all -> new Fetch.ResponseV0(zip(asked, all, FetchHandler::version0)))));
   }
 
-  private <R> void run(FetchPlan<R> plan, Session session, int maxWaitMs, Consumer<Reply<R>> done) {
-    long waitMs = Math.min(Integer.toUnsignedLong(maxWaitMs), around.limits.maxFetchWaitMs());
-    new FetchRun<>(
-            plan,
-            session,
-            around.worker,
-            around.timers,
-            around.parkedFetches,
-            TimeUnit.MILLISECONDS.toNanos(waitMs),
-            around.observer,
-            done)
-        .start();
+  private static Fetch.Answer version1(Fetch.Partition asked, PartitionData got) {
+    return new Fetch.Answer(
+        asked.topic(),
+        asked.partition(),
+        got.error().code(),
+        got.highWatermark(),
+        got.logStart(),
+        got.epoch(),
+        got.from(),
+        got.error() == ErrorCode.NONE ? 0 : got.to(),
+        got.records());
+  }
+
+  private static Fetch.AnswerV0 version0(Fetch.PartitionV0 asked, PartitionData got) {
+    int error = got.error().forVersion0().code();
+    return new Fetch.AnswerV0(
+        asked.topic(),
+        asked.partition(),
+        error,
+        got.highWatermark(),
+        got.logStart(),
+        got.records());
+  }
+
+  /** Pairs each element of a request with its result. */
+  static <Q, D, A> List<A> zip(List<Q> asked, List<D> results, BiFunction<Q, D, A> answer) {
+    List<A> answers = new ArrayList<>(asked.size());
+    for (int i = 0; i < asked.size(); i++) {
+      answers.add(answer.apply(asked.get(i), results.get(i)));
+    }
+    return answers;
   }
 }

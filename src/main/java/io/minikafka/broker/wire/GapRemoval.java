@@ -5,6 +5,7 @@ import io.minikafka.codec.Blob;
 import io.minikafka.record.BatchMarker;
 import io.minikafka.record.EntriesHash;
 import io.minikafka.record.Entry;
+import io.minikafka.record.RecordCursor;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
@@ -20,23 +21,7 @@ final class GapRemoval {
    * @return what is left of them, maybe nothing; bytes that are no entries stay as they are
    */
   static BufferPool.Loan copy(Blob entries, BufferPool pool) throws IOException {
-    BufferPool.Loan loan;
-    try {
-      loan = pool.take(entries.length());
-    } catch (RuntimeException | Error e) {
-      entries.release();
-      throw e;
-    }
-    try {
-      entries.copyTo(loan.buffer());
-      loan.cutTo(remove(loan.buffer(), entries.length()));
-      return loan;
-    } catch (IOException | RuntimeException | Error e) {
-      loan.release();
-      throw e;
-    } finally {
-      entries.release();
-    }
+    return pool.copy(entries, in -> remove(in, in.limit()));
   }
 
   /**
@@ -49,9 +34,11 @@ final class GapRemoval {
     int markerAt = 0;
     boolean isGood = false;
     int batchEnd = 0;
-    int at = 0;
-    while (at < limit && Entry.problem(in, at, limit) == Entry.Problem.NONE) {
-      int bytes = Entry.bytes(in, at);
+    RecordCursor cursor = new RecordCursor(in, 0, limit);
+    while (cursor.next()) {
+      int at = cursor.position();
+      int bytes = cursor.end() - at;
+      // Not cursor.type(): an unknown kind is passed on, and the client reports it.
       if (Entry.kind(Entry.kword(in, at)) == Entry.KIND_GAP) {
         // A new checksum would make a marker good that is not.
         if (isGood && at < batchEnd) {
@@ -66,8 +53,8 @@ final class GapRemoval {
         in.put(out, in, at, bytes);
         out += bytes;
       }
-      at += bytes;
     }
+    int at = cursor.position();
     in.put(out, in, at, limit - at);
     return out + limit - at;
   }

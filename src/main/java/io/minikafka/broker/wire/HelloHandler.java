@@ -1,6 +1,5 @@
 package io.minikafka.broker.wire;
 
-import io.minikafka.Caller;
 import io.minikafka.broker.api.BrokerIdentity;
 import io.minikafka.broker.api.BrokerLimits;
 import io.minikafka.broker.api.Reply;
@@ -30,8 +29,7 @@ final class HelloHandler {
     this.limits = limits;
   }
 
-  void hello(
-      Caller caller, Hello.Request request, Session session, Consumer<Reply<Hello.Response>> done) {
+  void hello(Hello.Request request, Session session, Consumer<Reply<Hello.Response>> done) {
     if (request.client().length() > MAX_CLIENT_NAME_LENGTH) {
       done.accept(
           Reply.failure(

@@ -1,9 +1,7 @@
 package io.minikafka.broker.wire;
 
-import io.minikafka.Caller;
 import io.minikafka.TopicPartition;
 import io.minikafka.broker.api.Reply;
-import io.minikafka.broker.data.GroupCall;
 import io.minikafka.broker.data.Session;
 import io.minikafka.group.GrantedPartition;
 import io.minikafka.group.GroupEvent;
@@ -14,8 +12,6 @@ import io.minikafka.protocol.JoinGroup.Granted;
 import io.minikafka.protocol.LeaveGroup;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.function.Function;
-import java.util.function.LongFunction;
 
 /**
  * APIs 8, 9 and 10: who is a member of a group and what it owns. Any thread; never blocks. The
@@ -23,16 +19,12 @@ import java.util.function.LongFunction;
  */
 final class MembershipHandler {
   void joinVersion0(
-      Caller caller,
-      JoinGroup.RequestV0 request,
-      Session session,
-      Consumer<Reply<JoinGroup.ResponseV0>> done) {
-    ask(
-        session,
+      JoinGroup.RequestV0 request, Session session, Consumer<Reply<JoinGroup.ResponseV0>> done) {
+    session.ask(
         ticket ->
             GroupEvent.Join.version0(
                 ticket,
-                caller.connection(),
+                session.id(),
                 request.group(),
                 request.member(),
                 Integer.toUnsignedLong(request.sessionMs()),
@@ -51,17 +43,12 @@ final class MembershipHandler {
         });
   }
 
-  void join(
-      Caller caller,
-      JoinGroup.Request request,
-      Session session,
-      Consumer<Reply<JoinGroup.Response>> done) {
-    ask(
-        session,
+  void join(JoinGroup.Request request, Session session, Consumer<Reply<JoinGroup.Response>> done) {
+    session.ask(
         ticket ->
             new GroupEvent.Join(
                 ticket,
-                caller.connection(),
+                session.id(),
                 1,
                 request.group(),
                 request.member(),
@@ -85,19 +72,11 @@ final class MembershipHandler {
   }
 
   void heartbeatVersion0(
-      Caller caller,
-      Heartbeat.RequestV0 request,
-      Session session,
-      Consumer<Reply<Heartbeat.ResponseV0>> done) {
-    ask(
-        session,
+      Heartbeat.RequestV0 request, Session session, Consumer<Reply<Heartbeat.ResponseV0>> done) {
+    session.ask(
         ticket ->
             new GroupEvent.Heartbeat0(
-                ticket,
-                caller.connection(),
-                request.group(),
-                request.member(),
-                request.generation()),
+                ticket, session.id(), request.group(), request.member(), request.generation()),
         done,
         result -> {
           session.speaksFor(request.group(), request.member());
@@ -106,16 +85,12 @@ final class MembershipHandler {
   }
 
   void heartbeat(
-      Caller caller,
-      Heartbeat.Request request,
-      Session session,
-      Consumer<Reply<Heartbeat.Response>> done) {
-    ask(
-        session,
+      Heartbeat.Request request, Session session, Consumer<Reply<Heartbeat.Response>> done) {
+    session.ask(
         ticket ->
             new GroupEvent.Heartbeat(
                 ticket,
-                caller.connection(),
+                session.id(),
                 request.group(),
                 request.member(),
                 request.assignment(),
@@ -135,29 +110,20 @@ final class MembershipHandler {
   }
 
   void leaveVersion0(
-      Caller caller,
-      LeaveGroup.RequestV0 request,
-      Session session,
-      Consumer<Reply<LeaveGroup.ResponseV0>> done) {
-    ask(
-        session,
+      LeaveGroup.RequestV0 request, Session session, Consumer<Reply<LeaveGroup.ResponseV0>> done) {
+    session.ask(
         ticket ->
-            new GroupEvent.Leave(
-                ticket, caller.connection(), request.group(), request.member(), false),
+            new GroupEvent.Leave(ticket, session.id(), request.group(), request.member(), false),
         done,
         result -> left(session, new LeaveGroup.ResponseV0()));
   }
 
   void leave(
-      Caller caller,
-      LeaveGroup.Request request,
-      Session session,
-      Consumer<Reply<LeaveGroup.Response>> done) {
-    ask(
-        session,
+      LeaveGroup.Request request, Session session, Consumer<Reply<LeaveGroup.Response>> done) {
+    session.ask(
         ticket ->
             new GroupEvent.Leave(
-                ticket, caller.connection(), request.group(), request.member(), request.keepSeat()),
+                ticket, session.id(), request.group(), request.member(), request.keepSeat()),
         done,
         result -> left(session, new LeaveGroup.Response()));
   }
@@ -165,14 +131,6 @@ final class MembershipHandler {
   private static <R> Reply<R> left(Session session, R response) {
     session.speaksForNobody();
     return Reply.answer(response);
-  }
-
-  private <R> void ask(
-      Session session,
-      LongFunction<GroupEvent> event,
-      Consumer<Reply<R>> done,
-      Function<GroupResult, Reply<R>> reply) {
-    session.ask(event, new GroupCall<>(session, done, reply));
   }
 
   private static List<Granted> granted(List<GrantedPartition> partitions) {

@@ -1,6 +1,5 @@
 package io.minikafka.broker.wire;
 
-import io.minikafka.Caller;
 import io.minikafka.broker.api.BrokerIdentity;
 import io.minikafka.broker.api.BrokerLimits;
 import io.minikafka.broker.api.Reply;
@@ -39,22 +38,16 @@ final class MetadataHandler {
   }
 
   void partitionsVersion0(
-      Caller caller,
-      Metadata.RequestV0 request,
-      Session session,
-      Consumer<Reply<Metadata.ResponseV0>> done) {
+      Metadata.RequestV0 request, Session session, Consumer<Reply<Metadata.ResponseV0>> done) {
     Optional<Topic> topic = topics.topic(request.topic());
     done.accept(
         topic.isEmpty()
-            ? Reply.failure(ErrorCode.UNKNOWN_TOPIC, "there is no topic of that name")
+            ? Reply.failure(ErrorCode.UNKNOWN_TOPIC, "Unknown topic")
             : Reply.answer(new Metadata.ResponseV0(topic.get().partitions().size())));
   }
 
   void metadata(
-      Caller caller,
-      Metadata.Request request,
-      Session session,
-      Consumer<Reply<Metadata.Response>> done) {
+      Metadata.Request request, Session session, Consumer<Reply<Metadata.Response>> done) {
     List<String> names = request.topics();
     if (names.size() > limits.maxRequestTopics()) {
       done.accept(
@@ -71,7 +64,7 @@ final class MetadataHandler {
           Reply.failure(
               ErrorCode.LIMIT_REACHED,
               ("the metadata of %d topics takes %d bytes or more, the limit is %d"
-                      + " (minikafka.net.max-frame-bytes); name fewer topics at once")
+                      + " (minikafka.net.max-frame-bytes); request fewer topics")
                   .formatted(Math.max(names.size(), all.size()), bytes, limits.maxFrameBytes())));
       return;
     }

@@ -1,20 +1,14 @@
 package io.minikafka.broker.wire;
 
-import io.minikafka.Caller;
-import io.minikafka.EngineObserver;
-import io.minikafka.Timers;
 import io.minikafka.broker.api.BrokerIdentity;
 import io.minikafka.broker.api.BrokerLimits;
-import io.minikafka.broker.api.BufferPool;
-import io.minikafka.broker.api.GroupClients;
 import io.minikafka.broker.api.Reply;
-import io.minikafka.broker.data.ParkedFetches;
+import io.minikafka.broker.data.DataPlane;
 import io.minikafka.broker.data.Session;
 import io.minikafka.broker.topics.TopicAdministration;
-import io.minikafka.coordinator.Coordinator;
+import io.minikafka.protocol.Api;
 import io.minikafka.protocol.Call;
 import io.minikafka.protocol.CreateTopic;
-import io.minikafka.protocol.ErrorCode;
 import io.minikafka.protocol.Fetch;
 import io.minikafka.protocol.Heartbeat;
 import io.minikafka.protocol.Hello;
@@ -25,15 +19,11 @@ import io.minikafka.protocol.Metadata;
 import io.minikafka.protocol.OffsetCommit;
 import io.minikafka.protocol.OffsetFetch;
 import io.minikafka.protocol.Produce;
-import io.minikafka.topic.Topics;
 import java.lang.System.Logger.Level;
 import java.util.IdentityHashMap;
 import java.util.Map;
-import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
-import java.util.function.LongSupplier;
 
 /**
  * The table from what a client can ask to the method that does it. Immutable; any thread.
@@ -44,59 +34,23 @@ public final class RequestDispatcher {
   private static final System.Logger LOG = System.getLogger(RequestDispatcher.class.getName());
 
   private final Map<Call<?, ?>, Handler<?, ?>> handlers = new IdentityHashMap<>();
-  private final Coordinator coordinator;
-  private final ParkedFetches parkedFetches;
-  private final GroupClients clients;
-  private final LongSupplier nanoTime;
-  private final EngineObserver observer;
+  private final DataPlane data;
 
   /** Does one thing a client can ask; answers once, on any thread. */
   private interface Handler<Q, R> {
-    void handle(Caller caller, Q request, Session session, Consumer<Reply<R>> done);
+    void handle(Q request, Session session, Consumer<Reply<R>> done);
   }
 
-  /**
-   * What requests need from their surroundings.
-   *
-   * @param worker runs what may block
-   * @param pool memory for what is not sent straight from a file
-   * @param clients told who asks something about groups
-   */
-  public record Surroundings(
-      Timers timers,
-      Executor worker,
-      BufferPool pool,
-      GroupClients clients,
-      EngineObserver observer) {}
-
   public RequestDispatcher(
-      Topics topics,
-      TopicAdministration administration,
-      Coordinator coordinator,
-      ParkedFetches parkedFetches,
-      BrokerIdentity identity,
-      BrokerLimits limits,
-      Surroundings around) {
-    this.coordinator = coordinator;
-    this.parkedFetches = parkedFetches;
-    this.clients = around.clients;
-    this.nanoTime = around.timers::nanoTime;
-    this.observer = around.observer;
-    ProduceHandler produce = new ProduceHandler(topics);
-    FetchHandler fetch =
-        new FetchHandler(
-            new FetchHandler.Surroundings(
-                topics,
-                parkedFetches,
-                around.timers,
-                around.worker,
-                around.pool,
-                limits,
-                around.observer));
-    MetadataHandler metadata = new MetadataHandler(topics, identity, limits);
-    OffsetsHandler offsets = new OffsetsHandler(topics, around.worker, limits);
+      DataPlane data, TopicAdministration administration, BrokerIdentity identity) {
+    this.data = data;
+    BrokerLimits limits = data.limits();
+    ProduceHandler produce = new ProduceHandler(data.topics());
+    FetchHandler fetch = new FetchHandler(data);
+    MetadataHandler metadata = new MetadataHandler(data.topics(), identity, limits);
+    OffsetsHandler offsets = new OffsetsHandler(data);
     CreateTopicHandler createTopic = new CreateTopicHandler(administration);
-    CommitHandler commits = new CommitHandler(coordinator, limits);
+    CommitHandler commits = new CommitHandler(data.coordinator(), limits);
     MembershipHandler membership = new MembershipHandler();
     HelloHandler hello = new HelloHandler(identity, limits);
     on(CreateTopic.V0, createTopic::createVersion0);
@@ -123,43 +77,17 @@ public final class RequestDispatcher {
     on(Hello.V1, hello::hello);
   }
 
-  /** Begins the life of a connection. */
-  public Session open(Caller caller, Session.Peer peer) {
-    return new Session(this, caller, peer);
-  }
-
-  /** Answers all that wait, and lets nothing wait any more: the broker stops. */
-  public void stop() {
-    parkedFetches.stop();
-    coordinator.stop();
-  }
-
-  public Coordinator coordinator() {
-    return coordinator;
-  }
-
-  public GroupClients clients() {
-    return clients;
-  }
-
+  /** Starts a request on the connection's thread. Its bytes must stay valid until the reply. */
   public <Q, R> void handle(Session session, Call<Q, R> call, Q request, Consumer<Reply<R>> done) {
+    if (call.api() != Api.PRODUCE) {
+      session.endOfBurst();
+    }
     Answering<R> answering = new Answering<>(call, done);
     try {
-      handler(call).handle(session.caller(), request, session, answering);
+      handler(call).handle(request, session, answering);
     } catch (RuntimeException e) {
       LOG.log(Level.ERROR, call + " failed", e);
-      answering.acceptIfNone(
-          Reply.failure(ErrorCode.INTERNAL_ERROR, "the broker failed; see its log"));
-    }
-  }
-
-  /** Runs work that may block and answers for it if it cannot be run or fails. */
-  static <R> void onWorker(Executor worker, Consumer<Reply<R>> done, Runnable work) {
-    try {
-      worker.execute(work);
-    } catch (RejectedExecutionException e) {
-      LOG.log(Level.DEBUG, "no worker for a request", e);
-      done.accept(Reply.failure(ErrorCode.SHUTTING_DOWN, "the broker is shutting down"));
+      answering.acceptIfNone(Reply.internalError());
     }
   }
 
@@ -181,7 +109,7 @@ public final class RequestDispatcher {
   private final class Answering<R> implements Consumer<Reply<R>> {
     private final Call<?, R> call;
     private final Consumer<Reply<R>> done;
-    private final long began = nanoTime.getAsLong();
+    private final long began = data.timers().nanoTime();
     private final AtomicBoolean answered = new AtomicBoolean();
 
     Answering(Call<?, R> call, Consumer<Reply<R>> done) {
@@ -194,8 +122,12 @@ public final class RequestDispatcher {
       if (!answered.compareAndSet(false, true)) {
         throw new IllegalStateException(call + " was answered twice");
       }
-      observer.onRequest(
-          call.api().name(), call.version(), reply.error().code(), nanoTime.getAsLong() - began);
+      data.observer()
+          .onRequest(
+              call.api().name(),
+              call.version(),
+              reply.error().code(),
+              data.timers().nanoTime() - began);
       done.accept(reply);
     }
 

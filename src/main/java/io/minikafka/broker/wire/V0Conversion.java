@@ -7,6 +7,7 @@ import io.minikafka.record.CorruptEntryException;
 import io.minikafka.record.Crc32c;
 import io.minikafka.record.EntriesHash;
 import io.minikafka.record.Entry;
+import io.minikafka.record.RecordCursor;
 import io.minikafka.record.RecordView;
 import io.minikafka.record.V0Entries;
 import java.io.IOException;
@@ -54,69 +55,51 @@ final class V0Conversion {
    */
   static BufferPool.Loan convert(Blob entries, long partitionHash, long fromOffset, BufferPool pool)
       throws IOException {
-    BufferPool.Loan loan;
-    try {
-      loan = pool.take(entries.length());
-    } catch (RuntimeException | Error e) {
-      entries.release();
-      throw e;
-    }
-    try {
-      ByteBuffer bytes = loan.buffer();
-      entries.copyTo(bytes);
-      loan.cutTo(new V0Conversion(bytes, entries.length(), partitionHash, fromOffset).convert());
-      return loan;
-    } catch (IOException | RuntimeException | Error e) {
-      loan.release();
-      throw e;
-    } finally {
-      entries.release();
-    }
+    return pool.copy(
+        entries, in -> new V0Conversion(in, in.limit(), partitionHash, fromOffset).convert());
   }
 
   /** Bytes that came out. */
   private int convert() {
     int out = 0;
-    int at = 0;
     int runAt = 0;
-    while (at < limit) {
-      String objection = objection(at);
-      if (!objection.isEmpty()) {
-        out = move(runAt, at, out);
-        if (out == 0) {
+    RecordCursor cursor = new RecordCursor(bytes, 0, limit);
+    try {
+      while (cursor.next()) {
+        int at = cursor.position();
+        String objection = objection(at);
+        if (!objection.isEmpty()) {
           throw new CorruptEntryException(Math.max(nextOffset, fromOffset), objection);
         }
-        return out;
-      }
-      int next = at + Entry.bytes(bytes, at);
-      int kword = Entry.kword(bytes, at);
-      boolean asItIs = kword >= 0 && Entry.offset(bytes, at) >= fromOffset;
-      if (!asItIs) {
-        out = move(runAt, at, out);
-        runAt = next;
-        boolean record = kword == Entry.NULL_KEY || Entry.kind(kword) == Entry.KIND_ATTRIBUTED;
-        if (record && Entry.offset(bytes, at) >= fromOffset) {
-          out = convertOne(at, next, out);
+        boolean wanted = nextOffset > fromOffset && cursor.type() == RecordCursor.EntryType.RECORD;
+        if (!wanted || Entry.kword(bytes, at) < 0) {
+          out = move(runAt, at, out);
+          runAt = cursor.end();
+          out = wanted ? convertOne(at, runAt, out) : out;
         }
       }
-      at = next;
+      if (cursor.problem() != Entry.Problem.NONE) {
+        throw new CorruptEntryException(Math.max(nextOffset, fromOffset), cursor.problem().text());
+      }
+    } catch (CorruptEntryException e) {
+      // The records before it are served; the next fetch starts at the entry and fails.
+      if (out == 0 && runAt == cursor.position()) {
+        throw e;
+      }
     }
-    return move(runAt, at, out);
+    return move(runAt, cursor.position(), out);
   }
 
   /** What speaks against the entry; empty if nothing does. Moves on over it. */
   private String objection(int at) {
-    Entry.Problem problem = Entry.problem(bytes, at, limit);
-    if (problem != Entry.Problem.NONE) {
-      return problem.text();
-    }
+
     long offset = Entry.offset(bytes, at);
     int span = Entry.span(bytes, at);
     if (offset < 0 || offset + span < 0) {
-      return "an impossible offset " + offset;
+      return "invalid offset " + offset;
     }
     if (nextOffset >= 0 && (maySkip ? offset < nextOffset : offset != nextOffset)) {
-      return "the entry found there carries offset " + offset;
+      return "unexpected entry offset " + offset;
     }
     // One that nobody gets must not be in the way of those behind it.
     if (offset + span <= fromOffset && span > 0) {
@@ -124,7 +107,7 @@ final class V0Conversion {
       return "";
     }
     if (!Entry.checksumHolds(bytes, at, checksum)) {
-      return "its checksum does not match its bytes";
+      return "checksum mismatch";
     }
     if (span == 0) {
       String ofMarker = objectionToMarker(at);
@@ -139,7 +122,7 @@ final class V0Conversion {
   private String objectionToMarker(int at) {
     switch (BatchMarker.check(bytes, at, limit)) {
       case BAD -> {
-        return "a marker without its magic";
+        return "batch header has an invalid magic number";
       }
       case UNKNOWN_VERSION -> maySkip = true;
       case GOOD -> {
@@ -148,10 +131,10 @@ final class V0Conversion {
           return "the batch belongs to another partition";
         }
         if (marker.baseOffset() != marker.offset()) {
-          return "the marker found there is of offset " + marker.baseOffset();
+          return "unexpected batch base offset " + marker.baseOffset();
         }
         if (!EntriesHash.holesHold(bytes, at, limit)) {
-          return "offsets of the batch are not what was written";
+          return "batch offsets do not match the batch hash";
         }
         maySkip = marker.isCompacted();
       }

@@ -45,9 +45,14 @@ class FetchRunTest {
             timers,
             Runnable::run,
             new HeapPool(),
-            EngineObserver.NONE);
+            new EngineObserver() {
+              @Override
+              public void onFetched(long records, long bytes) {
+                fetched.add(records + " records, " + bytes + " bytes");
+              }
+            });
     partition = broker.create("t", 1).partitions().getFirst();
-    session = broker.dispatcher.open(TestBroker.caller(1), peer);
+    session = broker.data.open(TestBroker.caller(1), peer);
   }
 
   @AfterEach
@@ -93,21 +98,7 @@ class FetchRunTest {
 
   private void run(FetchPlan<String> plan) {
     long waitNanos = TimeUnit.MILLISECONDS.toNanos(4000);
-    new FetchRun<>(
-            plan,
-            session,
-            Runnable::run,
-            timers,
-            broker.parkedFetches,
-            waitNanos,
-            new EngineObserver() {
-              @Override
-              public void onFetched(long records, long bytes) {
-                fetched.add(records + " records, " + bytes + " bytes");
-              }
-            },
-            reply -> replies.add(reply))
-        .start();
+    new FetchRun<>(plan, session, waitNanos, reply -> replies.add(reply)).start();
     peer.run();
   }
 

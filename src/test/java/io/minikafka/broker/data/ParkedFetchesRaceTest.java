@@ -45,6 +45,7 @@ class ParkedFetchesRaceTest {
     private final Random random;
     private final Topic topic;
     private final Session session;
+    private final TestBroker broker;
     private final CountDownLatch finished;
     private final long[] offsets = new long[PARTITIONS];
     private final long[] last;
@@ -53,8 +54,9 @@ class ParkedFetchesRaceTest {
       this.topic = topic;
       this.last = last;
       this.finished = finished;
+      this.broker = broker;
       this.random = new Random(seed);
-      this.session = broker.dispatcher.open(TestBroker.caller(1), this);
+      this.session = broker.data.open(TestBroker.caller(1), this);
     }
 
     @Override
@@ -76,7 +78,8 @@ class ParkedFetchesRaceTest {
         wanted.add(new Fetch.Partition(topic.id(), i, offsets[i], 0, 1 << 20));
       }
       int minBytes = random.nextBoolean() ? 1 : 100;
-      session.request(
+      broker.dispatcher.handle(
+          session,
           Fetch.V1,
           new Fetch.Request(60_000, minBytes, 1 << 20, 0x13, wanted),
           reply -> execute(() -> take(reply)));

@@ -63,7 +63,7 @@ class LogRepairsTest {
                 broker.parkedFetches,
                 broker.coordinator::partitionCut));
     topic = broker.create("t", 1);
-    session = broker.dispatcher.open(TestBroker.caller(1), peer);
+    session = broker.data.open(TestBroker.caller(1), peer);
     for (String value : List.of("a", "b", "c")) {
       append(value);
     }
@@ -83,7 +83,8 @@ class LogRepairsTest {
   }
 
   private void fetch(long offset) {
-    session.request(
+    broker.dispatcher.handle(
+        session,
         Fetch.V1,
         new Fetch.Request(
             60_000, 1, 10_000, 0x13, List.of(new Fetch.Partition(topic.id(), 0, offset, 0, -1))),

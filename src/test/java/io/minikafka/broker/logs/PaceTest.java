@@ -1,7 +1,6 @@
 package io.minikafka.broker.logs;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.HandTimers;
@@ -28,16 +27,5 @@ class PaceTest {
   void noRateIsNoWait() {
     Pace pace = new Pace(timers::nanoTime, 0);
     assertEquals(0, pace.after(Long.MAX_VALUE));
-  }
-
-  @Test
-  void placesAreAsManyAsTheyAreAndComeBack() {
-    Places places = new Places(2);
-    assertTrue(places.take());
-    assertTrue(places.take());
-    assertFalse(places.take());
-    assertFalse(places.take());
-    places.giveBack();
-    assertTrue(places.take());
   }
 }

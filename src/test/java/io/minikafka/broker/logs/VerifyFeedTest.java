@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.minikafka.EngineObserver;
 import io.minikafka.HandTimers;
 import io.minikafka.PartitionId;
+import io.minikafka.broker.data.Locator;
 import io.minikafka.partition.Cleanup;
 import io.minikafka.partition.FlushPolicy;
 import io.minikafka.partition.LogCheck.Finding;
@@ -56,8 +57,8 @@ class VerifyFeedTest {
             new TopicEntry("t", TOPIC, partitions.size(), TopicSettings.NONE),
             SETTINGS,
             partitions);
-    List<LogTargets.Target> targets =
-        partitions.stream().map(each -> new LogTargets.Target(topic, each)).toList();
+    List<Locator.Target> targets =
+        partitions.stream().map(each -> new Locator.Target(topic, each)).toList();
     List<Finding> found = new ArrayList<>();
     VerifyFeed feed = new VerifyFeed(targets, 0, Runnable::run, timers, () -> {});
     while (feed.next().join()

@@ -127,7 +127,7 @@ class OffsetResetsTest {
     PartitionReset reset = planned(at(FIRST.plusMillis(9_001)));
     assertEquals(OptionalLong.of(10), reset.newOffset());
     assertEquals(
-        List.of("no record is of 2026-01-31T12:00:09.001Z or later: it is set to the end"),
+        List.of("no record at or after 2026-01-31T12:00:09.001Z; set to the end"),
         reset.warnings());
   }
 

@@ -55,7 +55,7 @@ class DispatchTest {
             Runnable::run,
             new HeapPool(),
             observer);
-    session = broker.dispatcher.open(TestBroker.caller(1), new HandPeer());
+    session = broker.data.open(TestBroker.caller(1), new HandPeer());
   }
 
   @AfterEach
@@ -67,7 +67,7 @@ class DispatchTest {
   private <Q, R> void ask(Call<Q, R> call, List<Reply<?>> replies) {
     ByteBuffer zeros = ByteBuffer.allocate(64).order(ByteOrder.LITTLE_ENDIAN);
     Q request = call.request().read(zeros);
-    session.request(call, request, replies::add);
+    broker.dispatcher.handle(session, call, request, replies::add);
     session.endOfBurst();
   }
 
@@ -89,7 +89,7 @@ class DispatchTest {
 
   @Test
   void helloGivesTheCallerItsName() {
-    session.request(Hello.V1, new Hello.Request("me", "1"), reply -> {});
+    broker.dispatcher.handle(session, Hello.V1, new Hello.Request("me", "1"), reply -> {});
     assertEquals("me", session.caller().clientName());
     assertEquals(1, session.caller().connection());
   }
@@ -100,15 +100,17 @@ class DispatchTest {
     List<Reply<?>> replies = new ArrayList<>();
     // No room for a marker in front of the records: whoever made this request has a bug.
     Bytes records = Bytes.of(new byte[10]);
-    session.request(Produce.V0, new Produce.RequestV0("t", 0, 1, records), replies::add);
+    broker.dispatcher.handle(
+        session, Produce.V0, new Produce.RequestV0("t", 0, 1, records), replies::add);
     assertEquals(
-        List.of(Reply.failure(ErrorCode.INTERNAL_ERROR, "the broker failed; see its log")),
+        List.of(Reply.failure(ErrorCode.INTERNAL_ERROR, "Internal error; see the broker log")),
         replies);
   }
 
   @Test
   void observedTimeIsThatOfTheRequest() {
-    session.request(Metadata.V0, new Metadata.RequestV0("nope"), reply -> timers.advanceMs(1));
+    broker.dispatcher.handle(
+        session, Metadata.V0, new Metadata.RequestV0("nope"), reply -> timers.advanceMs(1));
     assertEquals(List.of("METADATA 0 1 0"), observed);
   }
 }

@@ -59,7 +59,7 @@ class FetchTest {
         new TestBroker(
             directory, FlushPolicy.NONE, limits, timers, this::onWorker, pool, EngineObserver.NONE);
     topic = broker.create("t", 3);
-    session = broker.dispatcher.open(TestBroker.caller(1), peer);
+    session = broker.data.open(TestBroker.caller(1), peer);
   }
 
   private boolean inTest;
@@ -102,7 +102,8 @@ class FetchTest {
   }
 
   private void send(int maxWaitMs, int minBytes, int maxBytes, Fetch.Partition... parts) {
-    session.request(
+    broker.dispatcher.handle(
+        session,
         Fetch.V1,
         new Fetch.Request(maxWaitMs, minBytes, maxBytes, 0x13, List.of(parts)),
         replies::add);
@@ -340,7 +341,7 @@ class FetchTest {
   void stopAnswersWhoWaitsAndNobodyWaitsAfterwards() {
     send(5000, 1, 5000, part(0, 0, 5000));
     assertEquals(1, broker.parkedFetches.count());
-    broker.dispatcher.stop();
+    broker.data.stop();
     peer.run();
     assertEquals(1, replies.size());
     send(5000, 1, 5000, part(0, 0, 5000));

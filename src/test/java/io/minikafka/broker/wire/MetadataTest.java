@@ -42,7 +42,7 @@ class MetadataTest {
             Runnable::run,
             new HeapPool(),
             EngineObserver.NONE);
-    session = broker.dispatcher.open(TestBroker.caller(1), new HandPeer());
+    session = broker.data.open(TestBroker.caller(1), new HandPeer());
   }
 
   @AfterEach
@@ -52,7 +52,7 @@ class MetadataTest {
 
   private Reply<?> ask(List<String> names) {
     List<Reply<?>> replies = new ArrayList<>();
-    session.request(Metadata.V1, new Metadata.Request(names), replies::add);
+    broker.dispatcher.handle(session, Metadata.V1, new Metadata.Request(names), replies::add);
     session.endOfBurst();
     assertEquals(1, replies.size());
     return replies.getFirst();
@@ -82,7 +82,7 @@ class MetadataTest {
         Reply.failure(
             ErrorCode.LIMIT_REACHED,
             "the metadata of 50 topics takes 71400 bytes or more, the limit is 65536"
-                + " (minikafka.net.max-frame-bytes); name fewer topics at once"),
+                + " (minikafka.net.max-frame-bytes); request fewer topics"),
         ask(Collections.nCopies(50, "t")));
     assertEquals(ErrorCode.NONE, ask(Collections.nCopies(45, "t")).error());
   }

@@ -56,7 +56,7 @@ class Version0FetchTest {
         new TestBroker(
             directory, FlushPolicy.NONE, limits, timers, Runnable::run, pool, EngineObserver.NONE);
     topic = broker.create("t", 2);
-    session = broker.dispatcher.open(TestBroker.caller(1), peer);
+    session = broker.data.open(TestBroker.caller(1), peer);
   }
 
   @AfterEach
@@ -69,7 +69,8 @@ class Version0FetchTest {
   }
 
   private void send(int maxWaitMs, long offset, int maxBytes) {
-    session.request(
+    broker.dispatcher.handle(
+        session,
         Fetch.V0,
         new Fetch.RequestV0(maxWaitMs, List.of(new Fetch.PartitionV0("t", 0, offset, maxBytes))),
         replies::add);
@@ -212,7 +213,8 @@ class Version0FetchTest {
   void everyPartitionOfAnAnswerHasItsFirstRecord() {
     Entries.append(topic.partitions().get(0), Entries.batch("a"));
     Entries.append(topic.partitions().get(1), Entries.batch("b"));
-    session.request(
+    broker.dispatcher.handle(
+        session,
         Fetch.V0,
         new Fetch.RequestV0(
             0, List.of(new Fetch.PartitionV0("t", 0, 0, 1), new Fetch.PartitionV0("t", 1, 0, 1))),
@@ -256,6 +258,14 @@ class Version0FetchTest {
     timers.advanceMs(5000);
     peer.run();
     assertEquals(0, answer().records().length());
+  }
+
+  @Test
+  void unknownEntryKindFailsTheFetchAfterTheRecordsBeforeIt() throws Exception {
+    Entries.appendAroundUnknownKind(broker, topic);
+    assertEquals(List.of("0:k:before"), fetch(0, 10_000));
+    assertEquals(ErrorCode.CORRUPT_MESSAGE.code(), error(1));
+    assertEquals(List.of("2:k:after"), fetch(2, 10_000));
   }
 
   @Test

@@ -1,0 +1,42 @@
+package io.minikafka.broker.data;
+
+import io.minikafka.Caller;
+import io.minikafka.EngineObserver;
+import io.minikafka.Timers;
+import io.minikafka.broker.api.BrokerLimits;
+import io.minikafka.broker.api.BufferPool;
+import io.minikafka.broker.api.GroupClients;
+import io.minikafka.coordinator.Coordinator;
+import io.minikafka.topic.Topics;
+import java.util.concurrent.Executor;
+
+/**
+ * What the requests of every wire protocol share. Any thread.
+ *
+ * @param worker runs what may block
+ * @param pool memory for records that are not sent straight from a file
+ */
+public record DataPlane(
+    Topics topics,
+    Coordinator coordinator,
+    ParkedFetches parkedFetches,
+    BrokerLimits limits,
+    Timers timers,
+    Executor worker,
+    BufferPool pool,
+    GroupClients clients,
+    EngineObserver observer) {
+  public Session open(Caller caller, Session.Peer peer) {
+    return new Session(this, caller, peer);
+  }
+
+  public Locator locator() {
+    return new Locator(topics);
+  }
+
+  /** Completes every parked request and parks no more: the broker is shutting down. */
+  public void stop() {
+    parkedFetches.stop();
+    var _ = coordinator.stop();
+  }
+}

@@ -1,0 +1,306 @@
+package io.minikafka.broker.data;
+
+import io.minikafka.broker.api.Reply;
+import io.minikafka.broker.data.Locator.Target;
+import io.minikafka.codec.Blob;
+import io.minikafka.codec.Bytes;
+import io.minikafka.partition.Partition;
+import io.minikafka.partition.PartitionStore;
+import io.minikafka.partition.ReadResult;
+import io.minikafka.protocol.ErrorCode;
+import io.minikafka.record.CorruptEntryException;
+import io.minikafka.topic.Result;
+import java.io.IOException;
+import java.lang.System.Logger.Level;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the partitions of one fetch, for every protocol. Used by one thread at a time.
+ *
+ * <p>Each fetch of a connection starts spending its budget at another partition, so that a busy one
+ * cannot starve the rest. The first entry comes whole, so that a large record cannot block a
+ * reader.
+ */
+public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
+  /** A fetch of more partitions is read on the worker. */
+  private static final int MANY_PARTITIONS = 256;
+
+  /** More than this is converted on the worker. */
+  private static final int MANY_BYTES = 256 << 10;
+
+  private static final System.Logger LOG = System.getLogger(Fetcher.class.getName());
+
+  /**
+   * The limits of a fetch. The ints are unsigned.
+   *
+   * @param overheadBytes the size of the response without records
+   * @param firstEntryOfEach every partition may exceed its limit by one entry, not only the first
+   */
+  public record Limits(
+      int maxWaitMs, int minBytes, int maxBytes, long overheadBytes, boolean firstEntryOfEach) {}
+
+  /**
+   * The result for one partition. The receiver sends or releases the records.
+   *
+   * @param from the first corrupt offset for DAMAGED_RANGE, the epoch for LOG_TRUNCATED
+   * @param to the end of that range or epoch; without an error, the offset after what was read
+   */
+  public record PartitionData(
+      ErrorCode error,
+      long highWatermark,
+      long logStart,
+      int epoch,
+      long from,
+      long to,
+      Blob records) {}
+
+  /** One partition of a request, with the progress that the fetch has made in it. */
+  public static final class Position {
+    private final @Nullable Partition partition;
+    private final int lastEpoch;
+    private final long maxBytes;
+    private long offset;
+    private long seenHighWatermark;
+    private long availableBytes;
+
+    /** {@code lastEpoch} is 0 if unknown; {@code maxBytes} is unsigned. */
+    public Position(Result<Target> located, long offset, int lastEpoch, int maxBytes) {
+      this.partition = located instanceof Result.Done<Target>(var at) ? at.partition() : null;
+      this.offset = offset;
+      this.lastEpoch = lastEpoch;
+      this.maxBytes = Integer.toUnsignedLong(maxBytes);
+    }
+
+    private int maxBytes(int limit) {
+      return (int) Math.min(maxBytes, limit);
+    }
+  }
+
+  private final DataPlane data;
+  private final List<Position> positions;
+  private final FetchEncoder encoder;
+  private final boolean converts;
+  private final boolean firstEntryOfEach;
+  private final int rotation;
+  private final int budget;
+  private final long minBytes;
+
+  // State of the current read.
+  private boolean onWorker;
+  private boolean needsWorker;
+  private boolean complete;
+  private int left;
+  private long records;
+  private long bytes;
+
+  /** Reads, waits for {@code minBytes} if necessary, and replies in the order of the positions. */
+  public static void fetch(
+      Session session,
+      List<Position> positions,
+      Limits limits,
+      FetchEncoder encoder,
+      Consumer<Reply<List<PartitionData>>> done) {
+    long waitMs =
+        limits.minBytes == 0 || positions.isEmpty()
+            ? 0
+            : Math.min(
+                Integer.toUnsignedLong(limits.maxWaitMs), session.data().limits().maxFetchWaitMs());
+    Fetcher fetcher = new Fetcher(session, positions, limits, encoder);
+    new FetchRun<>(fetcher, session, TimeUnit.MILLISECONDS.toNanos(waitMs), done).start();
+  }
+
+  private Fetcher(Session session, List<Position> positions, Limits limits, FetchEncoder encoder) {
+    this.data = session.data();
+    this.positions = positions;
+    this.encoder = encoder;
+    this.converts = !encoder.equals(FetchEncoder.STORED);
+    this.firstEntryOfEach = limits.firstEntryOfEach;
+    this.rotation = session.nextRotation();
+    long asked = Math.min(Integer.toUnsignedLong(limits.maxBytes), data.limits().maxFetchBytes());
+    this.budget = (int) Math.clamp(data.limits().maxFrameBytes() - limits.overheadBytes, 0, asked);
+    long most = 0;
+    for (Position at : positions) {
+      most += at.maxBytes(budget);
+    }
+    // Never wait for more than the response can hold.
+    most = Math.max(1, Math.min(most, budget));
+    this.minBytes = Math.min(Integer.toUnsignedLong(limits.minBytes), most);
+  }
+
+  @Override
+  public List<Partition> watched() {
+    return positions.stream().map(at -> at.partition).filter(Objects::nonNull).toList();
+  }
+
+  @Override
+  public boolean mayBlock() {
+    onWorker = needsWorker || positions.size() > MANY_PARTITIONS;
+    long copied = 0;
+    for (int i = 0; i < positions.size() && !onWorker; i++) {
+      Position at = positions.get(i);
+      if (at.partition != null && at.offset < at.partition.highWatermark()) {
+        copied += converts ? at.maxBytes(budget) : 0;
+        onWorker = copied > MANY_BYTES || at.partition.readMayBlock(at.offset, at.maxBytes(budget));
+      }
+    }
+    return onWorker;
+  }
+
+  @Override
+  public boolean isForWorker() {
+    return needsWorker;
+  }
+
+  @Override
+  public boolean worthReading() {
+    long available = 0;
+    for (Position at : positions) {
+      if (at.partition != null && at.partition.highWatermark() != at.seenHighWatermark) {
+        at.seenHighWatermark = at.partition.highWatermark();
+        at.availableBytes = measure(at, at.partition);
+      }
+      available += at.availableBytes;
+    }
+    return available >= minBytes;
+  }
+
+  /** The bytes available, or {@code minBytes} if only a real read can tell. */
+  private long measure(Position at, Partition partition) {
+    if (at.offset >= at.seenHighWatermark) {
+      return 0;
+    }
+    int maxBytes = at.maxBytes(budget);
+    try {
+      if (minBytes > 1
+          && !partition.readMayBlock(at.offset, maxBytes)
+          && partition.readHere(at.offset, maxBytes, true).orElse(null)
+              instanceof ReadResult.Entries(Blob blob, long nextOffset)) {
+        blob.release();
+        return nextOffset >= at.seenHighWatermark ? blob.length() : minBytes;
+      }
+    } catch (IOException e) {
+      LOG.log(Level.DEBUG, "Cannot size a parked fetch; the next read reports the error", e);
+    }
+    return minBytes;
+  }
+
+  @Override
+  public Attempt<List<PartitionData>> read() {
+    left = onWorker || converts ? Math.min(budget, data.pool().room()) : budget;
+    needsWorker = false;
+    complete = false;
+    records = 0;
+    bytes = 0;
+    PartitionData[] results = new PartitionData[positions.size()];
+    try {
+      for (int i = 0; i < results.length; i++) {
+        int index = (int) ((rotation + (long) i) % results.length);
+        results[index] = readPartition(positions.get(index));
+        int length = results[index].records.length();
+        positions.get(index).availableBytes = length;
+        bytes += length;
+        left = Math.max(0, left - length);
+        complete |= results[index].error != ErrorCode.NONE;
+      }
+    } catch (RuntimeException | Error e) {
+      discard(Arrays.stream(results).filter(Objects::nonNull).toList());
+      throw e;
+    }
+    return new Attempt<>(Arrays.asList(results), complete || bytes >= minBytes, records, bytes);
+  }
+
+  private PartitionData readPartition(Position at) {
+    Partition partition = at.partition;
+    if (partition == null || data.topics().partition(partition.id()).isEmpty()) {
+      return new PartitionData(ErrorCode.UNKNOWN_TOPIC, 0, 0, 0, 0, 0, Bytes.EMPTY);
+    }
+    // Before the read, so that records arriving during it count as new.
+    at.seenHighWatermark = partition.highWatermark();
+    PartitionStore.Snapshot now = partition.snapshot();
+    if (now.readable() && Integer.compareUnsigned(at.lastEpoch, now.epoch()) > 0) {
+      return result(partition, ErrorCode.LOG_TRUNCATED, now.epoch(), now.end(), Bytes.EMPTY);
+    }
+    try {
+      return at.offset < 0
+          ? failed(partition, ErrorCode.OFFSET_OUT_OF_RANGE)
+          : readRecords(at, partition);
+    } catch (IOException | CorruptEntryException e) {
+      data.locator().warn(LOG, "Reading", partition.id(), e);
+      return failed(
+          partition,
+          e instanceof IOException ? ErrorCode.STORAGE_FAILED : ErrorCode.CORRUPT_MESSAGE);
+    }
+  }
+
+  private PartitionData readRecords(Position at, Partition partition) throws IOException {
+    int maxBytes = at.maxBytes(left);
+    boolean cold = onWorker && !converts && partition.readMayBlock(at.offset, maxBytes);
+    while (left > 0 || !firstEntryOfEach) {
+      switch (readLog(partition, at.offset, maxBytes)) {
+        case ReadResult.Entries(Blob stored, long next) -> {
+          Blob out = stored;
+          if (stored.length() > 0) {
+            // Cold data is copied here, or sendfile would block the event loop on the disk.
+            out =
+                cold
+                    ? data.pool().copy(stored, ByteBuffer::limit)
+                    : encoder.encode(stored, partition, at.offset);
+            if (out.length() == 0) {
+              out.release();
+              at.offset = next;
+              continue;
+            }
+          }
+          // What does not fit now will not fit later: no reason to wait.
+          complete |= next < at.seenHighWatermark;
+          records += next - at.offset;
+          return result(partition, ErrorCode.NONE, 0, next, out);
+        }
+        case ReadResult.Damaged(long from, long to) -> {
+          return result(partition, ErrorCode.DAMAGED_RANGE, from, to, Bytes.EMPTY);
+        }
+        case ReadResult.OutOfRange _ -> {
+          return failed(partition, ErrorCode.OFFSET_OUT_OF_RANGE);
+        }
+        case ReadResult.Offline _ -> {
+          return failed(partition, ErrorCode.STORAGE_FAILED);
+        }
+      }
+    }
+    return result(partition, ErrorCode.NONE, 0, at.offset, Bytes.EMPTY);
+  }
+
+  private ReadResult readLog(Partition partition, long offset, int maxBytes) throws IOException {
+    boolean firstWhole = firstEntryOfEach || bytes == 0;
+    if (onWorker) {
+      return partition.read(offset, maxBytes, firstWhole);
+    }
+    Optional<ReadResult> here = partition.readHere(offset, maxBytes, firstWhole);
+    needsWorker |= here.isEmpty();
+    return here.orElseGet(() -> new ReadResult.Entries(Bytes.EMPTY, offset));
+  }
+
+  private static PartitionData failed(Partition partition, ErrorCode error) {
+    return result(partition, error, 0, 0, Bytes.EMPTY);
+  }
+
+  private static PartitionData result(
+      Partition partition, ErrorCode error, long from, long to, Blob records) {
+    PartitionStore.Snapshot now = partition.snapshot();
+    // The high watermark is read last, so that it is below neither the start nor the records.
+    return new PartitionData(
+        error, partition.highWatermark(), now.start(), now.epoch(), from, to, records);
+  }
+
+  @Override
+  public void discard(List<PartitionData> response) {
+    response.forEach(partition -> partition.records.release());
+  }
+}

@@ -1,0 +1,103 @@
+package io.minikafka.net;
+
+import io.minikafka.broker.api.Reply;
+import io.minikafka.broker.data.Session;
+import io.minikafka.broker.wire.RequestDispatcher;
+import io.minikafka.codec.MalformedException;
+import io.minikafka.protocol.Api;
+import io.minikafka.protocol.Call;
+import io.minikafka.protocol.Calls;
+import io.minikafka.protocol.ErrorCode;
+import io.minikafka.protocol.Frames;
+import java.net.SocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** The request framing of docs/PROTOCOL.md. It accepts any connection, so list it last. */
+public final class NativeProtocol implements WireProtocol {
+  static final Framing FRAMING = new Framing(ByteOrder.LITTLE_ENDIAN, Frames.REQUEST_HEADER_BYTES);
+
+  private final RequestDispatcher dispatcher;
+  private final int maxFrameBytes;
+
+  public NativeProtocol(RequestDispatcher dispatcher, int maxFrameBytes) {
+    this.dispatcher = dispatcher;
+    this.maxFrameBytes = maxFrameBytes;
+  }
+
+  @Override
+  public Framing framing() {
+    return FRAMING;
+  }
+
+  @Override
+  public boolean recognizes(int firstFour, int fifth) {
+    return true;
+  }
+
+  @Override
+  public Consumer<Request> open(Session session, SocketAddress localAddress) {
+    return request -> handle(session, request);
+  }
+
+  private void handle(Session session, Request request) {
+    ByteBuffer frame = request.frame().order(ByteOrder.LITTLE_ENDIAN);
+    Optional<Api> api = Api.of(frame.get());
+    int version = Byte.toUnsignedInt(frame.get());
+    int id = frame.getInt();
+    request.begin(version, version == 0, version > 0 && api.orElse(null) == Api.OFFSET_FETCH);
+    Optional<Call<?, ?>> call = api.flatMap(known -> Calls.of(known, version));
+    if (call.isPresent()) {
+      start(session, request, id, call.get(), frame);
+    } else {
+      ErrorCode code = api.isEmpty() ? ErrorCode.UNKNOWN_API : ErrorCode.UNSUPPORTED_VERSION;
+      request.respond(
+          out -> NativeResponse.error(out, id, version == 0 ? code.forVersion0() : code));
+    }
+  }
+
+  private <Q, R> void start(
+      Session session, Request request, int id, Call<Q, R> call, ByteBuffer body) {
+    Consumer<Reply<R>> done =
+        reply -> request.respond(new NativeResponse<>(id, call, reply, maxFrameBytes));
+    if (!request.reserveHeap(heapBytes(call, body), call.api() == Api.FETCH)) {
+      String message =
+          "Not enough broker heap for a request of %d bytes. Retry, send a smaller request or give the broker more memory"
+              .formatted(body.remaining());
+      done.accept(Reply.failure(ErrorCode.LIMIT_REACHED, message));
+      return;
+    }
+    Q decoded;
+    try {
+      // Version 0 ignores trailing bytes.
+      decoded = call.version() == 0 ? call.request().read(body) : call.request().readAll(body);
+    } catch (MalformedException e) {
+      done.accept(Reply.failure(ErrorCode.INVALID_REQUEST, String.valueOf(e.getMessage())));
+      return;
+    }
+    if (call.version() == 0 && call.api() == Api.FETCH) {
+      request.startInTurn(() -> dispatcher.handle(session, call, decoded, done));
+    } else {
+      dispatcher.handle(session, call, decoded, done);
+    }
+  }
+
+  /** Heap to reserve before decoding; 0 if back-pressure on frames already limits the request. */
+  private static long heapBytes(Call<?, ?> call, ByteBuffer body) {
+    long bytes = body.remaining();
+    if (call.api() == Api.FETCH) {
+      return Request.OVERHEAD_BYTES + Request.HEAP_PER_BYTE * bytes;
+    }
+    if (call.api() == Api.PRODUCE) {
+      // Records stay in the frame; only the topic name of version 0 is copied.
+      boolean named = call.version() == 0 && bytes >= Integer.BYTES;
+      bytes = named ? Math.min(bytes, body.getInt(body.position())) : 0;
+    }
+    // Twice: the response has an element for each element of the request.
+    return Request.HEAP_PER_BYTE * bytes <= Request.OVERHEAD_BYTES
+        ? 0
+        : 2 * Request.HEAP_PER_BYTE * bytes;
+  }
+}

@@ -1,0 +1,22 @@
+package io.minikafka.net;
+
+import java.util.Optional;
+
+/** What to send for a request. Either encoded on the event loop or discarded, once. */
+public interface Response {
+  /** Appends a frame, or nothing if the client expects no response. */
+  void encode(ResponseEncoder out);
+
+  /** Releases the records it holds: the connection has closed. */
+  default void discard() {}
+
+  /** Why the connection closes once this is sent; empty if it stays open. */
+  default Optional<CloseReason> closes() {
+    return Optional.empty();
+  }
+
+  /** Estimated heap that it retains until it is encoded. */
+  default long heapBytes() {
+    return 0;
+  }
+}

@@ -1,0 +1,28 @@
+package io.minikafka.net;
+
+import io.minikafka.broker.data.Session;
+import java.net.SocketAddress;
+import java.nio.ByteOrder;
+import java.util.function.Consumer;
+
+/** A protocol of the data port. A connection is bound to one by its first five bytes. */
+public interface WireProtocol {
+  /** Frames start with a 32-bit length in this byte order; the length excludes itself. */
+  record Framing(ByteOrder order, int minFrameBytes) {}
+
+  Framing framing();
+
+  /**
+   * Whether a connection that starts with these bytes speaks this protocol.
+   *
+   * @param firstFour big-endian
+   * @param fifth -1 if it has not arrived: return whether any value would match
+   */
+  boolean recognizes(int firstFour, int fifth);
+
+  /**
+   * Returns the handler of one connection's requests. It is called on the event loop in arrival
+   * order, must neither block nor throw, and must respond to each request exactly once.
+   */
+  Consumer<Request> open(Session session, SocketAddress localAddress);
+}
