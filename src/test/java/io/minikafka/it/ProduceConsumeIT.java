@@ -1,5 +1,6 @@
 package io.minikafka.it;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -22,6 +23,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -187,5 +189,42 @@ class ProduceConsumeIT {
         }
       }
     }
+  }
+
+  @Test
+  void offlinePartitionFailsEveryMode() throws Exception {
+    ok("topic create offline");
+    produce("offline", 0, "unreadable");
+    ok("consume offline --group done");
+    rig.broker().terminate();
+    try (Stream<Path> files = Files.walk(dir.resolve("data"))) {
+      Path segment =
+          files
+              .filter(file -> file.toString().endsWith(".log") && contains(file, "unreadable"))
+              .findFirst()
+              .orElseThrow();
+      // A link to itself cannot be opened, even by root.
+      Files.delete(segment);
+      Files.createSymbolicLink(segment, segment);
+    }
+    rig.startAgain();
+
+    for (String line :
+        List.of(
+            "offsets offline",
+            "consume offline",
+            "consume offline --follow",
+            "consume offline --group done",
+            "consume offline --group new --follow")) {
+      Launcher.Result result = rig.run(line.split(" "));
+
+      assertEquals(1, result.exitCode(), line);
+      assertTrue(result.err().contains("offline-0 is offline: its storage failed"), result::err);
+    }
+  }
+
+  private static boolean contains(Path file, String value) {
+    return assertDoesNotThrow(() -> Files.readString(file, StandardCharsets.ISO_8859_1))
+        .contains(value);
   }
 }
