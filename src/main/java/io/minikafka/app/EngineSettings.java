@@ -74,7 +74,8 @@ final class EngineSettings {
             budget.bytes(Share.COMPACTION),
             "storage.compaction-memory-bytes",
             storage.compactionMemoryBytes()),
-        storage.compactionBytesPerSecond());
+        storage.compactionBytesPerSecond(),
+        storage.reservedDiskBytes());
   }
 
   static BrokerLimits limits(BrokerSettings settings) {

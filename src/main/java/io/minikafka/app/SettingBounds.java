@@ -129,6 +129,13 @@ final class SettingBounds {
               s -> s.storage().openSealedSegments()),
           row("storage.quarantine-bytes", "bytes", 0, 1L << 50, s -> s.storage().quarantineBytes()),
           row(
+                  "storage.reserved-disk-bytes",
+                  "bytes",
+                  0,
+                  Long.MAX_VALUE,
+                  s -> s.storage().reservedDiskBytes())
+              .orOff(-1),
+          row(
               "storage.compaction-memory-bytes",
               "bytes",
               KIB,

@@ -56,6 +56,14 @@ public interface StorageSettings {
   long quarantineBytes();
 
   /**
+   * Free disk space below which produce requests fail with DISK_FULL, so that offset commits, group
+   * joins, admin calls and restarts keep working. -1 reserves an eighth of the volume, up to 256
+   * MiB; 0 reserves nothing.
+   */
+  @WithDefault("-1")
+  long reservedDiskBytes();
+
+  /**
    * Memory, in bytes, for the keys that a compaction knows at a time, 32 for each; one log is
    * compacted at a time. More: a log with many keys is read and written fewer times. Less: more
    * heap for everything else.
@@ -78,8 +86,8 @@ public interface StorageSettings {
   long verifyBytesPerSecond();
 
   /**
-   * Memory for the indexes of sealed segments, in bytes. More: old data is found without reading
-   * its index again. Less: more heap for everything else.
+   * Memory for the indexes of active and sealed segments, in bytes. More: old data is found without
+   * reading its index again. Less: more heap for everything else.
    */
   @WithDefault("67108864")
   long indexCacheBytes();

@@ -112,7 +112,15 @@ public enum SettingKey {
       Long.MAX_VALUE,
       defaults -> String.valueOf(defaults.store().cleanup().minLagMs()),
       "Time a record is left alone at least before a newer one of its key may take its place. More:"
-          + " readers that are not behind by more see every record. Less: room is made sooner.");
+          + " readers that are not behind by more see every record. Less: room is made sooner."),
+  MAX_COMPACTION_LAG_MS(
+      "max.compaction.lag.ms",
+      Unit.MS,
+      1,
+      Long.MAX_VALUE,
+      defaults -> String.valueOf(defaults.store().cleanup().maxLagMs()),
+      "Age at which an uncompacted record triggers a segment roll and a compaction, regardless of"
+          + " min.cleanable.dirty.ratio. Must be at least min.compaction.lag.ms.");
 
   /** What the value of a setting is. */
   public enum Unit {

@@ -71,6 +71,15 @@ public final class TopicSettings {
                 () -> changed.put(key.get(), key.get().canonical(value)));
       }
     }
+    String minLag = changed.get(SettingKey.MIN_COMPACTION_LAG_MS);
+    String maxLag = changed.get(SettingKey.MAX_COMPACTION_LAG_MS);
+    if (minLag != null && maxLag != null && Long.parseLong(maxLag) < Long.parseLong(minLag)) {
+      errors.add(
+          new FieldError(
+              "settings.max.compaction.lag.ms",
+              "max.compaction.lag.ms is %s, must be at least min.compaction.lag.ms (%s)"
+                  .formatted(maxLag, minLag)));
+    }
     return errors.isEmpty()
         ? Result.done(new TopicSettings(changed))
         : Result.refused(Refusal.invalid(errors));
@@ -107,7 +116,9 @@ public final class TopicSettings {
                 CleanupPolicy.of(value(SettingKey.CLEANUP_POLICY, defaults)).orElseThrow(),
                 number(SettingKey.DELETE_RETENTION_MS, defaults),
                 Double.parseDouble(value(SettingKey.MIN_CLEANABLE_DIRTY_RATIO, defaults)),
-                number(SettingKey.MIN_COMPACTION_LAG_MS, defaults)));
+                number(SettingKey.MIN_COMPACTION_LAG_MS, defaults),
+                number(SettingKey.MAX_COMPACTION_LAG_MS, defaults)),
+            defaults.store().internal());
     return new PartitionSettings(
         store, Math.toIntExact(number(SettingKey.MAX_MESSAGE_BYTES, defaults)));
   }

@@ -227,7 +227,8 @@ public final class Topics {
             -1,
             FlushPolicy.COMMIT,
             store.flushIntervalMs(),
-            NEWEST_OF_EACH_KEY),
+            NEWEST_OF_EACH_KEY,
+            true),
         defaults.maxMessageBytes());
   }
 

@@ -42,7 +42,8 @@ class FullDiskIT {
     assumeTrue(
         run("mount", "-t", "tmpfs", "-o", "size=12m", "tmpfs", disk.toString()) == 0,
         "may not mount a tmpfs");
-    try (BrokerProcess broker = BrokerProcess.start(disk, CHECKPOINTS)) {
+    try (BrokerProcess broker =
+        BrokerProcess.start(disk, CHECKPOINTS, "-Dminikafka.storage.reserved-disk-bytes=0")) {
       try (Admin admin = Admin.open(client(broker))) {
         admin.createTopic("t", PRODUCERS, Map.of("segment.bytes", "200000"));
         admin.createTopic("victim", 1, Map.of());
@@ -68,6 +69,37 @@ class FullDiskIT {
     } finally {
       run("umount", "-l", disk.toString());
     }
+  }
+
+  @Test
+  void commitsJoinsAndRestartsWorkWhileProducesAreRefused() throws Exception {
+    Path disk = Files.createDirectory(dir.resolve("disk"));
+    assumeTrue(
+        run("mount", "-t", "tmpfs", "-o", "size=12m", "tmpfs", disk.toString()) == 0,
+        "may not mount a tmpfs");
+    try (BrokerProcess broker = BrokerProcess.start(disk)) {
+      try (Admin admin = Admin.open(client(broker))) {
+        admin.createTopic("t", PRODUCERS, Map.of());
+        produceUntilRefused(broker);
+        admin.createTopic("later", 1, Map.of());
+      }
+      joinAndCommit(broker);
+      broker.kill();
+      try (BrokerProcess restarted = BrokerProcess.start(disk)) {
+        joinAndCommit(restarted);
+        assertEquals(143, restarted.terminate());
+        assertTrue(restarted.output().contains("stopped cleanly"), restarted.output());
+      }
+    } finally {
+      run("umount", "-l", disk.toString());
+    }
+  }
+
+  private static void joinAndCommit(BrokerProcess broker) throws Exception {
+    Launcher.Result done =
+        Launcher.run(
+            "consume", "t", "--group", "g", "--max", "1", "--broker", "127.0.0.1:" + broker.port());
+    assertEquals(0, done.exitCode(), done::err);
   }
 
   private static void produceUntilRefused(BrokerProcess broker) throws Exception {

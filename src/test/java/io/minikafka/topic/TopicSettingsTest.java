@@ -109,7 +109,7 @@ class TopicSettingsTest {
         "'retention.hours' is no setting of a topic; there are segment.bytes, segment.ms,"
             + " index.interval.bytes, retention.bytes, retention.ms, flush.policy,"
             + " flush.interval.ms, max.message.bytes, cleanup.policy, delete.retention.ms,"
-            + " min.cleanable.dirty.ratio, min.compaction.lag.ms",
+            + " min.cleanable.dirty.ratio, min.compaction.lag.ms, max.compaction.lag.ms",
         error.message());
   }
 
@@ -202,8 +202,9 @@ class TopicSettingsTest {
                     SettingChange.set("cleanup.policy", "delete,compact"),
                     SettingChange.set("delete.retention.ms", "12"),
                     SettingChange.set("min.cleanable.dirty.ratio", "0.25"),
-                    SettingChange.set("min.compaction.lag.ms", "13"))));
-    Cleanup cleanup = new Cleanup(CleanupPolicy.COMPACT_DELETE, 12, 0.25, 13);
+                    SettingChange.set("min.compaction.lag.ms", "13"),
+                    SettingChange.set("max.compaction.lag.ms", "14"))));
+    Cleanup cleanup = new Cleanup(CleanupPolicy.COMPACT_DELETE, 12, 0.25, 13, 14);
     assertEquals(
         new PartitionSettings(
             new StoreSettings(2048, 7, 8, 9, 10, FlushPolicy.INTERVAL, 11, cleanup), 4096),
@@ -271,5 +272,14 @@ class TopicSettingsTest {
   })
   void acceptsUnitsAndAnyCase(String key, String value, String storedKey, String storedValue) {
     assertEquals(storedValue, own(SettingChange.set(key, value)).get(key(storedKey)));
+  }
+
+  @Test
+  void maxCompactionLagMustNotBeBelowTheMinimum() {
+    TopicSettings own =
+        done(TopicSettings.NONE.with(List.of(SettingChange.set("max.compaction.lag.ms", "5"))));
+    done(own.with(List.of(SettingChange.set("min.compaction.lag.ms", "5"))));
+    String refusal = own.with(List.of(SettingChange.set("min.compaction.lag.ms", "6"))).toString();
+    assertTrue(refusal.contains("must be at least min.compaction.lag.ms (6)"), refusal);
   }
 }
