@@ -9,6 +9,8 @@ import io.grpc.stub.AbstractStub;
 import io.minikafka.admin.v1.BrokerServiceGrpc;
 import io.minikafka.admin.v1.GroupServiceGrpc;
 import io.minikafka.admin.v1.LogServiceGrpc;
+import io.minikafka.admin.v1.TopicServiceDescribeRequest;
+import io.minikafka.admin.v1.TopicServiceDescribeResponse;
 import io.minikafka.admin.v1.TopicServiceGrpc;
 import io.minikafka.client.Admin;
 import io.minikafka.client.ClientSettings;
@@ -38,18 +40,20 @@ final class AdminOption {
 
   @Option(
       names = "--admin",
+      order = 92,
       paramLabel = "HOST:PORT",
       defaultValue = "${env:MINIKAFKA_ADMIN:-localhost:8080}",
       converter = BrokerOption.Address.class,
-      description = "The broker's control plane ($MINIKAFKA_ADMIN, else localhost:8080).")
+      description = "The broker's HTTP port. Default: $MINIKAFKA_ADMIN or localhost:8080.")
   ServerAddress address = new ServerAddress("localhost", 8080);
 
   @Option(
       names = "--timeout",
+      order = 93,
       paramLabel = "SECONDS",
       defaultValue = "30",
       converter = WholeNumber.Seconds.class,
-      description = "How long to wait for an answer (30).")
+      description = "Request timeout, in seconds or with a unit (2m). Default: 30.")
   int timeoutSeconds = 30;
 
   /**
@@ -59,6 +63,11 @@ final class AdminOption {
    */
   <T> T call(Function<TopicServiceGrpc.TopicServiceBlockingStub, T> request) throws IOException {
     return call(TopicServiceGrpc::newBlockingStub, request);
+  }
+
+  TopicServiceDescribeResponse describeTopic(String name) throws IOException {
+    return call(
+        stub -> stub.describe(TopicServiceDescribeRequest.newBuilder().setName(name).build()));
   }
 
   /** The same to the service of groups. */
@@ -173,7 +182,7 @@ final class AdminOption {
       }
       case DEADLINE_EXCEEDED ->
           new CallFailedException(
-              "no answer from %s within %d s; what was asked may still happen"
+              "no response from %s within %d s; the request may still take effect"
                   .formatted(address, timeoutSeconds),
               CallFailedException.TIMED_OUT,
               refusal);
@@ -202,7 +211,7 @@ final class AdminOption {
   }
 
   private String unreachable(StatusRuntimeException refusal) {
-    return "cannot connect to %s: %s (the control plane is the broker's HTTP port, 8080 by default; --admin names it)"
+    return "cannot connect to %s: %s (set --admin to the broker's HTTP port, 8080 by default)"
         .formatted(address, cause(refusal));
   }
 

@@ -7,6 +7,6 @@ import picocli.CommandLine.Command;
     name = "broker",
     mixinStandardHelpOptions = true,
     synopsisSubcommandLabel = "COMMAND",
-    description = "Shows how the broker is.",
+    description = "Inspect the broker.",
     subcommands = {BrokerInfoCommand.class})
 final class BrokerCommand {}

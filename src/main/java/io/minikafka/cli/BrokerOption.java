@@ -10,18 +10,20 @@ import picocli.CommandLine.TypeConversionException;
 final class BrokerOption {
   @Option(
       names = "--broker",
+      order = 92,
       paramLabel = "HOST:PORT",
       defaultValue = "${env:MINIKAFKA_BROKER:-localhost:9092}",
       converter = Address.class,
-      description = "The broker's data port ($MINIKAFKA_BROKER, else localhost:9092).")
+      description = "The broker's data port. Default: $MINIKAFKA_BROKER or localhost:9092.")
   ServerAddress address = new ServerAddress("localhost", 9092);
 
   @Option(
       names = "--timeout",
+      order = 93,
       paramLabel = "SECONDS",
       defaultValue = "10",
       converter = WholeNumber.Seconds.class,
-      description = "How long to try to reach the broker, and to wait for an answer (10).")
+      description = "Connect and request timeout, in seconds or with a unit (2m). Default: 10.")
   int timeoutSeconds = 10;
 
   ClientSettings settings() {

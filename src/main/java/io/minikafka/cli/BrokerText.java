@@ -1,8 +1,6 @@
 package io.minikafka.cli;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import com.google.protobuf.Duration;
-import com.google.protobuf.Timestamp;
 import io.minikafka.Counted;
 import io.minikafka.admin.v1.Broker;
 import io.minikafka.admin.v1.BrokerCounts;
@@ -11,10 +9,7 @@ import io.minikafka.admin.v1.BrokerServiceDescribeResponse;
 import io.minikafka.admin.v1.BrokerSetting;
 import io.minikafka.admin.v1.BrokerStart;
 import io.minikafka.admin.v1.GroupsState;
-import java.io.IOException;
 import java.io.PrintWriter;
-import java.time.Instant;
-import java.util.Locale;
 
 /** What {@code broker info} prints. */
 final class BrokerText {
@@ -44,42 +39,43 @@ final class BrokerText {
         .row("version", "%s on %s".formatted(broker.getVersion(), broker.getJavaVersion()))
         .row(
             "started",
-            "%s, up %s".formatted(instant(broker.getStartedAt()), seconds(broker.getUptime())))
+            "%s, up %s"
+                .formatted(Formats.instant(broker.getStartedAt()), seconds(broker.getUptime())))
         .row("start", start(told.getStart()))
         .row("flush policy", told.getFlushPolicy());
   }
 
   private static String start(BrokerStart start) {
-    return "%s, of it %s recovery: %s with %s, %s checked, %s cut, %s, %d offline"
+    return "%s, including %s recovery: %s with %s, %s checked, %s truncated, %s, %d offline"
         .formatted(
             seconds(start.getDuration()),
             seconds(start.getRecoveryDuration()),
             Counted.of(start.getTopicCount(), "topic"),
             Counted.of(start.getPartitionCount(), "partition"),
-            Sizes.inWords(start.getCheckedBytes()),
-            Sizes.inWords(start.getCutBytes()),
-            Counted.of(start.getDamagedRangeCount(), "damaged range"),
+            Formats.size(start.getCheckedBytes()),
+            Formats.size(start.getCutBytes()),
+            Counted.of(start.getDamagedRangeCount(), "corrupt range"),
             start.getOfflinePartitionCount());
   }
 
   private static void disk(Table facts, BrokerDisk disk) {
     facts
         .row("data directory", disk.getDataDirectory())
-        .row("log", Sizes.inWords(disk.getLogBytes()))
+        .row("log", Formats.size(disk.getLogBytes()))
         .row(
             "unflushed",
             "%s of %s allowed"
                 .formatted(
-                    Sizes.inWords(disk.getUnflushedBytes()),
-                    Sizes.inWords(disk.getUnflushedLimitBytes())))
-        .row("pinned", Sizes.inWords(disk.getPinnedBytes()))
+                    Formats.size(disk.getUnflushedBytes()),
+                    Formats.size(disk.getUnflushedLimitBytes())))
+        .row("pinned", Formats.size(disk.getPinnedBytes()))
         .row(
             "file system",
             disk.hasUsableBytes()
                 ? "%s of %s usable"
                     .formatted(
-                        Sizes.inWords(disk.getUsableBytes()),
-                        Sizes.inWords(disk.getFileSystemBytes()))
+                        Formats.size(disk.getUsableBytes()),
+                        Formats.size(disk.getFileSystemBytes()))
                 : "unknown");
   }
 
@@ -108,7 +104,7 @@ final class BrokerText {
     return groups.getDamagedRangeCount() == 0
         ? count
         : "%s, %s of the offsets log"
-            .formatted(count, Counted.of(groups.getDamagedRangeCount(), "damaged range"));
+            .formatted(count, Counted.of(groups.getDamagedRangeCount(), "corrupt range"));
   }
 
   private static String source(BrokerSetting setting) {
@@ -120,82 +116,73 @@ final class BrokerText {
     };
   }
 
-  private static String instant(Timestamp at) {
-    return Instant.ofEpochSecond(at.getSeconds(), at.getNanos()).toString();
+  private static JsonObject settings(BrokerServiceDescribeResponse told) {
+    JsonObject byKey = new JsonObject();
+    for (BrokerSetting one : told.getChangedSettingsList()) {
+      byKey.put(
+          one.getKey(),
+          new JsonObject()
+              .put("value", one.getValue())
+              .put("defaultValue", one.getDefaultValue())
+              .put("source", source(one)));
+    }
+    return byKey;
   }
 
   private static String seconds(Duration duration) {
-    return String.format(Locale.ROOT, "%.3f s", millis(duration) / 1e3);
+    return Formats.seconds(duration) + " s";
   }
 
-  private static long millis(Duration duration) {
-    return duration.getSeconds() * 1_000 + duration.getNanos() / 1_000_000;
-  }
-
-  static void json(JsonGenerator json, BrokerServiceDescribeResponse told) throws IOException {
+  static JsonObject json(BrokerServiceDescribeResponse told) {
     Broker broker = told.getBroker();
-    json.writeNumberField("nodeId", broker.getNodeId());
-    json.writeStringField("clusterId", broker.getClusterId());
-    json.writeStringField("version", broker.getVersion());
-    json.writeStringField("javaVersion", broker.getJavaVersion());
-    json.writeStringField("address", broker.getAddress());
-    json.writeStringField("startedAt", instant(broker.getStartedAt()));
-    json.writeNumberField("uptimeSeconds", GroupWords.seconds(broker.getUptime()));
-    json.writeStringField("flushPolicy", told.getFlushPolicy());
-    json.writeObjectFieldStart("start");
     BrokerStart start = told.getStart();
-    json.writeNumberField("durationSeconds", GroupWords.seconds(start.getDuration()));
-    json.writeNumberField(
-        "recoveryDurationSeconds", GroupWords.seconds(start.getRecoveryDuration()));
-    json.writeNumberField("topicCount", start.getTopicCount());
-    json.writeNumberField("partitionCount", start.getPartitionCount());
-    json.writeNumberField("checkedBytes", start.getCheckedBytes());
-    json.writeNumberField("cutBytes", start.getCutBytes());
-    json.writeNumberField("damagedRangeCount", start.getDamagedRangeCount());
-    json.writeNumberField("offlinePartitionCount", start.getOfflinePartitionCount());
-    json.writeEndObject();
-    json.writeObjectFieldStart("changedSettings");
-    for (BrokerSetting one : told.getChangedSettingsList()) {
-      json.writeObjectFieldStart(one.getKey());
-      json.writeStringField("value", one.getValue());
-      json.writeStringField("defaultValue", one.getDefaultValue());
-      json.writeStringField("source", source(one));
-      json.writeEndObject();
-    }
-    json.writeEndObject();
-    json.writeObjectFieldStart("disk");
     BrokerDisk disk = told.getDisk();
-    json.writeStringField("dataDirectory", disk.getDataDirectory());
-    json.writeNumberField("logBytes", disk.getLogBytes());
-    json.writeNumberField("unflushedBytes", disk.getUnflushedBytes());
-    json.writeNumberField("unflushedLimitBytes", disk.getUnflushedLimitBytes());
-    json.writeNumberField("pinnedBytes", disk.getPinnedBytes());
-    if (disk.hasFileSystemBytes()) {
-      json.writeNumberField("fileSystemBytes", disk.getFileSystemBytes());
-    }
-    if (disk.hasUsableBytes()) {
-      json.writeNumberField("usableBytes", disk.getUsableBytes());
-    }
-    json.writeEndObject();
-    counts(json, told);
+    return new JsonObject()
+        .put("nodeId", broker.getNodeId())
+        .put("clusterId", broker.getClusterId())
+        .put("version", broker.getVersion())
+        .put("javaVersion", broker.getJavaVersion())
+        .put("address", broker.getAddress())
+        .put("startedAt", broker.getStartedAt())
+        .put("uptimeSeconds", broker.getUptime())
+        .put("flushPolicy", told.getFlushPolicy())
+        .put(
+            "start",
+            new JsonObject()
+                .put("durationSeconds", start.getDuration())
+                .put("recoveryDurationSeconds", start.getRecoveryDuration())
+                .put("topicCount", start.getTopicCount())
+                .put("partitionCount", start.getPartitionCount())
+                .put("checkedBytes", start.getCheckedBytes())
+                .put("cutBytes", start.getCutBytes())
+                .put("damagedRangeCount", start.getDamagedRangeCount())
+                .put("offlinePartitionCount", start.getOfflinePartitionCount()))
+        .put("changedSettings", settings(told))
+        .put(
+            "disk",
+            new JsonObject()
+                .put("dataDirectory", disk.getDataDirectory())
+                .put("logBytes", disk.getLogBytes())
+                .put("unflushedBytes", disk.getUnflushedBytes())
+                .put("unflushedLimitBytes", disk.getUnflushedLimitBytes())
+                .put("pinnedBytes", disk.getPinnedBytes())
+                .putIf(disk.hasFileSystemBytes(), "fileSystemBytes", disk.getFileSystemBytes())
+                .putIf(disk.hasUsableBytes(), "usableBytes", disk.getUsableBytes()))
+        .putAll(counts(told));
   }
 
-  private static void counts(JsonGenerator json, BrokerServiceDescribeResponse told)
-      throws IOException {
+  private static JsonObject counts(BrokerServiceDescribeResponse told) {
     BrokerCounts counts = told.getCounts();
-    json.writeNumberField("topicCount", counts.getTopics());
-    json.writeNumberField("partitionCount", counts.getPartitions());
-    json.writeNumberField("offlinePartitionCount", counts.getOfflinePartitions());
-    json.writeNumberField("connectionCount", counts.getConnections());
-    json.writeNumberField("connectionLimit", counts.getConnectionLimit());
-    json.writeNumberField("httpConnectionCount", counts.getHttpConnections());
-    json.writeNumberField("httpConnectionLimit", counts.getHttpConnectionLimit());
-    if (counts.hasGroups()) {
-      json.writeNumberField("groupCount", counts.getGroups());
-    }
-    json.writeBooleanField("groupsServed", told.getGroups().getServed());
-    if (!told.getGroups().getServed()) {
-      json.writeStringField("groupsReason", told.getGroups().getReason());
-    }
+    return new JsonObject()
+        .put("topicCount", counts.getTopics())
+        .put("partitionCount", counts.getPartitions())
+        .put("offlinePartitionCount", counts.getOfflinePartitions())
+        .put("connectionCount", counts.getConnections())
+        .put("connectionLimit", counts.getConnectionLimit())
+        .put("httpConnectionCount", counts.getHttpConnections())
+        .put("httpConnectionLimit", counts.getHttpConnectionLimit())
+        .putIf(counts.hasGroups(), "groupCount", counts.getGroups())
+        .put("groupsServed", told.getGroups().getServed())
+        .putIf(!told.getGroups().getServed(), "groupsReason", told.getGroups().getReason());
   }
 }

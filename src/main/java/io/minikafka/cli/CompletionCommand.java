@@ -15,7 +15,7 @@ import picocli.CommandLine.Spec;
     name = "completion",
     mixinStandardHelpOptions = true,
     sortOptions = false,
-    description = "Prints a script that lets a shell complete minikafka's commands and options.",
+    description = "Print a shell completion script.",
     footer = {
       "",
       "Examples:",
@@ -34,7 +34,7 @@ final class CompletionCommand implements Callable<Integer> {
     }
   }
 
-  @Parameters(paramLabel = "bash|zsh", description = "For which shell.")
+  @Parameters(paramLabel = "bash|zsh", description = "Shell name.")
   Shell shell = Shell.BASH;
 
   @Spec CommandSpec spec;

@@ -1,10 +1,7 @@
 package io.minikafka.cli;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import com.google.protobuf.Timestamp;
 import io.minikafka.admin.v1.Connection;
-import java.io.IOException;
-import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 
@@ -34,8 +31,8 @@ final class ConnectionText {
           instant(one.getOpenedAt()),
           one.hasProtocolVersion() ? one.getProtocolVersion() : "-",
           one.getRequestCount(),
-          Sizes.inWords(one.getReceivedBytes()),
-          Sizes.inWords(one.getSentBytes()),
+          Formats.size(one.getReceivedBytes()),
+          Formats.size(one.getSentBytes()),
           one.getRequestsInFlight() + (one.getHeld() ? " (held)" : ""),
           one.getRequestsParked(),
           one.getGroup().isEmpty() ? "-" : one.getMemberId() + " of " + one.getGroup());
@@ -44,32 +41,27 @@ final class ConnectionText {
   }
 
   private static String instant(Timestamp at) {
-    return Instant.ofEpochSecond(at.getSeconds(), at.getNanos())
-        .truncatedTo(ChronoUnit.MILLIS)
-        .toString();
+    return Formats.instant(at).truncatedTo(ChronoUnit.MILLIS).toString();
   }
 
   static String name(Connection connection) {
     return connection.getClientName().isEmpty() ? "-" : connection.getClientName();
   }
 
-  static void json(JsonGenerator json, Connection connection) throws IOException {
-    json.writeNumberField("id", connection.getId());
-    json.writeStringField("clientName", connection.getClientName());
-    json.writeStringField("peer", connection.getPeer());
-    json.writeStringField("openedAt", instant(connection.getOpenedAt()));
-    if (connection.hasProtocolVersion()) {
-      json.writeNumberField("protocolVersion", connection.getProtocolVersion());
-    }
-    json.writeNumberField("requestCount", connection.getRequestCount());
-    json.writeNumberField("receivedBytes", connection.getReceivedBytes());
-    json.writeNumberField("sentBytes", connection.getSentBytes());
-    json.writeNumberField("requestsInFlight", connection.getRequestsInFlight());
-    json.writeNumberField("requestsParked", connection.getRequestsParked());
-    json.writeBooleanField("held", connection.getHeld());
-    if (!connection.getGroup().isEmpty()) {
-      json.writeStringField("group", connection.getGroup());
-      json.writeStringField("memberId", connection.getMemberId());
-    }
+  static JsonObject json(Connection connection) {
+    return new JsonObject()
+        .put("id", connection.getId())
+        .put("clientName", connection.getClientName())
+        .put("peer", connection.getPeer())
+        .put("openedAt", instant(connection.getOpenedAt()))
+        .putIf(connection.hasProtocolVersion(), "protocolVersion", connection.getProtocolVersion())
+        .put("requestCount", connection.getRequestCount())
+        .put("receivedBytes", connection.getReceivedBytes())
+        .put("sentBytes", connection.getSentBytes())
+        .put("requestsInFlight", connection.getRequestsInFlight())
+        .put("requestsParked", connection.getRequestsParked())
+        .put("held", connection.getHeld())
+        .putNonEmpty("group", connection.getGroup())
+        .putIf(!connection.getGroup().isEmpty(), "memberId", connection.getMemberId());
   }
 }

@@ -10,21 +10,22 @@ import picocli.CommandLine.ParameterException;
 
 /** Whether somebody wants what cannot be taken back; a person is asked, a script has to say so. */
 final class ConsentOption {
-  @Option(names = "--yes", description = "Do not ask.")
+  @Option(
+      names = "--yes",
+      description = "Skip the confirmation prompt. Required without a terminal.")
   boolean yes;
 
   /**
    * Asks, unless it was said. What it is about has been shown before.
    *
-   * @param act what {@code --yes} does, for example {@code "deletes"}
    * @throws ParameterException if it was not said and nobody can be asked
    * @throws IOException if what it is about could not be shown
    */
-  boolean isGiven(CommandSpec spec, String question, String act) throws IOException {
+  boolean isGiven(CommandSpec spec, String question) throws IOException {
     try {
       StandardOutput.check(spec.commandLine().getOut());
     } catch (IOException e) {
-      throw new IOException("nothing was changed: " + e.getMessage(), e);
+      throw new IOException("no changes made: " + e.getMessage(), e);
     }
     if (yes) {
       return true;
@@ -36,12 +37,11 @@ final class ConsentOption {
                 () ->
                     new ParameterException(
                         spec.commandLine(),
-                        "nothing was changed: nobody is there to be asked; --yes %s without asking"
-                            .formatted(act)));
+                        "no changes made: cannot prompt without a terminal; pass --yes to confirm"));
     String answer = console.readLine("%s [y/N] ", Printable.of(question));
     boolean given = "y".equalsIgnoreCase(answer) || "yes".equalsIgnoreCase(answer);
     if (!given) {
-      spec.commandLine().getErr().println("nothing was changed");
+      spec.commandLine().getErr().println("no changes made");
     }
     return given;
   }

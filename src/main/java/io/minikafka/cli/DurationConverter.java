@@ -16,9 +16,9 @@ final class DurationConverter implements ITypeConverter<Duration> {
         .orElseThrow(
             () ->
                 new TypeConversionException(
-                    "'%s' is no duration; a duration is seconds (10, 2.5), has units (500ms, 90s,"
+                    "'%s' is not a duration; use seconds (10, 2.5), units (500ms, 90s,"
                             .formatted(text)
-                        + " 1h30m, 7d), or is of ISO 8601 (PT1H)"));
+                        + " 1h30m, 7d) or ISO 8601 (PT1H)"));
   }
 
   static String inWords(Duration duration) {

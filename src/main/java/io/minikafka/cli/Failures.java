@@ -6,11 +6,9 @@ import io.minikafka.client.ConnectionException;
 import io.minikafka.client.MinikafkaException;
 import io.minikafka.client.ServerException;
 import io.minikafka.text.Printable;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.reflect.Field;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
@@ -82,7 +80,7 @@ public final class Failures {
               && !command.isVersionHelpRequested()
               && !command.getParseResult().hasMatchedOption("--dry-run");
       return failed(
-          changed ? new IOException(e.getMessage() + "; what was asked for is done", e) : e,
+          changed ? new IOException(e.getMessage() + "; the change was applied", e) : e,
           command,
           parsed);
     }
@@ -92,7 +90,7 @@ public final class Failures {
   private static int askedWrongly(ParameterException e, String[] args) {
     String words =
         isWithoutCommand(e)
-            ? "no command; there are " + commandsOf(e.getCommandLine())
+            ? "missing command; valid commands: " + commandsOf(e.getCommandLine())
             : e instanceof UnmatchedArgumentException unmatched
                 ? unmatched(unmatched)
                 : inOurWords(String.valueOf(e.getMessage()));
@@ -101,12 +99,7 @@ public final class Failures {
             .map(variable -> words.replaceFirst("^--[\\w-]+", "\\$" + variable))
             .orElse(words);
     boolean json = wantsJson(List.of(args));
-    tell(
-        e.getCommandLine(),
-        json ? message : message + " (--help tells what it takes)",
-        json,
-        "WRONG_USAGE",
-        "");
+    tell(e.getCommandLine(), json ? message : message + " (see --help)", json, "WRONG_USAGE", "");
     return ExitCode.USAGE;
   }
 
@@ -125,7 +118,7 @@ public final class Failures {
     int letters = word.replaceFirst("^-+", "").length();
     return "%s: '%s'%s"
         .formatted(
-            option.isPresent() ? "Unknown option" : "Unexpected",
+            option.isPresent() ? "Unknown option" : "Unexpected argument",
             word,
             Spelling.nearest(word, known, (letters + 2) / 3)
                 .map("; did you mean %s?"::formatted)
@@ -169,7 +162,7 @@ public final class Failures {
       String why = CLASS_NAME.matcher(wrong.group("why")).replaceFirst("");
       Matcher choice = WRONG_CHOICE.matcher(why);
       if (choice.matches()) {
-        why = choice.group(2) + " is none of " + choice.group(1).toLowerCase(Locale.ROOT);
+        why = choice.group(2) + " is not one of " + choice.group(1).toLowerCase(Locale.ROOT);
       }
       return name + ": " + why;
     }
@@ -203,12 +196,12 @@ public final class Failures {
     String message = e.getMessage();
     return switch (e) {
       case NoSuchFileException missing -> "no such file: " + missing.getFile();
-      case AccessDeniedException denied -> "not allowed to access " + denied.getFile();
+      case AccessDeniedException denied -> "permission denied: " + denied.getFile();
       case FileSystemException other when other.getReason() == null ->
           "cannot access %s".formatted(other.getFile());
       case ConnectionException lost ->
           lost.getMessage()
-              + " (is the broker running? its data port is 9092 by default; --broker names another)";
+              + " (is the broker running? set --broker to its data port, 9092 by default)";
       case ServerException refusal ->
           // The sentence alone, as over gRPC; the name of it is the reason of an object.
           String.valueOf(message).replaceFirst("^" + refusal.error() + ": ", "");
@@ -220,7 +213,7 @@ public final class Failures {
       case IllegalArgumentException told when message != null -> message;
       case IllegalStateException told when message != null -> message;
       default ->
-          "an error of the program%s; %s=1 shows where"
+          "internal error%s; set %s=1 for a stack trace"
               .formatted(message == null ? "" : " (" + message + ")", TRACE);
     };
   }
@@ -248,27 +241,12 @@ public final class Failures {
         .getErr()
         .println(
             json
-                ? object(name, message, reason, code)
+                ? new JsonObject()
+                    .put("command", name)
+                    .put("error", message)
+                    .put("reason", reason)
+                    .putNonEmpty("code", code)
                 : command.getColorScheme().errorText(name + ": " + Printable.of(message)));
-  }
-
-  private static String object(String command, String message, String reason, String code) {
-    ByteArrayOutputStream line = new ByteArrayOutputStream();
-    try {
-      Json.line(
-          line,
-          json -> {
-            json.writeStringField("command", command);
-            json.writeStringField("error", message);
-            json.writeStringField("reason", reason);
-            if (!code.isEmpty()) {
-              json.writeStringField("code", code);
-            }
-          });
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-    return line.toString(StandardCharsets.UTF_8).strip();
   }
 
   /** Looked for in the words themselves, which may be wrong in other places. */

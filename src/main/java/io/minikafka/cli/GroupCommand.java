@@ -7,8 +7,7 @@ import picocli.CommandLine.Command;
     name = "group",
     mixinStandardHelpOptions = true,
     synopsisSubcommandLabel = "COMMAND",
-    description =
-        "Shows consumer groups and how far they have read; moves and deletes their offsets.",
+    description = "Inspect consumer groups, and reset or delete their offsets.",
     subcommands = {
       GroupListCommand.class,
       GroupDescribeCommand.class,

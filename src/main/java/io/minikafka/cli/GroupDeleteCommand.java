@@ -8,12 +8,10 @@ import picocli.CommandLine.Command;
 
 @Command(
     name = "delete",
-    mixinStandardHelpOptions = true,
-    sortOptions = false,
-    description = "Deletes a group without members, with all that it has committed.",
+    description = "Delete an empty group and its committed offsets.",
     footer = {
       "",
-      "Shows first what goes; on a terminal it asks then, elsewhere it wants --yes.",
+      "Shows what will be deleted and asks for confirmation.",
       "",
       "Examples:",
       "  minikafka group delete invoices",
@@ -33,7 +31,7 @@ final class GroupDeleteCommand extends GroupDeletion {
 
   @Override
   String question() {
-    return "Delete group %s and what it has committed?".formatted(group);
+    return "Delete group %s and its committed offsets?".formatted(group);
   }
 
   @Override

@@ -12,13 +12,11 @@ import picocli.CommandLine.Option;
 
 @Command(
     name = "delete-offsets",
-    mixinStandardHelpOptions = true,
-    sortOptions = false,
-    description = "Deletes what a group without members has committed for some partitions.",
+    description = "Delete committed offsets of an empty group.",
     footer = {
       "",
-      "Its next member begins there where its reset policy says. Shows first what goes; on a terminal"
-          + " it asks then, elsewhere it wants --yes.",
+      "Consumers then start these partitions according to their reset policy. Shows"
+          + " what will be deleted and asks for confirmation.",
       "",
       "Examples:",
       "  minikafka group delete-offsets invoices --topic orders",
@@ -30,7 +28,7 @@ final class GroupDeleteOffsetsCommand extends GroupDeletion {
       required = true,
       paramLabel = "TOPIC[:N,N…]",
       converter = PartitionsConverter.class,
-      description = "These partitions, or all of a topic; may be repeated.")
+      description = "A topic, or some of its partitions. Repeatable.")
   List<TopicPartitions> topics = new ArrayList<>();
 
   @Override

@@ -1,30 +1,17 @@
 package io.minikafka.cli;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.minikafka.admin.v1.CommittedPartition;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** What the commands that delete of a group have in common: show, ask, delete, tell. */
-abstract class GroupDeletion implements Change {
-  @Parameters(paramLabel = "GROUP", description = "Which group.")
+abstract class GroupDeletion extends ChangeCommand {
+  @Parameters(paramLabel = "GROUP", description = "Group name.")
   String group = "";
 
-  @Option(names = "--dry-run", description = "Only show what would go; delete nothing.")
-  boolean dryRun;
-
   @Mixin ConsentOption consent;
-  @Mixin OutputOption output;
-  @Mixin AdminOption admin;
-  @Spec CommandSpec spec;
 
   GroupDeletion() {}
 
@@ -50,7 +37,7 @@ abstract class GroupDeletion implements Change {
       tell(offsets);
       return 0;
     }
-    if (!consent.isGiven(spec, question(), "deletes")) {
+    if (!consent.isGiven(spec, question())) {
       return 1;
     }
     tellForSure(deleteIdle(false));
@@ -65,33 +52,27 @@ abstract class GroupDeletion implements Change {
     }
   }
 
-  private void tell(List<CommittedPartition> deleted) throws IOException {
-    output.print(
-        spec,
-        json -> write(json, deleted),
-        (dryRun ? "would delete " : "deleted ") + inWords(deleted));
+  private void tell(List<CommittedPartition> deleted) {
+    printResult(json(deleted), (dryRun ? "would delete " : "deleted ") + inWords(deleted));
   }
 
   /** What is gone is known to nobody else. */
-  private void tellForSure(List<CommittedPartition> deleted) throws IOException {
+  private void tellForSure(List<CommittedPartition> deleted) {
     tell(deleted);
     if (!output.isJson()) {
       return;
     }
     try {
-      StandardOutput.check(spec.commandLine().getOut());
+      StandardOutput.check(out());
     } catch (IOException e) {
-      ByteArrayOutputStream line = new ByteArrayOutputStream();
-      Json.line(line, json -> write(json, deleted));
-      PrintWriter err = spec.commandLine().getErr();
-      err.print(line.toString(StandardCharsets.UTF_8));
-      err.flush();
+      err().println(json(deleted));
     }
   }
 
-  private void write(JsonGenerator json, List<CommittedPartition> deleted) throws IOException {
-    json.writeStringField("group", group);
-    json.writeBooleanField("dryRun", dryRun);
-    ResetOutput.committed(json, deleted);
+  private JsonObject json(List<CommittedPartition> deleted) {
+    return new JsonObject()
+        .put("group", group)
+        .put("dryRun", dryRun)
+        .putAll(ResetOutput.committed(deleted));
   }
 }

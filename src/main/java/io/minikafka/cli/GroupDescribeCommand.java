@@ -14,42 +14,33 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import java.util.function.Function;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 @Command(
     name = "describe",
-    mixinStandardHelpOptions = true,
-    sortOptions = false,
-    description = "Shows groups: their members, how far they have read, their last rebalances.",
+    description = "Show the members, offsets, lag and recent rebalances of groups.",
     footer = {
       "",
-      "LAG is how many records are left to read, LAG-SECONDS how old the oldest of them is. DELETED"
-          + " are records that went unread; DELETES-IN is when retention may take the oldest"
-          + " unread one, by time or by bytes that are appended. - stands for what is not known.",
+      "LAG counts unread records and LAG-SECONDS is the age of the oldest one. DELETED"
+          + " counts records deleted before they were read. DELETES-IN is the time, or the"
+          + " appended bytes, until retention may delete the oldest unread record. A dash"
+          + " means unknown.",
       "",
       "Examples:",
       "  minikafka group describe billing",
       "  minikafka group describe billing search --topic orders",
       "  minikafka group describe --all-groups --state rebalancing --output json"
     })
-final class GroupDescribeCommand implements Callable<Integer> {
+final class GroupDescribeCommand extends AdminCommand {
   @Mixin GroupsParameters groups;
-
-  @Mixin OutputOption output;
-  @Mixin AdminOption admin;
-  @Spec CommandSpec spec;
 
   @Override
   public Integer call() throws IOException {
     Set<String> named = groups.names(spec);
     if (named.isEmpty() && !groups.all) {
-      throw new ParameterException(spec.commandLine(), "give a GROUP, or --all-groups");
+      throw usageError("specify a GROUP or --all-groups");
     }
     List<String> missing = new ArrayList<>();
     int shown = 0;
@@ -88,12 +79,12 @@ final class GroupDescribeCommand implements Callable<Integer> {
         .build();
   }
 
-  private void show(GroupServiceDescribeResponse answer, boolean first) throws IOException {
+  private void show(GroupServiceDescribeResponse answer, boolean first) {
     if (output.isJson()) {
-      Json.line(System.out, json -> GroupJson.described(json, answer));
+      GroupJson.described(answer).print();
       return;
     }
-    PrintWriter out = spec.commandLine().getOut();
+    PrintWriter out = out();
     if (!first) {
       out.println();
     }
@@ -106,7 +97,7 @@ final class GroupDescribeCommand implements Callable<Integer> {
         "%s is %s, generation %d, assignor %s"
             .formatted(
                 group.getName(),
-                GroupWords.state(group.getState()),
+                Formats.state(group.getState()),
                 group.getGeneration(),
                 group.getAssignor()));
     if (answer.getMembersCount() > 0) {
@@ -141,9 +132,9 @@ final class GroupDescribeCommand implements Callable<Integer> {
           orDash(member.getInstanceId()),
           orDash(member.getClientId()),
           orDash(member.getHost()),
-          GroupWords.state(member.getState()),
-          GroupWords.inWords(member.getSessionAge()),
-          GroupWords.inWords(member.getSessionTimeout()),
+          Formats.state(member.getState()),
+          Formats.duration(member.getSessionAge()),
+          Formats.duration(member.getSessionTimeout()),
           member.getOwnedCount(),
           member.getPendingCount());
     }
@@ -173,11 +164,11 @@ final class GroupDescribeCommand implements Callable<Integer> {
           lag,
           lag.getTopic(),
           lag.getPartition(),
-          GroupWords.orDash(lag.hasCommittedOffset(), lag.getCommittedOffset()),
-          GroupWords.orDash(lag.getOfflineReason().isEmpty(), lag.getLogStartOffset()),
-          GroupWords.orDash(lag.getOfflineReason().isEmpty(), lag.getHighWatermark()),
-          GroupWords.orDash(lag.hasLagRecords(), lag.getLagRecords()),
-          GroupWords.orDash(lag.hasLagTime(), GroupWords.seconds(lag.getLagTime())),
+          Formats.orDash(lag.hasCommittedOffset(), lag.getCommittedOffset()),
+          Formats.orDash(lag.getOfflineReason().isEmpty(), lag.getLogStartOffset()),
+          Formats.orDash(lag.getOfflineReason().isEmpty(), lag.getHighWatermark()),
+          Formats.orDash(lag.hasLagRecords(), lag.getLagRecords()),
+          Formats.orDash(lag.hasLagTime(), Formats.seconds(lag.getLagTime())),
           lag.getDeletedUnreadRecords(),
           deletion(lag),
           orDash(lag.getOwner()),
@@ -188,8 +179,8 @@ final class GroupDescribeCommand implements Callable<Integer> {
   }
 
   private static String deletion(PartitionLag lag) {
-    String time = lag.hasTimeUntilDeletion() ? GroupWords.inWords(lag.getTimeUntilDeletion()) : "";
-    String bytes = lag.hasBytesUntilDeletion() ? Sizes.inWords(lag.getBytesUntilDeletion()) : "";
+    String time = lag.hasTimeUntilDeletion() ? Formats.duration(lag.getTimeUntilDeletion()) : "";
+    String bytes = lag.hasBytesUntilDeletion() ? Formats.size(lag.getBytesUntilDeletion()) : "";
     String both = time.isEmpty() || bytes.isEmpty() ? time + bytes : time + " or " + bytes;
     return orDash(both);
   }
@@ -199,7 +190,7 @@ final class GroupDescribeCommand implements Callable<Integer> {
     for (Rebalance rebalance : rebalances) {
       table.row(
           rebalance.getGeneration(),
-          GroupWords.instant(rebalance.getStartedAt()),
+          Formats.instant(rebalance.getStartedAt()),
           took(rebalance),
           rebalance.getMemberCount(),
           rebalance.getMovedPartitionCount(),
@@ -210,9 +201,9 @@ final class GroupDescribeCommand implements Callable<Integer> {
 
   private static String took(Rebalance rebalance) {
     if (rebalance.hasDuration()) {
-      return GroupWords.inWords(rebalance.getDuration());
+      return Formats.duration(rebalance.getDuration());
     }
-    return rebalance.getSuperseded() ? "superseded" : "under way";
+    return rebalance.getSuperseded() ? "superseded" : "in progress";
   }
 
   private static String orDash(String text) {

@@ -1,15 +1,11 @@
 package io.minikafka.cli;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.minikafka.admin.v1.Group;
 import io.minikafka.admin.v1.GroupLag;
 import io.minikafka.admin.v1.GroupServiceDescribeResponse;
 import io.minikafka.admin.v1.Member;
-import io.minikafka.admin.v1.OwnedPartition;
 import io.minikafka.admin.v1.PartitionLag;
-import io.minikafka.admin.v1.PartitionRef;
 import io.minikafka.admin.v1.Rebalance;
-import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 
@@ -17,131 +13,87 @@ import java.util.List;
 final class GroupJson {
   private GroupJson() {}
 
-  static void group(JsonGenerator json, Group group) throws IOException {
-    json.writeStringField("group", group.getName());
-    json.writeStringField("state", GroupWords.state(group.getState()));
-    json.writeNumberField("generation", group.getGeneration());
-    json.writeStringField("assignor", group.getAssignor());
-    json.writeNumberField("memberCount", group.getMemberCount());
-    json.writeNumberField("committedPartitionCount", group.getCommittedPartitionCount());
-    json.writeNumberField("totalLagRecords", group.getTotalLagRecords());
-    if (group.hasMaxLagTime()) {
-      json.writeNumberField("maxLagSeconds", GroupWords.seconds(group.getMaxLagTime()));
-    }
-    json.writeNumberField("unknownLagPartitionCount", group.getUnknownLagPartitionCount());
+  static JsonObject group(Group group) {
+    return new JsonObject()
+        .put("group", group.getName())
+        .put("state", Formats.state(group.getState()))
+        .put("generation", group.getGeneration())
+        .put("assignor", group.getAssignor())
+        .put("memberCount", group.getMemberCount())
+        .put("committedPartitionCount", group.getCommittedPartitionCount())
+        .put("totalLagRecords", group.getTotalLagRecords())
+        .putIf(group.hasMaxLagTime(), "maxLagSeconds", group.getMaxLagTime())
+        .put("unknownLagPartitionCount", group.getUnknownLagPartitionCount());
   }
 
-  static void described(JsonGenerator json, GroupServiceDescribeResponse answer)
-      throws IOException {
-    group(json, answer.getGroup());
-    json.writeArrayFieldStart("members");
-    for (Member member : answer.getMembersList()) {
-      member(json, member);
-    }
-    json.writeEndArray();
-    partitions(json, answer.getPartitionsList());
-    json.writeArrayFieldStart("rebalances");
-    for (Rebalance rebalance : answer.getRebalancesList()) {
-      rebalance(json, rebalance);
-    }
-    json.writeEndArray();
+  static JsonObject described(GroupServiceDescribeResponse answer) {
+    return group(answer.getGroup())
+        .put("members", answer.getMembersList(), GroupJson::member)
+        .put("partitions", answer.getPartitionsList(), GroupJson::partition)
+        .put("rebalances", answer.getRebalancesList(), GroupJson::rebalance);
   }
 
   /** One look. */
-  static void lag(JsonGenerator json, Instant at, List<GroupLag> groups) throws IOException {
-    json.writeStringField("at", at.toString());
-    json.writeArrayFieldStart("groups");
-    for (GroupLag group : groups) {
-      json.writeStartObject();
-      group(json, group.getGroup());
-      partitions(json, group.getPartitionsList());
-      json.writeEndObject();
-    }
-    json.writeEndArray();
+  static JsonObject lag(Instant at, List<GroupLag> groups) {
+    return new JsonObject()
+        .put("at", at.toString())
+        .put(
+            "groups",
+            groups,
+            group ->
+                group(group.getGroup())
+                    .put("partitions", group.getPartitionsList(), GroupJson::partition));
   }
 
-  private static void partitions(JsonGenerator json, List<PartitionLag> partitions)
-      throws IOException {
-    json.writeArrayFieldStart("partitions");
-    for (PartitionLag lag : partitions) {
-      json.writeStartObject();
-      json.writeStringField("topic", lag.getTopic());
-      json.writeNumberField("partition", lag.getPartition());
-      Json.text(json, "owner", lag.getOwner());
-      if (lag.hasCommittedOffset()) {
-        json.writeNumberField("committedOffset", lag.getCommittedOffset());
-        json.writeStringField("committedAt", GroupWords.instant(lag.getCommittedAt()).toString());
-        Json.text(json, "metadata", lag.getMetadata());
-      }
-      json.writeNumberField("logStartOffset", lag.getLogStartOffset());
-      json.writeNumberField("highWatermark", lag.getHighWatermark());
-      if (lag.hasLagRecords()) {
-        json.writeNumberField("lagRecords", lag.getLagRecords());
-      }
-      if (lag.hasLagTime()) {
-        json.writeNumberField("lagSeconds", GroupWords.seconds(lag.getLagTime()));
-      }
-      json.writeNumberField("deletedUnreadRecords", lag.getDeletedUnreadRecords());
-      if (lag.hasTimeUntilDeletion()) {
-        json.writeNumberField(
-            "secondsUntilDeletion", GroupWords.seconds(lag.getTimeUntilDeletion()));
-      }
-      if (lag.hasBytesUntilDeletion()) {
-        json.writeNumberField("bytesUntilDeletion", lag.getBytesUntilDeletion());
-      }
-      Json.text(json, "offlineReason", lag.getOfflineReason());
-      json.writeEndObject();
-    }
-    json.writeEndArray();
+  private static JsonObject partition(PartitionLag lag) {
+    return JsonObject.of(lag.getTopic(), lag.getPartition())
+        .putNonEmpty("owner", lag.getOwner())
+        .putIf(lag.hasCommittedOffset(), "committedOffset", lag.getCommittedOffset())
+        .putIf(lag.hasCommittedOffset(), "committedAt", lag.getCommittedAt())
+        .putNonEmpty("metadata", lag.getMetadata())
+        .put("logStartOffset", lag.getLogStartOffset())
+        .put("highWatermark", lag.getHighWatermark())
+        .putIf(lag.hasLagRecords(), "lagRecords", lag.getLagRecords())
+        .putIf(lag.hasLagTime(), "lagSeconds", lag.getLagTime())
+        .put("deletedUnreadRecords", lag.getDeletedUnreadRecords())
+        .putIf(lag.hasTimeUntilDeletion(), "secondsUntilDeletion", lag.getTimeUntilDeletion())
+        .putIf(lag.hasBytesUntilDeletion(), "bytesUntilDeletion", lag.getBytesUntilDeletion())
+        .putNonEmpty("offlineReason", lag.getOfflineReason());
   }
 
-  private static void member(JsonGenerator json, Member member) throws IOException {
-    json.writeStartObject();
-    json.writeStringField("memberId", member.getId());
-    Json.text(json, "instanceId", member.getInstanceId());
-    Json.text(json, "clientName", member.getClientId());
-    Json.text(json, "host", member.getHost());
-    json.writeStringField("state", GroupWords.state(member.getState()));
-    json.writeNumberField("protocolVersion", member.getProtocolVersion());
-    json.writeNumberField("sessionTimeoutSeconds", GroupWords.seconds(member.getSessionTimeout()));
-    json.writeNumberField(
-        "rebalanceTimeoutSeconds", GroupWords.seconds(member.getRebalanceTimeout()));
-    json.writeNumberField("sessionAgeSeconds", GroupWords.seconds(member.getSessionAge()));
-    Json.strings(json, "topics", member.getTopicsList());
-    json.writeArrayFieldStart("owned");
-    for (OwnedPartition owned : member.getOwnedList()) {
-      json.writeStartObject();
-      json.writeStringField("topic", owned.getTopic());
-      json.writeNumberField("partition", owned.getPartition());
-      json.writeNumberField("grant", owned.getGrant());
-      if (owned.hasLetGoWithin()) {
-        json.writeNumberField("letGoWithinSeconds", GroupWords.seconds(owned.getLetGoWithin()));
-      }
-      json.writeEndObject();
-    }
-    json.writeEndArray();
-    json.writeArrayFieldStart("pending");
-    for (PartitionRef pending : member.getPendingList()) {
-      json.writeStartObject();
-      json.writeStringField("topic", pending.getTopic());
-      json.writeNumberField("partition", pending.getPartition());
-      json.writeEndObject();
-    }
-    json.writeEndArray();
-    json.writeEndObject();
+  private static JsonObject member(Member member) {
+    return new JsonObject()
+        .put("memberId", member.getId())
+        .putNonEmpty("instanceId", member.getInstanceId())
+        .putNonEmpty("clientName", member.getClientId())
+        .putNonEmpty("host", member.getHost())
+        .put("state", Formats.state(member.getState()))
+        .put("protocolVersion", member.getProtocolVersion())
+        .put("sessionTimeoutSeconds", member.getSessionTimeout())
+        .put("rebalanceTimeoutSeconds", member.getRebalanceTimeout())
+        .put("sessionAgeSeconds", member.getSessionAge())
+        .put("topics", member.getTopicsList())
+        .put(
+            "owned",
+            member.getOwnedList(),
+            owned ->
+                JsonObject.of(owned.getTopic(), owned.getPartition())
+                    .put("grant", owned.getGrant())
+                    .putIf(owned.hasLetGoWithin(), "letGoWithinSeconds", owned.getLetGoWithin()))
+        .put(
+            "pending",
+            member.getPendingList(),
+            pending -> JsonObject.of(pending.getTopic(), pending.getPartition()));
   }
 
-  private static void rebalance(JsonGenerator json, Rebalance rebalance) throws IOException {
-    json.writeStartObject();
-    json.writeNumberField("generation", rebalance.getGeneration());
-    json.writeStringField("startedAt", GroupWords.instant(rebalance.getStartedAt()).toString());
-    Json.strings(json, "reasons", rebalance.getReasonsList());
-    json.writeNumberField("memberCount", rebalance.getMemberCount());
-    json.writeNumberField("movedPartitionCount", rebalance.getMovedPartitionCount());
-    if (rebalance.hasDuration()) {
-      json.writeNumberField("durationSeconds", GroupWords.seconds(rebalance.getDuration()));
-    }
-    json.writeBooleanField("superseded", rebalance.getSuperseded());
-    json.writeEndObject();
+  private static JsonObject rebalance(Rebalance rebalance) {
+    return new JsonObject()
+        .put("generation", rebalance.getGeneration())
+        .put("startedAt", rebalance.getStartedAt())
+        .put("reasons", rebalance.getReasonsList())
+        .put("memberCount", rebalance.getMemberCount())
+        .put("movedPartitionCount", rebalance.getMovedPartitionCount())
+        .putIf(rebalance.hasDuration(), "durationSeconds", rebalance.getDuration())
+        .put("superseded", rebalance.getSuperseded());
   }
 }

@@ -5,36 +5,29 @@ import io.minikafka.admin.v1.GroupLag;
 import io.minikafka.admin.v1.GroupServiceListRequest;
 import io.minikafka.admin.v1.GroupServiceListResponse;
 import io.minikafka.admin.v1.GroupServiceWatchLagRequest;
-import io.minikafka.admin.v1.TopicServiceDescribeRequest;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SequencedMap;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 @Command(
     name = "list",
-    mixinStandardHelpOptions = true,
-    sortOptions = false,
-    description = "Lists the consumer groups by name, with their lag.",
+    description = "List consumer groups and their lag.",
     footer = {
       "",
-      "LAG is of the partitions whose lag is known; UNKNOWN counts the others: nothing is committed",
-      "for them, or they are offline.",
+      "LAG sums the partitions with a known lag. UNKNOWN counts those that have no",
+      "committed offset or are offline.",
       "",
       "Examples:",
       "  minikafka group list",
       "  minikafka group list --topic orders",
       "  minikafka group list --state rebalancing --output json"
     })
-final class GroupListCommand implements Callable<Integer> {
+final class GroupListCommand extends AdminCommand {
   @Option(
       names = "--state",
       paramLabel = "empty|stable|rebalancing",
@@ -45,29 +38,24 @@ final class GroupListCommand implements Callable<Integer> {
       names = "--topic",
       paramLabel = "TOPIC",
       description =
-          "Only groups that have committed to this topic, or have subscribed to it; what is shown of"
-              + " them is of all their topics.")
+          "Only groups with offsets for, or a subscription to, this topic. The totals still"
+              + " cover all their topics.")
   @Nullable String topic;
-
-  @Mixin OutputOption output;
-  @Mixin AdminOption admin;
-  @Spec CommandSpec spec;
 
   @Override
   public Integer call() throws IOException {
     List<Group> all = topic == null ? all(admin) : concernedWith(topic);
     List<Group> groups =
         all.stream().filter(group -> state == null || state.is(group.getState())).toList();
-    if (output.isJson()) {
-      for (Group group : groups) {
-        Json.line(System.out, json -> GroupJson.group(json, group));
-      }
-      return 0;
-    }
-    if (groups.isEmpty()) {
-      spec.commandLine().getErr().println(topic == null ? noneIn(all) : noneOf(topic));
-      return 0;
-    }
+    printList(
+        groups,
+        GroupJson::group,
+        GroupListCommand::table,
+        topic == null ? noneIn(all) : noneOf(topic));
+    return 0;
+  }
+
+  private static Table table(List<Group> groups) {
     Table table =
         new Table(
             "GROUP",
@@ -82,17 +70,16 @@ final class GroupListCommand implements Callable<Integer> {
     for (Group group : groups) {
       table.row(
           group.getName(),
-          GroupWords.state(group.getState()),
+          Formats.state(group.getState()),
           group.getGeneration(),
           group.getAssignor(),
           group.getMemberCount(),
           group.getCommittedPartitionCount(),
           group.getTotalLagRecords(),
-          group.hasMaxLagTime() ? GroupWords.seconds(group.getMaxLagTime()) : "-",
+          group.hasMaxLagTime() ? Formats.seconds(group.getMaxLagTime()) : "-",
           group.getUnknownLagPartitionCount());
     }
-    table.print(spec.commandLine().getOut());
-    return 0;
+    return table;
   }
 
   private String noneIn(List<Group> all) {
@@ -101,9 +88,8 @@ final class GroupListCommand implements Callable<Integer> {
 
   private String noneOf(String topic) {
     return state == null
-        ? "no group has committed to %s, or has subscribed to it".formatted(topic)
-        : "no group that has committed to %s, or has subscribed to it, is %s"
-            .formatted(topic, state);
+        ? "no group consumes %s".formatted(topic)
+        : "no group that consumes %s is %s".formatted(topic, state);
   }
 
   /** One look at the lag of all groups knows their partitions; a list does not. */
@@ -122,8 +108,7 @@ final class GroupListCommand implements Callable<Integer> {
         });
     if (found.isEmpty()) {
       // Or there is no such topic: that is for the broker to say.
-      admin.call(
-          stub -> stub.describe(TopicServiceDescribeRequest.newBuilder().setName(topic).build()));
+      admin.describeTopic(topic);
     }
     return List.copyOf(found.values());
   }

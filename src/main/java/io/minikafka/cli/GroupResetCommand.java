@@ -2,34 +2,27 @@ package io.minikafka.cli;
 
 import io.minikafka.Counted;
 import io.minikafka.admin.v1.GroupServiceApplyOffsetResetRequest;
-import io.minikafka.admin.v1.GroupServiceApplyOffsetResetResponse;
 import io.minikafka.admin.v1.GroupServicePlanOffsetResetRequest;
 import io.minikafka.admin.v1.GroupServicePlanOffsetResetResponse;
 import io.minikafka.admin.v1.TopicPartitions;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 @Command(
     name = "reset",
-    mixinStandardHelpOptions = true,
-    sortOptions = false,
-    description = "Sets what a group has committed: shows first what that does, then does it.",
+    description = "Preview and reset a group's committed offsets.",
     footer = {
       "",
-      "Without --topic it is all that the group has committed or subscribed to, and what the other"
-          + " group of --to-group has committed. The group need not exist. The plan is shown first;"
-          + " on a terminal it asks then, elsewhere it wants --yes. With --output json the plan for"
-          + " people goes to standard error.",
+      "Without --topic, resets every partition that the group has committed or"
+          + " subscribed to, plus those committed by --to-group. Creates the group if needed."
+          + " Shows the plan and asks for confirmation; with --output json, that preview goes"
+          + " to standard error.",
       "",
       "Examples:",
       "  minikafka group reset invoices --to-earliest --topic orders --dry-run",
@@ -41,11 +34,11 @@ import picocli.CommandLine.Spec;
       "  minikafka group reset invoices --to-group trial --force",
       "  minikafka group undo invoices"
     })
-final class GroupResetCommand implements Change {
+final class GroupResetCommand extends ChangeCommand {
   /** A message names no more members. */
   private static final int NAMED_MEMBERS = 5;
 
-  @Parameters(paramLabel = "GROUP", description = "Which group.")
+  @Parameters(paramLabel = "GROUP", description = "Group name.")
   String group = "";
 
   @ArgGroup(multiplicity = "1", order = 1)
@@ -55,21 +48,15 @@ final class GroupResetCommand implements Change {
       names = "--topic",
       paramLabel = "TOPIC[:N,N…]",
       converter = PartitionsConverter.class,
-      description = "Only these partitions, or all of a topic; may be repeated.")
+      description = "Limit to a topic or some of its partitions. Repeatable.")
   List<TopicPartitions> topics = new ArrayList<>();
 
   @Option(
       names = "--force",
-      description = "Also while the group has members; they read on from the new offsets.")
+      description = "Reset even if the group has members; they continue from the new offsets.")
   boolean force;
 
-  @Option(names = "--dry-run", description = "Only show what it would do; change nothing.")
-  boolean dryRun;
-
   @Mixin ConsentOption consent;
-  @Mixin OutputOption output;
-  @Mixin AdminOption admin;
-  @Spec CommandSpec spec;
 
   @Override
   public Integer call() throws IOException {
@@ -81,45 +68,33 @@ final class GroupResetCommand implements Change {
         admin.groups(stub -> stub.planOffsetReset(request.build())).toBuilder()
             .addAllWarnings(warnings)
             .build();
-    PrintWriter out = spec.commandLine().getOut();
+
     output
         .forPeople(spec, !dryRun && !consent.yes)
         .ifPresent(to -> ResetOutput.table(to, plan.getPartitionsList(), plan.getWarningsList()));
     if (dryRun) {
-      if (output.isJson()) {
-        json(plan, Optional.empty());
-      } else {
-        if (isInUse(plan)) {
-          out.println(inUse(plan.getMembersList()));
-        }
-        out.println("nothing was changed");
+      if (isInUse(plan) && !output.isJson()) {
+        out().println(inUse(plan.getMembersList()));
       }
+      printResult(json(plan, 0), "no changes made");
       return 0;
     }
     if (isInUse(plan)) {
       throw CallFailedException.groupInUse(inUse(plan.getMembersList()));
     }
-    if (!consent.isGiven(spec, "Reset group %s?".formatted(group), "resets")) {
+    if (!consent.isGiven(spec, "Reset group %s?".formatted(group))) {
       return 1;
     }
-    GroupServiceApplyOffsetResetResponse done =
-        admin.groups(
-            stub ->
-                stub.applyOffsetReset(
-                    GroupServiceApplyOffsetResetRequest.newBuilder()
-                        .setToken(plan.getToken())
-                        .setForce(force)
-                        .build()));
-    if (output.isJson()) {
-      json(plan, Optional.of(done));
-    } else {
-      int changed = done.getChangedPartitionCount();
-      out.println(
-          changed == 0
-              ? "nothing was changed" + ResetOutput.whyNothing(group, plan.getPartitionsList())
-              : "reset %s of group %s; minikafka group undo %s puts back what was"
-                  .formatted(Counted.of(changed, "partition"), group, group));
-    }
+    var apply =
+        GroupServiceApplyOffsetResetRequest.newBuilder().setToken(plan.getToken()).setForce(force);
+    int changed =
+        admin.groups(stub -> stub.applyOffsetReset(apply.build())).getChangedPartitionCount();
+    printResult(
+        json(plan, changed),
+        changed == 0
+            ? "no changes made" + ResetOutput.whyNothing(group, plan.getPartitionsList())
+            : "reset %s of group %s; to revert, run: minikafka group undo %s"
+                .formatted(Counted.of(changed, "partition"), group, group));
     return 0;
   }
 
@@ -128,7 +103,7 @@ final class GroupResetCommand implements Change {
   }
 
   private String inUse(List<String> members) {
-    return "group %s has %s: %s%s; --force resets it nonetheless"
+    return "group %s has %s: %s%s; use --force to reset it anyway"
         .formatted(
             group,
             Counted.of(members.size(), "member"),
@@ -138,20 +113,13 @@ final class GroupResetCommand implements Change {
                 : "");
   }
 
-  private void json(
-      GroupServicePlanOffsetResetResponse plan, Optional<GroupServiceApplyOffsetResetResponse> done)
-      throws IOException {
-    Json.line(
-        System.out,
-        json -> {
-          json.writeStringField("group", group);
-          json.writeBooleanField("dryRun", dryRun);
-          json.writeStringField("state", GroupWords.state(plan.getState()));
-          Json.strings(json, "memberIds", plan.getMembersList());
-          if (done.isPresent()) {
-            json.writeNumberField("changedPartitionCount", done.get().getChangedPartitionCount());
-          }
-          ResetOutput.json(json, plan.getPartitionsList(), plan.getWarningsList());
-        });
+  private JsonObject json(GroupServicePlanOffsetResetResponse plan, int changed) {
+    return new JsonObject()
+        .put("group", group)
+        .put("dryRun", dryRun)
+        .put("state", Formats.state(plan.getState()))
+        .put("memberIds", plan.getMembersList())
+        .putIf(!dryRun, "changedPartitionCount", changed)
+        .putAll(ResetOutput.json(plan.getPartitionsList(), plan.getWarningsList()));
   }
 }

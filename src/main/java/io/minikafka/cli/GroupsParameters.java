@@ -18,20 +18,20 @@ import picocli.CommandLine.Parameters;
 
 /** Which groups a command shows, and what of them. */
 final class GroupsParameters {
-  @Parameters(paramLabel = "GROUP", arity = "0..*", description = "Which groups.")
+  @Parameters(paramLabel = "GROUP", arity = "0..*", description = "Group names.")
   List<String> positional = new ArrayList<>();
 
-  @Option(names = "--group", paramLabel = "G", hidden = true, description = "As GROUP.")
+  @Option(names = "--group", paramLabel = "G", hidden = true, description = "Same as GROUP.")
   List<String> named = new ArrayList<>();
 
-  @Option(names = "--all-groups", description = "All of them.")
+  @Option(names = "--all-groups", description = "Show all groups.")
   boolean all;
 
   @Option(
       names = "--topic",
       paramLabel = "TOPIC[:N,N…]",
       converter = PartitionsConverter.class,
-      description = "Only these partitions, or all of a topic; may be repeated.")
+      description = "Limit to a topic or some of its partitions. Repeatable.")
   List<TopicPartitions> topics = new ArrayList<>();
 
   @Option(
@@ -49,16 +49,15 @@ final class GroupsParameters {
     Set<String> names = new LinkedHashSet<>(positional);
     names.addAll(named);
     if (all && !names.isEmpty()) {
-      throw new ParameterException(spec.commandLine(), "GROUP and --all-groups exclude each other");
+      throw new ParameterException(
+          spec.commandLine(), "GROUP and --all-groups are mutually exclusive");
     }
     return names;
   }
 
   /** Which options choose among the groups, as the end of a sentence. */
   String asked() {
-    return topics.isEmpty()
-        ? "--state asks for"
-        : state == null ? "--topic asks for" : "--topic and --state ask for";
+    return topics.isEmpty() ? "--state" : state == null ? "--topic" : "--topic and --state";
   }
 
   boolean wants(GroupState of) {

@@ -63,33 +63,6 @@ final class Json {
     }
   }
 
-  /**
-   * Offsets that follow each other, as text says them: both ends are in. Nothing if there are none.
-   *
-   * @param to the offset behind the last
-   */
-  static void range(JsonGenerator json, long from, long to) throws IOException {
-    if (to > from) {
-      json.writeNumberField("firstOffset", from);
-      json.writeNumberField("lastOffset", to - 1);
-    }
-  }
-
-  static void strings(JsonGenerator json, String name, List<String> values) throws IOException {
-    json.writeArrayFieldStart(name);
-    for (String value : values) {
-      json.writeString(value);
-    }
-    json.writeEndArray();
-  }
-
-  /** Left out where there is nothing to say. */
-  static void text(JsonGenerator json, String name, String text) throws IOException {
-    if (!text.isEmpty()) {
-      json.writeStringField(name, text);
-    }
-  }
-
   static void headers(JsonGenerator json, List<Header> headers) throws IOException {
     json.writeArrayFieldStart("headers");
     for (Header header : headers) {

@@ -1,5 +1,7 @@
 package io.minikafka.cli;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.minikafka.text.Units;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -28,10 +30,21 @@ final class KeyValues {
       }
       String key = key(option.substring(0, equals));
       if (values.put(key, Units.normalize(key, option.substring(equals + 1))) != null) {
-        throw new ParameterException(spec.commandLine(), "--config %s comes twice".formatted(key));
+        throw new ParameterException(
+            spec.commandLine(), "--config %s is given twice".formatted(key));
       }
     }
     return values;
+  }
+
+  /** Parses one {@code --header NAME=VALUE}. */
+  static Map.Entry<String, byte[]> header(String option, CommandSpec spec) {
+    int equals = option.indexOf('=');
+    if (equals < 0) {
+      throw new ParameterException(
+          spec.commandLine(), "--header is '%s', must be NAME=VALUE".formatted(option));
+    }
+    return Map.entry(option.substring(0, equals), option.substring(equals + 1).getBytes(UTF_8));
   }
 
   /** Returns the name of a config as the broker spells it. */

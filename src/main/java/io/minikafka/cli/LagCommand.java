@@ -4,7 +4,6 @@ import io.minikafka.admin.v1.GroupLag;
 import io.minikafka.admin.v1.GroupServiceWatchLagRequest;
 import io.minikafka.admin.v1.GroupServiceWatchLagResponse;
 import io.minikafka.admin.v1.PartitionLag;
-import java.io.Console;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Duration;
@@ -14,26 +13,19 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 @Command(
     name = "lag",
-    mixinStandardHelpOptions = true,
-    sortOptions = false,
-    description = "Shows how far consumer groups are behind, once or again and again.",
+    description = "Show or watch consumer group lag.",
     footer = {
       "",
-      "LAG is how many records are left to read, LAG-SECONDS how old the oldest of them is. DELETED"
-          + " are records that went unread. - stands for what is not known: nothing is committed,"
-          + " or the partition is offline. Without GROUP it shows all. With --output json each look"
-          + " is an object on a line of its own.",
+      "LAG counts unread records and LAG-SECONDS is the age of the oldest one. DELETED"
+          + " counts records deleted before they were read. A dash means no committed offset"
+          + " or an offline partition. Without GROUP, all groups are shown.",
       "",
       "Examples:",
       "  minikafka lag",
@@ -41,7 +33,7 @@ import picocli.CommandLine.Spec;
       "  minikafka lag --topic orders --state stable",
       "  minikafka lag --watch --output json"
     })
-final class LagCommand implements Callable<Integer> {
+final class LagCommand extends AdminCommand {
   /** To the upper left corner, and away with what stands there. */
   private static final String CLEAR = "\u001b[H\u001b[2J";
 
@@ -53,21 +45,15 @@ final class LagCommand implements Callable<Integer> {
 
   @Option(
       names = "--watch",
-      description =
-          "Go on until interrupted: on a terminal in place, else one after the other, and one object"
-              + " a line with --output json.")
+      description = "Refresh until interrupted. With --output json, prints one object per refresh.")
   boolean watch;
 
   @Option(
       names = "--interval",
       paramLabel = "DURATION",
       converter = DurationConverter.class,
-      description = "With --watch: how often, 100ms to 1h (1s).")
+      description = "Refresh interval for --watch, 100ms to 1h. Default: 1s.")
   @Nullable Duration interval;
-
-  @Mixin OutputOption output;
-  @Mixin AdminOption admin;
-  @Spec CommandSpec spec;
 
   /** Empty: all. */
   private Set<String> named = Set.of();
@@ -85,12 +71,9 @@ final class LagCommand implements Callable<Integer> {
         GroupServiceWatchLagRequest.newBuilder().addAllGroups(named);
     if (interval != null) {
       check(interval);
-      request.setInterval(
-          com.google.protobuf.Duration.newBuilder()
-              .setSeconds(interval.getSeconds())
-              .setNanos(interval.getNano()));
+      request.setInterval(Formats.toProto(interval));
     }
-    boolean inPlace = watch && isTerminal();
+    boolean inPlace = watch && StandardOutput.isTerminal();
     admin.groupParts(!watch, stub -> stub.watchLag(request.build()), part -> take(part, inPlace));
     if (!watch && !missing.isEmpty()) {
       throw CallFailedException.unknownGroups(missing);
@@ -100,19 +83,18 @@ final class LagCommand implements Callable<Integer> {
 
   private void check(Duration asked) {
     if (!watch) {
-      throw new ParameterException(spec.commandLine(), "--interval needs --watch");
+      throw usageError("--interval needs --watch");
     }
     if (asked.compareTo(SHORTEST) < 0 || asked.compareTo(LONGEST) > 0) {
-      throw new ParameterException(
-          spec.commandLine(),
-          "--interval is %s, must be 100 ms … 1 h".formatted(DurationConverter.inWords(asked)));
+      throw usageError(
+          "--interval is %s, must be 100 ms to 1 h".formatted(DurationConverter.inWords(asked)));
     }
   }
 
   /**
    * @return whether more is wanted
    */
-  private boolean take(GroupServiceWatchLagResponse part, boolean inPlace) throws IOException {
+  private boolean take(GroupServiceWatchLagResponse part, boolean inPlace) {
     part.getGroupsList().forEach(this::take);
     if (part.getMore()) {
       return true;
@@ -120,11 +102,11 @@ final class LagCommand implements Callable<Integer> {
     missing.clear();
     missing.addAll(named);
     look.forEach(group -> missing.remove(group.getGroup().getName()));
-    Instant at = GroupWords.instant(part.getAt());
+    Instant at = Formats.instant(part.getAt());
     List<GroupLag> wanted = wanted();
     if (output.isJson()) {
-      Json.line(System.out, json -> GroupJson.lag(json, at, wanted));
-      System.out.flush();
+      GroupJson.lag(at, wanted).print();
+
     } else {
       print(at, wanted, inPlace);
     }
@@ -162,7 +144,7 @@ final class LagCommand implements Callable<Integer> {
   }
 
   private void print(Instant at, List<GroupLag> wanted, boolean inPlace) {
-    PrintWriter out = spec.commandLine().getOut();
+    PrintWriter out = out();
     if (inPlace) {
       out.print(CLEAR);
     }
@@ -176,10 +158,9 @@ final class LagCommand implements Callable<Integer> {
       missing.forEach(name -> out.println("there is no group '%s' yet".formatted(name)));
     }
     if (look.isEmpty() && named.isEmpty()) {
-      (watch ? out : spec.commandLine().getErr()).println("there are no groups yet");
+      (watch ? out : err()).println("there are no groups yet");
     } else if (wanted.isEmpty() && missing.isEmpty()) {
-      (watch ? out : spec.commandLine().getErr())
-          .println("no group has what %s".formatted(groups.asked()));
+      (watch ? out : err()).println("no group matches %s".formatted(groups.asked()));
     }
     if (watch && !inPlace) {
       out.println();
@@ -206,19 +187,14 @@ final class LagCommand implements Callable<Integer> {
             group.getGroup().getName(),
             lag.getTopic(),
             lag.getPartition(),
-            GroupWords.orDash(lag.hasCommittedOffset(), lag.getCommittedOffset()),
-            GroupWords.orDash(lag.getOfflineReason().isEmpty(), lag.getHighWatermark()),
-            GroupWords.orDash(lag.hasLagRecords(), lag.getLagRecords()),
-            GroupWords.orDash(lag.hasLagTime(), GroupWords.seconds(lag.getLagTime())),
+            Formats.orDash(lag.hasCommittedOffset(), lag.getCommittedOffset()),
+            Formats.orDash(lag.getOfflineReason().isEmpty(), lag.getHighWatermark()),
+            Formats.orDash(lag.hasLagRecords(), lag.getLagRecords()),
+            Formats.orDash(lag.hasLagTime(), Formats.seconds(lag.getLagTime())),
             lag.getDeletedUnreadRecords(),
             lag.getOwner().isEmpty() ? "-" : lag.getOwner());
       }
     }
     return table;
-  }
-
-  private static boolean isTerminal() {
-    Console console = System.console();
-    return console != null && console.isTerminal();
   }
 }

@@ -34,7 +34,7 @@ final class LagTable {
       unknown++;
     }
     if (lag.hasLagTime()) {
-      seconds = seconds.max(GroupWords.seconds(lag.getLagTime()));
+      seconds = seconds.max(Formats.seconds(lag.getLagTime()));
     }
   }
 
@@ -48,7 +48,7 @@ final class LagTable {
                   Counted.of(partitions, "partition"),
                   Counted.grouped(records, "record"),
                   seconds,
-                  unknown == 0 ? "" : "; not known of " + Counted.of(unknown, "partition")));
+                  unknown == 0 ? "" : "; unknown for " + Counted.of(unknown, "partition")));
     }
     offline.forEach(out::println);
   }

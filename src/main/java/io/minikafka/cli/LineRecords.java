@@ -96,7 +96,7 @@ final class LineRecords {
     long bytes = BatchBuilder.entryBytes(key, value, all) - Entry.HEADER_BYTES;
     if (bytes > Entry.MAX_PAYLOAD_BYTES) {
       throw new IOException(
-          "line %d makes a record of %d bytes, with its key, its headers and what the format adds; the most is %d (16 MiB)"
+          "line %d: the record is %d bytes including key, headers and overhead; the limit is %d (16 MiB)"
               .formatted(number, bytes, Entry.MAX_PAYLOAD_BYTES));
     }
     ProducerRecord record;

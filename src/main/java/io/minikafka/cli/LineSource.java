@@ -82,7 +82,7 @@ final class LineSource {
 
   private IOException tooLong() {
     return new IOException(
-        "line %d is longer than %d bytes, the most that fits in a record of %d (16 MiB)"
+        "line %d is longer than %d bytes; a record with its overhead is limited to %d (16 MiB)"
             .formatted(lines + 1, maxLineBytes, Entry.MAX_PAYLOAD_BYTES));
   }
 

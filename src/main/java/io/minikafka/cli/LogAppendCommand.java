@@ -11,18 +11,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 @Command(
     name = "append",
-    mixinStandardHelpOptions = true,
-    sortOptions = false,
-    description = "Appends one record, for trying things out; produce is for more.",
+    description = "Append one record for testing. Use produce for more.",
     footer = {
       "",
       "Examples:",
@@ -30,8 +24,8 @@ import picocli.CommandLine.Spec;
       "  minikafka log append access --key user-1 --null-value --header why=test",
       "  minikafka log append access 3 --value hello --durability flushed"
     })
-final class LogAppendCommand implements Change {
-  @Parameters(index = "0", paramLabel = "TOPIC", description = "Which topic.")
+final class LogAppendCommand extends ChangeCommand {
+  @Parameters(index = "0", paramLabel = "TOPIC", description = "Topic name.")
   String topic = "";
 
   @Parameters(
@@ -39,10 +33,10 @@ final class LogAppendCommand implements Change {
       arity = "0..1",
       paramLabel = "PARTITION",
       converter = WholeNumber.Partition.class,
-      description = "Which partition of it; without it the key decides.")
+      description = "Partition number. Default: chosen by key.")
   @Nullable Integer partition;
 
-  @Option(names = "--key", paramLabel = "TEXT", description = "The key (null).")
+  @Option(names = "--key", paramLabel = "TEXT", description = "Record key. Default: null.")
   @Nullable String key;
 
   @ArgGroup(multiplicity = "1")
@@ -50,35 +44,27 @@ final class LogAppendCommand implements Change {
 
   /** What the record holds. */
   static final class Value {
-    @Option(names = "--value", paramLabel = "TEXT", required = true, description = "The value.")
+    @Option(names = "--value", paramLabel = "TEXT", required = true, description = "Record value.")
     String text = "";
 
     @Option(
         names = "--null-value",
         required = true,
-        description = "No value: deletes the key on a compacted topic.")
+        description = "Append a tombstone, which deletes the key in a compacted topic.")
     boolean isNull;
   }
 
-  @Option(
-      names = "--header",
-      paramLabel = "KEY=VALUE",
-      description = "A header; may be given more than once.")
+  @Option(names = "--header", paramLabel = "NAME=VALUE", description = "Add a header. Repeatable.")
   List<String> headers = List.of();
 
   @Option(
       names = "--durability",
       paramLabel = "topic|written|flushed",
       defaultValue = "topic",
-      description = "How safe it is to be (as the topic's flush.policy says).")
+      description =
+          "When to acknowledge: topic (per the topic's flush.policy), written (in the page"
+              + " cache) or flushed (after fsync). Default: topic.")
   WantedDurability durability = WantedDurability.TOPIC;
-
-  @Option(names = "--dry-run", description = "Only check; append nothing.")
-  boolean dryRun;
-
-  @Mixin OutputOption output;
-  @Mixin AdminOption admin;
-  @Spec CommandSpec spec;
 
   @Override
   public Integer call() throws IOException {
@@ -106,40 +92,31 @@ final class LogAppendCommand implements Change {
     if (!value.isNull) {
       appended.setValue(ByteString.copyFromUtf8(value.text));
     }
-    for (String header : headers) {
-      int at = header.indexOf('=');
-      if (at < 0) {
-        throw new ParameterException(
-            spec.commandLine(), "--header is '%s', must be KEY=VALUE".formatted(header));
-      }
+    for (String text : headers) {
+      var header = KeyValues.header(text, spec);
       appended.addHeaders(
           RecordHeader.newBuilder()
-              .setKey(header.substring(0, at))
-              .setValue(ByteString.copyFromUtf8(header.substring(at + 1))));
+              .setKey(header.getKey())
+              .setValue(ByteString.copyFrom(header.getValue())));
     }
     return appended.build();
   }
 
-  private void print(AppendedRecord appended) throws IOException {
-    output.print(
-        spec,
-        json -> {
-          json.writeStringField("topic", topic);
-          json.writeNumberField("partition", appended.getPartition());
-          json.writeBooleanField("dryRun", dryRun);
-          if (appended.hasOffset()) {
-            json.writeNumberField("offset", appended.getOffset());
-            json.writeStringField("appendTime", LogText.time(appended.getAppendTime()));
-            json.writeStringField("durability", LogText.durability(appended.getDurability()));
-          }
-        },
+  private void print(AppendedRecord appended) {
+    printResult(
+        JsonObject.of(topic, appended.getPartition())
+            .put("dryRun", dryRun)
+            .putIf(appended.hasOffset(), "offset", appended.getOffset())
+            .putIf(appended.hasOffset(), "appendTime", appended.getAppendTime())
+            .putIf(
+                appended.hasOffset(), "durability", Formats.durability(appended.getDurability())),
         appended.hasOffset()
             ? "%s-%d offset %d, %s"
                 .formatted(
                     topic,
                     appended.getPartition(),
                     appended.getOffset(),
-                    LogText.durability(appended.getDurability()))
+                    Formats.durability(appended.getDurability()))
             : "would append to %s-%d".formatted(topic, appended.getPartition()));
   }
 }

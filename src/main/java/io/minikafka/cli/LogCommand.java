@@ -7,7 +7,7 @@ import picocli.CommandLine.Command;
     name = "log",
     mixinStandardHelpOptions = true,
     synopsisSubcommandLabel = "COMMAND",
-    description = "Looks into the logs of partitions, repairs them, and tries them out.",
+    description = "Inspect, verify, repair and flush partition logs.",
     subcommands = {
       LogSegmentsCommand.class,
       LogVerifyCommand.class,

@@ -6,28 +6,20 @@ import io.minikafka.admin.v1.LogServiceFlushResponse;
 import java.io.IOException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Spec;
 
 @Command(
     name = "flush",
-    mixinStandardHelpOptions = true,
-    sortOptions = false,
-    description = "Makes what was appended durable, and waits for it.",
+    description = "Fsync appended records and wait until they are durable.",
     footer = {
       "",
-      "Exit status 1 if something cannot be made durable.",
+      "Exits with status 1 if a partition cannot be flushed.",
       "",
       "Examples:",
       "  minikafka log flush access 0",
       "  minikafka log flush"
     })
-final class LogFlushCommand implements Change {
+final class LogFlushCommand extends AdminCommand implements Change {
   @Mixin PartitionsParameters of;
-
-  @Mixin OutputOption output;
-  @Mixin AdminOption admin;
-  @Spec CommandSpec spec;
 
   @Override
   public Integer call() throws IOException {
@@ -38,7 +30,7 @@ final class LogFlushCommand implements Change {
     }
     LogServiceFlushResponse answer = admin.logs(stub -> stub.flush(request.build()));
     if (answer.getPartitionsCount() == 0 && !output.isJson()) {
-      spec.commandLine().getOut().println("all was durable already");
+      out().println("nothing to flush");
     }
     int failed = 0;
     for (FlushedPartition flushed : answer.getPartitionsList()) {
@@ -48,17 +40,11 @@ final class LogFlushCommand implements Change {
     return failed == 0 ? 0 : 1;
   }
 
-  private void print(FlushedPartition flushed) throws IOException {
-    output.print(
-        spec,
-        json -> {
-          json.writeStringField("topic", flushed.getTopic());
-          json.writeNumberField("partition", flushed.getPartition());
-          json.writeNumberField("durableOffset", flushed.getDurableOffset());
-          if (!flushed.getError().isEmpty()) {
-            json.writeStringField("error", flushed.getError());
-          }
-        },
+  private void print(FlushedPartition flushed) {
+    printResult(
+        JsonObject.of(flushed.getTopic(), flushed.getPartition())
+            .put("durableOffset", flushed.getDurableOffset())
+            .putNonEmpty("error", flushed.getError()),
         words(flushed));
   }
 
@@ -67,12 +53,12 @@ final class LogFlushCommand implements Change {
     if (flushed.getDurableOffset() == 0) {
       return flushed.getError().isEmpty()
           ? name + " has no records, its next offset is 0"
-          : "nothing of %s is durable: %s".formatted(name, flushed.getError());
+          : "%s has no durable records: %s".formatted(name, flushed.getError());
     }
     return "%s is durable up to offset %d%s"
         .formatted(
             name,
             flushed.getDurableOffset() - 1,
-            flushed.getError().isEmpty() ? "" : " and no further: " + flushed.getError());
+            flushed.getError().isEmpty() ? "" : "; flush failed: " + flushed.getError());
   }
 }

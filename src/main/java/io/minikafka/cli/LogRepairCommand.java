@@ -4,30 +4,27 @@ import io.minikafka.admin.v1.LogServiceRepairPartitionRequest;
 import io.minikafka.admin.v1.LogServiceRepairPartitionResponse;
 import io.minikafka.admin.v1.RepairAction;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 @Command(
     name = "repair",
-    mixinStandardHelpOptions = true,
-    sortOptions = false,
-    description = "Gives up damage of a partition, so that all else is served.",
+    description = "Repair a partition by skipping or truncating a corrupt range.",
     footer = {
       "",
-      "Shows what it would do; on a terminal it asks then, elsewhere it wants --yes. A copy of all"
-          + " bytes that go is put aside first.",
+      "Shows the plan and asks for confirmation. Removed bytes are backed up first.",
       "",
       "Examples:",
       "  minikafka log repair access 0 --skip 1200 --dry-run",
       "  minikafka log repair access 0 --skip 1200",
       "  minikafka log repair access 0 --cut 5000 --yes"
     })
-final class LogRepairCommand implements Change {
+final class LogRepairCommand extends ChangeCommand {
   @Mixin PartitionParameters of;
 
   @ArgGroup(multiplicity = "1")
@@ -40,7 +37,7 @@ final class LogRepairCommand implements Change {
         paramLabel = "OFFSET",
         converter = WholeNumber.Offset.class,
         required = true,
-        description = "Readers pass over the damage at this offset; nothing else is lost.")
+        description = "Skip the corrupt range at this offset and keep all other records.")
     @Nullable Long skip;
 
     @Option(
@@ -48,17 +45,12 @@ final class LogRepairCommand implements Change {
         paramLabel = "OFFSET",
         converter = WholeNumber.Offset.class,
         required = true,
-        description = "The log ends where the damage at this offset begins; all behind goes.")
+        description =
+            "Truncate the log at the corrupt range at this offset, discarding all later records.")
     @Nullable Long cut;
   }
 
-  @Option(names = "--dry-run", description = "Only show what would be done.")
-  boolean dryRun;
-
   @Mixin ConsentOption consent;
-  @Mixin OutputOption output;
-  @Mixin AdminOption admin;
-  @Spec CommandSpec spec;
 
   @Override
   public Integer call() throws IOException {
@@ -67,10 +59,10 @@ final class LogRepairCommand implements Change {
       return 0;
     }
     if (!consent.yes) {
-      String plan = words(ask(true), true);
-      output.forPeople(spec, true).ifPresent(to -> plan.lines().forEach(to::println));
+      List<String> plan = describe(ask(true), true);
+      output.forPeople(spec, true).ifPresent(to -> plan.forEach(to::println));
     }
-    if (!consent.isGiven(spec, "Repair it so?", "repairs")) {
+    if (!consent.isGiven(spec, "Apply this repair?")) {
       return 1;
     }
     print(ask(false), false);
@@ -92,68 +84,42 @@ final class LogRepairCommand implements Change {
     return admin.logs(stub -> stub.repairPartition(request));
   }
 
-  private void print(LogServiceRepairPartitionResponse repair, boolean isPlan) throws IOException {
-    if (!output.isJson()) {
-      words(repair, isPlan).lines().forEach(spec.commandLine().getOut()::println);
-      return;
-    }
-    Json.line(
-        System.out,
-        json -> {
-          json.writeStringField("topic", of.topic);
-          json.writeNumberField("partition", of.partition);
-          json.writeBooleanField("dryRun", isPlan);
-          json.writeStringField("action", way.skip == null ? "cut" : "skip");
-          json.writeObjectFieldStart("damage");
-          LogText.damage(json, repair.getRange());
-          json.writeEndObject();
-          json.writeObjectFieldStart("lost");
-          Json.range(json, repair.getLost().getFromOffset(), repair.getLost().getToOffset());
-          json.writeEndObject();
-          json.writeNumberField("logEndOffset", repair.getLogEndOffset());
-          json.writeNumberField("setAsideBytes", repair.getSetAsideBytes());
-          Json.strings(json, "copies", repair.getCopiesList());
-          Json.strings(json, "rewrittenFiles", repair.getRewrittenFilesList());
-          Json.strings(json, "removedFiles", repair.getRemovedFilesList());
-        });
+  private void print(LogServiceRepairPartitionResponse repair, boolean isPlan) {
+    printResult(
+        JsonObject.of(of.topic, of.partition)
+            .put("dryRun", isPlan)
+            .put("action", way.skip == null ? "cut" : "skip")
+            .put("damage", Formats.damageJson(repair.getRange()))
+            .put(
+                "lost",
+                new JsonObject()
+                    .putRange(repair.getLost().getFromOffset(), repair.getLost().getToOffset()))
+            .put("logEndOffset", repair.getLogEndOffset())
+            .put("setAsideBytes", repair.getSetAsideBytes())
+            .put("copies", repair.getCopiesList())
+            .put("rewrittenFiles", repair.getRewrittenFilesList())
+            .put("removedFiles", repair.getRemovedFilesList()),
+        describe(repair, isPlan).toArray(String[]::new));
   }
 
-  private String words(LogServiceRepairPartitionResponse repair, boolean isPlan) {
-    StringBuilder text = new StringBuilder();
+  private List<String> describe(LogServiceRepairPartitionResponse repair, boolean isPlan) {
     long from = repair.getLost().getFromOffset();
     long count = repair.getLost().getToOffset() - from;
-    text.append(
-        "%s-%d: %s%n"
-            .formatted(
-                of.topic,
-                of.partition,
-                count == 0
-                    ? "no offset is lost"
-                    : "offsets %d to %d (%d) %s"
-                        .formatted(
-                            from,
-                            from + count - 1,
-                            count,
-                            isPlan ? "would be given up" : "are given up")));
-    text.append("  the log ends at offset %d%n".formatted(repair.getLogEndOffset()));
-    text.append(
-        "  %,d bytes %s aside%s%n"
-            .formatted(
-                repair.getSetAsideBytes(),
-                isPlan ? "would be copied and put" : "were copied and put",
-                repair.getCopiesCount() == 0
-                    ? ""
-                    : ": " + String.join(", ", repair.getCopiesList())));
+    String was = isPlan ? "would be" : "was";
+    String were = isPlan ? "would be" : "were";
+    String lost =
+        "offsets %d to %d (%d) %s discarded".formatted(from, from + count - 1, count, were);
+    String copies =
+        repair.getCopiesCount() == 0 ? "" : ": " + String.join(", ", repair.getCopiesList());
+    List<String> lines = new ArrayList<>();
+    lines.add(
+        "%s-%d: %s".formatted(of.topic, of.partition, count == 0 ? "no offset is lost" : lost));
+    lines.add("  the log ends at offset " + repair.getLogEndOffset());
+    lines.add("  %,d bytes %s backed up%s".formatted(repair.getSetAsideBytes(), were, copies));
     repair
         .getRewrittenFilesList()
-        .forEach(
-            name ->
-                text.append(
-                    "  %s %s%n"
-                        .formatted(name, isPlan ? "would be written anew" : "was written anew")));
-    repair
-        .getRemovedFilesList()
-        .forEach(name -> text.append("  %s %s%n".formatted(name, isPlan ? "would go" : "is gone")));
-    return text.toString().stripTrailing();
+        .forEach(name -> lines.add("  %s %s rewritten".formatted(name, was)));
+    repair.getRemovedFilesList().forEach(name -> lines.add("  %s %s deleted".formatted(name, was)));
+    return lines;
   }
 }

@@ -6,24 +6,15 @@ import io.minikafka.admin.v1.Segment;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Spec;
 
 @Command(
     name = "segments",
-    mixinStandardHelpOptions = true,
-    sortOptions = false,
-    description = "Lists the segments of a partition, oldest first.",
+    description = "List the segments of a partition, oldest first.",
     footer = {"", "Examples:", "  minikafka log segments access 0"})
-final class LogSegmentsCommand implements Callable<Integer> {
+final class LogSegmentsCommand extends AdminCommand {
   @Mixin PartitionParameters of;
-
-  @Mixin OutputOption output;
-  @Mixin AdminOption admin;
-  @Spec CommandSpec spec;
 
   @Override
   public Integer call() throws IOException {
@@ -41,45 +32,43 @@ final class LogSegmentsCommand implements Callable<Integer> {
       segments.addAll(answer.getSegmentsList());
       page = answer.getNextPageToken();
     } while (!page.isEmpty());
-    if (output.isJson()) {
-      for (Segment segment : segments) {
-        Json.line(
-            System.out,
-            json -> {
-              json.writeStringField("topic", of.topic);
-              json.writeNumberField("partition", of.partition);
-              LogText.segment(json, segment);
-            });
-      }
-    } else {
-      print(segments);
+    printList(segments, this::json, LogSegmentsCommand::table, "there are no segments yet");
+    if (!output.isJson()) {
+      segments.stream()
+          .flatMap(segment -> segment.getDamageList().stream())
+          .forEach(range -> out().println(Formats.damage(range)));
     }
     return 0;
   }
 
-  private void print(List<Segment> segments) {
-    if (segments.isEmpty()) {
-      spec.commandLine().getErr().println("there are no segments yet");
-      return;
-    }
+  private JsonObject json(Segment segment) {
+    return JsonObject.of(of.topic, of.partition)
+        .put("baseOffset", segment.getBaseOffset())
+        .put("nextOffset", segment.getNextOffset())
+        .put("sizeBytes", segment.getSizeBytes())
+        .putIf(segment.hasNewestTimestamp(), "newestTimestamp", segment.getNewestTimestamp())
+        .putIf(segment.hasLastAppendTime(), "lastAppendTime", segment.getLastAppendTime())
+        .put("active", segment.getActive())
+        .put("compacted", segment.getCompacted())
+        .put("damage", segment.getDamageList(), Formats::damageJson);
+  }
+
+  private static Table table(List<Segment> segments) {
     Table table = new Table("BASE", "NEXT", "SIZE", "NEWEST-RECORD", "LAST-APPEND", "STATE");
     for (Segment segment : segments) {
       table.row(
           segment.getBaseOffset(),
           segment.getNextOffset(),
-          Sizes.inWords(segment.getSizeBytes()),
-          segment.hasNewestTimestamp() ? LogText.time(segment.getNewestTimestamp()) : "-",
-          segment.hasLastAppendTime() ? LogText.time(segment.getLastAppendTime()) : "-",
+          Formats.size(segment.getSizeBytes()),
+          segment.hasNewestTimestamp() ? Formats.instant(segment.getNewestTimestamp()) : "-",
+          segment.hasLastAppendTime() ? Formats.instant(segment.getLastAppendTime()) : "-",
           state(segment));
     }
-    table.print(spec.commandLine().getOut());
-    segments.stream()
-        .flatMap(segment -> segment.getDamageList().stream())
-        .forEach(range -> spec.commandLine().getOut().println(LogText.damage(range)));
+    return table;
   }
 
   private static String state(Segment segment) {
     String state = segment.getActive() ? "active" : segment.getCompacted() ? "compacted" : "sealed";
-    return segment.getDamageCount() == 0 ? state : state + ", damaged";
+    return segment.getDamageCount() == 0 ? state : state + ", corrupt";
   }
 }

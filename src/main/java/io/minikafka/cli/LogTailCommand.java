@@ -1,6 +1,5 @@
 package io.minikafka.cli;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.minikafka.admin.v1.LogServiceTailRequest;
 import io.minikafka.admin.v1.LogServiceTailResponse;
 import io.minikafka.admin.v1.OffsetGap;
@@ -8,25 +7,18 @@ import io.minikafka.admin.v1.Partition;
 import io.minikafka.admin.v1.Payload;
 import io.minikafka.admin.v1.TailedHeader;
 import io.minikafka.admin.v1.TailedRecord;
-import io.minikafka.admin.v1.TopicServiceDescribeRequest;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.time.Instant;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 @Command(
     name = "tail",
-    mixinStandardHelpOptions = true,
-    sortOptions = false,
-    description = "Shows records of a partition, for looking; consume is for more.",
+    description = "Preview the records of a partition. Use consume for complete data.",
     footer = {
       "",
-      "It ends before damage, and names it.",
+      "Stops at a corrupt range and reports it.",
       "",
       "Examples:",
       "  minikafka log tail access 0",
@@ -35,7 +27,7 @@ import picocli.CommandLine.Spec;
       "  minikafka log tail access 0 --from 2026-01-31T12:00:00Z",
       "  minikafka log tail access 0 --from 15m"
     })
-final class LogTailCommand implements Callable<Integer> {
+final class LogTailCommand extends AdminCommand {
   @Mixin PartitionParameters of;
 
   @Option(
@@ -43,22 +35,18 @@ final class LogTailCommand implements Callable<Integer> {
       paramLabel = "WHERE",
       defaultValue = "-10",
       converter = StartPoint.Converter.class,
-      description = "As of consume (-10): " + StartPoint.LEGEND + ".")
+      description = "Start position (default: -10): " + StartPoint.LEGEND + ".")
   StartPoint from = new StartPoint.Newest(10);
 
   @Option(
       names = "--max",
       paramLabel = "N",
       converter = WholeNumber.TailCount.class,
-      description = "Most records (1,000,000).")
+      description = "Maximum number of records. Default: 1000000.")
   int max;
 
-  @Option(names = "--follow", description = "Wait for more at the end.")
+  @Option(names = "--follow", description = "Keep waiting for new records.")
   boolean follow;
-
-  @Mixin OutputOption output;
-  @Mixin AdminOption admin;
-  @Spec CommandSpec spec;
 
   @Override
   public Integer call() throws IOException {
@@ -81,14 +69,12 @@ final class LogTailCommand implements Callable<Integer> {
       case StartPoint.Newest(long count) ->
           request.setNewest((int) Math.min(count, Integer.MAX_VALUE));
       case StartPoint.Time(long timestampMs) ->
-          request.setFromTime(LogText.timestamp(Instant.ofEpochMilli(timestampMs)));
+          request.setFromTime(Formats.toProto(Instant.ofEpochMilli(timestampMs)));
     }
   }
 
   private long logStart() throws IOException {
-    TopicServiceDescribeRequest request =
-        TopicServiceDescribeRequest.newBuilder().setName(of.topic).build();
-    return admin.call(stub -> stub.describe(request)).getPartitionsList().stream()
+    return admin.describeTopic(of.topic).getPartitionsList().stream()
         .filter(partition -> partition.getPartition() == of.partition)
         .mapToLong(Partition::getLogStartOffset)
         .findFirst()
@@ -98,14 +84,11 @@ final class LogTailCommand implements Callable<Integer> {
   /**
    * @return whether more is wanted
    */
-  private boolean take(LogServiceTailResponse part) throws IOException {
+  private boolean take(LogServiceTailResponse part) {
     if (output.isJson()) {
-      Json.line(System.out, json -> write(json, part));
-      System.out.flush();
+      json(part).print();
     } else {
-      PrintWriter out = spec.commandLine().getOut();
-      out.println(part.hasGap() ? words(part.getGap()) : words(part.getRecord()));
-      out.flush();
+      out().println(part.hasGap() ? words(part.getGap()) : words(part.getRecord()));
     }
     // Whoever read it may be gone.
     return !System.out.checkError();
@@ -116,13 +99,13 @@ final class LogTailCommand implements Callable<Integer> {
         .formatted(
             gap.getFromOffset(),
             gap.getToOffset() - 1,
-            gap.getLost() ? "lost: a repair skipped damage here" : "emptied by compaction");
+            gap.getLost() ? "lost: skipped by a repair" : "emptied by compaction");
   }
 
   private static String words(TailedRecord record) {
     StringBuilder text = new StringBuilder();
     text.append(record.getOffset());
-    text.append("  ").append(record.hasTimestamp() ? LogText.time(record.getTimestamp()) : "-");
+    text.append("  ").append(record.hasTimestamp() ? Formats.instant(record.getTimestamp()) : "-");
     text.append("  ").append(record.hasKey() ? words(record.getKey()) : "null");
     text.append("  ").append(record.hasValue() ? words(record.getValue()) : "null");
     for (TailedHeader header : record.getHeadersList()) {
@@ -156,45 +139,39 @@ final class LogTailCommand implements Callable<Integer> {
         : quoted + "… (%d bytes)".formatted(payload.getSizeBytes());
   }
 
-  private void write(JsonGenerator json, LogServiceTailResponse part) throws IOException {
-    json.writeStringField("topic", of.topic);
-    json.writeNumberField("partition", of.partition);
-    if (part.hasGap()) {
-      json.writeStringField("gap", part.getGap().getLost() ? "lost" : "compacted");
-      Json.range(json, part.getGap().getFromOffset(), part.getGap().getToOffset());
-      return;
-    }
-    TailedRecord record = part.getRecord();
-    json.writeNumberField("offset", record.getOffset());
-    if (record.hasTimestamp()) {
-      json.writeStringField("timestamp", LogText.time(record.getTimestamp()));
-    }
-    if (record.hasAppendTime()) {
-      json.writeStringField("appendTime", LogText.time(record.getAppendTime()));
-    }
-    payload(json, "key", record.hasKey(), record.getKey());
-    payload(json, "value", record.hasValue(), record.getValue());
-    json.writeArrayFieldStart("headers");
-    for (TailedHeader header : record.getHeadersList()) {
-      json.writeStartObject();
-      json.writeStringField("key", header.getKey());
-      payload(json, "value", header.hasValue(), header.getValue());
-      json.writeEndObject();
-    }
-    json.writeEndArray();
+  private JsonObject json(LogServiceTailResponse part) {
+    JsonObject json = JsonObject.of(of.topic, of.partition);
+    OffsetGap gap = part.getGap();
+    return part.hasGap()
+        ? json.put("gap", gap.getLost() ? "lost" : "compacted")
+            .putRange(gap.getFromOffset(), gap.getToOffset())
+        : json.putAll(json(part.getRecord()));
   }
 
-  private static void payload(JsonGenerator json, String name, boolean isThere, Payload payload)
-      throws IOException {
-    if (!isThere) {
-      json.writeNullField(name);
-    } else if (payload.hasText()) {
-      json.writeStringField(name, payload.getText());
-    } else {
-      json.writeBinaryField(name + "Base64", payload.getData().toByteArray());
+  private static JsonObject json(TailedRecord record) {
+    return new JsonObject()
+        .put("offset", record.getOffset())
+        .putIf(record.hasTimestamp(), "timestamp", record.getTimestamp())
+        .putIf(record.hasAppendTime(), "appendTime", record.getAppendTime())
+        .putAll(payload("key", record.hasKey(), record.getKey()))
+        .putAll(payload("value", record.hasValue(), record.getValue()))
+        .put(
+            "headers",
+            record.getHeadersList(),
+            header ->
+                new JsonObject()
+                    .put("key", header.getKey())
+                    .putAll(payload("value", header.hasValue(), header.getValue())));
+  }
+
+  private static JsonObject payload(String name, boolean present, Payload payload) {
+    if (!present) {
+      return new JsonObject().put(name, null);
     }
-    if (isThere && payload.getSizeBytes() > payload.getData().size()) {
-      json.writeNumberField(name + "SizeBytes", payload.getSizeBytes());
-    }
+    long size = payload.getSizeBytes();
+    return new JsonObject()
+        .putIf(payload.hasText(), name, payload.getText())
+        .putIf(!payload.hasText(), name + "Base64", payload.getData().toByteArray())
+        .putIf(size > payload.getData().size(), name + "SizeBytes", size);
   }
 }

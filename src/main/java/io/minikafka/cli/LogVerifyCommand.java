@@ -6,38 +6,27 @@ import io.minikafka.admin.v1.LogServiceVerifyResponse;
 import io.minikafka.admin.v1.OffsetRange;
 import io.minikafka.admin.v1.UnreadableSegment;
 import io.minikafka.admin.v1.VerifyFinding;
-import java.io.Console;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Spec;
 
 @Command(
     name = "verify",
-    mixinStandardHelpOptions = true,
-    sortOptions = false,
-    description = "Reads all bytes of logs and compares every checksum.",
+    description = "Read logs in full and verify every checksum.",
     footer = {
       "",
-      "Exit status 1 if there is damage, a partition is offline, or something could not be read.",
+      "Exits with status 1 on corruption, an offline partition or a read error.",
       "",
       "Examples:",
       "  minikafka log verify access 0",
       "  minikafka log verify"
     })
-final class LogVerifyCommand implements Callable<Integer> {
+final class LogVerifyCommand extends AdminCommand {
   private static final int MIB = 1 << 20;
   private static final String CLEAR_LINE = "\r\u001b[K";
 
   @Mixin PartitionsParameters of;
-
-  @Mixin OutputOption output;
-  @Mixin AdminOption admin;
-  @Spec CommandSpec spec;
 
   private boolean showsProgress;
 
@@ -54,39 +43,30 @@ final class LogVerifyCommand implements Callable<Integer> {
     if (of.partition != null) {
       request.setPartition(of.partition);
     }
-    Console console = System.console();
-    showsProgress = !output.isJson() && console != null && console.isTerminal();
+    showsProgress = !output.isJson() && StandardOutput.isTerminal();
     try {
       admin.logParts(stub -> stub.verify(request.build()), this::take);
     } finally {
       if (showsProgress) {
-        spec.commandLine().getErr().print(CLEAR_LINE);
-        spec.commandLine().getErr().flush();
+        err().print(CLEAR_LINE);
+        err().flush();
       }
     }
-    if (output.isJson()) {
-      Json.line(
-          System.out,
-          json -> {
-            json.writeNumberField("checkedBytes", checkedBytes);
-            json.writeNumberField("checkedPartitionCount", checkedPartitions);
-            json.writeNumberField("findingCount", findings);
-          });
-    } else {
-      spec.commandLine()
-          .getOut()
-          .println(
-              "%s of %s read: %s"
-                  .formatted(
-                      Counted.grouped(checkedBytes, "byte"),
-                      Counted.of(checkedPartitions, "partition"),
-                      findings == 0 ? "all is well" : Counted.of(findings, "finding")));
-    }
+    printResult(
+        new JsonObject()
+            .put("checkedBytes", checkedBytes)
+            .put("checkedPartitionCount", checkedPartitions)
+            .put("findingCount", findings),
+        "%s of %s read: %s"
+            .formatted(
+                Counted.grouped(checkedBytes, "byte"),
+                Counted.of(checkedPartitions, "partition"),
+                findings == 0 ? "no problems found" : Counted.of(findings, "finding")));
     return findings == 0 ? 0 : 1;
   }
 
-  private boolean take(LogServiceVerifyResponse part) throws IOException {
-    PrintWriter err = spec.commandLine().getErr();
+  private boolean take(LogServiceVerifyResponse part) {
+    PrintWriter err = err();
     checkedBytes = part.getCheckedBytes();
     checkedPartitions = part.getCheckedPartitionCount();
     if (showsProgress) {
@@ -113,83 +93,41 @@ final class LogVerifyCommand implements Callable<Integer> {
             part.getPartition());
   }
 
-  /**
-   * What was found of a partition.
-   *
-   * @param name as programs know it
-   * @param isWrong whether somebody has to see to it
-   * @param fields what there is to say besides
-   * @param words of it, behind the partition's name
-   */
-  private record Found(String name, boolean isWrong, Json.Body fields, String words) {}
-
-  private void print(LogServiceVerifyResponse part, VerifyFinding finding) throws IOException {
-    Optional<Found> known = found(finding);
-    if (known.isEmpty()) {
-      return;
+  private void print(LogServiceVerifyResponse part, VerifyFinding finding) {
+    JsonObject json = JsonObject.of(part.getTopic(), part.getPartition());
+    String text =
+        switch (finding.getFindingCase()) {
+          case NEW_DAMAGE -> {
+            json.put("finding", "newDamage").putAll(Formats.damageJson(finding.getNewDamage()));
+            yield ": " + Formats.damage(finding.getNewDamage());
+          }
+          case KNOWN_DAMAGE -> {
+            json.put("finding", "knownDamage").putAll(Formats.damageJson(finding.getKnownDamage()));
+            yield ": %s, already known".formatted(Formats.damage(finding.getKnownDamage()));
+          }
+          case SKIPPED -> {
+            OffsetRange range = finding.getSkipped();
+            json.put("finding", "skipped").putRange(range.getFromOffset(), range.getToOffset());
+            yield ": offsets %d to %d were skipped by a repair"
+                .formatted(range.getFromOffset(), range.getToOffset() - 1);
+          }
+          case UNREADABLE -> {
+            UnreadableSegment segment = finding.getUnreadable();
+            json.put("finding", "unreadable")
+                .put("segmentBaseOffset", segment.getBaseOffset())
+                .put("cause", segment.getCause());
+            yield ": segment %d cannot be read: %s"
+                .formatted(segment.getBaseOffset(), segment.getCause());
+          }
+          case OFFLINE -> {
+            json.put("finding", "offline").put("offlineReason", finding.getOffline().getReason());
+            yield " is offline: " + finding.getOffline().getReason();
+          }
+          case FINDING_NOT_SET -> "";
+        };
+    if (!text.isEmpty()) {
+      findings += finding.hasSkipped() ? 0 : 1;
+      printResult(json, part.getTopic() + "-" + part.getPartition() + text);
     }
-    Found found = known.get();
-    findings += found.isWrong() ? 1 : 0;
-    output.print(
-        spec,
-        json -> {
-          json.writeStringField("topic", part.getTopic());
-          json.writeNumberField("partition", part.getPartition());
-          json.writeStringField("finding", found.name());
-          found.fields().write(json);
-        },
-        "%s-%d%s".formatted(part.getTopic(), part.getPartition(), found.words()));
-  }
-
-  private static Optional<Found> found(VerifyFinding finding) {
-    return switch (finding.getFindingCase()) {
-      case NEW_DAMAGE ->
-          Optional.of(
-              new Found(
-                  "newDamage",
-                  true,
-                  json -> LogText.damage(json, finding.getNewDamage()),
-                  ": " + LogText.damage(finding.getNewDamage())));
-      case KNOWN_DAMAGE ->
-          Optional.of(
-              new Found(
-                  "knownDamage",
-                  true,
-                  json -> LogText.damage(json, finding.getKnownDamage()),
-                  ": %s, known before".formatted(LogText.damage(finding.getKnownDamage()))));
-      case SKIPPED -> {
-        OffsetRange skipped = finding.getSkipped();
-        yield Optional.of(
-            new Found(
-                "skipped",
-                false,
-                json -> Json.range(json, skipped.getFromOffset(), skipped.getToOffset()),
-                ": offsets %d to %d were given up by a repair"
-                    .formatted(skipped.getFromOffset(), skipped.getToOffset() - 1)));
-      }
-      case UNREADABLE -> {
-        UnreadableSegment unreadable = finding.getUnreadable();
-        yield Optional.of(
-            new Found(
-                "unreadable",
-                true,
-                json -> {
-                  json.writeNumberField("segmentBaseOffset", unreadable.getBaseOffset());
-                  json.writeStringField("cause", unreadable.getCause());
-                },
-                ": segment %d cannot be read: %s"
-                    .formatted(unreadable.getBaseOffset(), unreadable.getCause())));
-      }
-      case OFFLINE -> {
-        String reason = finding.getOffline().getReason();
-        yield Optional.of(
-            new Found(
-                "offline",
-                true,
-                json -> json.writeStringField("offlineReason", reason),
-                " is offline: " + reason));
-      }
-      case FINDING_NOT_SET -> Optional.empty();
-    };
   }
 }

@@ -1,40 +1,33 @@
 package io.minikafka.cli;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.minikafka.TopicPartition;
 import io.minikafka.client.Admin;
 import io.minikafka.client.CommittedOffset;
 import io.minikafka.client.Consumer;
 import io.minikafka.client.ConsumerSettings;
 import java.io.IOException;
-import java.io.PrintStream;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
-import java.util.concurrent.Callable;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Shows where the partitions of a topic begin and end, and how far a group has come. */
 @Command(
     name = "offsets",
-    mixinStandardHelpOptions = true,
-    sortOptions = false,
-    description =
-        "Shows where the partitions of a topic begin and end, and how far a group has come.",
+    description = "Show the start, end and committed offsets of a topic's partitions.",
     footer = {
       "",
-      "START is the first offset that can be read, HIGH-WATERMARK the one behind the last. COMMITTED"
-          + " is the next the group reads; LAG is how many are left, from there or from START if that"
-          + " is higher, DELETED how many went unread before START. - where it has committed nothing.",
+      "START is the first readable offset and HIGH-WATERMARK follows the last."
+          + " COMMITTED is the next offset the group reads, or a dash if it has none. LAG"
+          + " counts the records left to read. DELETED counts records deleted before they were"
+          + " read.",
       "",
       "Examples:",
       "  minikafka offsets access",
@@ -42,8 +35,8 @@ import picocli.CommandLine.Spec;
       "  minikafka offsets access 0 --time 15m",
       "  minikafka offsets access --time 2026-01-31T12:00:00Z --output json"
     })
-final class OffsetsCommand implements Callable<Integer> {
-  @Parameters(index = "0", paramLabel = "TOPIC", description = "Which topic; it must exist.")
+final class OffsetsCommand extends BaseCommand {
+  @Parameters(index = "0", paramLabel = "TOPIC", description = "Topic name.")
   String topic = "";
 
   @Parameters(
@@ -51,7 +44,7 @@ final class OffsetsCommand implements Callable<Integer> {
       arity = "0..1",
       paramLabel = "PARTITION",
       converter = WholeNumber.Partition.class,
-      description = "Which partition of it (all of them).")
+      description = "Partition number. Default: all partitions.")
   @Nullable Integer partition;
 
   @Option(
@@ -59,19 +52,16 @@ final class OffsetsCommand implements Callable<Integer> {
       paramLabel = "TIME",
       converter = TimeConverter.class,
       description =
-          "Show the first offset that is not older, too (2026-01-31T12:00:00Z;"
-              + " 1h30m: so long ago).")
+          "Also show the first offset at or after TIME (2026-01-31T12:00:00Z, or 1h30m before now).")
   @Nullable Instant time;
 
   @Option(
       names = "--group",
       paramLabel = "G",
-      description = "Show what this group has committed, too, and how far it is behind.")
+      description = "Also show this group's committed offsets and lag.")
   @Nullable String group;
 
-  @Mixin OutputOption output;
   @Mixin BrokerOption broker;
-  @Spec CommandSpec spec;
 
   private record Row(
       int partition, long start, long highWatermark, OptionalLong atTime, OptionalLong committed) {
@@ -96,7 +86,7 @@ final class OffsetsCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
-    OptionalLong timestampMs = timestampMs();
+
     List<Row> rows;
     try (Consumer consumer = Consumer.open(ConsumerSettings.builder(broker.settings()).build())) {
       List<TopicPartition> partitions = partitions(consumer.partitionCount(topic));
@@ -112,21 +102,19 @@ final class OffsetsCommand implements Callable<Integer> {
                           partition.partition(),
                           starts.getOrDefault(partition, 0L),
                           ends.getOrDefault(partition, 0L),
-                          timestampMs.isPresent()
-                              ? consumer.offsetForTime(partition, timestampMs.getAsLong())
+                          time != null
+                              ? consumer.offsetForTime(partition, time.toEpochMilli())
                               : OptionalLong.empty(),
                           offset(committed.get(partition))))
               .toList();
     }
     if (output.isJson()) {
-      printJson(rows);
+      rows.forEach(row -> json(row).print());
     } else {
       print(rows);
     }
     if (group != null && rows.stream().allMatch(row -> row.committed.isEmpty())) {
-      spec.commandLine()
-          .getErr()
-          .println("group %s has committed no offsets of %s".formatted(group, topic));
+      err().println("group %s has no committed offsets for %s".formatted(group, topic));
     }
     return 0;
   }
@@ -144,13 +132,6 @@ final class OffsetsCommand implements Callable<Integer> {
     return committed == null ? OptionalLong.empty() : OptionalLong.of(committed.offset());
   }
 
-  private OptionalLong timestampMs() {
-    if (time == null) {
-      return OptionalLong.empty();
-    }
-    return OptionalLong.of(time.toEpochMilli());
-  }
-
   private List<TopicPartition> partitions(int count) throws IOException {
     if (partition == null) {
       return IntStream.range(0, count)
@@ -158,7 +139,7 @@ final class OffsetsCommand implements Callable<Integer> {
           .toList();
     }
     if (partition >= count) {
-      throw new IOException("%s has partitions 0 … %d".formatted(topic, count - 1));
+      throw new IOException("%s has partitions 0 to %d".formatted(topic, count - 1));
     }
     return List.of(new TopicPartition(topic, partition));
   }
@@ -186,41 +167,23 @@ final class OffsetsCommand implements Callable<Integer> {
       }
       table.row(cells.toArray());
     }
-    table.print(spec.commandLine().getOut());
+    table.print(out());
   }
 
   private static String text(OptionalLong number) {
     return number.isPresent() ? Long.toString(number.getAsLong()) : "-";
   }
 
-  private void printJson(List<Row> rows) throws IOException {
-    PrintStream out = System.out;
-    for (Row row : rows) {
-      Json.line(
-          out,
-          json -> {
-            json.writeStringField("topic", topic);
-            json.writeNumberField("partition", row.partition);
-            json.writeNumberField("logStartOffset", row.start);
-            json.writeNumberField("highWatermark", row.highWatermark);
-            json.writeNumberField("recordCount", row.records());
-            if (time != null) {
-              write(json, "offsetAtTime", row.atTime);
-            }
-            if (group != null) {
-              write(json, "committedOffset", row.committed);
-              write(json, "lagRecords", row.lag());
-              write(json, "deletedUnreadRecords", row.deletedUnread());
-            }
-          });
-    }
-    out.flush();
-  }
-
-  private static void write(JsonGenerator json, String name, OptionalLong number)
-      throws IOException {
-    if (number.isPresent()) {
-      json.writeNumberField(name, number.getAsLong());
-    }
+  private JsonObject json(Row row) {
+    JsonObject json =
+        JsonObject.of(topic, row.partition)
+            .put("logStartOffset", row.start)
+            .put("highWatermark", row.highWatermark)
+            .put("recordCount", row.records());
+    row.atTime.ifPresent(offset -> json.put("offsetAtTime", offset));
+    row.committed.ifPresent(offset -> json.put("committedOffset", offset));
+    row.lag().ifPresent(lag -> json.put("lagRecords", lag));
+    row.deletedUnread().ifPresent(count -> json.put("deletedUnreadRecords", count));
+    return json;
   }
 }

@@ -1,6 +1,5 @@
 package io.minikafka.cli;
 
-import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.Locale;
 import java.util.Optional;
@@ -21,9 +20,10 @@ final class OutputOption {
 
   @Option(
       names = "--output",
+      order = 91,
       paramLabel = "text|json",
       defaultValue = "text",
-      description = "For people; or for programs, one JSON object a line (text).")
+      description = "Output format: text or json (one object per line). Default: text.")
   Kind kind = Kind.TEXT;
 
   boolean isJson() {
@@ -39,14 +39,5 @@ final class OutputOption {
       return Optional.of(spec.commandLine().getOut());
     }
     return asks ? Optional.of(spec.commandLine().getErr()) : Optional.empty();
-  }
-
-  /** Prints one result, as the one or the other. */
-  void print(CommandSpec spec, Json.Body json, String text) throws IOException {
-    if (isJson()) {
-      Json.line(System.out, json);
-    } else {
-      spec.commandLine().getOut().println(text);
-    }
   }
 }

@@ -9,7 +9,7 @@ final class PartitionsParameters {
       index = "0",
       arity = "0..1",
       paramLabel = "TOPIC",
-      description = "Which topic (all of them).")
+      description = "Topic name. Default: all topics.")
   @Nullable String topic;
 
   @Parameters(
@@ -17,7 +17,7 @@ final class PartitionsParameters {
       arity = "0..1",
       paramLabel = "PARTITION",
       converter = WholeNumber.Partition.class,
-      description = "Which partition of it (all of them).")
+      description = "Partition number. Default: all partitions.")
   @Nullable Integer partition;
 
   /** As requests have it: empty for all. */

@@ -9,33 +9,26 @@ import io.minikafka.record.Header;
 import io.minikafka.text.TextInput;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Sends the lines of a file or of standard input, each a record. */
 @Command(
     name = "produce",
-    mixinStandardHelpOptions = true,
-    sortOptions = false,
-    description = "Sends lines, each a record, and says when all are acknowledged.",
+    description = "Produce records from a file or standard input.",
     footer = {
       "",
-      "Without a key, records go to one partition until a batch is full, then to the next.",
-      "A record has at most 16777216 bytes (16 MiB): its key, its value, its headers, and 12 bytes or"
-          + " more that the format adds.",
-      "If a record fails, or the command is interrupted, no more are read; the summary says how many"
-          + " were acknowledged.",
+      "Records without a key fill a batch for one partition, then move to the next.",
+      "A record is limited to 16777216 bytes (16 MiB), including its key, its headers"
+          + " and at least 12 bytes of overhead.",
+      "Reading stops at the first failure or on interrupt. The summary shows how many"
+          + " records were acknowledged.",
       "",
       "Examples:",
       "  echo hello | minikafka produce greetings",
@@ -45,8 +38,8 @@ import picocli.CommandLine.Spec;
       "  minikafka produce blobs --raw --file any.bin --partition 0",
       "  minikafka produce access --file access.log --output json"
     })
-final class ProduceCommand implements Change {
-  @Parameters(paramLabel = "TOPIC", description = "Where to; it must exist.")
+final class ProduceCommand extends BaseCommand implements Change {
+  @Parameters(paramLabel = "TOPIC", description = "Topic name. The topic must exist.")
   String topic = "";
 
   @Option(
@@ -80,20 +73,20 @@ final class ProduceCommand implements Change {
   @Option(
       names = "--null-value",
       paramLabel = "TEXT",
-      description = "A value that is TEXT is sent as null: a tombstone.")
+      description = "Send a value equal to TEXT as null (a tombstone).")
   @Nullable String nullValue;
 
   @Option(
       names = "--header",
       paramLabel = "NAME=VALUE",
-      description = "A header of every record; may be repeated.")
+      description = "Add a header to every record. Repeatable.")
   List<String> headers = new ArrayList<>();
 
   @Option(
       names = "--partition",
       paramLabel = "N",
       converter = WholeNumber.Partition.class,
-      description = "The partition of every record.")
+      description = "Send every record to this partition.")
   @Nullable Integer partition;
 
   @Option(
@@ -101,7 +94,9 @@ final class ProduceCommand implements Change {
       paramLabel = "RECORDS",
       defaultValue = "10000",
       converter = WholeNumber.BatchRecords.class,
-      description = "Most records in a batch, 1 to 1000000 (10000); 128 KiB fill one too.")
+      description =
+          "Maximum records per batch, 1 to 1000000. A batch is also full at 128 KiB."
+              + " Default: 10000.")
   int batch;
 
   @Option(
@@ -109,7 +104,8 @@ final class ProduceCommand implements Change {
       paramLabel = "MS",
       defaultValue = "0",
       converter = WholeNumber.LingerMs.class,
-      description = "How long a batch waits for more records, 0 to 86400000 (0).")
+      description =
+          "Time to wait for a batch to fill, 0 to 86400000 ms or with a unit (2s). Default: 0.")
   int lingerMs;
 
   @Option(
@@ -117,8 +113,8 @@ final class ProduceCommand implements Change {
       paramLabel = "topic|written|flushed",
       defaultValue = "topic",
       description =
-          "What an acknowledgement must promise: the topic's flush policy, in the page cache, or on"
-              + " stable storage (topic).")
+          "When to acknowledge: topic (per the topic's flush.policy), written (in the page"
+              + " cache) or flushed (after fsync). Default: topic.")
   WantedDurability durability = WantedDurability.TOPIC;
 
   @Option(
@@ -127,9 +123,7 @@ final class ProduceCommand implements Change {
           "Keep every byte, including line endings and a byte-order mark, so that consume --raw reproduces the input.")
   boolean raw;
 
-  @Mixin OutputOption output;
   @Mixin BrokerOption broker;
-  @Spec CommandSpec spec;
 
   private final ProduceOutcome outcome = new ProduceOutcome();
 
@@ -137,8 +131,7 @@ final class ProduceCommand implements Change {
   public Integer call() throws IOException, InterruptedException {
     if (input == OutputOption.Kind.JSON
         && (raw || key != null || keySeparator != null || nullValue != null)) {
-      throw new ParameterException(
-          spec.commandLine(),
+      throw usageError(
           "--input json cannot be combined with --raw, --key, --key-separator or --null-value");
     }
     ProducerSettings settings = settings();
@@ -151,7 +144,7 @@ final class ProduceCommand implements Change {
             nullValue,
             headers.stream().map(this::header).toList());
     // Whoever types the records needs the line for them.
-    Progress progress = new Progress(spec.commandLine().getErr(), "produced", namedFile() != null);
+    Progress progress = new Progress(err(), "produced", namedFile() != null);
     try (InputStream in = open();
         Producer producer = Producer.open(settings)) {
       // An unknown topic is told before the first line is read.
@@ -189,9 +182,7 @@ final class ProduceCommand implements Change {
     return () -> {
       ProducerRecord record = records.next(lines);
       if (record != null && lines.isCrOnly()) {
-        spec.commandLine()
-            .getErr()
-            .println("warning: the input has CR but no LF; sending it as one record");
+        err().println("warning: the input has CR but no LF; sending it as one record");
       }
       return record;
     };
@@ -209,14 +200,9 @@ final class ProduceCommand implements Change {
   private void summary(Progress progress) {
     progress.end();
     if (output.isJson()) {
-      try {
-        Json.line(System.out, json -> outcome.json(json, topic));
-      } catch (IOException e) {
-        throw new UncheckedIOException(e);
-      }
-      System.out.flush();
+      outcome.json(topic).print();
     } else {
-      spec.commandLine().getErr().println(outcome.summary(progress));
+      err().println(outcome.summary(progress));
     }
   }
 
@@ -240,7 +226,8 @@ final class ProduceCommand implements Change {
   private void checkPartition(int count) throws IOException {
     if (partition != null && partition >= count) {
       throw new IOException(
-          "--partition is %d, %s has 0 … %d".formatted(partition, topic, count - 1));
+          "--partition is %d, but %s has partitions 0 to %d"
+              .formatted(partition, topic, count - 1));
     }
   }
 
@@ -256,15 +243,7 @@ final class ProduceCommand implements Change {
   }
 
   private Header header(String text) {
-    int equals = text.indexOf('=');
-    if (equals < 0) {
-      throw new ParameterException(
-          spec.commandLine(), "--header is '%s', must be NAME=VALUE".formatted(text));
-    }
-    return Header.of(text.substring(0, equals), utf8(text.substring(equals + 1)));
-  }
-
-  private static byte[] utf8(String text) {
-    return text.getBytes(StandardCharsets.UTF_8);
+    var header = KeyValues.header(text, spec);
+    return Header.of(header.getKey(), header.getValue());
   }
 }

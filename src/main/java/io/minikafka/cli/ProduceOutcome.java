@@ -1,13 +1,11 @@
 package io.minikafka.cli;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.minikafka.Counted;
 import io.minikafka.client.Ack;
 import io.minikafka.client.Durability;
 import io.minikafka.client.MinikafkaException;
 import io.minikafka.client.SendCallback;
-import java.io.IOException;
-import java.util.Map;
+import java.util.Locale;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -75,30 +73,24 @@ final class ProduceOutcome {
   }
 
   /** The fields of the one object for programs. */
-  synchronized void json(JsonGenerator json, String topic) throws IOException {
-    json.writeStringField("topic", topic);
-    json.writeNumberField("recordCount", acknowledged);
-    json.writeNumberField("failedRecordCount", taken - acknowledged);
-    json.writeNumberField("valueBytes", acknowledgedBytes);
-    if (least != null) {
-      json.writeStringField(
-          "durability",
-          switch (least) {
-            case TOPIC_POLICY -> "topic";
-            case WRITTEN -> "written";
-            case FLUSHED -> "flushed";
-          });
-    }
-    json.writeArrayFieldStart("partitions");
-    for (Map.Entry<Integer, Part> part : parts.entrySet()) {
-      json.writeStartObject();
-      json.writeNumberField("partition", part.getKey());
-      json.writeNumberField("recordCount", part.getValue().records);
-      json.writeNumberField("firstOffset", part.getValue().firstOffset);
-      json.writeNumberField("lastOffset", part.getValue().lastOffset);
-      json.writeEndObject();
-    }
-    json.writeEndArray();
+  synchronized JsonObject json(String topic) {
+    String durability =
+        least == Durability.TOPIC_POLICY ? "topic" : String.valueOf(least).toLowerCase(Locale.ROOT);
+    return new JsonObject()
+        .put("topic", topic)
+        .put("recordCount", acknowledged)
+        .put("failedRecordCount", taken - acknowledged)
+        .put("valueBytes", acknowledgedBytes)
+        .putIf(least != null, "durability", durability)
+        .put(
+            "partitions",
+            parts.entrySet(),
+            part ->
+                new JsonObject()
+                    .put("partition", part.getKey())
+                    .put("recordCount", part.getValue().records)
+                    .put("firstOffset", part.getValue().firstOffset)
+                    .put("lastOffset", part.getValue().lastOffset));
   }
 
   synchronized String summary(Progress progress) {
@@ -106,7 +98,7 @@ final class ProduceOutcome {
     if (least != null) {
       line +=
           switch (least) {
-            case TOPIC_POLICY -> "; acknowledged as the topic's flush policy says";
+            case TOPIC_POLICY -> "; acknowledged per the topic's flush policy";
             case WRITTEN -> "; acknowledged as written";
             case FLUSHED -> "; acknowledged as flushed";
           };

@@ -1,7 +1,6 @@
 package io.minikafka.cli;
 
 import io.minikafka.Counted;
-import java.io.Console;
 import java.io.PrintWriter;
 import java.util.Locale;
 
@@ -28,8 +27,7 @@ final class Progress {
   Progress(PrintWriter err, String verb, boolean wanted) {
     this.err = err;
     this.verb = verb;
-    Console console = System.console();
-    this.visible = wanted && console != null && console.isTerminal();
+    this.visible = wanted && StandardOutput.isTerminal();
   }
 
   /** Shows the state if the last one is old enough. */

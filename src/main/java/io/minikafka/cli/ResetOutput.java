@@ -1,10 +1,8 @@
 package io.minikafka.cli;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.minikafka.admin.v1.CommittedPartition;
 import io.minikafka.admin.v1.OffsetClamp;
 import io.minikafka.admin.v1.PartitionReset;
-import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.List;
 
@@ -39,48 +37,37 @@ final class ResetOutput {
    */
   static String whyNothing(String group, List<PartitionReset> resets) {
     if (resets.stream().noneMatch(PartitionReset::hasOldOffset)) {
-      return ": group %s has committed nothing there".formatted(group);
+      return ": group %s has no offsets for these partitions".formatted(group);
     }
     boolean asked = resets.stream().allMatch(reset -> reset.getWarningsList().isEmpty());
-    return asked ? ": group %s was there already".formatted(group) : "";
+    return asked ? ": group %s is already at these offsets".formatted(group) : "";
   }
 
-  static void json(JsonGenerator json, List<PartitionReset> resets, List<String> warnings)
-      throws IOException {
-    json.writeArrayFieldStart("partitions");
-    for (PartitionReset reset : resets) {
-      json.writeStartObject();
-      json.writeStringField("topic", reset.getTopic());
-      json.writeNumberField("partition", reset.getPartition());
-      if (reset.hasOldOffset()) {
-        json.writeNumberField("oldOffset", reset.getOldOffset());
-      }
-      if (reset.hasNewOffset()) {
-        json.writeNumberField("newOffset", reset.getNewOffset());
-      }
-      json.writeNumberField("replayedRecords", reset.getReplayedRecords());
-      json.writeNumberField("skippedRecords", reset.getSkippedRecords());
-      if (!clamp(reset.getClamp()).isEmpty()) {
-        json.writeStringField("clampedTo", clamp(reset.getClamp()));
-      }
-      Json.strings(json, "warnings", reset.getWarningsList());
-      json.writeEndObject();
-    }
-    json.writeEndArray();
-    Json.strings(json, "warnings", warnings);
+  static JsonObject json(List<PartitionReset> resets, List<String> warnings) {
+    return new JsonObject()
+        .put("partitions", resets, ResetOutput::partition)
+        .put("warnings", warnings);
   }
 
-  static void committed(JsonGenerator json, List<CommittedPartition> offsets) throws IOException {
-    json.writeArrayFieldStart("offsets");
-    for (CommittedPartition offset : offsets) {
-      json.writeStartObject();
-      json.writeStringField("topic", offset.getTopic());
-      json.writeNumberField("partition", offset.getPartition());
-      json.writeNumberField("committedOffset", offset.getOffset());
-      Json.text(json, "metadata", offset.getMetadata());
-      json.writeEndObject();
-    }
-    json.writeEndArray();
+  private static JsonObject partition(PartitionReset reset) {
+    return JsonObject.of(reset.getTopic(), reset.getPartition())
+        .putIf(reset.hasOldOffset(), "oldOffset", reset.getOldOffset())
+        .putIf(reset.hasNewOffset(), "newOffset", reset.getNewOffset())
+        .put("replayedRecords", reset.getReplayedRecords())
+        .put("skippedRecords", reset.getSkippedRecords())
+        .putNonEmpty("clampedTo", clamp(reset.getClamp()))
+        .put("warnings", reset.getWarningsList());
+  }
+
+  static JsonObject committed(List<CommittedPartition> offsets) {
+    return new JsonObject()
+        .put(
+            "offsets",
+            offsets,
+            offset ->
+                JsonObject.of(offset.getTopic(), offset.getPartition())
+                    .put("committedOffset", offset.getOffset())
+                    .putNonEmpty("metadata", offset.getMetadata()));
   }
 
   static void committed(PrintWriter out, List<CommittedPartition> offsets) {

@@ -1,11 +1,11 @@
 package io.minikafka.cli;
 
-import com.google.protobuf.Duration;
 import com.google.protobuf.Empty;
 import io.minikafka.admin.v1.GroupServicePlanOffsetResetRequest;
 import io.minikafka.admin.v1.PartitionOffsets;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -13,23 +13,22 @@ import picocli.CommandLine.Option;
 
 /** Where offsets are reset to: exactly one of these is given. */
 final class ResetTargetOptions {
-  @Option(names = "--to-earliest", description = "To the first record there is.")
+  @Option(names = "--to-earliest", description = "Reset to the log start offset.")
   boolean earliest;
 
-  @Option(names = "--to-latest", description = "To the end: only what comes from now on is read.")
+  @Option(names = "--to-latest", description = "Reset to the end, skipping all existing records.")
   boolean latest;
 
   @Option(
       names = "--to-current",
-      description =
-          "To what is committed, within what the log has: to see it as a plan, or to keep it as one.")
+      description = "Keep the committed offsets, clamped to the log. With --dry-run, exports them.")
   boolean current;
 
   @Option(
       names = "--to-offset",
       paramLabel = "N",
       converter = WholeNumber.Offset.class,
-      description = "To that offset.")
+      description = "Reset to this offset.")
   @Nullable Long offset;
 
   @Option(
@@ -37,7 +36,7 @@ final class ResetTargetOptions {
       paramLabel = "TIME",
       converter = TimeConverter.class,
       description =
-          "To the first record of that time or later (2026-01-31T12:00:00Z; 1h30m: so long ago).")
+          "Reset to the first record at or after TIME (2026-01-31T12:00:00Z, or 1h30m before now).")
   @Nullable Instant time;
 
   @Option(
@@ -45,26 +44,26 @@ final class ResetTargetOptions {
       paramLabel = "TIME",
       hidden = true,
       converter = TimeConverter.class,
-      description = "As --to-time.")
+      description = "Same as --to-time.")
   @Nullable Instant timestamp;
 
   @Option(
       names = "--by-duration",
       paramLabel = "DURATION",
       converter = DurationConverter.class,
-      description = "To the first record of so long ago or later (90s, 1h30m, 7d, PT1H).")
-  java.time.@Nullable Duration duration;
+      description = "Reset to DURATION before now (90s, 1h30m, 7d, PT1H).")
+  @Nullable Duration duration;
 
   @Option(
       names = "--shift-by",
       paramLabel = "±N",
-      description = "So many offsets forward, or back if negative.")
+      description = "Move forward by N offsets, or back if N is negative.")
   @Nullable Long shift;
 
   @Option(
       names = "--to-group",
       paramLabel = "OTHER",
-      description = "To what another group has committed.")
+      description = "Copy the committed offsets of another group.")
   @Nullable String group;
 
   @Option(
@@ -93,14 +92,13 @@ final class ResetTargetOptions {
       request.setOffset(offset);
     }
     if (time != null) {
-      request.setTimestamp(LogText.timestamp(time));
+      request.setTimestamp(Formats.toProto(time));
     }
     if (timestamp != null) {
-      request.setTimestamp(LogText.timestamp(timestamp));
+      request.setTimestamp(Formats.toProto(timestamp));
     }
     if (duration != null) {
-      request.setDuration(
-          Duration.newBuilder().setSeconds(duration.getSeconds()).setNanos(duration.getNano()));
+      request.setDuration(Formats.toProto(duration));
     }
     if (shift != null) {
       request.setShift(shift);

@@ -1,6 +1,7 @@
 package io.minikafka.cli;
 
 import java.io.BufferedOutputStream;
+import java.io.Console;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -50,6 +51,12 @@ public final class StandardOutput extends PrintStream {
     if (failure != null && !RecordPrinter.isEndOfReader(failure)) {
       throw new IOException("standard output cannot be written: " + failure.getMessage(), failure);
     }
+  }
+
+  @SuppressWarnings("SystemConsoleNull") // Null if the runtime has no console module.
+  static boolean isTerminal() {
+    Console console = System.console();
+    return console != null && console.isTerminal();
   }
 
   /** Keeps the first failure. One thread at a time, the print stream's. */

@@ -10,8 +10,8 @@ import picocli.CommandLine.TypeConversionException;
 sealed interface StartPoint {
   /** For help texts. */
   String LEGEND =
-      "beginning, end, an offset, -N for the newest N, a time (2026-01-31T12:00:00Z), or a time ago"
-          + " (90s, 1h30m, 7d, PT1H)";
+      "beginning, end, an offset, -N for the newest N, a time (2026-01-31T12:00:00Z) or"
+          + " a duration before now (90s, 1h30m, 7d, PT1H)";
 
   record Beginning() implements StartPoint {}
 
@@ -35,7 +35,7 @@ sealed interface StartPoint {
   /** What is said of an offset that a partition does not have. */
   static IOException outside(long offset, TopicPartition partition, long start, long next) {
     return new IOException(
-        "--from is %d, %s has %s; beginning, end, -N and a time fit every partition"
+        "--from is %d, %s has %s; beginning, end, -N or a time work for every partition"
             .formatted(offset, partition, HeldOffsets.inWords(start, next)));
   }
 

@@ -13,14 +13,14 @@ import picocli.CommandLine.TypeConversionException;
 final class TimeConverter implements ITypeConverter<Instant> {
   /** For help and errors. */
   static final String ACCEPTED =
-      "a time is of RFC 3339 with its zone (2026-01-31T12:00:00Z, 2026-01-31T13:00:00+01:00), or"
-          + " how long ago it was (90s, 1h30m, 7d, PT1H)";
+      "use RFC 3339 with a zone (2026-01-31T12:00:00Z, 2026-01-31T13:00:00+01:00) or a"
+          + " duration before now (90s, 1h30m, 7d, PT1H)";
 
   @Override
   public Instant convert(String text) {
     return read(text)
         .orElseThrow(
-            () -> new TypeConversionException("'%s' is no time; %s".formatted(text, ACCEPTED)));
+            () -> new TypeConversionException("'%s' is not a time; %s".formatted(text, ACCEPTED)));
   }
 
   /** Parses RFC 3339, also with a space for the T or with the +0100 of {@code date +%z}. */

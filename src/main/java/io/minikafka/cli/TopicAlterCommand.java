@@ -12,57 +12,43 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 @Command(
     name = "alter",
-    mixinStandardHelpOptions = true,
-    sortOptions = false,
-    description = "Changes a topic's settings, or adds partitions.",
+    description = "Change a topic's configs or add partitions.",
     footer = {
       "",
-      "More partitions change the partition of many keys; none can be taken away.",
+      "Adding partitions changes which partition a key maps to. Partitions cannot be removed.",
       "",
       "Examples:",
       "  minikafka topic alter access --config retention.ms=7d",
       "  minikafka topic alter access --reset retention.ms",
       "  minikafka topic alter access --partitions 16"
     })
-final class TopicAlterCommand implements Change {
-  @Parameters(paramLabel = "TOPIC", description = "Which topic.")
+final class TopicAlterCommand extends ChangeCommand {
+  @Parameters(paramLabel = "TOPIC", description = "Topic name.")
   String topic = "";
 
   @Option(
       names = "--config",
       paramLabel = "KEY=VALUE",
-      description =
-          "Set a setting of this topic (times and sizes also as 7d, 64MiB); may be repeated.")
+      description = "Set a topic config. Accepts units (7d, 64MiB). Repeatable.")
   List<String> config = new ArrayList<>();
 
   @Option(
       names = "--reset",
       paramLabel = "KEY",
-      description = "Let a setting follow the broker's default again; may be repeated.")
+      description = "Reset a config to the broker's default. Repeatable.")
   List<String> reset = new ArrayList<>();
 
   @Option(
       names = "--partitions",
       paramLabel = "N",
       converter = WholeNumber.PartitionCount.class,
-      description = "How many partitions there shall be, more than there are.")
+      description = "New partition count. Must exceed the current count.")
   @Nullable Integer partitions;
-
-  @Option(names = "--dry-run", description = "Only check; change nothing.")
-  boolean dryRun;
-
-  @Mixin OutputOption output;
-  @Mixin AdminOption admin;
-  @Spec CommandSpec spec;
 
   @Override
   public Integer call() throws IOException {
@@ -70,8 +56,7 @@ final class TopicAlterCommand implements Change {
     reset.replaceAll(KeyValues::key);
     boolean settings = !set.isEmpty() || !reset.isEmpty();
     if (settings == (partitions != null)) {
-      throw new ParameterException(
-          spec.commandLine(), "give either --config and --reset, or --partitions");
+      throw usageError("specify either --config and --reset, or --partitions");
     }
     if (partitions != null) {
       addPartitions(partitions);
@@ -91,16 +76,13 @@ final class TopicAlterCommand implements Change {
             .build();
     TopicServiceUpdateConfigResponse answer = admin.call(stub -> stub.updateConfig(request));
     if (output.isJson()) {
-      Json.line(
-          System.out,
-          json -> {
-            TopicJson.topic(json, answer.getTopic());
-            json.writeBooleanField("dryRun", dryRun);
-            TopicJson.settings(json, answer.getSettingsList());
-          });
+      TopicJson.topic(answer.getTopic())
+          .put("dryRun", dryRun)
+          .put("settings", TopicJson.settings(answer.getSettingsList()))
+          .print();
       return;
     }
-    PrintWriter out = spec.commandLine().getOut();
+    PrintWriter out = out();
     for (Setting setting : answer.getSettingsList()) {
       if (set.containsKey(setting.getKey()) || reset.contains(setting.getKey())) {
         out.println(
@@ -122,12 +104,8 @@ final class TopicAlterCommand implements Change {
             .setValidateOnly(dryRun)
             .build();
     var answer = admin.call(stub -> stub.addPartitions(request));
-    output.print(
-        spec,
-        json -> {
-          TopicJson.topic(json, answer.getTopic());
-          json.writeBooleanField("dryRun", dryRun);
-        },
+    printResult(
+        TopicJson.topic(answer.getTopic()).put("dryRun", dryRun),
         "%s %s %s".formatted(topic, dryRun ? "would have" : "has", Counted.of(count, "partition")));
   }
 }

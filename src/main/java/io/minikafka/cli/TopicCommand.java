@@ -7,7 +7,7 @@ import picocli.CommandLine.Command;
     name = "topic",
     mixinStandardHelpOptions = true,
     synopsisSubcommandLabel = "COMMAND",
-    description = "Creates, shows, changes and deletes topics.",
+    description = "Create, list, describe, alter and delete topics.",
     subcommands = {
       TopicCreateCommand.class,
       TopicListCommand.class,

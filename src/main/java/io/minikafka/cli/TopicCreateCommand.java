@@ -5,31 +5,26 @@ import io.minikafka.Counted;
 import io.minikafka.Names;
 import io.minikafka.admin.v1.Topic;
 import io.minikafka.admin.v1.TopicServiceCreateRequest;
-import io.minikafka.admin.v1.TopicServiceDescribeRequest;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 @Command(
     name = "create",
-    mixinStandardHelpOptions = true,
-    sortOptions = false,
-    description = "Creates a topic.",
+    description = "Create a topic.",
     footer = {
       "",
       "Examples:",
       "  minikafka topic create access --partitions 8",
       "  minikafka topic create audit --config retention.ms=-1",
     })
-final class TopicCreateCommand implements Change {
-  @Parameters(paramLabel = "TOPIC", description = "1 to 200 of A-Z a-z 0-9 . _ -")
+final class TopicCreateCommand extends ChangeCommand {
+  @Parameters(
+      paramLabel = "TOPIC",
+      description = "Topic name: 1 to 200 characters from A-Z a-z 0-9 . _ -")
   String topic = "";
 
   @Option(
@@ -37,15 +32,15 @@ final class TopicCreateCommand implements Change {
       paramLabel = "N",
       defaultValue = "1",
       converter = WholeNumber.PartitionCount.class,
-      description = "1 to 10000 (1).")
+      description = "Create 1 to 10000 partitions. Default: 1.")
   int partitions;
 
   @Option(
       names = "--config",
       paramLabel = "KEY=VALUE",
       description = {
-        "A setting of this topic; may be repeated. describe shows them all.",
-        "Times and sizes may have units: 7d, 64MiB."
+        "Set a topic config; topic describe lists them. Repeatable.",
+        "Durations and sizes accept units: 7d, 64MiB."
       })
   List<String> config = new ArrayList<>();
 
@@ -54,19 +49,12 @@ final class TopicCreateCommand implements Change {
       description = "Succeed without changes if the topic already exists.")
   boolean ifNotExists;
 
-  @Option(names = "--dry-run", description = "Only check; create nothing.")
-  boolean dryRun;
-
-  @Mixin OutputOption output;
-  @Mixin AdminOption admin;
-  @Spec CommandSpec spec;
-
   @Override
   public Integer call() throws IOException {
     Names.topicNameError(topic)
         .ifPresent(
             wrong -> {
-              throw new ParameterException(spec.commandLine(), wrong);
+              throw usageError(wrong);
             });
     TopicServiceCreateRequest request =
         TopicServiceCreateRequest.newBuilder()
@@ -81,27 +69,19 @@ final class TopicCreateCommand implements Change {
       if (!ifNotExists || e.code() != Status.Code.ALREADY_EXISTS) {
         throw e;
       }
-      var describe = TopicServiceDescribeRequest.newBuilder().setName(topic).build();
-      print(admin.call(stub -> stub.describe(describe)).getTopic(), true);
+      print(admin.describeTopic(topic).getTopic(), true);
     }
     return 0;
   }
 
-  private void print(Topic result, boolean existed) throws IOException {
+  private void print(Topic result, boolean existed) {
     String size = Counted.of(result.getPartitionCount(), "partition");
     String created =
         dryRun
             ? "would create %s with %s".formatted(topic, size)
             : "created %s with %s, id %s".formatted(topic, size, result.getId());
-    output.print(
-        spec,
-        json -> {
-          TopicJson.topic(json, result);
-          json.writeBooleanField("dryRun", dryRun);
-          if (ifNotExists) {
-            json.writeBooleanField("existed", existed);
-          }
-        },
+    printResult(
+        TopicJson.topic(result).put("dryRun", dryRun).putIf(ifNotExists, "existed", existed),
         existed ? "%s already exists with %s; no changes made".formatted(topic, size) : created);
   }
 }

@@ -6,35 +6,24 @@ import io.minikafka.admin.v1.TopicServiceDeleteRequest;
 import java.io.IOException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 @Command(
     name = "delete",
-    mixinStandardHelpOptions = true,
-    sortOptions = false,
-    description = "Deletes a topic with all its records. There is no way back.",
+    description = "Permanently delete a topic and all its records.",
     footer = {
       "",
-      "Shows first what goes; on a terminal it asks then, elsewhere it wants --yes.",
+      "Shows what will be deleted and asks for confirmation.",
       "",
       "Examples:",
       "  minikafka topic delete access",
       "  minikafka topic delete access --yes"
     })
-final class TopicDeleteCommand implements Change {
-  @Parameters(paramLabel = "TOPIC", description = "Which topic.")
+final class TopicDeleteCommand extends ChangeCommand {
+  @Parameters(paramLabel = "TOPIC", description = "Topic name.")
   String topic = "";
 
-  @Option(names = "--dry-run", description = "Only check; delete nothing.")
-  boolean dryRun;
-
   @Mixin ConsentOption consent;
-  @Mixin OutputOption output;
-  @Mixin AdminOption admin;
-  @Spec CommandSpec spec;
 
   @Override
   public Integer call() throws IOException {
@@ -42,17 +31,12 @@ final class TopicDeleteCommand implements Change {
       Topic found = delete(true);
       output.forPeople(spec, true).ifPresent(to -> to.println("would delete " + inWords(found)));
     }
-    if (!dryRun
-        && !consent.isGiven(spec, "Delete %s and all its records?".formatted(topic), "deletes")) {
+    if (!dryRun && !consent.isGiven(spec, "Delete %s and all its records?".formatted(topic))) {
       return 1;
     }
     Topic deleted = delete(dryRun);
-    output.print(
-        spec,
-        json -> {
-          TopicJson.topic(json, deleted);
-          json.writeBooleanField("dryRun", dryRun);
-        },
+    printResult(
+        TopicJson.topic(deleted).put("dryRun", dryRun),
         dryRun ? "would delete " + inWords(deleted) : "deleted " + deleted.getName());
     return 0;
   }

@@ -7,22 +7,18 @@ import io.minikafka.admin.v1.TopicServiceDeleteRecordsResponse;
 import java.io.IOException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 @Command(
     name = "delete-records",
-    mixinStandardHelpOptions = true,
-    sortOptions = false,
-    description = "Deletes the oldest records of a partition.",
+    description = "Delete the oldest records of a partition.",
     footer = {
       "",
       "Examples:",
       "  minikafka topic delete-records access 0 --before 5000",
       "  minikafka topic delete-records access 0 --before -1 --dry-run"
     })
-final class TopicDeleteRecordsCommand implements Change {
+final class TopicDeleteRecordsCommand extends ChangeCommand {
   @Mixin PartitionParameters of;
 
   @Option(
@@ -30,15 +26,8 @@ final class TopicDeleteRecordsCommand implements Change {
       paramLabel = "OFFSET",
       required = true,
       converter = WholeNumber.OffsetOrEnd.class,
-      description = "Records below it go; -1 stands for the high watermark.")
+      description = "Delete records before this offset; -1 means the high watermark.")
   long before;
-
-  @Option(names = "--dry-run", description = "Only check; delete nothing.")
-  boolean dryRun;
-
-  @Mixin OutputOption output;
-  @Mixin AdminOption admin;
-  @Spec CommandSpec spec;
 
   @Override
   public Integer call() throws IOException {
@@ -51,14 +40,10 @@ final class TopicDeleteRecordsCommand implements Change {
             .build();
     TopicServiceDeleteRecordsResponse answer = admin.call(stub -> stub.deleteRecords(request));
     for (DeleteRecordsResult result : answer.getResultsList()) {
-      output.print(
-          spec,
-          json -> {
-            json.writeStringField("topic", of.topic);
-            json.writeNumberField("partition", result.getPartition());
-            json.writeNumberField("logStartOffset", result.getLogStartOffset());
-            json.writeBooleanField("dryRun", dryRun);
-          },
+      printResult(
+          JsonObject.of(of.topic, result.getPartition())
+              .put("logStartOffset", result.getLogStartOffset())
+              .put("dryRun", dryRun),
           "%s-%d %s at offset %d"
               .formatted(
                   of.topic,

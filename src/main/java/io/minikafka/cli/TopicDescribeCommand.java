@@ -2,46 +2,30 @@ package io.minikafka.cli;
 
 import io.minikafka.admin.v1.Partition;
 import io.minikafka.admin.v1.Setting;
-import io.minikafka.admin.v1.TopicServiceDescribeRequest;
 import io.minikafka.admin.v1.TopicServiceDescribeResponse;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 @Command(
     name = "describe",
-    mixinStandardHelpOptions = true,
-    sortOptions = false,
-    description = "Shows a topic's settings and where each partition stands.",
+    description = "Show a topic's configs and partition offsets.",
     footer = {"", "Examples:", "  minikafka topic describe access"})
-final class TopicDescribeCommand implements Callable<Integer> {
-  @Parameters(paramLabel = "TOPIC", description = "Which topic.")
+final class TopicDescribeCommand extends AdminCommand {
+  @Parameters(paramLabel = "TOPIC", description = "Topic name.")
   String topic = "";
-
-  @Mixin OutputOption output;
-  @Mixin AdminOption admin;
-  @Spec CommandSpec spec;
 
   @Override
   public Integer call() throws IOException {
-    TopicServiceDescribeRequest request =
-        TopicServiceDescribeRequest.newBuilder().setName(topic).build();
-    TopicServiceDescribeResponse answer = admin.call(stub -> stub.describe(request));
+    TopicServiceDescribeResponse answer = admin.describeTopic(topic);
     if (output.isJson()) {
-      Json.line(
-          System.out,
-          json -> {
-            TopicJson.topic(json, answer.getTopic());
-            TopicJson.settings(json, answer.getSettingsList());
-            TopicJson.partitions(json, answer.getPartitionsList());
-          });
+      TopicJson.topic(answer.getTopic())
+          .put("settings", TopicJson.settings(answer.getSettingsList()))
+          .put("partitions", answer.getPartitionsList(), TopicJson::partition)
+          .print();
     } else {
-      print(answer, spec.commandLine().getOut());
+      print(answer, out());
     }
     return 0;
   }
@@ -76,7 +60,7 @@ final class TopicDescribeCommand implements Callable<Integer> {
           partition.getDurableOffset(),
           partition.getHighWatermark(),
           partition.getLogEndOffset(),
-          partition.hasSizeBytes() ? Sizes.inWords(partition.getSizeBytes()) : "-",
+          partition.hasSizeBytes() ? Formats.size(partition.getSizeBytes()) : "-",
           partition.hasSegmentCount() ? partition.getSegmentCount() : "-",
           partition.getEpoch());
     }
@@ -86,10 +70,10 @@ final class TopicDescribeCommand implements Callable<Integer> {
           .getDamageList()
           .forEach(
               range ->
-                  out.println("%s: %s".formatted(name(answer, partition), LogText.damage(range))));
+                  out.println("%s: %s".formatted(name(answer, partition), Formats.damage(range))));
       int more = partition.getDamagedRangeCount() - partition.getDamageCount();
       if (more > 0) {
-        out.println("%s: %d more damaged ranges".formatted(name(answer, partition), more));
+        out.println("%s: %d more corrupt ranges".formatted(name(answer, partition), more));
       }
     }
     answer.getPartitionsList().stream()

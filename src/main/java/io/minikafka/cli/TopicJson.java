@@ -1,12 +1,9 @@
 package io.minikafka.cli;
 
-import com.fasterxml.jackson.core.JsonGenerator;
-import io.minikafka.admin.v1.DamagedRange;
 import io.minikafka.admin.v1.Partition;
 import io.minikafka.admin.v1.Setting;
 import io.minikafka.admin.v1.SettingSource;
 import io.minikafka.admin.v1.Topic;
-import java.io.IOException;
 import java.util.List;
 import java.util.UUID;
 
@@ -17,61 +14,46 @@ final class TopicJson {
 
   private TopicJson() {}
 
-  static void topic(JsonGenerator json, Topic topic) throws IOException {
-    json.writeStringField("topic", topic.getName());
-    if (!topic.getId().equals(NO_ID)) {
-      json.writeStringField("topicId", topic.getId());
-    }
-    json.writeNumberField("partitionCount", topic.getPartitionCount());
-    json.writeBooleanField("internal", topic.getInternal());
+  static JsonObject topic(Topic topic) {
+    return new JsonObject()
+        .put("topic", topic.getName())
+        .putIf(!topic.getId().equals(NO_ID), "topicId", topic.getId())
+        .put("partitionCount", topic.getPartitionCount())
+        .put("internal", topic.getInternal());
   }
 
-  static void settings(JsonGenerator json, List<Setting> settings) throws IOException {
-    json.writeObjectFieldStart("settings");
+  static JsonObject settings(List<Setting> settings) {
+    JsonObject byKey = new JsonObject();
     for (Setting setting : settings) {
-      json.writeObjectFieldStart(setting.getKey());
-      json.writeStringField("value", setting.getValue());
-      json.writeStringField("source", source(setting));
-      json.writeEndObject();
+      byKey.put(
+          setting.getKey(),
+          new JsonObject().put("value", setting.getValue()).put("source", source(setting)));
     }
-    json.writeEndObject();
+    return byKey;
   }
 
   static String source(Setting setting) {
     return setting.getSource() == SettingSource.SETTING_SOURCE_TOPIC ? "topic" : "broker";
   }
 
-  static void partitions(JsonGenerator json, List<Partition> partitions) throws IOException {
-    json.writeArrayFieldStart("partitions");
-    for (Partition partition : partitions) {
-      json.writeStartObject();
-      json.writeNumberField("partition", partition.getPartition());
-      json.writeNumberField("epoch", partition.getEpoch());
-      json.writeNumberField("logStartOffset", partition.getLogStartOffset());
-      json.writeNumberField("durableOffset", partition.getDurableOffset());
-      json.writeNumberField("highWatermark", partition.getHighWatermark());
-      json.writeNumberField("logEndOffset", partition.getLogEndOffset());
-      if (partition.hasSizeBytes()) {
-        json.writeNumberField("sizeBytes", partition.getSizeBytes());
-      }
-      if (partition.hasSegmentCount()) {
-        json.writeNumberField("segmentCount", partition.getSegmentCount());
-      }
-      if (!partition.getOfflineReason().isEmpty()) {
-        json.writeStringField("offlineReason", partition.getOfflineReason());
-      }
-      if (partition.getDamagedRangeCount() > 0) {
-        json.writeNumberField("damagedRangeCount", partition.getDamagedRangeCount());
-        json.writeArrayFieldStart("damage");
-        for (DamagedRange range : partition.getDamageList()) {
-          json.writeStartObject();
-          LogText.damage(json, range);
-          json.writeEndObject();
-        }
-        json.writeEndArray();
-      }
-      json.writeEndObject();
-    }
-    json.writeEndArray();
+  static JsonObject partition(Partition partition) {
+    return new JsonObject()
+        .put("partition", partition.getPartition())
+        .put("epoch", partition.getEpoch())
+        .put("logStartOffset", partition.getLogStartOffset())
+        .put("durableOffset", partition.getDurableOffset())
+        .put("highWatermark", partition.getHighWatermark())
+        .put("logEndOffset", partition.getLogEndOffset())
+        .putIf(partition.hasSizeBytes(), "sizeBytes", partition.getSizeBytes())
+        .putIf(partition.hasSegmentCount(), "segmentCount", partition.getSegmentCount())
+        .putNonEmpty("offlineReason", partition.getOfflineReason())
+        .putIf(
+            partition.getDamagedRangeCount() > 0,
+            "damagedRangeCount",
+            partition.getDamagedRangeCount())
+        .putIf(
+            partition.getDamagedRangeCount() > 0,
+            "damage",
+            partition.getDamageList().stream().map(Formats::damageJson).toList());
   }
 }

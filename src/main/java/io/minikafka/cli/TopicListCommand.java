@@ -6,26 +6,16 @@ import io.minikafka.admin.v1.TopicServiceListResponse;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 @Command(
     name = "list",
-    mixinStandardHelpOptions = true,
-    sortOptions = false,
-    description = "Lists the topics by name.",
+    description = "List topics.",
     footer = {"", "Examples:", "  minikafka topic list", "  minikafka topic list --output json"})
-final class TopicListCommand implements Callable<Integer> {
-  @Option(names = "--internal", description = "List the broker's own topics too.")
+final class TopicListCommand extends AdminCommand {
+  @Option(names = "--internal", description = "Include internal topics.")
   boolean internal;
-
-  @Mixin OutputOption output;
-  @Mixin AdminOption admin;
-  @Spec CommandSpec spec;
 
   @Override
   public Integer call() throws IOException {
@@ -42,19 +32,13 @@ final class TopicListCommand implements Callable<Integer> {
       topics.addAll(answer.getTopicsList());
       page = answer.getNextPageToken();
     } while (!page.isEmpty());
-    if (output.isJson()) {
-      for (Topic topic : topics) {
-        Json.line(System.out, json -> TopicJson.topic(json, topic));
-      }
-      return 0;
-    }
-    if (topics.isEmpty()) {
-      spec.commandLine().getErr().println("there are no topics yet");
-      return 0;
-    }
+    printList(topics, TopicJson::topic, TopicListCommand::table, "there are no topics yet");
+    return 0;
+  }
+
+  private static Table table(List<Topic> topics) {
     Table table = new Table("TOPIC", "PARTITIONS", "ID");
     topics.forEach(topic -> table.row(topic.getName(), topic.getPartitionCount(), topic.getId()));
-    table.print(spec.commandLine().getOut());
-    return 0;
+    return table;
   }
 }

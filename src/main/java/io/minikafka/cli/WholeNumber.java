@@ -33,12 +33,12 @@ final class WholeNumber {
     }
     String bounds =
         most == Long.MAX_VALUE
-            ? "from %d on".formatted(least)
+            ? "of %d or more".formatted(least)
             : "from %d to %d".formatted(least, most);
     throw new TypeConversionException(
         least < -1
-            ? "'%s' is no whole number, or too large".formatted(text)
-            : "'%s' is no whole number %s".formatted(text, bounds));
+            ? "'%s' is not an integer, or is too large".formatted(text)
+            : "'%s' is not an integer %s".formatted(text, bounds));
   }
 
   /** Reads a number of {@code unitMs}, or a duration with its own unit, which is rounded up. */

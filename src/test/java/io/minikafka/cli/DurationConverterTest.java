@@ -60,9 +60,9 @@ class DurationConverterTest {
       TypeConversionException e =
           assertThrows(TypeConversionException.class, () -> converter.convert(wrong));
       assertEquals(
-          "'%s' is no duration; a duration is seconds (10, 2.5), has units (500ms, 90s, 1h30m, 7d),"
+          "'%s' is not a duration; use seconds (10, 2.5), units (500ms, 90s, 1h30m, 7d)"
                   .formatted(wrong)
-              + " or is of ISO 8601 (PT1H)",
+              + " or ISO 8601 (PT1H)",
           e.getMessage());
     }
   }

@@ -42,7 +42,7 @@ class LagTableTest {
     row(5, 10);
     table.row(PartitionLag.getDefaultInstance(), "u", "-");
     assertEquals(
-        "total: 2 partitions, lag 5 records, 0.010 s; not known of 1 partition",
+        "total: 2 partitions, lag 5 records, 0.010 s; unknown for 1 partition",
         printed().lines().toList().getLast());
   }
 

@@ -46,12 +46,10 @@ class LineRecordsTest {
         records(null, List.of(Header.of("a", "b".getBytes(StandardCharsets.UTF_8))));
 
     assertEquals(
-        "line 7 makes a record of 16777217 bytes, with its key, its headers and what the format"
-            + " adds; the most is 16777216 (16 MiB)",
+        "line 7: the record is 16777217 bytes including key, headers and overhead; the limit is 16777216 (16 MiB)",
         assertThrows(IOException.class, () -> keyed.of(line(MOST), 7)).getMessage());
     assertEquals(
-        "line 8 makes a record of 16777238 bytes, with its key, its headers and what the format"
-            + " adds; the most is 16777216 (16 MiB)",
+        "line 8: the record is 16777238 bytes including key, headers and overhead; the limit is 16777216 (16 MiB)",
         assertThrows(IOException.class, () -> headed.of(line(MOST), 8)).getMessage());
   }
 }

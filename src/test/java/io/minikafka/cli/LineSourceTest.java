@@ -43,7 +43,7 @@ class LineSourceTest {
   void aLineOverTheBoundIsNamedByItsNumberAndTheBound() {
     IOException e = assertThrows(IOException.class, () -> lines("ok\n123456\n", false, 5));
     assertEquals(
-        "line 2 is longer than 5 bytes, the most that fits in a record of 16777216 (16 MiB)",
+        "line 2 is longer than 5 bytes; a record with its overhead is limited to 16777216 (16 MiB)",
         e.getMessage());
   }
 

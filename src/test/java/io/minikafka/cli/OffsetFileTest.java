@@ -5,9 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.admin.v1.PartitionReset;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -40,19 +38,16 @@ class OffsetFileTest {
 
   @Test
   void whatAResetPrintsIsReadBack() throws IOException {
-    ByteArrayOutputStream out = new ByteArrayOutputStream();
+
     PartitionReset.Builder reset =
         PartitionReset.newBuilder().setTopic("t").setPartition(1).setOldOffset(5);
-    Json.line(
-        out,
-        json ->
-            ResetOutput.json(
-                json,
-                List.of(
-                    reset.clone().setNewOffset(9).addWarnings("{\"offset\": 3}").build(),
-                    reset.setPartition(2).clearNewOffset().build()),
-                List.of("x")));
-    assertEquals(List.of("t 1 9"), read(out.toString(StandardCharsets.UTF_8)));
+    JsonObject plan =
+        ResetOutput.json(
+            List.of(
+                reset.clone().setNewOffset(9).addWarnings("{\"offset\": 3}").build(),
+                reset.setPartition(2).clearNewOffset().build()),
+            List.of("x"));
+    assertEquals(List.of("t 1 9"), read(plan.toString()));
   }
 
   @Test

@@ -16,14 +16,15 @@ class ResetOutputTest {
 
   @Test
   void aGroupIsSaidToBeThereAlreadyOnlyIfAllOfItIs() {
-    assertEquals(": group g was there already", why(THERE, THERE));
+    assertEquals(": group g is already at these offsets", why(THERE, THERE));
     assertEquals("", why(THERE, NOT_COMMITTED));
     assertEquals("", why(THERE, LEFT));
   }
 
   @Test
   void aGroupWithoutCommitsIsNotSaidToBeThere() {
-    assertEquals(": group g has committed nothing there", why(NOT_COMMITTED, NOT_COMMITTED));
+    assertEquals(
+        ": group g has no offsets for these partitions", why(NOT_COMMITTED, NOT_COMMITTED));
   }
 
   private static String why(PartitionReset... resets) {

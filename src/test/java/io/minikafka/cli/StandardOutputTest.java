@@ -48,7 +48,7 @@ class StandardOutputTest {
     assertEquals(1, run("No space left on device"));
     assertEquals(
         "look: standard output cannot be written: No space left on device;"
-            + " what was asked for is done\n",
+            + " the change was applied\n",
         err.toString());
   }
 

@@ -46,9 +46,8 @@ class TimeConverterTest {
           assertThrows(TypeConversionException.class, () -> converter.convert(wrong), wrong)
               .getMessage();
       assertEquals(
-          "'%s' is no time; a time is of RFC 3339 with its zone (2026-01-31T12:00:00Z,"
-                  .formatted(wrong)
-              + " 2026-01-31T13:00:00+01:00), or how long ago it was (90s, 1h30m, 7d, PT1H)",
+          "'%s' is not a time; use RFC 3339 with a zone (2026-01-31T12:00:00Z,".formatted(wrong)
+              + " 2026-01-31T13:00:00+01:00) or a duration before now (90s, 1h30m, 7d, PT1H)",
           message);
     }
   }

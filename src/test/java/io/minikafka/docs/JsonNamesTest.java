@@ -35,7 +35,7 @@ class JsonNamesTest {
   private static final Pattern WRITTEN =
       Pattern.compile(
           "(?:write\\w*Field|write(?:Array|Object)FieldStart|writeFieldName)\\(\\s*\"(\\w+)\""
-              + "|(?:text|strings|bytes|payload|write)\\(\\s*json, \"(\\w+)\"");
+              + "|(?:put|putNonEmpty|putIf|bytes|payload)\\((?:[^\";,]*,)?\\s*\"(\\w+)\",\\s");
 
   @Test
   void namesAreThoseOfGrpcOrAreInTheTable() throws IOException {
@@ -55,8 +55,8 @@ class JsonNamesTest {
 
   private static Set<String> written() throws IOException {
     Set<String> names = new TreeSet<>();
-    try (Stream<Path> sources = Files.list(SOURCES)) {
-      for (Path source : sources.toList()) {
+    try (Stream<Path> sources = Files.walk(SOURCES)) {
+      for (Path source : sources.filter(JsonNamesTest::writesJson).toList()) {
         Matcher matcher = WRITTEN.matcher(Files.readString(source));
         while (matcher.find()) {
           names.add(matcher.group(1) == null ? matcher.group(2) : matcher.group(1));
@@ -64,6 +64,11 @@ class JsonNamesTest {
       }
     }
     return names;
+  }
+
+  private static boolean writesJson(Path source) {
+    return Files.isRegularFile(source)
+        && !source.getFileName().toString().matches("Commands.java|Bench.*");
   }
 
   /** The first column of the table of other names. */

@@ -134,8 +134,7 @@ class CommandLineIT {
     }
     Launcher.Result created = rig.shell("MINIKAFKA topic create u >/dev/full");
     assertEquals(1, created.exitCode());
-    assertEquals(
-        "minikafka topic create: " + why + "; what was asked for is done\n", created.err());
+    assertEquals("minikafka topic create: " + why + "; the change was applied\n", created.err());
     assertTrue(rig.ok("topic", "list").contains("u "));
   }
 
@@ -265,8 +264,7 @@ class CommandLineIT {
 
       assertEquals(2, result.exitCode());
       assertEquals(
-          "%s: $%s: 'foo' is not host:port (--help tells what it takes)\n"
-              .formatted(each[1], each[0]),
+          "%s: $%s: 'foo' is not host:port (see --help)\n".formatted(each[1], each[0]),
           result.err());
     }
     List<String> said = List.of(program, "offsets", "t", "--broker=bar");
@@ -281,8 +279,7 @@ class CommandLineIT {
     rig.ok("topic", "create", "t");
     assertEquals("t-0 has no records, its next offset is 0\n", rig.ok("log", "flush", "t", "0"));
     assertRefused(
-        ": --from is 999, t-0 has no records (the next offset is 0); beginning, end, -N and a time"
-            + " fit every partition\n",
+        ": --from is 999, t-0 has no records (the next offset is 0); beginning, end, -N or a time work for every partition\n",
         "consume",
         "t",
         "--from",
@@ -323,16 +320,14 @@ class CommandLineIT {
     assertTrue(
         line.err()
             .endsWith(
-                "minikafka produce: line 1 is longer than 16777204 bytes, the most that fits in a"
-                    + " record of 16777216 (16 MiB)\n"),
+                "minikafka produce: line 1 is longer than 16777204 bytes; a record with its overhead is limited to 16777216 (16 MiB)\n"),
         line::err);
     assertEquals(1, headers.exitCode());
     assertTrue(
         headers
             .err()
             .endsWith(
-                "minikafka produce: line 1 makes a record of 16777238 bytes, with its key, its"
-                    + " headers and what the format adds; the most is 16777216 (16 MiB)\n"),
+                "minikafka produce: line 1: the record is 16777238 bytes including key, headers and overhead; the limit is 16777216 (16 MiB)\n"),
         headers::err);
   }
 

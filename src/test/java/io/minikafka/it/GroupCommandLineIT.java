@@ -74,7 +74,7 @@ class GroupCommandLineIT {
     Launcher.Result asText = rig.shell("MINIKAFKA group delete g --yes >/dev/full");
     assertEquals(1, asText.exitCode());
     assertEquals(
-        "minikafka group delete: nothing was changed: standard output cannot be written:"
+        "minikafka group delete: no changes made: standard output cannot be written:"
             + " No space left on device\n",
         asText.err());
     assertTrue(rig.ok("group", "list").contains("g "));
@@ -83,7 +83,7 @@ class GroupCommandLineIT {
     assertEquals(1, asJson.exitCode());
     List<String> told = asJson.err().lines().toList();
     assertEquals(2, told.size(), asJson::err);
-    assertTrue(told.getLast().contains("; what was asked for is done"), asJson::err);
+    assertTrue(told.getLast().contains("; the change was applied"), asJson::err);
     assertEquals("", rig.ok("group", "list"));
     Path saved = Files.writeString(dir.resolve("saved"), told.getFirst());
     rig.ok("group", "reset", "g", "--from-file", saved.toString(), "--yes");
@@ -202,7 +202,7 @@ class GroupCommandLineIT {
     Launcher.Result result = rig.run("offsets", "t", "--group", "neverwas");
 
     assertEquals(0, result.exitCode());
-    assertEquals("group neverwas has committed no offsets of t\n", result.err());
+    assertEquals("group neverwas has no committed offsets for t\n", result.err());
   }
 
   @Test
@@ -217,7 +217,7 @@ class GroupCommandLineIT {
     assertEquals("", result.out());
     assertEquals(
         "minikafka consume: --from is 2, t-1 has no records (the next offset is 0); beginning, end,"
-            + " -N and a time fit every partition\n",
+            + " -N or a time work for every partition\n",
         result.err());
     // Where the group has committed, --from decides nothing.
     rig.ok("consume", "t", "--group", "g");
@@ -311,10 +311,9 @@ class GroupCommandLineIT {
 
     assertEquals(0, unread.exitCode());
     assertEquals("", unread.out());
-    assertEquals("no group has committed to t, or has subscribed to it\n", unread.err());
+    assertEquals("no group consumes t\n", unread.err());
     assertEquals(0, stable.exitCode());
-    assertEquals(
-        "no group that has committed to t, or has subscribed to it, is stable\n", stable.err());
+    assertEquals("no group that consumes t is stable\n", stable.err());
     assertEquals(1, unknown.exitCode());
     assertEquals("minikafka group list: there is no topic 'nothing'\n", unknown.err());
   }

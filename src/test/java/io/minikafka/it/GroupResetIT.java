@@ -68,7 +68,7 @@ class GroupResetIT {
 
       Launcher.Result undo = rig.run("group", "undo", "g", "--yes");
       assertEquals(1, undo.exitCode());
-      assertTrue(undo.err().endsWith("; --force undoes it nonetheless\n"), undo::err);
+      assertTrue(undo.err().endsWith("; use --force to undo anyway\n"), undo::err);
       assertEquals(offsets(40, 100), read(member, 60));
       member.commitSync();
       assertEquals(100, committed());
@@ -114,7 +114,7 @@ class GroupResetIT {
     Launcher.Result undo = rig.run("group", "undo", "g", "--yes");
 
     assertEquals(1, undo.exitCode());
-    String hint = "; nothing was undone; group reset g --to-offset sets any offset\n";
+    String hint = "; nothing was undone; use group reset g --to-offset instead\n";
     assertTrue(undo.err().endsWith(hint), undo::err);
     assertEquals(5, committed());
   }
@@ -128,13 +128,13 @@ class GroupResetIT {
             + "t-0: 500 is beyond the log end; set to 100\n";
 
     assertEquals(
-        table + "nothing was changed\n",
+        table + "no changes made\n",
         rig.ok("group", "reset", "g", "--to-offset", "500", "--dry-run"));
     Launcher.Result nobody = rig.run("group", "reset", "g", "--to-offset", "500");
     assertEquals(2, nobody.exitCode());
     assertEquals(table, nobody.out(), "the plan is shown all the same");
     assertTrue(
-        nobody.err().contains("nobody is there to be asked; --yes resets without asking"),
+        nobody.err().contains("cannot prompt without a terminal; pass --yes to confirm"),
         nobody::err);
     Launcher.Result program =
         rig.run("group", "reset", "g", "--to-offset", "500", "--output", "json");
@@ -147,11 +147,11 @@ class GroupResetIT {
     assertEquals(70, committed());
 
     assertEquals(
-        table + "reset 1 partition of group g; minikafka group undo g puts back what was\n",
+        table + "reset 1 partition of group g; to revert, run: minikafka group undo g\n",
         rig.ok("group", "reset", "g", "--to-offset", "500", "--yes"));
     assertEquals(100, committed());
     String again = rig.ok("group", "reset", "g", "--to-latest", "--yes");
-    assertTrue(again.endsWith("nothing was changed: group g was there already\n"), again);
+    assertTrue(again.endsWith("no changes made: group g is already at these offsets\n"), again);
   }
 
   @Test
@@ -162,7 +162,7 @@ class GroupResetIT {
             + "t-0: no committed offset; left unchanged\n"
             + "the group does not exist\n"
             + "no offset changes\n"
-            + "nothing was changed: group ghost has committed nothing there\n",
+            + "no changes made: group ghost has no offsets for these partitions\n",
         rig.ok("group", "reset", "ghost", "--to-current", "--topic", "t", "--yes"));
     assertEquals(1, rig.run("group", "describe", "ghost").exitCode());
   }
@@ -179,7 +179,7 @@ class GroupResetIT {
     for (String no : List.of("", "n", "yess")) {
       String said = rig.typed(no, "group reset g --to-earliest");
       assertTrue(said.contains("Reset group g? [y/N]"), said);
-      assertTrue(said.contains("nothing was changed"), said);
+      assertTrue(said.contains("no changes made"), said);
       assertEquals(70, committed());
     }
     String json = rig.typed("Y", "group reset g --to-earliest --output json");
@@ -272,8 +272,7 @@ class GroupResetIT {
     Launcher.Result noZone =
         rig.run("group", "reset", "g", "--to-time", "2026-01-31T12:00:00", "--yes");
     assertEquals(2, noZone.exitCode());
-    assertTrue(
-        noZone.err().contains("is no time; a time is of RFC 3339 with its zone"), noZone::err);
+    assertTrue(noZone.err().contains("is not a time; use RFC 3339 with a zone"), noZone::err);
   }
 
   @Test

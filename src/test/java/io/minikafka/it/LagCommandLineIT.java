@@ -187,10 +187,10 @@ class LagCommandLineIT {
     assertEquals(List.of("h"), names(rig.ok("lag", "--topic", "u", "--output", "json")));
     assertEquals(List.of("g", "h"), names(rig.ok("lag", "--topic", "t:0", "--output", "json")));
     assertEquals(List.of(), names(rig.ok("lag", "--topic", "t:1", "--output", "json")));
-    assertEquals("no group has what --topic asks for\n", rig.run("lag", "--topic", "t:1").err());
-    assertEquals("no group has what --state asks for\n", rig.run("lag", "--state", "stable").err());
+    assertEquals("no group matches --topic\n", rig.run("lag", "--topic", "t:1").err());
+    assertEquals("no group matches --state\n", rig.run("lag", "--state", "stable").err());
     assertEquals(
-        "no group has what --topic and --state ask for\n",
+        "no group matches --topic and --state\n",
         rig.run("lag", "--topic", "t:0", "--state", "stable").err());
     assertEquals(List.of("g", "h"), names(rig.ok("lag", "--state", "empty", "--output", "json")));
     assertEquals(List.of(), names(rig.ok("lag", "--state", "stable", "--output", "json")));
@@ -228,7 +228,7 @@ class LagCommandLineIT {
     for (String outside : List.of("99ms", "0", "3601s", "2h")) {
       Launcher.Result result = rig.run("lag", "--watch", "--interval", outside);
       assertEquals(2, result.exitCode(), result::err);
-      assertTrue(result.err().contains("must be 100 ms … 1 h"), result::err);
+      assertTrue(result.err().contains("must be 100 ms to 1 h"), result::err);
     }
     assertEquals(2, rig.run("lag", "--interval", "x", "--watch").exitCode());
     Launcher.Result once = rig.run("lag", "--interval", "1s");

@@ -125,9 +125,9 @@ class RepairIT {
     assertEquals(1, found.exitCode(), found::err);
     List<String> lines = found.out().lines().toList();
     assertEquals(2, lines.size(), found::out);
-    assertTrue(lines.getFirst().startsWith("t-0: offsets 15 to 19 are damaged: "), found::out);
-    assertTrue(rig.ok("topic", "describe", "t").contains("t-0: offsets 15 to 19 are damaged"));
-    assertTrue(rig.ok("log", "segments", "t", "0").contains("sealed, damaged"));
+    assertTrue(lines.getFirst().startsWith("t-0: offsets 15 to 19 are corrupt: "), found::out);
+    assertTrue(rig.ok("topic", "describe", "t").contains("t-0: offsets 15 to 19 are corrupt"));
+    assertTrue(rig.ok("log", "segments", "t", "0").contains("sealed, corrupt"));
     Launcher.Result tail = rig.run("log", "tail", "t", "0", "--from", "0", "--output", "json");
     assertEquals(1, tail.exitCode());
     assertEquals(15, tail.out().lines().count());
@@ -137,14 +137,14 @@ class RepairIT {
 
     assertEquals(2, rig.run("log", "repair", "t", "0", "--skip", "17").exitCode(), "nobody to ask");
     String plan = rig.ok("log", "repair", "t", "0", "--skip", "17", "--dry-run");
-    assertTrue(plan.startsWith("t-0: offsets 15 to 19 (5) would be given up"), plan);
+    assertTrue(plan.startsWith("t-0: offsets 15 to 19 (5) would be discarded"), plan);
     assertEquals(1, rig.run("log", "verify", "t").exitCode(), "a dry run repairs nothing");
     String done = rig.ok("log", "repair", "t", "0", "--skip", "17", "--yes");
-    assertTrue(done.startsWith("t-0: offsets 15 to 19 (5) are given up"), done);
+    assertTrue(done.startsWith("t-0: offsets 15 to 19 (5) were discarded"), done);
     assertTrue(done.contains("quarantine/"), done);
     isServedBut(15, 20, RECORDS);
     String verified = rig.ok("log", "verify", "t");
-    assertTrue(verified.contains("offsets 15 to 19 were given up by a repair"), verified);
+    assertTrue(verified.contains("offsets 15 to 19 were skipped by a repair"), verified);
     assertTrue(metric("minikafka_repairs_total").contains("1"));
 
     restart();
@@ -179,7 +179,7 @@ class RepairIT {
     assertTrue(
         rig.ok("offsets", "t", "--group", "reader", "--output", "json")
             .contains("\"committedOffset\":" + RECORDS));
-    assertTrue(rig.ok("log", "segments", "t", "0").contains("sealed, damaged"));
+    assertTrue(rig.ok("log", "segments", "t", "0").contains("sealed, corrupt"));
   }
 
   @Test
@@ -221,12 +221,12 @@ class RepairIT {
     rig.run("log", "verify", "t");
 
     String no = rig.typed("n", "log repair t 0 --skip 17");
-    assertTrue(no.contains("t-0: offsets 15 to 19 (5) would be given up"), no);
-    assertTrue(no.contains("Repair it so? [y/N]"), no);
-    assertTrue(no.contains("nothing was changed"), no);
+    assertTrue(no.contains("t-0: offsets 15 to 19 (5) would be discarded"), no);
+    assertTrue(no.contains("Apply this repair? [y/N]"), no);
+    assertTrue(no.contains("no changes made"), no);
     assertEquals(1, rig.run("log", "verify", "t").exitCode(), "nothing was repaired");
     String errors = rig.typed("n", "log repair t 0 --skip 17 --output json");
-    assertTrue(errors.contains("would be given up"), errors);
+    assertTrue(errors.contains("would be discarded"), errors);
     String json = rig.typed("y", "log repair t 0 --skip 17 --output json 2>/dev/null");
     assertFalse(json.contains("would be"), json);
     assertFalse(json.contains("\"dryRun\":true"), json);
@@ -293,7 +293,7 @@ class RepairIT {
     assertTrue(rig.ok("topic", "describe", "t").contains("until it is repaired"));
     assertEquals(1, rig.run("log", "append", "t", "--value", "x").exitCode());
     String done = rig.ok("log", "repair", "t", "0", "--cut", "36", "--yes");
-    assertTrue(done.startsWith("t-0: offsets 35 to 39 (5) are given up"), done);
+    assertTrue(done.startsWith("t-0: offsets 35 to 39 (5) were discarded"), done);
     append();
     isServedBut(0, 0, RECORDS);
     assertFalse(rig.ok("topic", "describe", "t").contains("offline"));

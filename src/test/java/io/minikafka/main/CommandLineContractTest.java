@@ -275,8 +275,7 @@ class CommandLineContractTest {
   void settingWithoutAValueIsToldInOneSentence(String command) {
     assertEquals(2, run(command + " -D foo"));
     assertEquals(
-        "minikafka %s: -D is 'foo', must be NAME=VALUE (--help tells what it takes)\n"
-            .formatted(command),
+        "minikafka %s: -D is 'foo', must be NAME=VALUE (see --help)\n".formatted(command),
         err.toString());
   }
 

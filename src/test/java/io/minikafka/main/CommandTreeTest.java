@@ -129,12 +129,13 @@ class CommandTreeTest {
   void noCommandIsRefusedInOneLineThatNamesThem() {
     assertEquals(2, run("topic"));
     assertEquals(
-        "minikafka topic: no command; there are create, list, describe, alter, delete-records,"
-            + " delete (--help tells what it takes)\n",
+        "minikafka topic: missing command; valid commands: create, list, describe, alter, delete-records,"
+            + " delete (see --help)\n",
         said());
     err.getBuffer().setLength(0);
     assertEquals(2, run());
-    assertTrue(said().startsWith("minikafka: no command; there are serve, "), this::said);
+    assertTrue(
+        said().startsWith("minikafka: missing command; valid commands: serve, "), this::said);
     assertFalse(said().contains("train"), "which is hidden");
   }
 
@@ -156,7 +157,7 @@ class CommandTreeTest {
       })
   void whatNobodyTakesIsNamedWithWhatMayHaveBeenMeant(String words, String told) {
     assertEquals(2, run(words.split(" ")));
-    assertTrue(said().endsWith(": " + told + " (--help tells what it takes)\n"), this::said);
+    assertTrue(said().endsWith(": " + told + " (see --help)\n"), this::said);
   }
 
   @Test
