@@ -14,8 +14,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Accepts units, any letter case and surrounding spaces in {@code minikafka.} settings from every
- * config source. Loaded as a service by the config library. Thread-safe.
+ * Accepts units, any letter case and surrounding spaces or quotes in {@code minikafka.} settings
+ * from every config source. Loaded as a service by the config library. Thread-safe.
  */
 public final class SettingNormalizer implements ConfigSourceInterceptor {
   static final String PREFIX = "minikafka.";
@@ -73,7 +73,8 @@ public final class SettingNormalizer implements ConfigSourceInterceptor {
       // Stripping a space from the name of an existing directory would hide its data.
       return value;
     }
-    String plain = Units.normalize(name.replace("-per-second", ""), value);
+    String unquoted = value.strip().replaceAll("^([\"'])(.*)\\1$", "$2");
+    String plain = Units.normalize(name.replace("-per-second", ""), unquoted);
     return name.endsWith("-policy") ? plain.toLowerCase(Locale.ROOT) : plain;
   }
 }

@@ -79,7 +79,7 @@ class SettingsReaderTest {
   @Test
   void acceptsUnitsAnyCaseAndTrailingSpaces() {
     System.setProperty("Minikafka.Log.Segment-MS", "1D");
-    System.setProperty("minikafka.storage.verify-bytes-per-second", "1mib");
+    System.setProperty("minikafka.storage.verify-bytes-per-second", "\"1mib\"");
     System.setProperty("minikafka.data-dir", "Events ");
     BrokerSettings settings =
         assertInstanceOf(Outcome.Valid.class, SettingsReader.read()).settings();

@@ -93,7 +93,7 @@ class CommandTreeTest {
     for (String name :
         new String[] {
           "MINIKAFKA_LOG_FLUSH_POLICY",
-          "Minikafka.log.flush-policy",
+          "minikafka-log.flush-policy",
           " minikafka.port",
           "\"minikafka.port\"",
           "'minikafka.port'",
