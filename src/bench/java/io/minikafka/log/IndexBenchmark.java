@@ -1,5 +1,6 @@
 package io.minikafka.log;
 
+import io.minikafka.log.segment.OffsetIndex;
 import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.BenchmarkMode;

@@ -1,5 +1,6 @@
 package io.minikafka.log;
 
+import io.minikafka.log.file.LogFiles;
 import io.minikafka.storage.AlreadyLockedException;
 import io.minikafka.storage.Disk;
 import java.io.IOException;

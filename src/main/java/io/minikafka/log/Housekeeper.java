@@ -2,6 +2,7 @@ package io.minikafka.log;
 
 import io.minikafka.Counted;
 import io.minikafka.Timers;
+import io.minikafka.log.state.LogContext;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;

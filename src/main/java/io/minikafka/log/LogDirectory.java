@@ -3,10 +3,32 @@ package io.minikafka.log;
 import io.minikafka.EngineObserver;
 import io.minikafka.PartitionId;
 import io.minikafka.Timers;
+import io.minikafka.log.compact.LogCleaner;
+import io.minikafka.log.file.CheckpointEntry;
+import io.minikafka.log.file.CheckpointFile;
+import io.minikafka.log.file.CleanEnd;
+import io.minikafka.log.file.FreeSpace;
+import io.minikafka.log.file.LocalMeta;
+import io.minikafka.log.file.LogFiles;
+import io.minikafka.log.file.Quarantine;
+import io.minikafka.log.file.Reserve;
+import io.minikafka.log.file.UnrecognizedFiles;
+import io.minikafka.log.recovery.LogRecovery;
+import io.minikafka.log.recovery.RecoveredLog;
+import io.minikafka.log.segment.ActiveIndexes;
+import io.minikafka.log.segment.ByteClock;
+import io.minikafka.log.segment.OpenSegments;
+import io.minikafka.log.segment.Pins;
+import io.minikafka.log.state.BatchWriter;
+import io.minikafka.log.state.GroupCommitter;
+import io.minikafka.log.state.LogContext;
+import io.minikafka.log.state.OpenLog;
+import io.minikafka.log.state.Unflushed;
 import io.minikafka.partition.MetaStore;
 import io.minikafka.partition.PartitionStore;
 import io.minikafka.partition.PartitionStores;
 import io.minikafka.partition.StoreSettings;
+import io.minikafka.storage.DirectorySettings;
 import io.minikafka.storage.Disk;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
@@ -48,12 +70,12 @@ public final class LogDirectory implements PartitionStores {
   private final Surroundings around;
   private final LogContext context;
   private final Checkpointer checkpointer;
-  private final Cleaner cleaner;
+  private final LogCleaner cleaner;
   private final Housekeeper housekeeper;
   private final LocalMeta meta;
   private final Reserve reserve;
-  private final Strangers strangers;
-  private final Recovery recoverer;
+  private final UnrecognizedFiles strangers;
+  private final LogRecovery recoverer;
   private final CleanEnd cleanEnd;
 
   private final ConcurrentHashMap<PartitionId, PartitionLog> logs = new ConcurrentHashMap<>();
@@ -141,11 +163,11 @@ public final class LogDirectory implements PartitionStores {
     this.around = around;
     this.cleanEnd = new CleanEnd(disk, data, loaded.clean());
     this.reserve = new Reserve(disk, LogFiles.reserve(data));
-    this.strangers = new Strangers(disk, data, around.observer());
+    this.strangers = new UnrecognizedFiles(disk, data, around.observer());
     Quarantine quarantine =
         new Quarantine(disk, data, around.observer(), settings.quarantineBytes());
     this.recoverer =
-        new Recovery(
+        new LogRecovery(
             disk,
             data,
             around.observer(),
@@ -172,7 +194,7 @@ public final class LogDirectory implements PartitionStores {
             around.worker(),
             settings.checkpointIntervalMs(),
             committer::fail);
-    this.cleaner = new Cleaner(around.worker(), around.timers(), around.observer(), settings);
+    this.cleaner = new LogCleaner(around.worker(), around.timers(), around.observer(), settings);
     this.context =
         new LogContext(
             data,

@@ -2,6 +2,16 @@ package io.minikafka.log;
 
 import io.minikafka.EngineObserver;
 import io.minikafka.PartitionId;
+import io.minikafka.log.file.DamageRange;
+import io.minikafka.log.file.LogFiles;
+import io.minikafka.log.file.OffsetRange;
+import io.minikafka.log.file.PartitionListing;
+import io.minikafka.log.file.UnrecognizedFiles;
+import io.minikafka.log.recovery.Leftovers;
+import io.minikafka.log.segment.Found;
+import io.minikafka.log.segment.LogRules;
+import io.minikafka.log.segment.SegmentScan;
+import io.minikafka.log.segment.Window;
 import io.minikafka.record.BatchMarker;
 import io.minikafka.storage.Disk;
 import io.minikafka.storage.DiskFile;
@@ -87,7 +97,7 @@ public final class OfflineLog {
     PartitionListing listing = PartitionListing.of(disk, directory);
     TreeMap<Long, Path> segments = new TreeMap<>();
     listing.baseOffsets().forEach(base -> segments.put(base, LogFiles.log(directory, base)));
-    Strangers nobody = new Strangers(disk, data, EngineObserver.NONE);
+    UnrecognizedFiles nobody = new UnrecognizedFiles(disk, data, EngineObserver.NONE);
     for (OffsetRange range :
         new Leftovers(disk, directory, window, rules, nobody).believed(listing)) {
       segments.subMap(range.from(), range.to()).clear();

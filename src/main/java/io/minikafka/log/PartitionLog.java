@@ -1,6 +1,21 @@
 package io.minikafka.log;
 
 import io.minikafka.Pressure;
+import io.minikafka.log.compact.LogCleaner;
+import io.minikafka.log.compact.LogCompactor;
+import io.minikafka.log.file.DamageRange;
+import io.minikafka.log.read.LogReader;
+import io.minikafka.log.read.LogTimes;
+import io.minikafka.log.read.SegmentListing;
+import io.minikafka.log.repair.LogRepair;
+import io.minikafka.log.repair.LogScrub;
+import io.minikafka.log.segment.ActiveSegment;
+import io.minikafka.log.segment.SealedSegment;
+import io.minikafka.log.state.LogState;
+import io.minikafka.log.state.OpenLog;
+import io.minikafka.log.write.LogFlusher;
+import io.minikafka.log.write.LogTrimmer;
+import io.minikafka.log.write.LogWriter;
 import io.minikafka.partition.AppendTimeLookup;
 import io.minikafka.partition.DamagedRange;
 import io.minikafka.partition.DeletionOutlook;
@@ -35,7 +50,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * <p><b>Errors.</b> A failed append leaves the log as it was, and in a new epoch if bytes had to be
  * cut. If they cannot be cut the log is offline; if a force fails the whole data directory is.
  */
-final class PartitionLog implements PartitionStore {
+public final class PartitionLog implements PartitionStore {
   private final OpenLog log;
   private final LogWriter writer;
   private final LogFlusher flusher;
@@ -43,7 +58,7 @@ final class PartitionLog implements PartitionStore {
   private final LogTimes times;
   private final LogTrimmer trimmer;
   private final LogCompactor compactor;
-  private final Cleaner cleaner;
+  private final LogCleaner cleaner;
   private final LogRepair repair;
   private final Runnable onClosed;
 
@@ -53,7 +68,7 @@ final class PartitionLog implements PartitionStore {
   /**
    * @param onClosed runs once, when all files are closed or left to their readers
    */
-  PartitionLog(OpenLog log, Cleaner cleaner, Runnable onClosed) {
+  PartitionLog(OpenLog log, LogCleaner cleaner, Runnable onClosed) {
     this.cleaner = cleaner;
     this.log = log;
     this.writer = new LogWriter(log);
@@ -67,7 +82,7 @@ final class PartitionLog implements PartitionStore {
     log.accountActiveIndexes();
   }
 
-  OpenLog openLog() {
+  public OpenLog openLog() {
     return log;
   }
 
@@ -252,7 +267,7 @@ final class PartitionLog implements PartitionStore {
    *
    * @return whether {@link #applyTrim} is to be called once a checkpoint has been forced
    */
-  boolean housekeep(long nowMs) throws IOException {
+  public boolean housekeep(long nowMs) throws IOException {
     List<SealedSegment> sealed = writer.rollAged(nowMs);
     if (!sealed.isEmpty()) {
       rolled(sealed);

@@ -8,6 +8,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.EngineObserver;
 import io.minikafka.PartitionId;
+import io.minikafka.log.file.DamageFile;
+import io.minikafka.log.file.DamageRange;
+import io.minikafka.log.file.DamageRanges;
+import io.minikafka.log.file.LogFiles;
 import io.minikafka.partition.LogCheck;
 import io.minikafka.partition.PartitionStore;
 import io.minikafka.partition.ReadResult;

@@ -3,6 +3,7 @@ package io.minikafka.log;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.minikafka.log.file.OffsetRange;
 import io.minikafka.partition.ReadResult;
 import io.minikafka.record.BatchMarker;
 import io.minikafka.record.CorruptEntryException;
@@ -17,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Random;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -48,7 +50,7 @@ class FlippedBitTest {
         }
         log.compact();
       }
-      TreeMap<Long, String> written = log.read();
+      NavigableMap<Long, String> written = log.read();
       List<Long> bases = bench.bases();
       flip(bench.logFile(bases.get(random.nextInt(bases.size()))), random);
 
@@ -93,7 +95,7 @@ class FlippedBitTest {
   private static final class Reader {
     private final KeyedLog log;
     private final int maxBytes;
-    private final TreeMap<Long, String> records = new TreeMap<>();
+    private final NavigableMap<Long, String> records = new TreeMap<>();
     private final List<OffsetRange> damage = new ArrayList<>();
     private long next;
     private long batchEnd = Long.MAX_VALUE;

@@ -5,7 +5,7 @@ import java.util.Deque;
 import java.util.concurrent.Executor;
 
 /** An executor whose work runs on the test's thread: at once, or when the test says so. */
-final class HandExecutor implements Executor {
+public final class HandExecutor implements Executor {
   private final Deque<Runnable> waiting = new ArrayDeque<>();
   private boolean held;
 
@@ -19,15 +19,15 @@ final class HandExecutor implements Executor {
   }
 
   /** From now on work waits for {@link #runNext} or {@link #release}. */
-  void hold() {
+  public void hold() {
     held = true;
   }
 
-  int waiting() {
+  public int waiting() {
     return waiting.size();
   }
 
-  boolean runNext() {
+  public boolean runNext() {
     Runnable next = waiting.poll();
     if (next == null) {
       return false;
@@ -36,7 +36,7 @@ final class HandExecutor implements Executor {
     return true;
   }
 
-  void release() {
+  public void release() {
     held = false;
     while (runNext()) {}
   }

@@ -1,5 +1,6 @@
 package io.minikafka.log;
 
+import io.minikafka.log.file.LogFiles;
 import io.minikafka.partition.Cleanup;
 import io.minikafka.partition.CleanupPolicy;
 import io.minikafka.partition.PartitionStore;
@@ -21,6 +22,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -28,47 +30,47 @@ import org.jspecify.annotations.Nullable;
  * A log of keyed records on a {@link LogBench}. A record is written {@code key=value}, a tombstone
  * {@code key}, one without a key {@code =value}.
  */
-final class KeyedLog {
-  static final int SEGMENT = 1024;
-  static final long DELETE_RETENTION_MS = 60_000;
+public final class KeyedLog {
+  public static final int SEGMENT = 1024;
+  public static final long DELETE_RETENTION_MS = 60_000;
 
-  final LogBench bench;
-  PartitionStore store;
+  public final LogBench bench;
+  public PartitionStore store;
 
   /** All that was written, by offset. */
-  final TreeMap<Long, String> written = new TreeMap<>();
+  public final NavigableMap<Long, String> written = new TreeMap<>();
 
   /** Stamped on what is appended from now on; −1 for none. */
-  long producerId = -1;
+  public long producerId = -1;
 
   private StoreSettings settings;
 
-  KeyedLog(Path data) throws IOException {
+  public KeyedLog(Path data) throws IOException {
     this(data, compacting(SEGMENT));
   }
 
-  KeyedLog(Path data, StoreSettings settings) throws IOException {
+  public KeyedLog(Path data, StoreSettings settings) throws IOException {
     this(new LogBench(data), settings);
   }
 
-  KeyedLog(LogBench bench, StoreSettings settings) throws IOException {
+  public KeyedLog(LogBench bench, StoreSettings settings) throws IOException {
     this.bench = bench;
     this.settings = settings;
     this.store = bench.open(settings);
   }
 
-  static StoreSettings compacting(int segmentBytes) {
+  public static StoreSettings compacting(int segmentBytes) {
     return LogBench.segments(segmentBytes)
         .withCleanup(new Cleanup(CleanupPolicy.COMPACT, DELETE_RETENTION_MS, 0, 0));
   }
 
-  void configure(StoreSettings changed) {
+  public void configure(StoreSettings changed) {
     settings = changed;
     store.configure(changed);
   }
 
   /** One batch. */
-  KeyedLog append(String... records) throws IOException {
+  public KeyedLog append(String... records) throws IOException {
     long base = store.snapshot().end();
     store.append(List.of(batch(base, records)));
     for (int i = 0; i < records.length; i++) {
@@ -105,7 +107,7 @@ final class KeyedLog {
   }
 
   /** Batches of one record each over some keys, until so many segments are there. */
-  KeyedLog fill(int segments, int keys) throws IOException {
+  public KeyedLog fill(int segments, int keys) throws IOException {
     for (int i = 0; store.stats().orElseThrow().segments() < segments; i++) {
       append("key" + i % keys + "=" + "v".repeat(60) + written.size());
     }
@@ -113,28 +115,28 @@ final class KeyedLog {
   }
 
   /** Seals what there is, makes it durable and has it compacted. */
-  KeyedLog compact() throws IOException {
+  public KeyedLog compact() throws IOException {
     seal();
     bench.advanceMs(30_000);
     return this;
   }
 
   /** A batch that fits nowhere begins a new segment. */
-  KeyedLog seal() throws IOException {
+  public KeyedLog seal() throws IOException {
     append("seal=" + "s".repeat(settings.segmentBytes()));
     append("seal=" + "t".repeat(settings.segmentBytes()));
     store.flush();
     return this;
   }
 
-  KeyedLog restart() throws IOException {
+  public KeyedLog restart() throws IOException {
     bench.restart(store);
     store = bench.open(settings);
     return this;
   }
 
   /** All of it is then read and checked. */
-  KeyedLog restartWithoutCheckpoint() throws IOException {
+  public KeyedLog restartWithoutCheckpoint() throws IOException {
     store.close();
     bench.directory.close();
     bench.disk.delete(LogFiles.checkpoint(bench.data));
@@ -145,13 +147,13 @@ final class KeyedLog {
   }
 
   /** All that can be read, by offset; checks what a reader of version 1 checks. */
-  TreeMap<Long, String> read() throws IOException {
+  public NavigableMap<Long, String> read() throws IOException {
     return read(store, store.snapshot().start(), 700);
   }
 
-  static TreeMap<Long, String> read(PartitionStore store, long from, int maxBytes)
+  public static NavigableMap<Long, String> read(PartitionStore store, long from, int maxBytes)
       throws IOException {
-    TreeMap<Long, String> all = new TreeMap<>();
+    NavigableMap<Long, String> all = new TreeMap<>();
     long end = store.snapshot().end();
     for (long next = from; next < end; ) {
       ReadResult.Entries entries = (ReadResult.Entries) store.read(next, maxBytes, true, end);
@@ -168,7 +170,7 @@ final class KeyedLog {
     return all;
   }
 
-  static String text(RecordView view) {
+  public static String text(RecordView view) {
     String key = view.key().map(k -> utf8(k.toArray())).orElse("");
     return view.value().map(value -> key + "=" + utf8(value.toArray())).orElse(key);
   }
@@ -177,16 +179,16 @@ final class KeyedLog {
     return new String(bytes, StandardCharsets.UTF_8);
   }
 
-  static String key(String record) {
+  public static String key(String record) {
     int equals = record.indexOf('=');
     return equals < 0 ? record : record.substring(0, equals);
   }
 
   /** What must be left when all below an offset was compacted. */
-  TreeMap<Long, String> newestBelow(long offset) {
+  public NavigableMap<Long, String> newestBelow(long offset) {
     Map<String, Long> newest = new HashMap<>();
     written.headMap(offset).forEach((at, record) -> newest.put(key(record), at));
-    TreeMap<Long, String> left = new TreeMap<>(written);
+    NavigableMap<Long, String> left = new TreeMap<>(written);
     left.headMap(offset)
         .entrySet()
         .removeIf(
@@ -197,11 +199,11 @@ final class KeyedLog {
   }
 
   /** Base offset of the newest segment: all below can be compacted. */
-  long activeBase() throws IOException {
+  public long activeBase() throws IOException {
     return bench.bases().getLast();
   }
 
-  List<String> names() throws IOException {
+  public List<String> names() throws IOException {
     return new ArrayList<>(bench.disk.list(bench.partition()));
   }
 }

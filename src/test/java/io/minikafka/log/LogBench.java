@@ -4,6 +4,7 @@ import io.minikafka.EngineObserver;
 import io.minikafka.HandTimers;
 import io.minikafka.PartitionId;
 import io.minikafka.codec.Blob;
+import io.minikafka.log.file.LogFiles;
 import io.minikafka.partition.FlushPolicy;
 import io.minikafka.partition.PartitionStore;
 import io.minikafka.partition.ReadResult;
@@ -15,6 +16,7 @@ import io.minikafka.record.Entry;
 import io.minikafka.record.PartitionHash;
 import io.minikafka.record.RecordReader;
 import io.minikafka.record.RecordView;
+import io.minikafka.storage.DirectorySettings;
 import io.minikafka.storage.Disk;
 import io.minikafka.storage.LocalDisk;
 import java.io.IOException;
@@ -32,40 +34,40 @@ import java.util.UUID;
  * A data directory, on a real disk if none is given, with clock, timers and executors moved by
  * hand.
  */
-final class LogBench implements AutoCloseable {
-  static final PartitionId ID = new PartitionId(new UUID(7, 8), 0);
-  static final int MIB = 1 << 20;
+public final class LogBench implements AutoCloseable {
+  public static final PartitionId ID = new PartitionId(new UUID(7, 8), 0);
+  public static final int MIB = 1 << 20;
 
-  final Path data;
-  final WatchedDisk disk;
-  final HandTimers timers = new HandTimers();
-  final HandExecutor worker = new HandExecutor();
-  final HandExecutor forcers = new HandExecutor();
-  final List<String> fatal = new ArrayList<>();
-  EngineObserver observer = EngineObserver.NONE;
-  DirectorySettings settings = directorySettings();
-  long millis = 1_000_000;
+  public final Path data;
+  public final WatchedDisk disk;
+  public final HandTimers timers = new HandTimers();
+  public final HandExecutor worker = new HandExecutor();
+  public final HandExecutor forcers = new HandExecutor();
+  public final List<String> fatal = new ArrayList<>();
+  public EngineObserver observer = EngineObserver.NONE;
+  public DirectorySettings settings = directorySettings();
+  public long millis = 1_000_000;
 
   /** Whose marks batches carry. */
-  PartitionId writeAs = ID;
+  public PartitionId writeAs = ID;
 
-  LogDirectory directory;
+  public LogDirectory directory;
 
-  LogBench(Path data) throws IOException {
+  public LogBench(Path data) throws IOException {
     this(data, new LocalDisk());
   }
 
-  LogBench(Path data, Disk below) throws IOException {
+  public LogBench(Path data, Disk below) throws IOException {
     this.data = data;
     this.disk = new WatchedDisk(below);
     this.directory = openDirectory();
   }
 
-  static DirectorySettings directorySettings() {
+  public static DirectorySettings directorySettings() {
     return directorySettings(256L * MIB, 64L * MIB);
   }
 
-  static DirectorySettings directorySettings(long unflushedBytes, long hotBytes) {
+  public static DirectorySettings directorySettings(long unflushedBytes, long hotBytes) {
     return new DirectorySettings(
         unflushedBytes,
         4,
@@ -82,12 +84,12 @@ final class LogBench implements AutoCloseable {
         0);
   }
 
-  static StoreSettings storeSettings() {
+  public static StoreSettings storeSettings() {
     return new StoreSettings(MIB, Long.MAX_VALUE, 4096, -1, -1, FlushPolicy.COMMIT, 1000);
   }
 
   /** Small segments, so that rolls come soon. */
-  static StoreSettings segments(int segmentBytes) {
+  public static StoreSettings segments(int segmentBytes) {
     StoreSettings d = storeSettings();
     return new StoreSettings(
         segmentBytes,
@@ -99,7 +101,7 @@ final class LogBench implements AutoCloseable {
         d.flushIntervalMs());
   }
 
-  static StoreSettings retention(int segmentBytes, long retentionBytes, long retentionMs) {
+  public static StoreSettings retention(int segmentBytes, long retentionBytes, long retentionMs) {
     StoreSettings d = segments(segmentBytes);
     return new StoreSettings(
         segmentBytes,
@@ -111,7 +113,7 @@ final class LogBench implements AutoCloseable {
         d.flushIntervalMs());
   }
 
-  static StoreSettings flush(FlushPolicy policy, long intervalMs) {
+  public static StoreSettings flush(FlushPolicy policy, long intervalMs) {
     StoreSettings d = storeSettings();
     return new StoreSettings(
         d.segmentBytes(),
@@ -123,7 +125,7 @@ final class LogBench implements AutoCloseable {
         intervalMs);
   }
 
-  static StoreSettings segmentMs(long segmentMs, long retentionMs) {
+  public static StoreSettings segmentMs(long segmentMs, long retentionMs) {
     StoreSettings d = storeSettings();
     return new StoreSettings(
         d.segmentBytes(),
@@ -135,7 +137,7 @@ final class LogBench implements AutoCloseable {
         d.flushIntervalMs());
   }
 
-  LogDirectory openDirectory() throws IOException {
+  public LogDirectory openDirectory() throws IOException {
     return LogDirectory.open(
         data,
         settings,
@@ -149,16 +151,16 @@ final class LogBench implements AutoCloseable {
             fatal::add));
   }
 
-  PartitionStore open(StoreSettings storeSettings) throws IOException {
+  public PartitionStore open(StoreSettings storeSettings) throws IOException {
     return directory.open(ID, storeSettings);
   }
 
-  PartitionStore open() throws IOException {
+  public PartitionStore open() throws IOException {
     return open(storeSettings());
   }
 
   /** Closes the store and the directory and opens the directory again. */
-  void restart(PartitionStore store) throws IOException {
+  public void restart(PartitionStore store) throws IOException {
     store.close();
     directory.close();
     directory = openDirectory();
@@ -188,16 +190,16 @@ final class LogBench implements AutoCloseable {
     return this;
   }
 
-  Path partition() {
+  public Path partition() {
     return LogFiles.partition(data, ID);
   }
 
-  Path logFile(long base) {
+  public Path logFile(long base) {
     return LogFiles.log(partition(), base);
   }
 
   /** Base offsets of the segments on disk, oldest first. */
-  List<Long> bases() throws IOException {
+  public List<Long> bases() throws IOException {
     return disk.list(partition()).stream()
         .map(name -> LogFiles.baseOffset(name, LogFiles.LOG))
         .filter(OptionalLong::isPresent)
@@ -206,7 +208,7 @@ final class LogBench implements AutoCloseable {
   }
 
   /** Bytes of all segments on disk. */
-  long bytesOnDisk() throws IOException {
+  public long bytesOnDisk() throws IOException {
     long bytes = 0;
     for (long base : bases()) {
       bytes += disk.size(logFile(base));
@@ -215,13 +217,13 @@ final class LogBench implements AutoCloseable {
   }
 
   /** Time passes on both clocks; what is due runs. */
-  void advanceMs(long ms) {
+  public void advanceMs(long ms) {
     millis += ms;
     timers.advanceMs(ms);
   }
 
   /** A batch of records of so many bytes each that follows the end of the log. */
-  StampedBatch batch(PartitionStore store, long baseOffset, int records, int valueBytes) {
+  public StampedBatch batch(PartitionStore store, long baseOffset, int records, int valueBytes) {
     String[] values = new String[records];
     for (int i = 0; i < records; i++) {
       values[i] = text(baseOffset + i, valueBytes);
@@ -235,7 +237,7 @@ final class LogBench implements AutoCloseable {
     return number.repeat(bytes / number.length() + 1).substring(0, bytes);
   }
 
-  StampedBatch batch(PartitionStore store, long baseOffset, String... values) {
+  public StampedBatch batch(PartitionStore store, long baseOffset, String... values) {
     BatchBuilder builder = new BatchBuilder(64);
     for (String value : values) {
       builder.append(millis, null, value.getBytes(StandardCharsets.UTF_8), List.of());
@@ -243,7 +245,7 @@ final class LogBench implements AutoCloseable {
     return stamped(store, baseOffset, builder);
   }
 
-  StampedBatch stamped(PartitionStore store, long baseOffset, BatchBuilder builder) {
+  public StampedBatch stamped(PartitionStore store, long baseOffset, BatchBuilder builder) {
     ByteBuffer version1 = builder.version1();
     ByteBuffer buffer = ByteBuffer.allocate(version1.remaining()).order(ByteOrder.LITTLE_ENDIAN);
     buffer.put(version1).flip();
@@ -267,16 +269,16 @@ final class LogBench implements AutoCloseable {
   }
 
   /** Appends one batch of so many records of so many bytes each. */
-  void append(PartitionStore store, int records, int valueBytes) throws IOException {
+  public void append(PartitionStore store, int records, int valueBytes) throws IOException {
     store.append(List.of(batch(store, store.snapshot().end(), records, valueBytes)));
   }
 
-  void append(PartitionStore store, String... values) throws IOException {
+  public void append(PartitionStore store, String... values) throws IOException {
     store.append(List.of(batch(store, store.snapshot().end(), values)));
   }
 
   /** One answer's entries, as they would arrive. */
-  static ByteBuffer bytes(ReadResult result) throws IOException {
+  public static ByteBuffer bytes(ReadResult result) throws IOException {
     Blob blob = ((ReadResult.Entries) result).blob();
     ByteBuffer copy = ByteBuffer.allocate(blob.length()).order(ByteOrder.LITTLE_ENDIAN);
     blob.copyTo(copy);
@@ -285,7 +287,8 @@ final class LogBench implements AutoCloseable {
   }
 
   /** Values of all records from an offset to the end, read in answers of so many bytes. */
-  static List<String> readAll(PartitionStore store, long from, int maxBytes) throws IOException {
+  public static List<String> readAll(PartitionStore store, long from, int maxBytes)
+      throws IOException {
     List<String> values = new ArrayList<>();
     long next = from;
     long end = store.snapshot().end();

@@ -8,12 +8,17 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.EngineObserver;
 import io.minikafka.PartitionId;
+import io.minikafka.log.file.Checkpoint;
+import io.minikafka.log.file.CheckpointEntry;
+import io.minikafka.log.file.CleanEnd;
+import io.minikafka.log.file.LogFiles;
 import io.minikafka.partition.PartitionStore;
 import io.minikafka.partition.ReadResult.Entries;
 import io.minikafka.record.Crc32c;
 import io.minikafka.storage.AlreadyLockedException;
 import io.minikafka.storage.DiskFullException;
 import io.minikafka.storage.ForceFailedException;
+import io.minikafka.storage.NewerVersionException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;

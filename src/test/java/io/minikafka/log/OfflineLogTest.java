@@ -6,6 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.log.OfflineLog.Step;
 import io.minikafka.log.WrittenLog.Batch;
+import io.minikafka.log.file.LogFiles;
+import io.minikafka.log.file.OffsetRange;
+import io.minikafka.log.segment.GapEntry;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -13,7 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.TreeMap;
+import java.util.NavigableMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -30,7 +33,7 @@ class OfflineLogTest {
     rig.flip(log.file(0), flipped.end() - 1, 2);
     Files.delete(log.file(log.segments.get(1)));
     rig.truncate(log.lastFile(), torn.end() - 1);
-    TreeMap<String, List<Byte>> before = rig.image();
+    NavigableMap<String, List<Byte>> before = rig.image();
 
     List<String> steps = new ArrayList<>();
     OfflineLog.walk(rig.disk, data, WrittenLog.ID, step -> steps.add(text(step)));
@@ -66,7 +69,7 @@ class OfflineLogTest {
     Files.write(swap, gap.array());
     assertFalse(steps(rig).contains("gap " + from));
     assertEquals(8, steps(rig).size());
-    TreeMap<String, List<Byte>> before = rig.image();
+    NavigableMap<String, List<Byte>> before = rig.image();
     steps(rig);
     assertEquals(before, rig.image());
   }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.minikafka.log.file.LogFiles;
 import io.minikafka.partition.PartitionStore;
 import io.minikafka.partition.ReadResult;
 import java.io.IOException;

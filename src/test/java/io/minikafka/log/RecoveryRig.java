@@ -5,6 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.EngineObserver;
 import io.minikafka.PartitionId;
+import io.minikafka.log.file.CheckpointEntry;
+import io.minikafka.log.file.LogFiles;
+import io.minikafka.log.file.Quarantine;
+import io.minikafka.log.file.UnrecognizedFiles;
+import io.minikafka.log.recovery.LogRecovery;
+import io.minikafka.log.recovery.RecoveredLog;
 import io.minikafka.storage.Disk;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -13,60 +19,61 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** Runs recoveries on real files and remembers what was told. */
-final class RecoveryRig implements EngineObserver {
+public final class RecoveryRig implements EngineObserver {
   static final int INDEX_INTERVAL_BYTES = 256;
 
   final Path data;
-  final Path directory;
-  final Disk disk;
-  final List<String> strangers = new ArrayList<>();
-  final List<String> damaged = new ArrayList<>();
-  final List<String> offline = new ArrayList<>();
+  public final Path directory;
+  public final Disk disk;
+  public final List<String> strangers = new ArrayList<>();
+  public final List<String> damaged = new ArrayList<>();
+  public final List<String> offline = new ArrayList<>();
 
   /** When damage is found. */
   static final long NOW_MS = 1_750_000_000_000L;
 
-  long quarantineBytes = Long.MAX_VALUE;
-  boolean startsAreExact = true;
+  public long quarantineBytes = Long.MAX_VALUE;
+  public boolean startsAreExact = true;
 
-  RecoveryRig(Path data, Disk disk) {
+  public RecoveryRig(Path data, Disk disk) {
     this.data = data;
     this.directory = LogFiles.partition(data, WrittenLog.ID);
     this.disk = disk;
   }
 
-  RecoveredLog unclean(CheckpointEntry known) throws IOException {
+  public RecoveredLog unclean(CheckpointEntry known) throws IOException {
     return recover(Optional.of(known), false);
   }
 
-  RecoveredLog clean(CheckpointEntry known) throws IOException {
+  public RecoveredLog clean(CheckpointEntry known) throws IOException {
     return recover(Optional.of(known), true);
   }
 
   /** Without a checkpoint that knows the log. */
-  RecoveredLog unknown() throws IOException {
+  public RecoveredLog unknown() throws IOException {
     return recover(Optional.empty(), false);
   }
 
   private RecoveredLog recover(Optional<CheckpointEntry> known, boolean clean) throws IOException {
-    Recovery recovery =
-        new Recovery(
+    LogRecovery recovery =
+        new LogRecovery(
             disk,
             data,
             this,
-            new Strangers(disk, data, this),
+            new UnrecognizedFiles(disk, data, this),
             new Quarantine(disk, data, this, quarantineBytes),
             startsAreExact,
             () -> Instant.ofEpochMilli(NOW_MS));
     return recovery.recover(WrittenLog.ID, known, clean, INDEX_INTERVAL_BYTES);
   }
 
-  void flip(Path file, int position, int bit) throws IOException {
+  public void flip(Path file, int position, int bit) throws IOException {
     try (RandomAccessFile out = new RandomAccessFile(file.toFile(), "rw")) {
       out.seek(position);
       int value = out.read();
@@ -75,13 +82,13 @@ final class RecoveryRig implements EngineObserver {
     }
   }
 
-  void truncate(Path file, long bytes) throws IOException {
+  public void truncate(Path file, long bytes) throws IOException {
     try (RandomAccessFile out = new RandomAccessFile(file.toFile(), "rw")) {
       out.setLength(bytes);
     }
   }
 
-  void overwrite(Path file, long position, byte[] with) throws IOException {
+  public void overwrite(Path file, long position, byte[] with) throws IOException {
     try (RandomAccessFile out = new RandomAccessFile(file.toFile(), "rw")) {
       out.seek(position);
       out.write(with);
@@ -89,7 +96,7 @@ final class RecoveryRig implements EngineObserver {
   }
 
   /** What lies in quarantine, in name order. */
-  List<byte[]> quarantined() throws IOException {
+  public List<byte[]> quarantined() throws IOException {
     List<byte[]> all = new ArrayList<>();
     if (Files.exists(LogFiles.quarantine(data))) {
       try (Stream<Path> files = Files.list(LogFiles.quarantine(data)).sorted()) {
@@ -101,15 +108,15 @@ final class RecoveryRig implements EngineObserver {
     return all;
   }
 
-  void clearQuarantine() throws IOException {
+  public void clearQuarantine() throws IOException {
     for (String name : disk.list(LogFiles.quarantine(data))) {
       disk.delete(LogFiles.quarantine(data).resolve(name));
     }
   }
 
   /** Names and content of the log's files. */
-  TreeMap<String, List<Byte>> image() throws IOException {
-    TreeMap<String, List<Byte>> image = new TreeMap<>();
+  public NavigableMap<String, List<Byte>> image() throws IOException {
+    NavigableMap<String, List<Byte>> image = new TreeMap<>();
     try (Stream<Path> files = Files.list(directory)) {
       for (Path file : files.toList()) {
         List<Byte> content = new ArrayList<>();
@@ -122,12 +129,12 @@ final class RecoveryRig implements EngineObserver {
     return image;
   }
 
-  void assertServes(RecoveredLog log, TreeMap<Long, String> values) throws IOException {
+  public void assertServes(RecoveredLog log, NavigableMap<Long, String> values) throws IOException {
     assertEquals(values, WrittenLog.served(directory, log));
   }
 
   /** The log ends there and takes appends; nothing is damaged. */
-  void assertOpenAt(RecoveredLog log, long end) {
+  public void assertOpenAt(RecoveredLog log, long end) {
     assertEquals("", log.offline());
     assertTrue(log.readable());
     assertEquals(end, log.end());

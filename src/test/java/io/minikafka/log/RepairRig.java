@@ -19,22 +19,22 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** A log that is to be harmed and repaired, and what is to be seen of it. */
-final class RepairRig {
+public final class RepairRig {
   private static final int SEGMENTS = 4;
 
   /** Batches of a segment, and records of a batch. */
   private static final int BATCHES = 2;
 
-  static final int RECORDS = 5;
+  public static final int RECORDS = 5;
 
-  final LogBench bench;
+  public final LogBench bench;
 
-  RepairRig(Path data) throws IOException {
+  public RepairRig(Path data) throws IOException {
     bench = new LogBench(data);
   }
 
   /** Four segments of two batches of five records. */
-  PartitionStore written() throws IOException {
+  public PartitionStore written() throws IOException {
     PartitionStore store = open();
     for (int i = 0; i < SEGMENTS * BATCHES; i++) {
       bench.append(store, RECORDS, 100);
@@ -43,21 +43,21 @@ final class RepairRig {
     return store;
   }
 
-  PartitionStore open() throws IOException {
+  public PartitionStore open() throws IOException {
     return bench.open(LogBench.segments(1600));
   }
 
-  PartitionStore reopened(PartitionStore store) throws IOException {
+  public PartitionStore reopened(PartitionStore store) throws IOException {
     bench.restart(store);
     return open();
   }
 
   /** Flips a bit in the second batch of a segment. */
-  void flip(long base) throws IOException {
+  public void flip(long base) throws IOException {
     flip(bench.logFile(base), (int) Files.size(bench.logFile(base)) / 2 + 300);
   }
 
-  static void flip(Path file, int position) throws IOException {
+  public static void flip(Path file, int position) throws IOException {
     try (RandomAccessFile out = new RandomAccessFile(file.toFile(), "rw")) {
       out.seek(position);
       int value = out.read();
@@ -66,7 +66,7 @@ final class RepairRig {
     }
   }
 
-  static List<Finding> verified(PartitionStore store) throws IOException {
+  public static List<Finding> verified(PartitionStore store) throws IOException {
     List<Finding> found = new ArrayList<>();
     try (var check = store.check()) {
       while (!check.isDone()) {
@@ -76,7 +76,7 @@ final class RepairRig {
     return found;
   }
 
-  static Repair repaired(PartitionStore store, RepairAction action, long offset)
+  public static Repair repaired(PartitionStore store, RepairAction action, long offset)
       throws IOException {
     RepairResult.Done planned =
         assertInstanceOf(RepairResult.Done.class, store.repair(action, offset, true));
@@ -86,13 +86,13 @@ final class RepairRig {
     return done.repair();
   }
 
-  static RepairResult.Refused refused(PartitionStore store, RepairAction action, long at)
+  public static RepairResult.Refused refused(PartitionStore store, RepairAction action, long at)
       throws IOException {
     return assertInstanceOf(RepairResult.Refused.class, store.repair(action, at, false));
   }
 
   /** Offsets that can be read; their values are checked. */
-  static List<Long> served(PartitionStore store) throws IOException {
+  public static List<Long> served(PartitionStore store) throws IOException {
     List<Long> offsets = new ArrayList<>();
     long end = store.snapshot().end();
     for (long at = store.snapshot().start(); at < end; ) {
@@ -116,17 +116,17 @@ final class RepairRig {
     return offsets;
   }
 
-  static List<Long> offsets(long from, long to) {
+  public static List<Long> offsets(long from, long to) {
     return Stream.iterate(from, offset -> offset < to, offset -> offset + 1).toList();
   }
 
-  static List<Long> without(long from, long to, long end) {
+  public static List<Long> without(long from, long to, long end) {
     List<Long> all = new ArrayList<>(offsets(0, from));
     all.addAll(offsets(to, end));
     return all;
   }
 
-  void servesAllBut(long from, long to, PartitionStore store) throws IOException {
+  public void servesAllBut(long from, long to, PartitionStore store) throws IOException {
     assertEquals("", store.snapshot().offline());
     assertEquals(List.of(), store.damage());
     assertEquals(without(from, to, 40), served(store));

@@ -11,16 +11,16 @@ import java.nio.file.Path;
  * The real file system without its slowest part, for tests with thousands of recoveries; fails
  * where the test says so.
  */
-final class UnforcedDisk extends ForwardingDisk {
+public final class UnforcedDisk extends ForwardingDisk {
   /** Asked before each action; may throw. */
-  Fault fault = (action, path) -> {};
+  public Fault fault = (action, path) -> {};
 
   /** Called with what is about to be done and to which file or directory. */
-  interface Fault {
+  public interface Fault {
     void before(String action, Path path) throws IOException;
   }
 
-  UnforcedDisk() {
+  public UnforcedDisk() {
     super(new LocalDisk());
   }
 

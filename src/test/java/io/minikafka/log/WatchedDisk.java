@@ -19,10 +19,10 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 public final class WatchedDisk extends ForwardingDisk {
   /** Forces, renames and deletions by file name, in order. */
-  final List<String> events = Collections.synchronizedList(new ArrayList<>());
+  public final List<String> events = Collections.synchronizedList(new ArrayList<>());
 
   public final AtomicLong bytesRead = new AtomicLong();
-  final AtomicInteger writes = new AtomicInteger();
+  public final AtomicInteger writes = new AtomicInteger();
   public final AtomicInteger openFiles = new AtomicInteger();
 
   /** Asked before each action but reading; may throw. */
@@ -43,7 +43,7 @@ public final class WatchedDisk extends ForwardingDisk {
     this(new LocalDisk());
   }
 
-  WatchedDisk(Disk disk) {
+  public WatchedDisk(Disk disk) {
     super(disk);
   }
 

@@ -2,6 +2,7 @@ package io.minikafka.log;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.minikafka.log.file.LogFiles;
 import io.minikafka.partition.LogCheck;
 import io.minikafka.partition.RepairAction;
 import java.io.IOException;

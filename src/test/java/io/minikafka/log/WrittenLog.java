@@ -1,6 +1,12 @@
 package io.minikafka.log;
 
 import io.minikafka.PartitionId;
+import io.minikafka.log.file.CheckpointEntry;
+import io.minikafka.log.file.DamageRange;
+import io.minikafka.log.file.DamageRanges;
+import io.minikafka.log.file.LogFiles;
+import io.minikafka.log.recovery.RecoveredLog;
+import io.minikafka.log.segment.SegmentIndexes;
 import io.minikafka.record.BatchBuilder;
 import io.minikafka.record.BatchMarker;
 import io.minikafka.record.Entry;
@@ -17,6 +23,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.UUID;
 
@@ -24,57 +31,57 @@ import java.util.UUID;
  * A log written into real files batch by batch, as a broker would, that remembers what it wrote.
  * Fields that a test wants to be other than usual are set before the batch.
  */
-final class WrittenLog {
-  static final PartitionId ID =
+public final class WrittenLog {
+  public static final PartitionId ID =
       new PartitionId(UUID.fromString("6f1c2a30-0b51-4b2e-9d3c-5d7a1f20b4aa"), 3);
 
   /** One batch and where it went. */
-  record Batch(
+  public record Batch(
       long base, int span, long segment, int position, byte[] written, List<String> values) {
-    int bytes() {
+    public int bytes() {
       return written.length;
     }
 
-    long next() {
+    public long next() {
       return base + span;
     }
 
-    int end() {
+    public int end() {
       return position + written.length;
     }
   }
 
-  final Path directory;
-  final List<Batch> batches = new ArrayList<>();
-  final List<Long> segments = new ArrayList<>();
+  public final Path directory;
+  public final List<Batch> batches = new ArrayList<>();
+  public final List<Long> segments = new ArrayList<>();
 
-  PartitionId id = ID;
-  int epoch = 1;
-  long durable;
-  long appendTime = 1_000;
-  long end;
+  public PartitionId id = ID;
+  public int epoch = 1;
+  public long durable;
+  public long appendTime = 1_000;
+  public long end;
 
-  WrittenLog(Path data) throws IOException {
+  public WrittenLog(Path data) throws IOException {
     directory = Files.createDirectories(LogFiles.partition(data, ID));
     roll();
   }
 
-  WrittenLog roll() throws IOException {
+  public WrittenLog roll() throws IOException {
     segments.add(end);
     Files.createFile(file(end));
     return this;
   }
 
-  Path file(long base) {
+  public Path file(long base) {
     return LogFiles.log(directory, base);
   }
 
-  Path lastFile() {
+  public Path lastFile() {
     return file(segments.getLast());
   }
 
   /** Appends a batch of records with these values. */
-  Batch append(String... values) throws IOException {
+  public Batch append(String... values) throws IOException {
     BatchBuilder builder = new BatchBuilder(256);
     for (String value : values) {
       builder.append(appendTime, key(value), value.getBytes(StandardCharsets.UTF_8), List.of());
@@ -82,7 +89,7 @@ final class WrittenLog {
     return append(builder, List.of(values));
   }
 
-  Batch append(BatchBuilder builder, List<String> values) throws IOException {
+  public Batch append(BatchBuilder builder, List<String> values) throws IOException {
     byte[] bytes = stamped(builder);
     int position = (int) Files.size(lastFile());
     Files.write(lastFile(), bytes, StandardOpenOption.APPEND);
@@ -94,7 +101,7 @@ final class WrittenLog {
   }
 
   /** A batch as it would be appended now. */
-  byte[] stamped(BatchBuilder builder) {
+  public byte[] stamped(BatchBuilder builder) {
     ByteBuffer batch = builder.version1();
     byte[] bytes = new byte[batch.remaining()];
     batch.get(bytes);
@@ -108,7 +115,7 @@ final class WrittenLog {
   }
 
   /** Batches of varied size; each value names its offset. */
-  WrittenLog fill(int count) throws IOException {
+  public WrittenLog fill(int count) throws IOException {
     for (int i = 0; i < count; i++) {
       int records = 1 + (batches.size() * 7 + 3) % 4;
       String[] values = new String[records];
@@ -120,16 +127,16 @@ final class WrittenLog {
     return this;
   }
 
-  Batch batch(int ordinal) {
+  public Batch batch(int ordinal) {
     return batches.get(ordinal < 0 ? batches.size() + ordinal : ordinal);
   }
 
-  CheckpointEntry checkpoint(long durable) {
+  public CheckpointEntry checkpoint(long durable) {
     return new CheckpointEntry(ID, epoch, 0, durable, 0, end, 0, 0);
   }
 
   /** What a clean shutdown now would write. */
-  CheckpointEntry cleanCheckpoint() throws IOException {
+  public CheckpointEntry cleanCheckpoint() throws IOException {
     byte[] content = Files.readAllBytes(lastFile());
     Batch last = batch(-1);
     int crc =
@@ -140,7 +147,7 @@ final class WrittenLog {
   }
 
   /** The indexes a broker would have made of a segment, from what was written. */
-  SegmentIndexes indexes(long segment) throws IOException {
+  public SegmentIndexes indexes(long segment) throws IOException {
     SegmentIndexes indexes = new SegmentIndexes(segment, RecoveryRig.INDEX_INTERVAL_BYTES);
     for (Batch batch : batches) {
       if (batch.segment == segment) {
@@ -155,7 +162,7 @@ final class WrittenLog {
   }
 
   /** Writes the index files of all segments, as a clean shutdown does. */
-  WrittenLog writeIndexes() throws IOException {
+  public WrittenLog writeIndexes() throws IOException {
     for (long segment : segments) {
       SegmentIndexes indexes = indexes(segment);
       indexes.finishTimes();
@@ -166,8 +173,8 @@ final class WrittenLog {
   }
 
   /** Values by offset of the batches that satisfy what is asked. */
-  TreeMap<Long, String> values(java.util.function.Predicate<Batch> which) {
-    TreeMap<Long, String> all = new TreeMap<>();
+  public NavigableMap<Long, String> values(java.util.function.Predicate<Batch> which) {
+    NavigableMap<Long, String> all = new TreeMap<>();
     for (Batch batch : batches) {
       for (int i = 0; which.test(batch) && i < batch.span; i++) {
         all.put(batch.base + i, batch.values.get(i));
@@ -177,8 +184,8 @@ final class WrittenLog {
   }
 
   /** Values by offset of all that the recovered log still serves, read from its files. */
-  static TreeMap<Long, String> served(Path directory, RecoveredLog log) throws IOException {
-    TreeMap<Long, String> all = new TreeMap<>();
+  static NavigableMap<Long, String> served(Path directory, RecoveredLog log) throws IOException {
+    NavigableMap<Long, String> all = new TreeMap<>();
     for (RecoveredLog.Sealed sealed : log.sealed()) {
       read(directory, sealed.baseOffset(), sealed.bytes(), log.damage(), all);
     }
@@ -190,7 +197,7 @@ final class WrittenLog {
   }
 
   private static void read(
-      Path directory, long base, int bytes, DamageRanges damage, TreeMap<Long, String> into)
+      Path directory, long base, int bytes, DamageRanges damage, NavigableMap<Long, String> into)
       throws IOException {
     byte[] content = Files.readAllBytes(LogFiles.log(directory, base));
     int at = 0;
@@ -201,7 +208,7 @@ final class WrittenLog {
     read(content, at, bytes, into);
   }
 
-  private static void read(byte[] content, int from, int to, TreeMap<Long, String> into) {
+  private static void read(byte[] content, int from, int to, NavigableMap<Long, String> into) {
     ByteBuffer in =
         ByteBuffer.wrap(Arrays.copyOfRange(content, from, to)).order(ByteOrder.LITTLE_ENDIAN);
     RecordReader reader = new RecordReader(in, 0);

@@ -1,8 +1,8 @@
 package io.minikafka.sim;
 
-import io.minikafka.log.DirectorySettings;
 import io.minikafka.log.LogDirectory;
 import io.minikafka.partition.PartitionStores;
+import io.minikafka.storage.DirectorySettings;
 import io.minikafka.storage.Disk;
 import java.io.IOException;
 import java.util.function.UnaryOperator;

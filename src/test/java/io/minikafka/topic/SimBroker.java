@@ -2,7 +2,6 @@ package io.minikafka.topic;
 
 import io.minikafka.EngineObserver;
 import io.minikafka.TopicPartition;
-import io.minikafka.log.DirectorySettings;
 import io.minikafka.log.LogDirectory;
 import io.minikafka.partition.AppendResult;
 import io.minikafka.partition.Durability;
@@ -11,6 +10,7 @@ import io.minikafka.sim.PowerOff;
 import io.minikafka.sim.SimClock;
 import io.minikafka.sim.SimDisk;
 import io.minikafka.sim.SimExecutor;
+import io.minikafka.storage.DirectorySettings;
 import io.minikafka.storage.Disk;
 import java.io.IOException;
 import java.nio.file.Path;

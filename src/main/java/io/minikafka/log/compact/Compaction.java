@@ -1,0 +1,347 @@
+package io.minikafka.log.compact;
+
+import io.minikafka.log.file.CompactionFile;
+import io.minikafka.log.file.CompactionHistory;
+import io.minikafka.log.file.DamageRange;
+import io.minikafka.log.segment.EntryCursor;
+import io.minikafka.log.segment.SealedSegment;
+import io.minikafka.log.state.LogState;
+import io.minikafka.log.state.OpenLog;
+import io.minikafka.partition.Cleanup;
+import io.minikafka.record.BatchMarker;
+import io.minikafka.record.RecordView;
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * One compaction of one log, in steps of a segment or a group of them: first the newest offset of
+ * each key in the part that was not seen yet is noted, as far as the memory goes; then all segments
+ * up to there are rewritten without what is outdated; then that is written down. If the memory did
+ * not reach, all of it is done again for the next part.
+ *
+ * <p><b>Life-cycle.</b> {@link #ifDue}, then {@link #step} until it says that nothing is left. May
+ * be dropped between two steps: whatever was done stands for itself.
+ *
+ * <p><b>Limits.</b> Only sealed segments that are forced, below the durable offset, and older than
+ * {@code min.compaction.lag.ms}. A damaged segment is left as it is. What retention or
+ * DeleteRecords removes meanwhile is gone and no failure.
+ *
+ * <p>One step at a time, under the lock of {@link LogCompactor}.
+ */
+final class Compaction {
+  /** What {@link #step} says when nothing is left. */
+  static final long DONE = -1;
+
+  /** Returned by {@link #step} between two passes, when the key table is empty. */
+  static final long PASS_DONE = -2;
+
+  // Constant.
+  private final OpenLog log;
+  private final CompactionBuffers buffers;
+  private final long budgetBytes;
+  private final Cleanup cleanup;
+  private final KeyDigest digest = new KeyDigest();
+
+  // Of the present pass.
+  private CompactionHistory history;
+  private List<SealedSegment> segments;
+  private OffsetMap newest;
+  private int mapped;
+  private long mappedTo;
+  private boolean full;
+  private Optional<Survivors> survivors = Optional.empty();
+  private List<List<SealedSegment>> groups = List.of();
+  private int cleaned;
+
+  /** Where the first segment begins that should have been cleaned and was not. */
+  private long leftFrom;
+
+  // Of the whole.
+  private long bytesBefore;
+  private long bytesAfter;
+  private long removedRecords;
+
+  private Compaction(
+      OpenLog log,
+      CompactionHistory history,
+      List<SealedSegment> segments,
+      CompactionBuffers buffers) {
+    this.log = log;
+    this.buffers = buffers;
+    this.budgetBytes = log.context().settings().compactionMemoryBytes();
+    this.cleanup = log.settings().cleanup();
+    this.history = history;
+    this.segments = segments;
+    this.newest = beginPass();
+  }
+
+  /** A compaction, if the log's settings want one and enough has come since the last. */
+  static Optional<Compaction> ifDue(
+      OpenLog log, CompactionHistory history, CompactionBuffers buffers) throws IOException {
+    Cleanup cleanup = log.settings().cleanup();
+    if (!cleanup.compacts() || log.isClosed() || log.state().isOffline()) {
+      return Optional.empty();
+    }
+    long nowMs = log.context().wallClock().millis();
+    List<SealedSegment> segments = cleanable(log, cleanup, nowMs);
+    long dirty = 0;
+    long all = 0;
+    for (SealedSegment segment : segments) {
+      all += segment.bytes();
+      dirty += segment.nextOffset() > history.cleanTo() ? segment.bytes() : 0;
+    }
+    boolean due =
+        (dirty > 0 && dirty >= cleanup.minDirtyRatio() * all)
+            || (all > 0 && history.hasDue(nowMs, cleanup.deleteRetentionMs()))
+            || exceedsMaxLag(segments, history, cleanup, nowMs);
+    return due ? Optional.of(new Compaction(log, history, segments, buffers)) : Optional.empty();
+  }
+
+  /** Whether the oldest record that no compaction has seen is older than the maximum lag. */
+  private static boolean exceedsMaxLag(
+      List<SealedSegment> segments, CompactionHistory history, Cleanup cleanup, long nowMs)
+      throws IOException {
+    if (cleanup.maxLagMs() == Long.MAX_VALUE) {
+      return false;
+    }
+    for (SealedSegment segment : segments) {
+      if (segment.nextOffset() > history.cleanTo()) {
+        return segment.indexes().firstAppendTime() <= nowMs - cleanup.maxLagMs();
+      }
+    }
+    return false;
+  }
+
+  /** From the oldest on, until one is not safe on disk or too young. */
+  private static List<SealedSegment> cleanable(OpenLog log, Cleanup cleanup, long nowMs)
+      throws IOException {
+    LogState now = log.state();
+    List<SealedSegment> found = new ArrayList<>();
+    for (SealedSegment segment : now.content().sealed()) {
+      boolean mayBe =
+          segment.isForced()
+              && segment.nextOffset() <= now.durable()
+              && (cleanup.minLagMs() == 0 || !isYoung(segment, cleanup, nowMs));
+      if (!mayBe) {
+        break;
+      }
+      found.add(segment);
+    }
+    return found;
+  }
+
+  private static boolean isYoung(SealedSegment segment, Cleanup cleanup, long nowMs)
+      throws IOException {
+    long last = segment.lastAppendTime();
+    // Of a damaged one nobody knows; it is not rewritten, and must not hold up those behind it.
+    return last != SealedSegment.TIME_NOT_KNOWN && last > nowMs - cleanup.minLagMs();
+  }
+
+  void report(long nanos) {
+    log.context().observer().onCompacted(log.id(), bytesBefore, bytesAfter, removedRecords, nanos);
+  }
+
+  /** As far as it has come. */
+  CompactionHistory history() {
+    return history;
+  }
+
+  private OffsetMap beginPass() {
+    mapped = 0;
+    mappedTo = cleanTo();
+    full = false;
+    leftFrom = Long.MAX_VALUE;
+    survivors = Optional.empty();
+    return new OffsetMap(budgetBytes);
+  }
+
+  private long cleanTo() {
+    return history.cleanTo();
+  }
+
+  /**
+   * Does a little.
+   *
+   * @return bytes that were read and written, {@link #PASS_DONE} or {@link #DONE}
+   */
+  long step() throws IOException {
+    if (log.isClosed() || log.state().isOffline() || !log.settings().cleanup().compacts()) {
+      return DONE;
+    }
+    if (survivors.isEmpty()) {
+      if (mapped < segments.size() && !full) {
+        return map(segments.get(mapped++));
+      }
+      beginCleaning();
+    }
+    if (cleaned < groups.size()) {
+      return clean(groups.get(cleaned++), survivors.get());
+    }
+    return endPass(survivors.get());
+  }
+
+  // Noting the newest offsets.
+
+  private long map(SealedSegment segment) throws IOException {
+    if (segment.nextOffset() <= cleanTo()) {
+      return 0;
+    }
+    mappedTo = segment.nextOffset();
+    if (isDamaged(segment)) {
+      return 0;
+    }
+    try {
+      List<DamageRange> damage = SegmentPass.run(buffers.in(), log, segment, this::mapBatch);
+      if (!damage.isEmpty()) {
+        log.damage().add(damage);
+      }
+    } catch (NoSuchFileException e) {
+      // Retention was faster.
+      return 0;
+    }
+    return segment.bytes();
+  }
+
+  /** Adds the keys of a batch to the table; false when it is full. */
+  private boolean mapBatch(BatchMarker marker, int position, int bytes) throws IOException {
+    long from = cleanTo();
+    if (marker.baseOffset() + marker.span() <= from) {
+      return true;
+    }
+    EntryCursor cursor = new EntryCursor(buffers.in(), position, position + bytes);
+    while (cursor.nextVerified()) {
+      if (cursor.isRecord()
+          && cursor.offset() >= from
+          && digest.take(new RecordView(cursor.buffer(), cursor.index()))
+          && !newest.note(digest, cursor.offset())) {
+        mappedTo = cursor.offset();
+        full = true;
+        return false;
+      }
+    }
+    return true;
+  }
+
+  // Rewriting.
+
+  private void beginCleaning() {
+    long intactTo = Long.MAX_VALUE;
+    for (SealedSegment segment : segments) {
+      if (isDamaged(segment)) {
+        intactTo = Math.min(intactTo, segment.baseOffset());
+      }
+    }
+    groups = grouped();
+    cleaned = 0;
+    survivors =
+        Optional.of(
+            new Survivors(
+                newest,
+                history,
+                log.state().start(),
+                mappedTo,
+                intactTo,
+                log.context().wallClock().millis(),
+                cleanup.deleteRetentionMs()));
+  }
+
+  /** Neighbours that together are no larger than one segment may be. */
+  private List<List<SealedSegment>> grouped() {
+    List<List<SealedSegment>> all = new ArrayList<>();
+    List<SealedSegment> group = new ArrayList<>();
+    long bytes = 0;
+    for (SealedSegment segment : segments) {
+      if (segment.baseOffset() >= mappedTo) {
+        break;
+      }
+      boolean damaged = isDamaged(segment);
+      boolean fits =
+          !group.isEmpty()
+              && bytes + segment.bytes() <= log.settings().segmentBytes()
+              && segment.nextOffset() - group.getFirst().baseOffset() <= Integer.MAX_VALUE;
+      if (!group.isEmpty() && (damaged || !fits)) {
+        all.add(group);
+        group = new ArrayList<>();
+        bytes = 0;
+      }
+      if (!damaged) {
+        group.add(segment);
+        bytes += segment.bytes();
+      }
+    }
+    if (!group.isEmpty()) {
+      all.add(group);
+    }
+    return all;
+  }
+
+  private boolean isDamaged(SealedSegment segment) {
+    return !log.state().damage().in(segment.baseOffset()).isEmpty();
+  }
+
+  private long clean(List<SealedSegment> group, Survivors keeping) throws IOException {
+    // Retention takes the oldest first.
+    List<SealedSegment> left =
+        group.stream().filter(log.state().content().sealed()::contains).toList();
+    if (left.isEmpty()) {
+      return 0;
+    }
+    long before = left.stream().mapToLong(SealedSegment::bytes).sum();
+    SegmentReplacement replacement = new SegmentReplacement(log, left);
+    try {
+      return switch (new GroupCleaning(log, buffers, keeping, left, replacement.swap()).run()) {
+        case GroupCleaning.Result.Unchanged unchanged -> {
+          bytesBefore += before;
+          bytesAfter += before;
+          yield before;
+        }
+        case GroupCleaning.Result.Damaged damaged -> {
+          log.damage().add(damaged.ranges());
+          leave(left, keeping);
+          yield before;
+        }
+        case GroupCleaning.Result.Written written -> {
+          if (replacement.putInPlace(written)) {
+            bytesBefore += before;
+            bytesAfter += written.bytes();
+            removedRecords += written.removedRecords();
+          } else {
+            leave(left, keeping);
+          }
+          yield before + written.bytes();
+        }
+      };
+    } catch (NoSuchFileException e) {
+      // Retention was faster; what is left of the group waits for the next compaction.
+      leave(left, keeping);
+      return 0;
+    }
+  }
+
+  /** Older records of a key may still be there, so that nothing behind it counts as seen. */
+  private void leave(List<SealedSegment> group, Survivors keeping) {
+    long from = group.getFirst().baseOffset();
+    leftFrom = Math.min(leftFrom, from);
+    keeping.leftFrom(from);
+  }
+
+  // Writing down.
+
+  private long endPass(Survivors keeping) throws IOException {
+    // A clock that was set back must not let tombstones look older than what was appended last.
+    long nowMs =
+        Math.max(log.context().wallClock().millis(), log.state().content().lastAppendTime());
+    long seenTo = Math.min(mappedTo, leftFrom);
+    history = history.after(seenTo, nowMs, cleanup.deleteRetentionMs(), keeping.tombstones());
+    log.forcing(() -> CompactionFile.save(log.disk(), log.directory(), history));
+    if (!full || seenTo < mappedTo) {
+      return DONE;
+    }
+    segments = cleanable(log, cleanup, log.context().wallClock().millis());
+    newest = beginPass();
+    return PASS_DONE;
+  }
+}

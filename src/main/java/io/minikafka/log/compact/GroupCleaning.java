@@ -1,0 +1,264 @@
+package io.minikafka.log.compact;
+
+import io.minikafka.log.file.DamageRange;
+import io.minikafka.log.file.SegmentSwap;
+import io.minikafka.log.segment.EntryCursor;
+import io.minikafka.log.segment.Found;
+import io.minikafka.log.segment.GapEntry;
+import io.minikafka.log.segment.SealedSegment;
+import io.minikafka.log.segment.SegmentIndexes;
+import io.minikafka.log.segment.Window;
+import io.minikafka.log.state.OpenLog;
+import io.minikafka.record.BatchMarker;
+import io.minikafka.record.EntriesHash;
+import io.minikafka.record.Entry;
+import io.minikafka.record.RecordView;
+import io.minikafka.storage.DiskFile;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.BitSet;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Makes one segment of some that follow each other, without the records that go. Batches keep their
+ * markers as long as a record of theirs is left; a run of batches that go becomes one gap. The last
+ * entry reaches to where the next segment begins: if the last records of the last batch go, a gap
+ * inside that batch takes their place, so that who reads there is led on.
+ *
+ * <p>One thread, used once. Writes nothing if a single segment would stay as it is.
+ */
+public final class GroupCleaning implements SegmentPass.Visitor {
+  /** Of the marker of a batch that lost records. */
+  private static final int COMPACTED = BatchMarker.FLAG_COMPACTED | BatchMarker.FLAG_HOLES_BOUND;
+
+  private final OpenLog log;
+  private final Window window;
+  private final Survivors survivors;
+  private final List<SealedSegment> group;
+  private final SegmentSwap swap;
+  private final CompactedSegment out;
+  private final long nextOffset;
+
+  // The segment that is being read, and where the log stands.
+  private @Nullable SealedSegment segment;
+  private long gapFrom;
+  private long gapTo;
+  private long removedRecords;
+  private @Nullable DiskFile file;
+
+  // Of the batch at hand.
+  private final BitSet kept = new BitSet();
+  private int keptBytes;
+  private int keptCount;
+  private int removedCount;
+  private long keptHash;
+  private long keptMaxTimestamp;
+  private long keptNext;
+  private final ByteBuffer gapBytes =
+      ByteBuffer.allocate(GapEntry.BYTES).order(ByteOrder.LITTLE_ENDIAN);
+
+  /** What came of it. */
+  public sealed interface Result {
+    /** There was nothing to be left out, and nothing to be joined. */
+    record Unchanged() implements Result {}
+
+    /** A segment is damaged, and none was touched. */
+    record Damaged(List<DamageRange> ranges) implements Result {}
+
+    /** Written, not forced; the file is still open. */
+    record Written(DiskFile file, int bytes, SegmentIndexes indexes, long removedRecords)
+        implements Result {}
+  }
+
+  GroupCleaning(
+      OpenLog log,
+      CompactionBuffers buffers,
+      Survivors survivors,
+      List<SealedSegment> group,
+      SegmentSwap swap) {
+    this.log = log;
+    this.window = buffers.in();
+    this.survivors = survivors;
+    this.group = group;
+    this.swap = swap;
+    this.nextOffset = group.getLast().nextOffset();
+    this.out =
+        new CompactedSegment(
+            log.disk(),
+            log.directory(),
+            group.getFirst().baseOffset(),
+            log.settings().indexIntervalBytes(),
+            buffers.out());
+  }
+
+  /** On a failure nothing of it is left, unless that fails too: then a start removes it. */
+  Result run() throws IOException {
+    boolean written = false;
+    try {
+      List<DamageRange> damage = walk();
+      if (!damage.isEmpty()) {
+        return new Result.Damaged(damage);
+      }
+      flushGap();
+      DiskFile made = file;
+      if (made == null) {
+        return new Result.Unchanged();
+      }
+      out.flush();
+      out.indexes().finishTimes();
+      written = true;
+      return new Result.Written(made, out.position(), out.indexes(), removedRecords);
+    } finally {
+      DiskFile made = file;
+      if (made != null && !written) {
+        made.close();
+        swap.giveUp();
+      }
+    }
+  }
+
+  private List<DamageRange> walk() throws IOException {
+    for (SealedSegment next : group) {
+      segment = next;
+      if (group.size() > 1) {
+        change();
+      }
+      List<DamageRange> damage = SegmentPass.run(window, log, next, this);
+      if (!damage.isEmpty()) {
+        return damage;
+      }
+    }
+    return List.of();
+  }
+
+  /**
+   * The new segment is no longer the same as the old; a gap that was not written yet comes next.
+   */
+  private void change() throws IOException {
+    SealedSegment from = segment;
+    if (file != null || from == null) {
+      return;
+    }
+    DiskFile made = swap.create();
+    file = made;
+    try (var lease = from.file().use()) {
+      out.open(made, lease.file());
+    }
+  }
+
+  @Override
+  public void gap(Found.Gap gap) throws IOException {
+    if (gap.lost()) {
+      flushGap();
+      out.lostGap(gap.offset(), gap.span());
+      return;
+    }
+    if (gapTo > gapFrom || gap.bytes() != GapEntry.BYTES) {
+      change();
+    }
+    addGap(gap.offset(), gap.span());
+  }
+
+  private void addGap(long offset, int span) {
+    gapFrom = gapTo == gapFrom ? offset : gapFrom;
+    gapTo = offset + span;
+  }
+
+  private void flushGap() throws IOException {
+    if (gapTo > gapFrom) {
+      out.gap(gapFrom, Math.toIntExact(gapTo - gapFrom));
+      gapFrom = gapTo;
+    }
+  }
+
+  @Override
+  public boolean batch(BatchMarker marker, int position, int bytes) throws IOException {
+    int from = position + BatchMarker.BYTES;
+    int to = position + bytes;
+    choose(marker, from, to);
+    if (removedCount == 0 && (keptCount > 0 || Survivors.keepsEmpty(marker))) {
+      flushGap();
+      out.marker(marker);
+      copy(from, to, false);
+      return true;
+    }
+    change();
+    removedRecords += removedCount;
+    if (keptCount == 0 && !Survivors.keepsEmpty(marker)) {
+      addGap(marker.baseOffset(), marker.span());
+      return true;
+    }
+    flushGap();
+    long end = marker.baseOffset() + marker.span();
+    // Behind a marker stands an entry, whatever the batch has lost.
+    boolean closes = keptNext < end && (end == nextOffset || keptCount == 0);
+    if (closes) {
+      GapEntry.write(gapBytes, 0, keptNext, (int) (end - keptNext));
+      keptHash = EntriesHash.add(keptHash, gapBytes.getLong(Entry.LENGTH));
+      keptBytes += GapEntry.BYTES;
+    }
+    out.marker(compacted(marker));
+    copy(from, to, true);
+    if (closes) {
+      out.gap(keptNext, (int) (end - keptNext));
+    }
+    return true;
+  }
+
+  /** Decides which entries of a batch stay. */
+  private void choose(BatchMarker marker, int from, int to) throws IOException {
+    kept.clear();
+    keptBytes = 0;
+    keptCount = 0;
+    removedCount = 0;
+    keptHash = EntriesHash.start(marker.span());
+    keptMaxTimestamp = Long.MIN_VALUE;
+    keptNext = marker.baseOffset();
+    EntryCursor cursor = new EntryCursor(window, from, to);
+    for (int ordinal = 0; cursor.nextVerified(); ordinal++) {
+      if (!cursor.isRecord()) {
+        continue;
+      }
+      if (survivors.keeps(new RecordView(cursor.buffer(), cursor.index()))) {
+        kept.set(ordinal);
+        keptCount++;
+        keptBytes += cursor.bytes();
+        keptHash =
+            EntriesHash.add(keptHash, COMPACTED, cursor.offset() - keptNext, cursor.lengthAndCrc());
+        keptMaxTimestamp = Math.max(keptMaxTimestamp, cursor.timestamp());
+        keptNext = cursor.nextOffset();
+      } else {
+        removedCount++;
+      }
+    }
+  }
+
+  private void copy(int from, int to, boolean onlyKept) throws IOException {
+    EntryCursor cursor = new EntryCursor(window, from, to);
+    for (int ordinal = 0; cursor.nextVerified(); ordinal++) {
+      if (!onlyKept || kept.get(ordinal)) {
+        out.entry(cursor.buffer(), cursor.index(), cursor.bytes(), cursor.offset());
+      }
+    }
+  }
+
+  private BatchMarker compacted(BatchMarker whole) {
+    return new BatchMarker(
+        whole.offset(),
+        keptMaxTimestamp,
+        whole.flags() | COMPACTED,
+        whole.producerEpoch(),
+        whole.baseSequence(),
+        whole.producerId(),
+        keptBytes,
+        whole.span(),
+        EntriesHash.finish(keptHash),
+        whole.logEpoch(),
+        whole.baseOffset(),
+        whole.appendTime(),
+        whole.durableOffset(),
+        whole.partitionHash());
+  }
+}

@@ -1,0 +1,161 @@
+package io.minikafka.log.compact;
+
+import io.minikafka.log.file.CompactionFile;
+import io.minikafka.log.file.CompactionHistory;
+import io.minikafka.log.file.LogFiles;
+import io.minikafka.log.state.IoSupplier;
+import io.minikafka.log.state.OpenLog;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The compactions of one log, one after the other, and what they have seen.
+ *
+ * <p>Any thread; {@link #begin} and {@link #step} block. {@link #stop} waits for a step under way,
+ * which ends early once the log is closed.
+ */
+public final class LogCompactor {
+  private final OpenLog log;
+  private final ReentrantLock lock = new ReentrantLock();
+
+  /** Written under the lock; null until it is needed. */
+  private volatile @Nullable CompactionHistory history;
+
+  // Guarded by lock.
+  private Optional<Compaction> running = Optional.empty();
+  private long beganNanos;
+  private boolean stopped;
+
+  public LogCompactor(OpenLog log) {
+    this.log = log;
+  }
+
+  OpenLog log() {
+    return log;
+  }
+
+  /**
+   * Begins a compaction if one is due, or resumes one that is between two passes.
+   *
+   * @param buffers for it alone, until it ends
+   */
+  boolean begin(CompactionBuffers buffers) throws IOException {
+    lock.lock();
+    try {
+      if (stopped) {
+        return false;
+      }
+      if (running.isPresent()) {
+        return true;
+      }
+      CompactionHistory known = history;
+      if (known == null && log.settings().cleanup().compacts()) {
+        Optional<CompactionHistory> found = load();
+        if (found.isEmpty()) {
+          tellUnreadable();
+        }
+        known = believed(found);
+        history = known;
+      }
+      running = known == null ? Optional.empty() : Compaction.ifDue(log, known, buffers);
+      beganNanos = log.context().timers().nanoTime();
+      return running.isPresent();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** All below it was seen by a compaction; blocks. */
+  public long cleanTo() throws IOException {
+    CompactionHistory known = history;
+    return (known == null ? believed(load()) : known).cleanTo();
+  }
+
+  private void tellUnreadable() {
+    log.context()
+        .observer()
+        .onStranger(
+            LogFiles.compaction(log.directory()).toString(),
+            "cannot be read as what its name says; tombstones stay longer");
+  }
+
+  private Optional<CompactionHistory> load() throws IOException {
+    return CompactionFile.load(log.disk(), log.directory());
+  }
+
+  /** A history that reaches beyond the log is of another one. */
+  private CompactionHistory believed(Optional<CompactionHistory> found) {
+    return found
+        .filter(history -> history.cleanTo() <= log.state().durable())
+        .orElse(CompactionHistory.NONE);
+  }
+
+  /**
+   * @return bytes that were read and written, or {@link Compaction#DONE}
+   */
+  long step() throws IOException {
+    lock.lock();
+    try {
+      if (stopped || running.isEmpty()) {
+        return Compaction.DONE;
+      }
+      Compaction compaction = running.get();
+      boolean goesOn = false;
+      try {
+        long bytes = compaction.step();
+        goesOn = bytes != Compaction.DONE;
+        if (!goesOn) {
+          compaction.report(log.context().timers().nanoTime() - beganNanos);
+        }
+        return bytes;
+      } finally {
+        history = compaction.history();
+        if (!goesOn) {
+          running = Optional.empty();
+        }
+      }
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /**
+   * Does something while no compaction is under way; one that was begins anew later.
+   *
+   * @param ended what is answered if the log is closed
+   */
+  public <T> T exclusively(T ended, IoSupplier<T> work) throws IOException {
+    lock.lock();
+    try {
+      if (stopped) {
+        return ended;
+      }
+      running = Optional.empty();
+      return work.run();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /**
+   * Within {@link #exclusively}: from now on no compaction has seen anything, because segments that
+   * none could look into can be read again.
+   */
+  public void forget() throws IOException {
+    log.forcing(() -> CompactionFile.delete(log.disk(), log.directory()));
+    history = CompactionHistory.NONE;
+  }
+
+  /** Nothing of the log's files is touched after this. The log is closed already. */
+  public void stop() {
+    lock.lock();
+    try {
+      stopped = true;
+      running = Optional.empty();
+    } finally {
+      lock.unlock();
+    }
+  }
+}

@@ -1,0 +1,88 @@
+package io.minikafka.log.file;
+
+import static io.minikafka.codec.Codecs.I64;
+import static io.minikafka.codec.Codecs.ID;
+import static io.minikafka.codec.Codecs.U32;
+import static io.minikafka.codec.Codecs.U64;
+import static io.minikafka.codec.Codecs.list;
+import static io.minikafka.codec.Field.field;
+
+import io.minikafka.PartitionId;
+import io.minikafka.codec.Codec;
+import io.minikafka.codec.MalformedException;
+import io.minikafka.codec.Messages;
+import io.minikafka.storage.NewerVersionException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.List;
+
+/**
+ * What a broker wrote down of all its logs at one moment, so that the next start need not read them
+ * whole.
+ *
+ * <pre>
+ * u32 magic "MKC1" · u16 version 1 · u16 flags (1 clean) · u64 number · u32 n · n × entry · u32 crc32c
+ * entry: id topic · u32 partition · u32 logEpoch · u64 start · u64 durable · u64 openOffset
+ *        u64 end · u32 endPosition · u32 lastMarkerCrc
+ * </pre>
+ *
+ * @param number rises with each one written; 1 or more
+ * @param clean whether it was the last thing its broker did: every log was forced and closed
+ * @param entries one a log, in no order
+ */
+public record Checkpoint(long number, boolean clean, List<CheckpointEntry> entries) {
+  private static final MetadataEnvelope ENVELOPE = new MetadataEnvelope("MKC1", 1);
+  private static final int FLAG_CLEAN = 1;
+
+  private static final Codec<CheckpointEntry> ENTRY =
+      Messages.of(
+          (topic, partition, epoch, start, durable, open, end, endPosition, crc) ->
+              new CheckpointEntry(
+                  new PartitionId(topic, partition),
+                  epoch,
+                  start,
+                  durable,
+                  open,
+                  end,
+                  endPosition,
+                  crc),
+          field("topic", ID, (CheckpointEntry e) -> e.id().topicId()),
+          field("partition", U32, (CheckpointEntry e) -> e.id().partition()),
+          field("logEpoch", U32, CheckpointEntry::logEpoch),
+          field("start", U64, CheckpointEntry::start),
+          field("durable", U64, CheckpointEntry::durable),
+          field("openOffset", U64, CheckpointEntry::openOffset),
+          field("end", U64, CheckpointEntry::end),
+          field("endPosition", U32, CheckpointEntry::endPosition),
+          field("lastMarkerCrc", U32, CheckpointEntry::lastMarkerCrc));
+
+  private static Codec<Checkpoint> body(boolean clean) {
+    return Messages.of(
+        (number, entries) -> new Checkpoint(number, clean, entries),
+        field("number", I64, Checkpoint::number),
+        field("entries", list(ENTRY), Checkpoint::entries));
+  }
+
+  ByteBuffer encode() {
+    return ENVELOPE.encode(clean ? FLAG_CLEAN : 0, body(clean), this);
+  }
+
+  /** Throws {@link MalformedException} if the bytes are corrupt. */
+  public static Checkpoint decode(Path file, ByteBuffer bytes) throws NewerVersionException {
+    MetadataEnvelope.Contents contents = ENVELOPE.decode(file, bytes);
+    Checkpoint checkpoint = body((contents.flags() & FLAG_CLEAN) != 0).readAll(contents.body());
+    if (!checkpoint.entries.stream().allMatch(Checkpoint::isPossible)) {
+      throw new MalformedException("an entry has a negative value");
+    }
+    return checkpoint;
+  }
+
+  private static boolean isPossible(CheckpointEntry entry) {
+    return entry.logEpoch() >= 0
+        && entry.start() >= 0
+        && entry.durable() >= 0
+        && entry.openOffset() >= 0
+        && entry.end() >= 0
+        && entry.endPosition() >= 0;
+  }
+}

@@ -1,0 +1,103 @@
+package io.minikafka.log.file;
+
+import static io.minikafka.codec.Codecs.I64;
+import static io.minikafka.codec.Codecs.U64;
+import static io.minikafka.codec.Codecs.list;
+import static io.minikafka.codec.Field.field;
+
+import io.minikafka.codec.Codec;
+import io.minikafka.codec.MalformedException;
+import io.minikafka.codec.Messages;
+import io.minikafka.storage.AtomicFile;
+import io.minikafka.storage.Disk;
+import io.minikafka.storage.NewerVersionException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Keeps a log's {@link CompactionHistory} over a restart.
+ *
+ * <pre>
+ * u32 magic "MKH1" · u16 version 1 · u16 0 · u32 n · n × run · u32 crc32c
+ * run: u64 to · i64 firstMs · i64 lastMs · u64 tombstones
+ * </pre>
+ *
+ * <p>Without it, or if it cannot be read, everything counts as never seen: tombstones stay longer
+ * and the log is compacted from its start, and nothing else is lost. Stateless.
+ */
+public final class CompactionFile {
+  private static final MetadataEnvelope ENVELOPE = new MetadataEnvelope("MKH1", 1);
+  private static final int MOST_BYTES = 16 + 32 * CompactionHistory.MOST_RUNS;
+
+  private static final Codec<CompactionHistory.Run> RUN =
+      Messages.of(
+          CompactionHistory.Run::new,
+          field("to", U64, CompactionHistory.Run::to),
+          field("firstMs", I64, CompactionHistory.Run::firstMs),
+          field("lastMs", I64, CompactionHistory.Run::lastMs),
+          field("tombstones", U64, CompactionHistory.Run::tombstones));
+
+  private CompactionFile() {}
+
+  /**
+   * @return nothing known if there is no file; empty if there is one that says nothing that can be
+   *     believed
+   */
+  public static Optional<CompactionHistory> load(Disk disk, Path partition) throws IOException {
+    Path file = LogFiles.compaction(partition);
+    if (!disk.exists(file)) {
+      return Optional.of(CompactionHistory.NONE);
+    }
+    if (!disk.isRegularFile(file) || disk.size(file) > MOST_BYTES) {
+      return Optional.empty();
+    }
+    Optional<ByteBuffer> content = AtomicFile.read(disk, file);
+    if (content.isEmpty()) {
+      return Optional.of(CompactionHistory.NONE);
+    }
+    return decode(file, content.get());
+  }
+
+  static Optional<CompactionHistory> decode(Path file, ByteBuffer bytes) {
+    try {
+      MetadataEnvelope.Contents contents = ENVELOPE.decode(file, bytes);
+      List<CompactionHistory.Run> runs = list(RUN).readAll(contents.body());
+      boolean valid = contents.flags() == 0 && rise(runs);
+      return valid ? Optional.of(new CompactionHistory(runs)) : Optional.empty();
+    } catch (MalformedException | NewerVersionException e) {
+      return Optional.empty();
+    }
+  }
+
+  private static boolean rise(List<CompactionHistory.Run> runs) {
+    long to = 0;
+    for (CompactionHistory.Run run : runs) {
+      if (run.to() <= to || run.tombstones() < 0) {
+        return false;
+      }
+      to = run.to();
+    }
+    return true;
+  }
+
+  static ByteBuffer encode(CompactionHistory history) {
+    return ENVELOPE.encode(0, list(RUN), history.runs());
+  }
+
+  /** From now on no compaction has seen anything. Durable when this returns. */
+  public static void delete(Disk disk, Path partition) throws IOException {
+    Path file = LogFiles.compaction(partition);
+    if (disk.exists(file)) {
+      disk.delete(file);
+      disk.forceDirectory(partition);
+    }
+  }
+
+  /** Durable when this returns. */
+  public static void save(Disk disk, Path partition, CompactionHistory history) throws IOException {
+    AtomicFile.replace(disk, LogFiles.compaction(partition), encode(history));
+  }
+}

@@ -1,0 +1,54 @@
+package io.minikafka.log.file;
+
+import io.minikafka.partition.NoRoomException;
+import io.minikafka.storage.Disk;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Refuses produced batches that would use the free space reserved for offset commits, metadata,
+ * compaction and recovery. Any thread.
+ */
+public final class FreeSpace {
+  /** Enough to compact or repair a segment of the default size several times over. */
+  private static final long MAX_DEFAULT_BYTES = 256 << 20;
+
+  /** Even a tiny append can allocate a block. */
+  private static final int BLOCK_BYTES = 4096;
+
+  private final Disk disk;
+  private final Path data;
+  private final long reservedBytes;
+
+  /** Bytes that may be appended before the volume is measured again. */
+  private final AtomicLong allowance = new AtomicLong();
+
+  /**
+   * @param reservedBytes 0 for no reserve; -1 for an eighth of the volume, up to 256 MiB
+   */
+  public FreeSpace(Disk disk, Path data, long reservedBytes) throws IOException {
+    this.disk = disk;
+    this.data = data;
+    this.reservedBytes =
+        reservedBytes < 0 ? Math.min(disk.totalBytes(data) / 8, MAX_DEFAULT_BYTES) : reservedBytes;
+  }
+
+  /**
+   * @throws NoRoomException if appending this much would leave less than the reserve
+   */
+  public void claim(long bytes) throws IOException {
+    if (reservedBytes == 0 || allowance.addAndGet(-Math.max(bytes, BLOCK_BYTES)) >= 0) {
+      return;
+    }
+    long free = disk.usableBytes(data);
+    long spare = free - reservedBytes;
+    if (spare < bytes) {
+      throw new NoRoomException(
+          "%s has %d bytes free, and %d are reserved (minikafka.storage.reserved-disk-bytes)"
+              .formatted(data, free, reservedBytes));
+    }
+    // Others write to the volume too, so a stale measurement may cost only part of the reserve.
+    allowance.set(Math.min(spare - bytes, reservedBytes / 8));
+  }
+}

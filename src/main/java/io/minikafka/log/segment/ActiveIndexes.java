@@ -1,0 +1,57 @@
+package io.minikafka.log.segment;
+
+import io.minikafka.PartitionId;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Limits the memory of the indexes of all active segments. They have no files yet and cannot be
+ * evicted, so at the limit they are made sparser: lookups then scan more of the log. Any thread.
+ */
+public final class ActiveIndexes {
+  /** Each written log may use this much, whatever the limit is. */
+  private static final int MIN_BYTES_PER_LOG = 1024;
+
+  private record Usage(SegmentIndexes indexes, int bytes) {}
+
+  private final long maxBytes;
+
+  // Written under this.
+  private final Map<PartitionId, Usage> logs = new ConcurrentHashMap<>();
+  private long bytes;
+
+  public ActiveIndexes(long maxBytes) {
+    this.maxBytes = maxBytes;
+  }
+
+  /** Counts the current indexes of a log. Takes no lock unless they were resized or replaced. */
+  public void update(PartitionId id, SegmentIndexes indexes) {
+    Usage known = logs.get(id);
+    if (known != null && known.indexes == indexes && known.bytes == indexes.memoryBytes()) {
+      return;
+    }
+    synchronized (this) {
+      count(id, indexes);
+      long share = Math.max(maxBytes / logs.size(), MIN_BYTES_PER_LOG);
+      if (bytes > share * logs.size()) {
+        // Down to half, so that this pass over all logs is rare.
+        logs.forEach(
+            (other, usage) -> {
+              usage.indexes.shrinkTo(share / 2);
+              count(other, usage.indexes);
+            });
+      }
+    }
+  }
+
+  private void count(PartitionId id, SegmentIndexes indexes) {
+    Usage now = new Usage(indexes, indexes.memoryBytes());
+    Usage before = logs.put(id, now);
+    bytes += now.bytes - (before == null ? 0 : before.bytes);
+  }
+
+  public synchronized void remove(PartitionId id) {
+    Usage before = logs.remove(id);
+    bytes -= before == null ? 0 : before.bytes;
+  }
+}

@@ -1,0 +1,81 @@
+package io.minikafka.log.segment;
+
+import io.minikafka.record.BatchMarker;
+import io.minikafka.record.Crc32c;
+import io.minikafka.record.EntriesHash;
+import io.minikafka.record.Entry;
+import io.minikafka.record.Entry.Problem;
+import java.io.IOException;
+
+/**
+ * Looks at the entries behind a marker: bounds, checksum, offset and span of each, and that all of
+ * them together are what the marker binds. Adds the batch to the indexes on the way, and takes it
+ * out again if it turns out bad.
+ *
+ * <p>One thread; reused from batch to batch. Nothing is allocated for an entry.
+ */
+public final class EntriesCheck {
+  private final Window window;
+  private final SegmentIndexes indexes;
+  private final Crc32c checksum = new Crc32c();
+
+  public EntriesCheck(Window window, SegmentIndexes indexes) {
+    this.window = window;
+    this.indexes = indexes;
+  }
+
+  /**
+   * @param markerPosition where the marker stands; its batch lies wholly in the file
+   * @return what is wrong; empty if nothing is
+   */
+  public String check(BatchMarker marker, int markerPosition) throws IOException {
+    SegmentIndexes.Mark before = indexes.mark();
+    indexes.addMarker(
+        marker.baseOffset(), markerPosition, marker.maxTimestamp(), marker.appendTime());
+    String wrong = walk(marker, markerPosition + BatchMarker.BYTES);
+    if (!wrong.isEmpty()) {
+      indexes.backTo(before);
+    }
+    return wrong;
+  }
+
+  private String walk(BatchMarker marker, int begin) throws IOException {
+    boolean maySkip = marker.isCompacted();
+    long limitOffset = marker.baseOffset() + marker.span();
+    long next = marker.baseOffset();
+    long hash = EntriesHash.start(marker.span());
+    int count = 0;
+    EntryCursor cursor = new EntryCursor(window, begin, begin + marker.bytes());
+    while (cursor.next()) {
+      if (cursor.isMarker()) {
+        return wrong(count, "a second marker inside the batch");
+      }
+      if (!Entry.checksumHolds(cursor.buffer(), cursor.index(), checksum)) {
+        return wrong(count, "its checksum does not match its bytes");
+      }
+      long offset = cursor.offset();
+      int span = cursor.span();
+      boolean follows = maySkip ? offset >= next : offset == next;
+      if (!follows || offset > limitOffset - span) {
+        return wrong(count, "it carries offset %d, expected was %d".formatted(offset, next));
+      }
+      indexes.addEntry(offset, cursor.position());
+      hash = EntriesHash.add(hash, marker.flags(), offset - next, cursor.lengthAndCrc());
+      next = offset + span;
+      count++;
+    }
+    if (cursor.problem() != Problem.NONE) {
+      return wrong(count, cursor.problem().text());
+    }
+    if (next != limitOffset && !maySkip) {
+      return "its entries end at offset %d, the marker says %d".formatted(next, limitOffset);
+    }
+    return EntriesHash.finish(hash) == marker.entriesHash()
+        ? ""
+        : "the marker's hash is not that of its entries";
+  }
+
+  private static String wrong(int count, String what) {
+    return "entry %d of the batch: %s".formatted(count, what);
+  }
+}

@@ -1,0 +1,29 @@
+package io.minikafka.log.segment;
+
+import java.util.function.IntToLongFunction;
+import java.util.stream.IntStream;
+
+/** Chooses the entries that remain when an index is made sparser. Stateless. */
+final class Sampling {
+  private Sampling() {}
+
+  /**
+   * The first ordinal in each bucket of values, and the last ordinal, which recovery checks. Bucket
+   * widths are powers of two, so repeated sampling keeps the spacing even.
+   *
+   * @param values rising and not negative
+   * @param limit maximum number of ordinals; at least 2
+   */
+  static IntStream ordinals(int count, IntToLongFunction values, int limit) {
+    if (count <= limit) {
+      return IntStream.range(0, count);
+    }
+    int shift = Long.SIZE - Long.numberOfLeadingZeros(values.applyAsLong(count - 1) / (limit - 1));
+    return IntStream.range(0, count)
+        .filter(
+            i ->
+                i == 0
+                    || i == count - 1
+                    || (values.applyAsLong(i) >> shift) != (values.applyAsLong(i - 1) >> shift));
+  }
+}

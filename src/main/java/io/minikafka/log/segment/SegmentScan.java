@@ -1,0 +1,244 @@
+package io.minikafka.log.segment;
+
+import io.minikafka.log.file.DamageRange;
+import io.minikafka.log.file.LogFiles;
+import io.minikafka.log.file.OffsetRange;
+import io.minikafka.record.BatchMarker;
+import io.minikafka.record.Entry;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Walks one segment from front to back, believing nothing but the bytes: every batch is checked
+ * whole, what is bad is bounded as narrowly as the format allows, and both indexes are rebuilt on
+ * the way.
+ *
+ * <p><b>Life-cycle.</b> One pass: {@link #next} until it says {@link Found.End} or {@link
+ * Found.NewerVersion}. One thread. Reads the file, never writes it.
+ *
+ * <p><b>Errors.</b> An {@link IOException} is a read error and says nothing about the bytes; the
+ * walk cannot go on after it.
+ */
+public final class SegmentScan {
+  // Constant.
+  private final Window window;
+  private final LogRules rules;
+  private final long baseOffset;
+  private final long nextBase;
+  private final long limitOffset;
+  private final EntriesCheck entries;
+  private final MarkerSearch search;
+  private final SegmentIndexes indexes;
+
+  // Where the walk stands.
+  private int position;
+  private long expected;
+  private int lastEpoch;
+
+  // What it has found.
+  private final List<DamageRange> bad = new ArrayList<>();
+  private final List<OffsetRange> lost = new ArrayList<>();
+  private boolean endUnknown;
+  private boolean done;
+  private int lastGoodPosition = -1;
+  private int lastMarkerCrc;
+
+  /**
+   * @param window turned to the segment's file
+   * @param baseOffset of the segment
+   * @param limitOffset base offset of the next segment; {@code Long.MAX_VALUE} if there is none
+   * @param lastEpoch the highest epoch in the log before this segment, 0 if it is not known
+   * @param indexIntervalBytes for the indexes
+   */
+  public SegmentScan(
+      Window window,
+      LogRules rules,
+      long baseOffset,
+      long limitOffset,
+      int lastEpoch,
+      int indexIntervalBytes) {
+    this.window = window;
+    this.rules = rules;
+    this.baseOffset = baseOffset;
+    this.nextBase = limitOffset;
+    // Offsets in a segment are written as 31 bits above its base.
+    long span = Math.min(limitOffset - baseOffset, 1L << 31);
+    this.limitOffset = baseOffset + span;
+    this.search = new MarkerSearch(window, rules, this.limitOffset);
+    this.indexes = new SegmentIndexes(baseOffset, indexIntervalBytes);
+    this.entries = new EntriesCheck(window, indexes);
+    this.expected = baseOffset;
+    this.lastEpoch = lastEpoch;
+  }
+
+  /** For a scan that knows no earlier epoch and needs no indexes. */
+  public SegmentScan(Window window, LogRules rules, long baseOffset, long limitOffset) {
+    this(window, rules, baseOffset, limitOffset, 0, Integer.MAX_VALUE);
+  }
+
+  /** Like {@link #next}, but fails at a batch of a newer format. */
+  public Found step() throws IOException {
+    Found found = next();
+    if (found instanceof Found.NewerVersion newer) {
+      throw new IOException(
+          "%s holds a batch of version %d at position %d; this broker knows version %d"
+              .formatted(
+                  LogFiles.logName(baseOffset), newer.version(), position, BatchMarker.VERSION));
+    }
+    return found;
+  }
+
+  /** Scans to the end. */
+  public SegmentScan run() throws IOException {
+    while (!done) {
+      step();
+    }
+    return this;
+  }
+
+  public boolean isDone() {
+    return done;
+  }
+
+  public int position() {
+    return position;
+  }
+
+  /** The offset after the last batch or gap whose end is known. */
+  public long nextOffset() {
+    return expected;
+  }
+
+  /** The corrupt byte ranges so far. One that ends the file may cover no offset. */
+  public List<DamageRange> bad() {
+    return bad;
+  }
+
+  /** {@link #bad}, and at the end of the scan the offsets missing before the next segment. */
+  public List<DamageRange> problems() {
+    if (!done || endUnknown || nextBase == Long.MAX_VALUE || expected >= nextBase) {
+      return bad;
+    }
+    DamageRange missing = DamageRange.missingEnd(expected, nextBase, baseOffset, position);
+    return Stream.concat(bad.stream(), Stream.of(missing)).toList();
+  }
+
+  /** The problems that make offsets unreadable. */
+  public List<DamageRange> damage() {
+    return problems().stream().filter(range -> range.to() > range.from()).toList();
+  }
+
+  /** The offsets that repairs have skipped. */
+  public List<OffsetRange> lost() {
+    return lost;
+  }
+
+  /** Where the last intact batch or gap begins; −1 if there is none. */
+  public int lastGoodPosition() {
+    return lastGoodPosition;
+  }
+
+  /** Of the last intact batch; 0 if there is none. */
+  public int lastMarkerCrc() {
+    return lastMarkerCrc;
+  }
+
+  /** Indexes of all good batches so far. */
+  public SegmentIndexes indexes() {
+    return indexes;
+  }
+
+  /** The highest epoch of any marker so far that belongs to this log. */
+  public int lastEpoch() {
+    return lastEpoch;
+  }
+
+  Found next() throws IOException {
+    int size = window.size();
+    if (position == size) {
+      done = true;
+      return new Found.End(expected);
+    }
+    int room = Math.min(size - position, BatchMarker.BYTES);
+    int index = window.index(position, room);
+    ByteBuffer in = window.buffer();
+    return switch (BatchMarker.check(in, index, index + room)) {
+      case GOOD -> batch(BatchMarker.read(in, index), Entry.crc(in, index));
+      case UNKNOWN_VERSION ->
+          new Found.NewerVersion(
+              expected, position, in.getShort(index + BatchMarker.VERSION_AT) & 0xffff);
+      case BAD -> gapOrBad();
+    };
+  }
+
+  private Found batch(BatchMarker marker, int markerCrc) throws IOException {
+    String objection = rules.objection(marker, lastEpoch, limitOffset);
+    if (objection.isEmpty() && marker.baseOffset() != expected) {
+      objection = "it carries offset %d, expected was %d".formatted(marker.baseOffset(), expected);
+    }
+    if (!objection.isEmpty()) {
+      return badRange("the marker there is not good: " + objection);
+    }
+    lastEpoch = marker.logEpoch();
+    int at = position;
+    int room = window.size() - at - BatchMarker.BYTES;
+    expected = marker.baseOffset() + marker.span();
+    if (marker.bytes() > room) {
+      position = window.size();
+      return badBatch(
+          marker,
+          at,
+          "its entries take %d bytes, the file ends after %d".formatted(marker.bytes(), room));
+    }
+    position = at + BatchMarker.BYTES + marker.bytes();
+    String wrong =
+        marker.offset() == marker.baseOffset()
+            ? entries.check(marker, at)
+            : "the marker's offset is %d in front and %d inside"
+                .formatted(marker.offset(), marker.baseOffset());
+    if (!wrong.isEmpty()) {
+      return badBatch(marker, at, wrong);
+    }
+    lastGoodPosition = at;
+    lastMarkerCrc = markerCrc;
+    return new Found.Batch(marker, at, position - at, markerCrc);
+  }
+
+  private Found badBatch(BatchMarker marker, int at, String what) {
+    bad.add(new DamageRange(marker.baseOffset(), expected, baseOffset, at, position, what));
+    return new Found.BadBatch(marker, at, position, what);
+  }
+
+  private Found gapOrBad() throws IOException {
+    Optional<Found.Gap> gap = GapEntry.at(window, position, expected, limitOffset);
+    if (gap.isEmpty()) {
+      return badRange("no batch begins there");
+    }
+    indexes.addEntry(expected, position);
+    lastGoodPosition = position;
+    if (gap.get().lost()) {
+      lost.add(new OffsetRange(expected, expected + gap.get().span()));
+    }
+    position += gap.get().bytes();
+    expected += gap.get().span();
+    return gap.get();
+  }
+
+  /** The walk has lost its place; where does it find it again? */
+  private Found badRange(String what) throws IOException {
+    int from = position;
+    long fromOffset = expected;
+    Optional<MarkerSearch.Place> place = search.after(from, expected, lastEpoch);
+    endUnknown = place.isEmpty();
+    position = place.map(MarkerSearch.Place::position).orElse(window.size());
+    expected = place.map(MarkerSearch.Place::baseOffset).orElse(expected);
+    long to = endUnknown && nextBase < Long.MAX_VALUE ? nextBase : expected;
+    bad.add(new DamageRange(fromOffset, to, baseOffset, from, position, what));
+    return new Found.BadRange(
+        fromOffset, endUnknown ? Found.BadRange.UNKNOWN : to, from, position, what);
+  }
+}
