@@ -97,7 +97,7 @@ class CommandTreeTest {
           " minikafka.port",
           "\"minikafka.port\"",
           "'minikafka.port'",
-          "minikafka.PORT"
+          "minikafka.prot"
         }) {
       assertEquals(2, run("serve", "-D", name + "=1"), name);
       assertEquals("minikafka serve: " + name + " is no setting\n", said());
