@@ -9,7 +9,6 @@ import io.minikafka.admin.v1.BrokerServiceDescribeResponse;
 import io.minikafka.admin.v1.BrokerServiceListConnectionsRequest;
 import io.minikafka.admin.v1.BrokerServiceListConnectionsResponse;
 import io.minikafka.broker.BrokerAdministration;
-import io.minikafka.broker.api.ConnectionPage;
 import io.minikafka.topic.Result;
 import io.quarkus.grpc.GrpcService;
 import io.smallrye.mutiny.Uni;
@@ -41,12 +40,9 @@ public class BrokerGrpcService implements BrokerService {
       BrokerServiceListConnectionsRequest request) {
     return ask(
         (broker, caller) ->
-            switch (CONNECTIONS.number(request.getPageToken())) {
-              case Result.Refused<Long>(var error) ->
-                  CompletableFuture.completedFuture(Result.<ConnectionPage>refused(error));
-              case Result.Done<Long>(Long after) ->
-                  broker.connections(caller, request.getPageSize(), after);
-            },
+            CONNECTIONS
+                .number(request.getPageToken())
+                .compose(after -> broker.connections(caller, request.getPageSize(), after)),
         page ->
             BrokerServiceListConnectionsResponse.newBuilder()
                 .addAllConnections(
@@ -69,10 +65,6 @@ public class BrokerGrpcService implements BrokerService {
   private <T, A> Uni<A> ask(
       BiFunction<BrokerAdministration, Caller, CompletableFuture<Result<T>>> question,
       Function<T, A> answer) {
-    return calls.ask(
-        (controls, caller) -> question.apply(controls.broker(), caller),
-        result -> result,
-        field -> field,
-        answer);
+    return calls.ask((controls, caller) -> question.apply(controls.broker(), caller), answer);
   }
 }

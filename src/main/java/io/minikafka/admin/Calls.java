@@ -53,7 +53,7 @@ final class Calls {
           call.isOver()
               ? new Entry.Refused(Status.DEADLINE_EXCEEDED.asRuntimeException())
               : call.missing()
-                  .<Entry>map(refusal -> new Entry.Refused(Statuses.of(refusal, field -> field)))
+                  .<Entry>map(refusal -> new Entry.Refused(Statuses.of(refusal)))
                   .orElseGet(() -> new Entry.Admitted(controls, call));
     };
   }
@@ -63,26 +63,24 @@ final class Calls {
    * asked for if that has not begun.
    *
    * @param question asked at once, on this thread
-   * @param result of what the broker answers
    * @param path from a field as the broker calls it to where it stands in the request
    * @param answer of what was done
    */
-  <R, T, A> Uni<A> ask(
-      BiFunction<ControlPlane, Caller, CompletableFuture<R>> question,
-      Function<R, Result<T>> result,
+  <T, A> Uni<A> ask(
+      BiFunction<ControlPlane, Caller, CompletableFuture<Result<T>>> question,
       UnaryOperator<String> path,
       Function<T, A> answer) {
     return switch (enter()) {
       case Entry.Refused(StatusRuntimeException why) -> Uni.createFrom().failure(why);
       case Entry.Admitted(ControlPlane controls, CallContext.Call call) -> {
-        CompletableFuture<R> asking = asking(() -> question.apply(controls, call.caller()));
+        CompletableFuture<Result<T>> asking = asking(() -> question.apply(controls, call.caller()));
         call.cancelled().thenRun(() -> asking.cancel(false));
         Uni<A> asked =
             Uni.createFrom()
                 .completionStage(asking)
                 .map(
                     outcome ->
-                        switch (result.apply(outcome)) {
+                        switch (outcome) {
                           case Result.Done<T>(T done) -> answer.apply(done);
                           case Result.Refused<T>(Refusal refusal) ->
                               throw Statuses.of(refusal, path);
@@ -92,19 +90,23 @@ final class Calls {
     };
   }
 
+  /** For requests whose fields have the names that the broker uses. */
+  <T, A> Uni<A> ask(
+      BiFunction<ControlPlane, Caller, CompletableFuture<Result<T>>> question,
+      Function<T, A> answer) {
+    return ask(question, field -> field, answer);
+  }
+
   /**
    * Asks the broker for something that is answered in parts, each when the client has taken the one
    * before. Ends when the broker has no more to say, when the call is cancelled, lost or past its
    * deadline, and when the broker begins to stop.
    *
    * @param question asked at once, on this thread
-   * @param path from a field as the broker calls it to where it stands in the request
    * @param answer of one part
    */
   <T, A> Multi<A> stream(
-      BiFunction<ControlPlane, Caller, Result<Feed<T>>> question,
-      UnaryOperator<String> path,
-      Function<T, A> answer) {
+      BiFunction<ControlPlane, Caller, Result<Feed<T>>> question, Function<T, A> answer) {
     return switch (enter()) {
       case Entry.Refused(StatusRuntimeException why) -> Multi.createFrom().failure(why);
       case Entry.Admitted(ControlPlane controls, CallContext.Call call) -> {
@@ -116,19 +118,14 @@ final class Calls {
         }
         yield switch (asked) {
           case Result.Refused<Feed<T>>(Refusal refusal) ->
-              Multi.createFrom().failure(Statuses.of(refusal, path));
+              Multi.createFrom().failure(Statuses.of(refusal));
           case Result.Done<Feed<T>>(Feed<T> feed) ->
               Multi.createFrom()
                   .emitter(
                       out -> {
                         Outflow<T, A> flow =
                             new Outflow<>(
-                                feed,
-                                answer,
-                                refusal -> Statuses.of(refusal, path),
-                                this::status,
-                                call.outlet(),
-                                out);
+                                feed, answer, Statuses::of, this::status, call.outlet(), out);
                         bind(flow, call, controls);
                         flow.begin();
                       });
@@ -168,8 +165,7 @@ final class Calls {
                 () ->
                     flow.fail(
                         Statuses.of(
-                            Refusal.of(ErrorCode.SHUTTING_DOWN, "the broker is stopping"),
-                            field -> field))));
+                            Refusal.of(ErrorCode.SHUTTING_DOWN, "the broker is stopping")))));
   }
 
   private static <A> Uni<A> within(CallContext.Call call, Uni<A> asked) {
@@ -193,7 +189,6 @@ final class Calls {
     }
     LOG.log(System.Logger.Level.ERROR, "a call of " + service + " failed", failure);
     return Statuses.of(
-        Refusal.of(ErrorCode.INTERNAL_ERROR, "internal error; the broker's log has more"),
-        field -> field);
+        Refusal.of(ErrorCode.INTERNAL_ERROR, "internal error; the broker's log has more"));
   }
 }

@@ -1,6 +1,7 @@
 package io.minikafka.admin;
 
-import com.google.protobuf.Timestamp;
+import static io.minikafka.admin.BrokerMessages.timestamp;
+
 import io.minikafka.admin.v1.GroupServiceApplyOffsetResetResponse;
 import io.minikafka.admin.v1.GroupServicePlanOffsetResetRequest;
 import io.minikafka.admin.v1.GroupServicePlanOffsetResetResponse;
@@ -17,7 +18,6 @@ import io.minikafka.broker.offsets.PartitionSelection;
 import io.minikafka.broker.offsets.ResetTarget;
 import io.minikafka.broker.offsets.UndoneReset;
 import io.minikafka.group.GroupSummary;
-import java.time.Instant;
 import java.util.List;
 
 /** Changes of groups and of their offsets, as messages. Stateless. */
@@ -125,12 +125,5 @@ final class GroupChangeMessages {
       case STABLE -> GroupState.GROUP_STATE_STABLE;
       case REBALANCING -> GroupState.GROUP_STATE_REBALANCING;
     };
-  }
-
-  static Timestamp timestamp(Instant time) {
-    return Timestamp.newBuilder()
-        .setSeconds(time.getEpochSecond())
-        .setNanos(time.getNano())
-        .build();
   }
 }

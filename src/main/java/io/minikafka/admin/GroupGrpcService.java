@@ -1,6 +1,5 @@
 package io.minikafka.admin;
 
-import io.minikafka.Caller;
 import io.minikafka.admin.v1.GroupService;
 import io.minikafka.admin.v1.GroupServiceApplyOffsetResetRequest;
 import io.minikafka.admin.v1.GroupServiceApplyOffsetResetResponse;
@@ -18,16 +17,10 @@ import io.minikafka.admin.v1.GroupServiceUndoOffsetResetRequest;
 import io.minikafka.admin.v1.GroupServiceUndoOffsetResetResponse;
 import io.minikafka.admin.v1.GroupServiceWatchLagRequest;
 import io.minikafka.admin.v1.GroupServiceWatchLagResponse;
-import io.minikafka.broker.ControlPlane;
-import io.minikafka.topic.Result;
 import io.quarkus.grpc.GrpcService;
 import io.smallrye.mutiny.Multi;
 import io.smallrye.mutiny.Uni;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.BiFunction;
-import java.util.function.Function;
-import java.util.function.UnaryOperator;
 
 /**
  * {@code minikafka.admin.v1.GroupService}: takes requests apart, asks the broker, puts answers
@@ -45,14 +38,10 @@ public class GroupGrpcService implements GroupService {
 
   @Override
   public Uni<GroupServiceListResponse> list(GroupServiceListRequest request) {
-    return ask(
+    return calls.ask(
         (controls, caller) ->
-            switch (LIST.name(request.getPageToken())) {
-              case Result.Refused<String>(var error) ->
-                  CompletableFuture.completedFuture(Result.refused(error));
-              case Result.Done<String>(String after) ->
-                  controls.groups().list(caller, request.getPageSize(), after);
-            },
+            LIST.name(request.getPageToken())
+                .compose(after -> controls.groups().list(caller, request.getPageSize(), after)),
         page ->
             GroupServiceListResponse.newBuilder()
                 .addAllGroups(page.groups().stream().map(GroupMessages::group).toList())
@@ -62,14 +51,14 @@ public class GroupGrpcService implements GroupService {
 
   @Override
   public Uni<GroupServiceDescribeResponse> describe(GroupServiceDescribeRequest request) {
-    return ask(
+    return calls.ask(
         (controls, caller) -> controls.groups().describe(caller, request.getGroup()),
         GroupMessages::described);
   }
 
   @Override
   public Uni<GroupServiceDeleteResponse> delete(GroupServiceDeleteRequest request) {
-    return ask(
+    return calls.ask(
         (controls, caller) ->
             controls.deletions().group(caller, request.getGroup(), request.getValidateOnly()),
         deleted ->
@@ -81,7 +70,7 @@ public class GroupGrpcService implements GroupService {
   @Override
   public Uni<GroupServiceDeleteOffsetsResponse> deleteOffsets(
       GroupServiceDeleteOffsetsRequest request) {
-    return ask(
+    return calls.ask(
         (controls, caller) ->
             controls
                 .deletions()
@@ -99,7 +88,7 @@ public class GroupGrpcService implements GroupService {
   @Override
   public Uni<GroupServicePlanOffsetResetResponse> planOffsetReset(
       GroupServicePlanOffsetResetRequest request) {
-    return ask(
+    return calls.ask(
         (controls, caller) ->
             controls
                 .resets()
@@ -114,7 +103,7 @@ public class GroupGrpcService implements GroupService {
   @Override
   public Uni<GroupServiceApplyOffsetResetResponse> applyOffsetReset(
       GroupServiceApplyOffsetResetRequest request) {
-    return ask(
+    return calls.ask(
         (controls, caller) ->
             controls
                 .resets()
@@ -125,7 +114,7 @@ public class GroupGrpcService implements GroupService {
   @Override
   public Uni<GroupServiceUndoOffsetResetResponse> undoOffsetReset(
       GroupServiceUndoOffsetResetRequest request) {
-    return ask(
+    return calls.ask(
         (controls, caller) ->
             controls
                 .resets()
@@ -145,13 +134,6 @@ public class GroupGrpcService implements GroupService {
                     request.hasInterval()
                         ? Optional.of(GroupMessages.duration(request.getInterval()))
                         : Optional.empty()),
-        UnaryOperator.identity(),
         GroupMessages::watched);
-  }
-
-  private <T, A> Uni<A> ask(
-      BiFunction<ControlPlane, Caller, CompletableFuture<Result<T>>> question,
-      Function<T, A> answer) {
-    return calls.ask(question, Function.identity(), UnaryOperator.identity(), answer);
   }
 }

@@ -1,5 +1,7 @@
 package io.minikafka.admin;
 
+import static io.minikafka.admin.BrokerMessages.timestamp;
+
 import io.minikafka.TopicPartition;
 import io.minikafka.admin.v1.Group;
 import io.minikafka.admin.v1.GroupServiceDescribeResponse;
@@ -50,7 +52,7 @@ final class GroupMessages {
 
   static GroupServiceWatchLagResponse watched(LagReport report) {
     return GroupServiceWatchLagResponse.newBuilder()
-        .setAt(GroupChangeMessages.timestamp(report.at()))
+        .setAt(timestamp(report.at()))
         .addAllGroups(
             report.groups().stream()
                 .map(
@@ -128,8 +130,7 @@ final class GroupMessages {
             commit ->
                 message
                     .setCommittedOffset(commit.offset())
-                    .setCommittedAt(
-                        GroupChangeMessages.timestamp(Instant.ofEpochMilli(commit.committedAtMs())))
+                    .setCommittedAt(timestamp(Instant.ofEpochMilli(commit.committedAtMs())))
                     .setMetadata(commit.metadata()));
     lag.lagRecords().ifPresent(message::setLagRecords);
     lag.lagMs().ifPresent(ms -> message.setLagTime(duration(ms)));
@@ -142,8 +143,7 @@ final class GroupMessages {
     io.minikafka.admin.v1.Rebalance.Builder message =
         io.minikafka.admin.v1.Rebalance.newBuilder()
             .setGeneration(rebalance.generation())
-            .setStartedAt(
-                GroupChangeMessages.timestamp(Instant.ofEpochMilli(rebalance.startedAtMs())))
+            .setStartedAt(timestamp(Instant.ofEpochMilli(rebalance.startedAtMs())))
             .addAllReasons(rebalance.reasons())
             .setMemberCount(rebalance.members())
             .setMovedPartitionCount(rebalance.partitionsMoved())

@@ -19,7 +19,6 @@ import io.minikafka.admin.v1.LogServiceVerifyResponse;
 import io.minikafka.broker.logs.AppendedRecord;
 import io.minikafka.broker.logs.LogAdministration;
 import io.minikafka.broker.logs.SegmentPage;
-import io.minikafka.broker.logs.Tail;
 import io.minikafka.partition.Durability;
 import io.minikafka.topic.Refusal;
 import io.minikafka.topic.Result;
@@ -55,16 +54,15 @@ public class LogGrpcService implements LogService {
         PageToken.of("LogService.ListSegments", request.getTopic(), request.getPartition());
     return ask(
         (logs, caller) ->
-            switch (page.number(request.getPageToken())) {
-              case Result.Refused<Long>(var error) -> refused(error);
-              case Result.Done<Long>(Long from) ->
-                  logs.segments(
-                      caller,
-                      request.getTopic(),
-                      request.getPartition(),
-                      request.getPageSize(),
-                      from);
-            },
+            page.number(request.getPageToken())
+                .compose(
+                    from ->
+                        logs.segments(
+                            caller,
+                            request.getTopic(),
+                            request.getPartition(),
+                            request.getPageSize(),
+                            from)),
         (SegmentPage segments) ->
             LogServiceListSegmentsResponse.newBuilder()
                 .addAllSegments(segments.segments().stream().map(LogMessages::segment).toList())
@@ -140,7 +138,6 @@ public class LogGrpcService implements LogService {
                     request.hasPartition()
                         ? OptionalInt.of(request.getPartition())
                         : OptionalInt.empty()),
-        field -> field,
         LogMessages::verified);
   }
 
@@ -174,12 +171,12 @@ public class LogGrpcService implements LogService {
     int maxBytes = TailMessages.payloadBytes(request);
     return calls.stream(
         (controls, caller) ->
-            switch (TailMessages.tail(request)) {
-              case Result.Refused<Tail>(Refusal refusal) -> Result.refused(refusal);
-              case Result.Done<Tail>(Tail tail) ->
-                  controls.logs().tail(caller, request.getTopic(), request.getPartition(), tail);
-            },
-        field -> field,
+            TailMessages.tail(request)
+                .flatMap(
+                    tail ->
+                        controls
+                            .logs()
+                            .tail(caller, request.getTopic(), request.getPartition(), tail)),
         item -> TailMessages.item(item, maxBytes));
   }
 
@@ -190,10 +187,6 @@ public class LogGrpcService implements LogService {
   private <T, A> Uni<A> ask(
       BiFunction<LogAdministration, Caller, CompletableFuture<Result<T>>> question,
       Function<T, A> answer) {
-    return calls.ask(
-        (controls, caller) -> question.apply(controls.logs(), caller),
-        Function.identity(),
-        field -> field,
-        answer);
+    return calls.ask((controls, caller) -> question.apply(controls.logs(), caller), answer);
   }
 }

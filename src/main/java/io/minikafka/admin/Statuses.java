@@ -24,6 +24,10 @@ final class Statuses {
 
   private Statuses() {}
 
+  static StatusRuntimeException of(Refusal refusal) {
+    return of(refusal, field -> field);
+  }
+
   /**
    * @param path from a field as the broker calls it to where it stands in the request
    */
@@ -41,7 +45,7 @@ final class Statuses {
 
   /** Ends a call before its service hears of it. */
   static void refuse(ServerCall<?, ?> call, Refusal why) {
-    StatusRuntimeException refusal = of(why, field -> field);
+    StatusRuntimeException refusal = of(why);
     call.close(refusal.getStatus(), Objects.requireNonNull(refusal.getTrailers()));
   }
 

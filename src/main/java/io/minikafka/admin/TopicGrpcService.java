@@ -68,12 +68,14 @@ public class TopicGrpcService implements TopicService {
     return ask(
         (topics, caller) ->
             CompletableFuture.completedFuture(
-                switch (page.name(request.getPageToken())) {
-                  case Result.Refused<String>(var error) -> Result.refused(error);
-                  case Result.Done<String>(String after) ->
-                      topics.list(
-                          caller, request.getPageSize(), after, request.getIncludeInternal());
-                }),
+                page.name(request.getPageToken())
+                    .flatMap(
+                        after ->
+                            topics.list(
+                                caller,
+                                request.getPageSize(),
+                                after,
+                                request.getIncludeInternal()))),
         field -> field,
         topics ->
             TopicServiceListResponse.newBuilder()
@@ -169,10 +171,6 @@ public class TopicGrpcService implements TopicService {
       BiFunction<TopicAdministration, Caller, CompletableFuture<Result<T>>> question,
       UnaryOperator<String> path,
       Function<T, A> answer) {
-    return calls.ask(
-        (controls, caller) -> question.apply(controls.topics(), caller),
-        result -> result,
-        path,
-        answer);
+    return calls.ask((controls, caller) -> question.apply(controls.topics(), caller), path, answer);
   }
 }

@@ -2,6 +2,8 @@ package io.minikafka.app;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.minikafka.app.Tally.Recovery;
+import io.minikafka.app.settings.BrokerSettings;
+import io.minikafka.app.settings.TopicDefaults;
 import io.minikafka.broker.BrokerAdministration;
 import io.minikafka.broker.BrokerFacts;
 import io.minikafka.broker.BrokerFacts.ChangedSetting;
@@ -29,7 +31,6 @@ import io.minikafka.net.memory.NetMemory;
 import io.minikafka.ops.EngineGauges;
 import io.minikafka.ops.EventLog;
 import io.minikafka.ops.GroupGauges;
-import io.minikafka.ops.MetricsObserver;
 import io.minikafka.ops.PartitionMeters;
 import io.minikafka.partition.Partition;
 import io.minikafka.protocol.Metadata;
@@ -62,7 +63,6 @@ import org.eclipse.microprofile.config.ConfigProvider;
  * <p>Its threads are made with it. One thread at a time.
  */
 final class Assembly {
-  private static final System.Logger LOG = System.getLogger(Assembly.class.getName());
 
   private static final long GROUP_LOOK_MS = 5_000;
 
@@ -103,10 +103,7 @@ final class Assembly {
     this.around = around;
     this.threads = new NodeThreads(settings.storage().workers(), settings.storage().forcers());
     this.observers =
-        new Observers(
-            new MetricsObserver(around.registry),
-            new EventLog(threads.timers(), this::topicName),
-            new Tally());
+        new Observers(around.registry, new EventLog(threads.timers(), this::topicName));
     this.partitionMeters =
         new PartitionMeters(
             around.registry, metered("metrics.max-partitions", settings.metrics().maxPartitions()));
@@ -116,7 +113,6 @@ final class Assembly {
     this.memory =
         new NetMemory(
             EngineSettings.netMemoryBytes(settings), budget.bytes(MemoryBudget.Share.REQUESTS));
-    EngineSettings.lowered(settings).forEach(line -> LOG.log(System.Logger.Level.INFO, line));
   }
 
   private int metered(String setting, int configured) {

@@ -1,6 +1,7 @@
 package io.minikafka.app;
 
 import com.sun.management.UnixOperatingSystemMXBean;
+import io.minikafka.app.settings.BrokerSettings;
 import java.lang.management.ManagementFactory;
 import java.util.Optional;
 

@@ -4,6 +4,7 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import io.minikafka.app.Tally.Recovery;
+import io.minikafka.app.settings.BrokerSettings;
 import io.minikafka.broker.ControlPlane;
 import io.minikafka.broker.HttpUse;
 import io.minikafka.broker.api.StopSignal;

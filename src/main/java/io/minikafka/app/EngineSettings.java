@@ -2,6 +2,11 @@ package io.minikafka.app;
 
 import com.sun.management.OperatingSystemMXBean;
 import io.minikafka.app.MemoryBudget.Share;
+import io.minikafka.app.settings.BrokerSettings;
+import io.minikafka.app.settings.GroupSettings;
+import io.minikafka.app.settings.HttpSettings;
+import io.minikafka.app.settings.NetSettings;
+import io.minikafka.app.settings.StorageSettings;
 import io.minikafka.broker.api.BrokerLimits;
 import io.minikafka.coordinator.CoordinatorSettings;
 import io.minikafka.group.GroupLimits;
@@ -13,10 +18,8 @@ import java.lang.management.ManagementFactory;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.IntSupplier;
-import java.util.stream.Stream;
 
 /**
  * The settings as each package of the engine takes them, and what is taken from the machine where a
@@ -30,9 +33,6 @@ final class EngineSettings {
 
   /** Of groups, members and instances, in chars. */
   private static final int MAX_GROUP_NAME_LENGTH = 200;
-
-  /** A start reads the log from its beginning: a tombstone need not wait for slow readers. */
-  private static final long OFFSETS_TOMBSTONE_MS = 60_000;
 
   private static final System.Logger LOG = System.getLogger(EngineSettings.class.getName());
 
@@ -93,26 +93,11 @@ final class EngineSettings {
     return (int) Math.min(settings.net().maxFrameBytes(), NetMemory.affordableBytes());
   }
 
+  /** Called once, so it also logs a lowered frame limit. */
   static long netMemoryBytes(BrokerSettings settings) {
-    return Math.min(settings.net().totalInFlightBytes(), NetMemory.affordableBytes());
-  }
-
-  /** What is less than was asked for, a line each. */
-  static List<String> lowered(BrokerSettings settings) {
-    return Stream.of(
-            lowered("total-in-flight-bytes", settings.net().totalInFlightBytes()),
-            lowered("max-frame-bytes", settings.net().maxFrameBytes()))
-        .flatMap(Optional::stream)
-        .toList();
-  }
-
-  private static Optional<String> lowered(String name, long wanted) {
-    long affordable = NetMemory.affordableBytes();
-    return wanted <= affordable
-        ? Optional.empty()
-        : Optional.of(
-            "minikafka.net.%s is %d, this process can bear %d: that is the bound"
-                .formatted(name, wanted, affordable));
+    long limit = NetMemory.affordableBytes();
+    atMost(limit, "net.max-frame-bytes", settings.net().maxFrameBytes());
+    return atMost(limit, "net.total-in-flight-bytes", settings.net().totalInFlightBytes());
   }
 
   static CoordinatorSettings groups(BrokerSettings settings, MemoryBudget budget) {

@@ -1,5 +1,6 @@
 package io.minikafka.app;
 
+import io.minikafka.app.settings.BrokerSettings;
 import io.minikafka.storage.LocalDisk;
 import io.smallrye.config.SmallRyeConfig;
 import java.io.IOException;
@@ -26,7 +27,7 @@ public record HttpAddress(String host, int port) {
   private static final int MAX_PORT = 65_535;
 
   /** Where the framework will read it; empty if it is wrong, which the framework tells. */
-  static Optional<HttpAddress> of(SmallRyeConfig config, BrokerSettings settings) {
+  public static Optional<HttpAddress> of(SmallRyeConfig config, BrokerSettings settings) {
     try {
       int port = config.getOptionalValue("quarkus.http.port", Integer.class).orElse(8080);
       return port >= 0 && port <= MAX_PORT

@@ -1,5 +1,6 @@
 package io.minikafka.app;
 
+import io.minikafka.app.settings.BrokerSettings;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.Optional;

@@ -1,6 +1,6 @@
 package io.minikafka.app;
 
-import io.minikafka.EngineObserver;
+import io.micrometer.core.instrument.MeterRegistry;
 import io.minikafka.PartitionId;
 import io.minikafka.ops.EventLog;
 import io.minikafka.ops.MetricsObserver;
@@ -9,60 +9,47 @@ import io.minikafka.ops.MetricsObserver;
  * The one observer the engine knows: counts everything, logs what is rare, adds up recovery. Any
  * thread.
  */
-record Observers(MetricsObserver metrics, EventLog log, Tally tally) implements EngineObserver {
-  @Override
-  public void onWrite(PartitionId partition, int batches, long records, long bytes, long nanos) {
-    metrics.onWrite(partition, batches, records, bytes, nanos);
+final class Observers extends MetricsObserver {
+  private final EventLog log;
+  private final Tally tally = new Tally();
+
+  Observers(MeterRegistry registry, EventLog log) {
+    super(registry);
+    this.log = log;
   }
 
-  @Override
-  public void onWriteStalled(PartitionId partition, long nanos) {
-    metrics.onWriteStalled(partition, nanos);
+  Tally tally() {
+    return tally;
   }
 
   @Override
   public void onWriteFailed(PartitionId partition, boolean full, String reason) {
-    metrics.onWriteFailed(partition, full, reason);
+    super.onWriteFailed(partition, full, reason);
     log.onWriteFailed(partition, full, reason);
   }
 
   @Override
-  public void onForce(int logs, long nanos) {
-    metrics.onForce(logs, nanos);
-  }
-
-  @Override
-  public void onAcknowledged(PartitionId partition, boolean durable, long nanos) {
-    metrics.onAcknowledged(partition, durable, nanos);
-  }
-
-  @Override
-  public void onFetched(long records, long bytes) {
-    metrics.onFetched(records, bytes);
-  }
-
-  @Override
   public void onRoll(PartitionId partition, long newBaseOffset) {
-    metrics.onRoll(partition, newBaseOffset);
+    super.onRoll(partition, newBaseOffset);
     log.onRoll(partition, newBaseOffset);
   }
 
   @Override
   public void onTrim(PartitionId partition, long newStart, long bytes) {
-    metrics.onTrim(partition, newStart, bytes);
+    super.onTrim(partition, newStart, bytes);
     log.onTrim(partition, newStart, bytes);
   }
 
   @Override
   public void onCompacted(
       PartitionId partition, long bytesBefore, long bytesAfter, long removedRecords, long nanos) {
-    metrics.onCompacted(partition, bytesBefore, bytesAfter, removedRecords, nanos);
+    super.onCompacted(partition, bytesBefore, bytesAfter, removedRecords, nanos);
     log.onCompacted(partition, bytesBefore, bytesAfter, removedRecords, nanos);
   }
 
   @Override
   public void onCompactionFailed(PartitionId partition, boolean full, String reason) {
-    metrics.onCompactionFailed(partition, full, reason);
+    super.onCompactionFailed(partition, full, reason);
     log.onCompactionFailed(partition, full, reason);
   }
 
@@ -74,20 +61,20 @@ record Observers(MetricsObserver metrics, EventLog log, Tally tally) implements 
   @Override
   public void onRecovered(
       PartitionId partition, long end, long scannedBytes, long cutBytes, int damagedRanges) {
-    metrics.onRecovered(partition, end, scannedBytes, cutBytes, damagedRanges);
+    super.onRecovered(partition, end, scannedBytes, cutBytes, damagedRanges);
     log.onRecovered(partition, end, scannedBytes, cutBytes, damagedRanges);
     tally.onRecovered(partition, end, scannedBytes, cutBytes, damagedRanges);
   }
 
   @Override
   public void onDamage(PartitionId partition, long from, long to, String what) {
-    metrics.onDamage(partition, from, to, what);
+    super.onDamage(partition, from, to, what);
     log.onDamage(partition, from, to, what);
   }
 
   @Override
   public void onRepaired(PartitionId partition, long from, long to, boolean cut) {
-    metrics.onRepaired(partition, from, to, cut);
+    super.onRepaired(partition, from, to, cut);
     log.onRepaired(partition, from, to, cut);
   }
 
@@ -98,13 +85,8 @@ record Observers(MetricsObserver metrics, EventLog log, Tally tally) implements 
 
   @Override
   public void onStranger(String path, String what) {
-    metrics.onStranger(path, what);
+    super.onStranger(path, what);
     log.onStranger(path, what);
-  }
-
-  @Override
-  public void onRequest(String api, int version, int error, long nanos) {
-    metrics.onRequest(api, version, error, nanos);
   }
 
   @Override
@@ -113,59 +95,14 @@ record Observers(MetricsObserver metrics, EventLog log, Tally tally) implements 
   }
 
   @Override
-  public void onConnection(boolean opened) {
-    metrics.onConnection(opened);
-  }
-
-  @Override
   public void onConnectionRefused(String reason) {
-    metrics.onConnectionRefused(reason);
+    super.onConnectionRefused(reason);
     log.onConnectionRefused(reason);
   }
 
   @Override
-  public void onHttpConnection(boolean opened) {
-    metrics.onHttpConnection(opened);
-  }
-
-  @Override
   public void onHttpConnectionRefused(String reason, boolean full) {
-    metrics.onHttpConnectionRefused(reason, full);
+    super.onHttpConnectionRefused(reason, full);
     log.onHttpConnectionRefused(reason, full);
-  }
-
-  @Override
-  public void onCommits(int partitions) {
-    metrics.onCommits(partitions);
-  }
-
-  @Override
-  public void onCommitClamped() {
-    metrics.onCommitClamped();
-  }
-
-  @Override
-  public void onCommitExpired() {
-    metrics.onCommitExpired();
-  }
-
-  @Override
-  public void onRebalanced(int partitionsMoved, long durationMs) {
-    metrics.onRebalanced(partitionsMoved, durationMs);
-  }
-
-  @Override
-  public void onGroupsLoaded(long records, long bytes, long nanos) {
-    metrics.onGroupsLoaded(records, bytes, nanos);
-  }
-
-  @Override
-  public void onGroupsFailed() {
-    metrics.onGroupsFailed();
-  }
-
-  @Override
-  public void onGroupsStalled(long ms) {
-    metrics.onGroupsStalled(ms);
   }
 }

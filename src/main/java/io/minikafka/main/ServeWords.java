@@ -1,11 +1,11 @@
 package io.minikafka.main;
 
-import io.minikafka.app.BrokerSettings;
 import io.minikafka.app.Descriptors;
 import io.minikafka.app.Ending;
 import io.minikafka.app.HttpAddress;
 import io.minikafka.app.ListenAddress;
-import io.minikafka.app.SettingsReader;
+import io.minikafka.app.settings.BrokerSettings;
+import io.minikafka.app.settings.SettingsReader;
 import io.minikafka.text.Printable;
 import io.quarkus.runtime.Quarkus;
 import java.util.ArrayList;
@@ -121,16 +121,17 @@ record ServeWords(Map<String, String> flags, Map<String, String> properties) {
     return switch (SettingsReader.read()) {
       case SettingsReader.Outcome.Refused(List<String> problems) ->
           tell(say, inTheWordsOfTheFlags(problems), ExitCode.USAGE);
-      case SettingsReader.Outcome.Valid(BrokerSettings settings, Optional<HttpAddress> http) ->
-          http.flatMap(address -> address.clash(settings))
-              .map(problem -> tell(say, problem, ExitCode.USAGE))
-              .or(
-                  () ->
-                      inTheWay(settings, http)
-                          .map(
-                              problem ->
-                                  tell(say, inTheWordsOfTheFlags(problem), ExitCode.SOFTWARE)))
-              .orElseGet(() -> run(settings, say));
+      case SettingsReader.Outcome.Valid(BrokerSettings settings, var config) -> {
+        Optional<HttpAddress> http = HttpAddress.of(config, settings);
+        yield http.flatMap(address -> address.clash(settings))
+            .map(problem -> tell(say, problem, ExitCode.USAGE))
+            .or(
+                () ->
+                    inTheWay(settings, http)
+                        .map(
+                            problem -> tell(say, inTheWordsOfTheFlags(problem), ExitCode.SOFTWARE)))
+            .orElseGet(() -> run(settings, say));
+      }
     };
   }
 

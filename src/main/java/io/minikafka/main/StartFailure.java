@@ -1,8 +1,8 @@
 package io.minikafka.main;
 
-import io.minikafka.app.ConfigProblems;
 import io.minikafka.app.HttpAddress;
 import io.minikafka.app.StartRefused;
+import io.minikafka.app.settings.ConfigProblems;
 import io.smallrye.config.ConfigValidationException;
 import java.io.IOException;
 import java.io.PrintWriter;

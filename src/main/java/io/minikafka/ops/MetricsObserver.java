@@ -17,7 +17,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * <p>Any thread; never blocks, and allocates nothing for what happens once a batch or a request:
  * every meter is looked up when this is made.
  */
-public final class MetricsObserver implements EngineObserver {
+public class MetricsObserver implements EngineObserver {
   private final Meters meters;
   private final Counter producedRecords;
   private final Counter producedBatches;

@@ -92,11 +92,7 @@ final class TopicChanges {
       String name, List<SettingChange> changes, boolean validateOnly) {
     return withTopic(
         name,
-        topic ->
-            switch (topic.entry().own().with(changes)) {
-              case Result.Refused<TopicSettings>(Refusal error) -> now(Result.refused(error));
-              case Result.Done<TopicSettings>(TopicSettings own) -> alter(topic, own, validateOnly);
-            });
+        topic -> topic.entry().own().with(changes).compose(own -> alter(topic, own, validateOnly)));
   }
 
   private CompletableFuture<Result<TopicEntry>> alter(
@@ -192,16 +188,14 @@ final class TopicChanges {
         .exceptionally(failure -> Result.refused(openError(failure)))
         .thenCompose(
             outcome ->
-                switch (outcome) {
-                  case Result.Refused<List<Partition>>(Refusal error) -> now(Result.refused(error));
-                  case Result.Done<List<Partition>>(List<Partition> partitions) -> {
-                    Optional<Refusal> error = catalog.replace(catalog.content().with(entry));
-                    yield error.isEmpty()
-                        ? whenDurable.apply(partitions)
-                        : PartitionOpener.close(partitions)
-                            .handle((closed, ignored) -> Result.refused(error.get()));
-                  }
-                });
+                outcome.compose(
+                    partitions -> {
+                      Optional<Refusal> error = catalog.replace(catalog.content().with(entry));
+                      return error.isEmpty()
+                          ? whenDurable.apply(partitions)
+                          : PartitionOpener.close(partitions)
+                              .handle((closed, ignored) -> Result.refused(error.get()));
+                    }));
   }
 
   private <T> CompletableFuture<Result<T>> withTopic(

@@ -244,11 +244,8 @@ public final class Topics {
    */
   public CompletableFuture<Result<TopicEntry>> create(
       String name, long partitions, List<SettingChange> settings, boolean validateOnly) {
-    return switch (TopicDraft.of(name, partitions, settings)) {
-      case Result.Refused<TopicEntry> refused -> CompletableFuture.completedFuture(refused);
-      case Result.Done<TopicEntry>(TopicEntry draft) ->
-          change(running -> running.create(draft, validateOnly));
-    };
+    return TopicDraft.of(name, partitions, settings)
+        .compose(draft -> change(running -> running.create(draft, validateOnly)));
   }
 
   /**
@@ -258,15 +255,16 @@ public final class Topics {
    */
   public CompletableFuture<Result<TopicEntry>> ensureInternal(
       String name, int partitions, List<SettingChange> settings) {
-    return switch (TopicDraft.internal(name, partitions, settings)) {
-      case Result.Refused<TopicEntry> refused -> CompletableFuture.completedFuture(refused);
-      case Result.Done<TopicEntry>(TopicEntry draft) ->
-          change(
-              running ->
-                  topic(name)
-                      .map(there -> CompletableFuture.completedFuture(Result.done(there.entry())))
-                      .orElseGet(() -> running.create(draft, false)));
-    };
+    return TopicDraft.internal(name, partitions, settings)
+        .compose(
+            draft ->
+                change(
+                    running ->
+                        topic(name)
+                            .map(
+                                there ->
+                                    CompletableFuture.completedFuture(Result.done(there.entry())))
+                            .orElseGet(() -> running.create(draft, false))));
   }
 
   /** Changes settings of a topic, all or none. */
@@ -307,15 +305,12 @@ public final class Topics {
         });
     gone.thenCompose(
             outcome ->
-                switch (outcome) {
-                  case Result.Refused<TopicChanges.Deleted>(Refusal error) ->
-                      CompletableFuture.completedFuture(Result.<TopicEntry>refused(error));
-                  case Result.Done<TopicChanges.Deleted>(TopicChanges.Deleted deleted) ->
-                      (validateOnly
-                              ? deleted.closed()
-                              : deletions.delete(deleted.entry().id(), deleted.closed()))
-                          .thenApply(done -> Result.done(deleted.entry()));
-                })
+                outcome.compose(
+                    deleted ->
+                        (validateOnly
+                                ? deleted.closed()
+                                : deletions.delete(deleted.entry().id(), deleted.closed()))
+                            .thenApply(done -> Result.done(deleted.entry()))))
         .whenComplete(
             (outcome, failure) -> {
               if (failure == null) {

@@ -2,6 +2,7 @@ package io.minikafka.app;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.minikafka.Caller;
+import io.minikafka.app.settings.BrokerSettings;
 import io.minikafka.topic.Result;
 import io.vertx.core.Vertx;
 import java.io.IOException;

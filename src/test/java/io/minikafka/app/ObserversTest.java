@@ -8,6 +8,7 @@ import java.util.Arrays;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class ObserversTest {
@@ -19,7 +20,7 @@ class ObserversTest {
 
   private static Set<String> overriddenBy(Class<?> type) {
     Set<String> reports = methods(EngineObserver.class);
-    return methods(type).stream()
+    return Stream.concat(methods(type).stream(), methods(type.getSuperclass()).stream())
         .filter(reports::contains)
         .collect(Collectors.toCollection(TreeSet::new));
   }

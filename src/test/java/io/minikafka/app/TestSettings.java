@@ -1,5 +1,6 @@
 package io.minikafka.app;
 
+import io.minikafka.app.settings.BrokerSettings;
 import io.quarkus.runtime.configuration.ConfigUtils;
 import io.smallrye.config.PropertiesConfigSource;
 import java.nio.file.Path;

@@ -1,4 +1,4 @@
-package io.minikafka.app;
+package io.minikafka.app.settings;
 
 import io.smallrye.config.WithConverter;
 import io.smallrye.config.WithDefault;

@@ -1,4 +1,4 @@
-package io.minikafka.app;
+package io.minikafka.app.settings;
 
 import io.minikafka.broker.BrokerFacts.ChangedSetting;
 import io.minikafka.broker.BrokerFacts.Source;
@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
  * Which settings are not as they are by default, and who said so. There are no secrets among the
  * settings; one that is marked as such is left out. Stateless; any thread.
  */
-final class ChangedSettings {
+public final class ChangedSettings {
   /** How the configuration library names where it has a value from. */
   private static final Pattern FILE = Pattern.compile("\\[source=(?:file:)?(.*)]");
 
@@ -26,7 +26,7 @@ final class ChangedSettings {
   private ChangedSettings() {}
 
   /** By name. */
-  static List<ChangedSetting> of(SmallRyeConfig config) {
+  public static List<ChangedSetting> of(SmallRyeConfig config) {
     ConfigClass mapping = ConfigClass.configClass(BrokerSettings.class);
     Map<String, String> defaults = new TreeMap<>(mapping.getProperties());
     defaults.keySet().removeAll(mapping.getSecrets());

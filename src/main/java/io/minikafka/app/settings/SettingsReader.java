@@ -1,4 +1,4 @@
-package io.minikafka.app;
+package io.minikafka.app.settings;
 
 import io.quarkus.runtime.configuration.ConfigUtils;
 import io.smallrye.config.ConfigValidationException;
@@ -6,7 +6,6 @@ import io.smallrye.config.SmallRyeConfig;
 import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.ServiceConfigurationError;
 
 /**
@@ -23,9 +22,9 @@ public final class SettingsReader {
     /**
      * Settings within their bounds.
      *
-     * @param http empty if it is wrong, which the framework tells
+     * @param config also holds the Quarkus properties
      */
-    record Valid(BrokerSettings settings, Optional<HttpAddress> http) implements Outcome {}
+    record Valid(BrokerSettings settings, SmallRyeConfig config) implements Outcome {}
 
     /** At least one line that names a setting, its value and what it must be. */
     record Refused(List<String> problems) implements Outcome {}
@@ -48,7 +47,7 @@ public final class SettingsReader {
     BrokerSettings settings = config.getConfigMapping(BrokerSettings.class);
     List<String> violations = SettingBounds.violations(settings);
     return violations.isEmpty()
-        ? new Outcome.Valid(settings, HttpAddress.of(config, settings))
+        ? new Outcome.Valid(settings, config)
         : new Outcome.Refused(violations);
   }
 }

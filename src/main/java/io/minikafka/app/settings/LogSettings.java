@@ -1,4 +1,4 @@
-package io.minikafka.app;
+package io.minikafka.app.settings;
 
 import io.minikafka.partition.FlushPolicy;
 import io.smallrye.config.WithDefault;

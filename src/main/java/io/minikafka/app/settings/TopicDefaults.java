@@ -1,4 +1,4 @@
-package io.minikafka.app;
+package io.minikafka.app.settings;
 
 import io.minikafka.partition.PartitionSettings;
 import io.minikafka.partition.StoreSettings;
@@ -6,10 +6,10 @@ import io.minikafka.partition.StoreSettings;
 /**
  * The defaults of topics as the engine takes them. Not a method of the mapping: it would map it.
  */
-final class TopicDefaults {
+public final class TopicDefaults {
   private TopicDefaults() {}
 
-  static PartitionSettings of(LogSettings log) {
+  public static PartitionSettings of(LogSettings log) {
     return new PartitionSettings(
         new StoreSettings(
             log.segmentBytes(),

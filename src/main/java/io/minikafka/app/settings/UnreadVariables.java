@@ -1,7 +1,7 @@
-package io.minikafka.app;
+package io.minikafka.app.settings;
 
 import io.minikafka.Spelling;
-import java.lang.reflect.Method;
+import io.smallrye.config.ConfigMappings.ConfigClass;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -18,7 +18,7 @@ import java.util.regex.Pattern;
  *
  * <p>Stateless; any thread.
  */
-final class UnreadVariables {
+public final class UnreadVariables {
   private static final String PREFIX = "MINIKAFKA_";
 
   /** Of the command line. */
@@ -36,7 +36,7 @@ final class UnreadVariables {
   private UnreadVariables() {}
 
   /** A line for each, by name. */
-  static List<String> warnings(Map<String, String> environment) {
+  public static List<String> warnings(Map<String, String> environment) {
     Map<String, String> ours = new TreeMap<>(environment);
     ours.keySet().removeIf(name -> !name.startsWith(PREFIX) || OTHERS.contains(name));
     ours.entrySet().removeIf(UnreadVariables::isOfAService);
@@ -44,7 +44,9 @@ final class UnreadVariables {
       return List.of();
     }
     Set<String> known = new TreeSet<>();
-    collect(BrokerSettings.class, PREFIX, known);
+    for (String setting : ConfigClass.configClass(BrokerSettings.class).getProperties().keySet()) {
+      known.add(setting.replaceAll("[.-]", "_").toUpperCase(Locale.ROOT));
+    }
     List<String> warnings = new ArrayList<>();
     for (String name : ours.keySet()) {
       if (!known.contains(name)) {
@@ -64,21 +66,5 @@ final class UnreadVariables {
     return OF_A_SERVICE.matcher(variable.getKey()).matches()
         || (variable.getKey().endsWith("_PORT")
             && ADDRESS_OF_A_SERVICE.matcher(variable.getValue()).matches());
-  }
-
-  /** The variables of all settings in a group, and in the groups in it. */
-  private static void collect(Class<?> group, String prefix, Set<String> names) {
-    for (Method setting : group.getMethods()) {
-      String name = prefix + inCapitals(setting.getName());
-      if (setting.getReturnType().getPackage() == BrokerSettings.class.getPackage()) {
-        collect(setting.getReturnType(), name + "_", names);
-      } else {
-        names.add(name);
-      }
-    }
-  }
-
-  private static String inCapitals(String camelCase) {
-    return camelCase.replaceAll("([A-Z])", "_$1").toUpperCase(Locale.ROOT);
   }
 }

@@ -1,4 +1,4 @@
-package io.minikafka.app;
+package io.minikafka.app.settings;
 
 import java.util.Locale;
 import org.eclipse.microprofile.config.spi.Converter;

@@ -1,4 +1,4 @@
-package io.minikafka.app;
+package io.minikafka.app.settings;
 
 import io.minikafka.text.TextInput;
 import io.smallrye.config.ConfigMappings.ConfigClass;
@@ -42,7 +42,7 @@ public final class SettingsFile extends PropertiesConfigSource {
   }
 
   /** One line for each name in the file that nothing reads, and each Kafka name given with -D. */
-  static List<String> warnings() {
+  public static List<String> warnings() {
     Properties file = read();
     String values = file.values().toString();
     List<String> warnings = new ArrayList<>();

@@ -1,4 +1,4 @@
-package io.minikafka.app;
+package io.minikafka.app.settings;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 

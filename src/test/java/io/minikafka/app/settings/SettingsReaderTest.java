@@ -1,9 +1,9 @@
-package io.minikafka.app;
+package io.minikafka.app.settings;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
-import io.minikafka.app.SettingsReader.Outcome;
+import io.minikafka.app.settings.SettingsReader.Outcome;
 import io.minikafka.partition.FlushPolicy;
 import io.minikafka.partition.PartitionSettings;
 import io.minikafka.partition.StoreSettings;
