@@ -1,5 +1,15 @@
 package io.minikafka.cli;
 
+import io.minikafka.cli.bench.BenchCommand;
+import io.minikafka.cli.broker.BrokerCommand;
+import io.minikafka.cli.broker.ConnectionsCommand;
+import io.minikafka.cli.consume.ConsumeCommand;
+import io.minikafka.cli.group.GroupCommand;
+import io.minikafka.cli.group.LagCommand;
+import io.minikafka.cli.log.LogCommand;
+import io.minikafka.cli.produce.ProduceCommand;
+import io.minikafka.cli.topic.OffsetsCommand;
+import io.minikafka.cli.topic.TopicCommand;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.SequencedMap;

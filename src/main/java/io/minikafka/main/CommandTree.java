@@ -1,7 +1,7 @@
 package io.minikafka.main;
 
 import io.minikafka.cli.Commands;
-import io.minikafka.cli.Failures;
+import io.minikafka.cli.command.Failures;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.Arrays;

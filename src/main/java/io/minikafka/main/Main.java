@@ -1,6 +1,6 @@
 package io.minikafka.main;
 
-import io.minikafka.cli.StandardOutput;
+import io.minikafka.cli.output.StandardOutput;
 import io.quarkus.runtime.annotations.QuarkusMain;
 import java.io.PrintWriter;
 import java.util.Optional;

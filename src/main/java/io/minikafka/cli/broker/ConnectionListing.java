@@ -1,0 +1,37 @@
+package io.minikafka.cli.broker;
+
+import io.minikafka.admin.v1.BrokerServiceListConnectionsRequest;
+import io.minikafka.admin.v1.BrokerServiceListConnectionsResponse;
+import io.minikafka.admin.v1.Connection;
+import io.minikafka.cli.command.AdminCommand;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Lists connections, for {@code connections} with or without {@code list}. */
+abstract class ConnectionListing extends AdminCommand {
+
+  @Override
+  public Integer call() throws IOException {
+
+    List<Connection> connections = new ArrayList<>();
+    String page = "";
+    do {
+      BrokerServiceListConnectionsRequest request =
+          BrokerServiceListConnectionsRequest.newBuilder()
+              .setPageSize(1_000)
+              .setPageToken(page)
+              .build();
+      BrokerServiceListConnectionsResponse answer =
+          admin.broker(stub -> stub.listConnections(request));
+      connections.addAll(answer.getConnectionsList());
+      page = answer.getNextPageToken();
+    } while (!page.isEmpty());
+    printList(
+        connections,
+        ConnectionText::json,
+        ConnectionText::table,
+        "no connections to the data port");
+    return 0;
+  }
+}

@@ -1,0 +1,248 @@
+package io.minikafka.cli.command;
+
+import io.grpc.Channel;
+import io.grpc.ManagedChannel;
+import io.grpc.ManagedChannelBuilder;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.grpc.stub.AbstractStub;
+import io.minikafka.admin.v1.BrokerServiceGrpc;
+import io.minikafka.admin.v1.GroupServiceGrpc;
+import io.minikafka.admin.v1.LogServiceGrpc;
+import io.minikafka.admin.v1.TopicServiceDescribeRequest;
+import io.minikafka.admin.v1.TopicServiceDescribeResponse;
+import io.minikafka.admin.v1.TopicServiceGrpc;
+import io.minikafka.cli.option.BrokerOption;
+import io.minikafka.cli.option.WholeNumber;
+import io.minikafka.client.Admin;
+import io.minikafka.client.ClientSettings;
+import io.minikafka.client.MinikafkaException;
+import io.minikafka.client.ServerAddress;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.NoRouteToHostException;
+import java.net.UnknownHostException;
+import java.nio.channels.UnresolvedAddressException;
+import java.util.Iterator;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import picocli.CommandLine.Option;
+
+/** Which broker a command administers, and the way to its control plane. */
+public final class AdminOption {
+  /** Enough for all that is said about 10,000 partitions. */
+  private static final int MAX_ANSWER_BYTES = 64 << 20;
+
+  private static final int PROBE_MS = 2_000;
+
+  /** The codes with which gRPC reports a peer that does not speak HTTP/2. */
+  private static final Set<Status.Code> DROPPED =
+      Set.of(Status.Code.UNAVAILABLE, Status.Code.INTERNAL, Status.Code.UNKNOWN);
+
+  @Option(
+      names = "--admin",
+      order = 92,
+      paramLabel = "HOST:PORT",
+      defaultValue = "${env:MINIKAFKA_ADMIN:-localhost:8080}",
+      converter = BrokerOption.Address.class,
+      description = "The broker's HTTP port. Default: $MINIKAFKA_ADMIN or localhost:8080.")
+  public ServerAddress address = new ServerAddress("localhost", 8080);
+
+  @Option(
+      names = "--timeout",
+      order = 93,
+      paramLabel = "SECONDS",
+      defaultValue = "30",
+      converter = WholeNumber.Seconds.class,
+      description = "Request timeout, in seconds or with a unit (2m). Default: 30.")
+  int timeoutSeconds = 30;
+
+  /**
+   * Makes one call.
+   *
+   * @throws IOException with the broker's own words if it refuses, or why it cannot be reached
+   */
+  public <T> T call(Function<TopicServiceGrpc.TopicServiceBlockingStub, T> request)
+      throws IOException {
+    return call(TopicServiceGrpc::newBlockingStub, request);
+  }
+
+  public TopicServiceDescribeResponse describeTopic(String name) throws IOException {
+    return call(
+        stub -> stub.describe(TopicServiceDescribeRequest.newBuilder().setName(name).build()));
+  }
+
+  /** The same to the service of groups. */
+  public <T> T groups(Function<GroupServiceGrpc.GroupServiceBlockingStub, T> request)
+      throws IOException {
+    return call(GroupServiceGrpc::newBlockingStub, request);
+  }
+
+  /** The same to the service of logs. */
+  public <T> T logs(Function<LogServiceGrpc.LogServiceBlockingStub, T> request) throws IOException {
+    return call(LogServiceGrpc::newBlockingStub, request);
+  }
+
+  /** The same to the service of the broker itself. */
+  public <T> T broker(Function<BrokerServiceGrpc.BrokerServiceBlockingStub, T> request)
+      throws IOException {
+    return call(BrokerServiceGrpc::newBlockingStub, request);
+  }
+
+  /** Streams from the log service, without a deadline, until {@code each} returns false. */
+  public <T> void logParts(
+      Function<LogServiceGrpc.LogServiceBlockingStub, Iterator<T>> request, Predicate<T> each)
+      throws IOException {
+    parts(false, LogServiceGrpc::newBlockingStub, request, each);
+  }
+
+  /**
+   * The same to the service of groups.
+   *
+   * @param bounded whether the time-out holds for all of it; else there is none
+   */
+  public <T> void groupParts(
+      boolean bounded,
+      Function<GroupServiceGrpc.GroupServiceBlockingStub, Iterator<T>> request,
+      Predicate<T> each)
+      throws IOException {
+    parts(bounded, GroupServiceGrpc::newBlockingStub, request, each);
+  }
+
+  private <S extends AbstractStub<S>, T> T call(
+      Function<Channel, S> service, Function<S, T> request) throws IOException {
+    ManagedChannel channel = channel();
+    try {
+      return request.apply(inTime(service.apply(channel)));
+    } catch (StatusRuntimeException e) {
+      throw failure(e, false);
+    } finally {
+      channel.shutdownNow();
+    }
+  }
+
+  private <S extends AbstractStub<S>, T> void parts(
+      boolean bounded,
+      Function<Channel, S> service,
+      Function<S, Iterator<T>> request,
+      Predicate<T> each)
+      throws IOException {
+    ManagedChannel channel = channel();
+    boolean answered = false;
+    try {
+      S stub = service.apply(channel);
+      Iterator<T> parts = request.apply(bounded ? inTime(stub) : stub);
+      boolean wanted = true;
+      while (wanted && parts.hasNext()) {
+        answered = true;
+        wanted = each.test(parts.next());
+      }
+    } catch (StatusRuntimeException e) {
+      throw failure(e, answered);
+    } finally {
+      channel.shutdownNow();
+    }
+  }
+
+  private ManagedChannel channel() {
+    return ManagedChannelBuilder.forTarget("dns:///" + address)
+        .usePlaintext()
+        .maxInboundMessageSize(MAX_ANSWER_BYTES)
+        .build();
+  }
+
+  private <S extends AbstractStub<S>> S inTime(S stub) {
+    return stub.withDeadlineAfter(timeoutSeconds, TimeUnit.SECONDS);
+  }
+
+  /**
+   * @param answered whether the answer had begun
+   */
+  private CallFailedException failure(StatusRuntimeException refusal, boolean answered) {
+    String reason = CallFailedException.brokersReason(refusal);
+    Status status = refusal.getStatus();
+    String description = status.getDescription();
+    if (!reason.isEmpty()) {
+      return new CallFailedException(description == null ? reason : description, reason, refusal);
+    }
+    boolean dropped = !answered && !isOfConnecting(refusal) && DROPPED.contains(status.getCode());
+    if (dropped && isDataPort()) {
+      return new CallFailedException(
+          "%s is the broker's data port; --admin needs its HTTP port (8080 by default)"
+              .formatted(address),
+          CallFailedException.NO_CONNECTION,
+          refusal);
+    }
+    return switch (status.getCode()) {
+      case UNAVAILABLE -> {
+        boolean never = !answered && (refusal.getCause() == null || isOfConnecting(refusal));
+        yield new CallFailedException(
+            never ? unreachable(refusal) : "the connection to %s was lost".formatted(address),
+            CallFailedException.NO_CONNECTION,
+            refusal);
+      }
+      case DEADLINE_EXCEEDED ->
+          new CallFailedException(
+              "no response from %s within %d s; the request may still take effect"
+                  .formatted(address, timeoutSeconds),
+              CallFailedException.TIMED_OUT,
+              refusal);
+      default ->
+          new CallFailedException(
+              description == null ? status.getCode().toString() : description,
+              status.getCode().toString(),
+              refusal);
+    };
+  }
+
+  /** The data port just drops a gRPC connection, so only a handshake can identify it. */
+  private boolean isDataPort() {
+    ClientSettings settings =
+        ClientSettings.builder(address)
+            .connectTimeoutMs(PROBE_MS)
+            .requestTimeoutMs(PROBE_MS)
+            .outageMs(PROBE_MS)
+            .build();
+    try (Admin probe = Admin.open(settings)) {
+      probe.server();
+      return true;
+    } catch (MinikafkaException e) {
+      return false;
+    }
+  }
+
+  private String unreachable(StatusRuntimeException refusal) {
+    return "cannot connect to %s: %s (set --admin to the broker's HTTP port, 8080 by default)"
+        .formatted(address, cause(refusal));
+  }
+
+  /** Not of a connection that there was and that broke. */
+  private static boolean isOfConnecting(Throwable refusal) {
+    for (Throwable next = refusal; next != null; next = next.getCause()) {
+      if (next instanceof ConnectException
+          || next instanceof NoRouteToHostException
+          || next instanceof UnknownHostException
+          || next instanceof UnresolvedAddressException) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /**
+   * What the transport says last and most plainly: "Connection refused". It puts the call and its
+   * error number before.
+   */
+  private static String cause(Throwable refusal) {
+    Throwable last = refusal;
+    for (Throwable next = refusal; next != null; next = next.getCause()) {
+      last = next;
+    }
+    String message = last.getMessage();
+    return message == null
+        ? last.toString()
+        : message.substring(message.lastIndexOf(": ") + 1).strip();
+  }
+}

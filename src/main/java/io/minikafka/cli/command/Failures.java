@@ -1,0 +1,267 @@
+package io.minikafka.cli.command;
+
+import io.minikafka.Spelling;
+import io.minikafka.cli.option.WholeNumber;
+import io.minikafka.cli.output.JsonObject;
+import io.minikafka.cli.output.LineWriter;
+import io.minikafka.cli.output.StandardOutput;
+import io.minikafka.client.CommitRefusedException;
+import io.minikafka.client.ConnectionException;
+import io.minikafka.client.MinikafkaException;
+import io.minikafka.client.ServerException;
+import io.minikafka.text.Printable;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.lang.reflect.Field;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileSystemException;
+import java.nio.file.NoSuchFileException;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import picocli.CommandLine;
+import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ParseResult;
+import picocli.CommandLine.UnmatchedArgumentException;
+
+/**
+ * The one way of all commands to say that something went wrong: a line on standard error, or an
+ * object with {@code --output json}, and the exit code. 2: the words on the command line are wrong,
+ * and nothing was tried; 1: it was tried, and refused or failed. Stateless.
+ */
+public final class Failures {
+  /** Set (to anything) to see where an error came from. */
+  private static final String TRACE = "MINIKAFKA_TRACE";
+
+  private static final Pattern WRONG_VALUE =
+      Pattern.compile(
+          "Invalid value for (?:option '(?<option>[^']+)'|positional parameter at index \\S+)"
+              + "(?: \\((?<label>[^)]*)\\))?: (?<why>.*)");
+  private static final Pattern WRONG_CHOICE =
+      Pattern.compile("expected one of \\[(.*)\\](?: \\(case-\\w+\\))? but was ('.*')");
+  private static final Pattern NO_PAIR =
+      Pattern.compile(
+          "Value for option (?:option )?'(?<option>[^']+)' \\((?<form>[^)]*)\\) should be in KEY=VALUE"
+              + " format but was (?<value>.*)");
+  private static final Pattern OF_ENVIRONMENT = Pattern.compile("\\$\\{env:(\\w+).*");
+  private static final Pattern CLASS_NAME = Pattern.compile(" \\((?:\\w+\\.)+\\w+(?:: .*)?\\)$");
+
+  private Failures() {}
+
+  /** Has a command line, and all commands that were added to it, say it so. */
+  public static CommandLine toldBy(CommandLine root) {
+    return root.registerConverter(Integer.class, new WholeNumber.AnyInteger())
+        .registerConverter(int.class, new WholeNumber.AnyInteger())
+        .registerConverter(Long.class, new WholeNumber.AnyLong())
+        .registerConverter(long.class, new WholeNumber.AnyLong())
+        .setParameterExceptionHandler(Failures::askedWrongly)
+        .setExecutionExceptionHandler(Failures::failed)
+        .setExecutionStrategy(Failures::run);
+  }
+
+  /** Nothing is done as long as what it printed has not left the process. */
+  private static int run(ParseResult parsed) {
+    CommandLine command = parsed.asCommandLineList().getLast();
+    command.setOut(new LineWriter(command.getOut())).setErr(new LineWriter(command.getErr()));
+    int exitCode = new CommandLine.RunLast().execute(parsed);
+    if (exitCode != ExitCode.OK) {
+      return exitCode;
+    }
+
+    try {
+      StandardOutput.check(command.getOut());
+    } catch (IOException e) {
+      boolean changed =
+          command.getCommand() instanceof Change
+              && !command.isUsageHelpRequested()
+              && !command.isVersionHelpRequested()
+              && !command.getParseResult().hasMatchedOption("--dry-run");
+      return failed(
+          changed ? new IOException(e.getMessage() + "; the change was applied", e) : e,
+          command,
+          parsed);
+    }
+    return exitCode;
+  }
+
+  private static int askedWrongly(ParameterException e, String[] args) {
+    String words =
+        isWithoutCommand(e)
+            ? "missing command; valid commands: " + commandsOf(e.getCommandLine())
+            : e instanceof UnmatchedArgumentException unmatched
+                ? unmatched(unmatched)
+                : inOurWords(String.valueOf(e.getMessage()));
+    String message =
+        variable(e, args)
+            .map(variable -> words.replaceFirst("^--[\\w-]+", "\\$" + variable))
+            .orElse(words);
+    boolean json = wantsJson(List.of(args));
+    tell(e.getCommandLine(), json ? message : message + " (see --help)", json, "WRONG_USAGE", "");
+    return ExitCode.USAGE;
+  }
+
+  /** Of the words that nobody takes: the first, as what follows an unknown option may be its. */
+  private static String unmatched(UnmatchedArgumentException e) {
+    List<String> words = e.getUnmatched();
+    Optional<String> option = words.stream().filter(word -> word.startsWith("-")).findFirst();
+    String word = option.orElse(words.getFirst()).replaceFirst("=.*", "");
+    CommandLine command = e.getCommandLine();
+    List<String> known =
+        option.isPresent()
+            ? command.getCommandSpec().options().stream()
+                .flatMap(each -> Arrays.stream(each.names()))
+                .toList()
+            : List.copyOf(command.getSubcommands().keySet());
+    int letters = word.replaceFirst("^-+", "").length();
+    return "%s: '%s'%s"
+        .formatted(
+            option.isPresent() ? "Unknown option" : "Unexpected argument",
+            word,
+            Spelling.nearest(word, known, (letters + 2) / 3)
+                .map("; did you mean %s?"::formatted)
+                .orElse(""));
+  }
+
+  private static boolean isWithoutCommand(ParameterException e) {
+    return "Missing required subcommand".equals(e.getMessage());
+  }
+
+  private static String commandsOf(CommandLine command) {
+    return command.getSubcommands().entrySet().stream()
+        .filter(each -> !each.getValue().getCommandSpec().usageMessage().hidden())
+        .map(Map.Entry::getKey)
+        .collect(Collectors.joining(", "));
+  }
+
+  /** That of the environment which a wrong value came from, if it did. */
+  private static Optional<String> variable(ParameterException e, String[] args) {
+    if (!(e.getArgSpec() instanceof OptionSpec option)
+        || !(option.userObject() instanceof Field field)
+        || Arrays.stream(args).anyMatch(arg -> isSaidBy(option, arg))) {
+      return Optional.empty();
+    }
+    Matcher byDefault =
+        OF_ENVIRONMENT.matcher(field.getAnnotation(CommandLine.Option.class).defaultValue());
+    return byDefault.matches() ? Optional.of(byDefault.group(1)) : Optional.empty();
+  }
+
+  private static boolean isSaidBy(OptionSpec option, String arg) {
+    return Arrays.stream(option.names())
+        .anyMatch(name -> arg.equals(name) || arg.startsWith(name + "="));
+  }
+
+  /** Of what picocli says, without its own notions. */
+  static String inOurWords(String message) {
+    String line = message.replaceAll("\\s+", " ").strip();
+    Matcher wrong = WRONG_VALUE.matcher(line);
+    if (wrong.matches()) {
+      String name = wrong.group("option") == null ? wrong.group("label") : wrong.group("option");
+      String why = CLASS_NAME.matcher(wrong.group("why")).replaceFirst("");
+      Matcher choice = WRONG_CHOICE.matcher(why);
+      if (choice.matches()) {
+        why = choice.group(2) + " is not one of " + choice.group(1).toLowerCase(Locale.ROOT);
+      }
+      return name + ": " + why;
+    }
+    Matcher noPair = NO_PAIR.matcher(line);
+    if (noPair.matches()) {
+      return "%s is '%s', must be %s"
+          .formatted(noPair.group("option"), noPair.group("value"), noPair.group("form"));
+    }
+    return line.replaceFirst("^Error: ", "");
+  }
+
+  private static int failed(Exception e, CommandLine command, ParseResult parsed) {
+    return failed(e, command, wantsJson(parsed.originalArgs()));
+  }
+
+  /** Says that a command failed whose words picocli did not read. */
+  public static int failed(Exception e, CommandLine command) {
+    return failed(e, command, false);
+  }
+
+  /** The same, as an object if it is to be one. */
+  public static int failed(Exception e, CommandLine command, boolean json) {
+    tell(command, words(e), json, reason(e), code(e));
+    if (System.getenv(TRACE) != null) {
+      e.printStackTrace(command.getErr());
+    }
+    return ExitCode.SOFTWARE;
+  }
+
+  private static String words(Exception e) {
+    String message = e.getMessage();
+    return switch (e) {
+      case NoSuchFileException missing -> "no such file: " + missing.getFile();
+      case AccessDeniedException denied -> "permission denied: " + denied.getFile();
+      case FileSystemException other when other.getReason() == null ->
+          "cannot access %s".formatted(other.getFile());
+      case ConnectionException lost ->
+          lost.getMessage()
+              + " (is the broker running? set --broker to its data port, 9092 by default)";
+      case ServerException refusal ->
+          // The sentence alone, as over gRPC; the name of it is the reason of an object.
+          String.valueOf(message).replaceFirst("^" + refusal.error() + ": ", "");
+      case IOException told when message != null -> message;
+      case MinikafkaException told when message != null -> message;
+      case UncheckedIOException carrier when carrier.getCause() instanceof IOException cause ->
+          words(cause);
+      // What a library of ours says of a wrong argument or call is a sentence.
+      case IllegalArgumentException told when message != null -> message;
+      case IllegalStateException told when message != null -> message;
+      default ->
+          "internal error%s; set %s=1 for a stack trace"
+              .formatted(message == null ? "" : " (" + message + ")", TRACE);
+    };
+  }
+
+  private static String reason(Exception e) {
+    return switch (e) {
+      case CallFailedException call -> call.reason();
+      case ServerException refusal -> refusal.error().name();
+      case CommitRefusedException refusal -> refusal.error().name();
+      case CorruptRangeException damage -> "DAMAGED_RANGE";
+      case ConnectionException lost -> CallFailedException.NO_CONNECTION;
+      case NoSuchFileException missing -> "NO_SUCH_FILE";
+      default -> "FAILED";
+    };
+  }
+
+  private static String code(Exception e) {
+    return e instanceof CallFailedException call ? call.code().name() : "";
+  }
+
+  private static void tell(
+      CommandLine command, String message, boolean json, String reason, String code) {
+    String name = command.getCommandSpec().qualifiedName();
+    command
+        .getErr()
+        .println(
+            json
+                ? new JsonObject()
+                    .put("command", name)
+                    .put("error", message)
+                    .put("reason", reason)
+                    .putNonEmpty("code", code)
+                : command.getColorScheme().errorText(name + ": " + Printable.of(message)));
+  }
+
+  /** Looked for in the words themselves, which may be wrong in other places. */
+  private static boolean wantsJson(List<String> args) {
+    for (int i = 0; i < args.size(); i++) {
+      String arg = args.get(i).toLowerCase(Locale.ROOT);
+      boolean next = i + 1 < args.size() && args.get(i + 1).equalsIgnoreCase("json");
+      if (arg.equals("--output=json") || (arg.equals("--output") && next)) {
+        return true;
+      }
+    }
+    return false;
+  }
+}

@@ -1,0 +1,266 @@
+package io.minikafka.cli.consume;
+
+import io.minikafka.TopicPartition;
+import io.minikafka.cli.option.BrokerOption;
+import io.minikafka.cli.option.OutputOption;
+import io.minikafka.cli.option.StartPoint;
+import io.minikafka.cli.option.WholeNumber;
+import io.minikafka.client.Admin;
+import io.minikafka.client.ClientSettings;
+import io.minikafka.client.CommittedOffset;
+import io.minikafka.client.Consumer;
+import io.minikafka.client.ConsumerSettings;
+import io.minikafka.client.GroupSettings;
+import io.minikafka.client.OffsetOutOfRangeException;
+import io.minikafka.client.ResetPolicy;
+import io.minikafka.client.TopicDescription;
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.regex.Pattern;
+import java.util.regex.PatternSyntaxException;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** Prints the records of topics, of all their partitions or as a member of a group. */
+@Command(
+    name = "consume",
+    mixinStandardHelpOptions = true,
+    sortOptions = false,
+    description = "Prints the records of topics, each partition in order, and stops at the end.",
+    footer = {
+      "",
+      "The end is where the topics ended when the command began; --follow goes on behind it.",
+      "",
+      "With --group several of these share the partitions, and what was printed is committed: the"
+          + " next run goes on behind it, whether this one ended or was killed. What a pipe took and"
+          + " nobody read counts as printed: --max ends it where head would not. It then ends when"
+          + " the group has read everything up to the end; what other members have counts as far"
+          + " as they have committed it. --from decides only where the group has committed nothing; where it then began is"
+          + " committed, too.",
+      "",
+      "It ends with 1 before records that are damaged, and says how to go on; with --skip-damage it"
+          + " says which are left out, and goes on.",
+      "",
+      "Examples:",
+      "  minikafka consume greetings",
+      "  minikafka consume access --from 1h30m --follow",
+      "  minikafka consume access --from -10 --output json",
+      "  minikafka consume users --format '%%p/%%o %%k=%%v\\n'",
+      "  minikafka consume blobs --raw > any.bin",
+      "  minikafka consume orders returns --group billing",
+      "  minikafka consume --pattern 'log-.*' --group archive --follow"
+    })
+public final class ConsumeCommand implements Callable<Integer> {
+
+  @Parameters(paramLabel = "TOPIC", arity = "0..*", description = "What to read; they must exist.")
+  List<String> topics = new ArrayList<>();
+
+  @Option(
+      names = "--pattern",
+      paramLabel = "REGEX",
+      description = "Instead of topics: all whose whole names match; with --group.")
+  @Nullable String pattern;
+
+  @Mixin GroupOption group;
+
+  @Option(
+      names = "--from",
+      paramLabel = "WHERE",
+      defaultValue = "beginning",
+      converter = StartPoint.Converter.class,
+      description = "Where to begin (beginning): " + StartPoint.LEGEND + ".")
+  StartPoint from = new StartPoint.Beginning();
+
+  @Option(
+      names = "--partition",
+      paramLabel = "N",
+      split = ",",
+      converter = WholeNumber.Partition.class,
+      description = "Only these partitions; may be repeated.")
+  List<Integer> partitions = new ArrayList<>();
+
+  @Option(
+      names = "--max",
+      paramLabel = "N",
+      converter = WholeNumber.Count.class,
+      description = "Stop after so many records, 1 or more.")
+  @Nullable Long max;
+
+  @Option(names = "--follow", description = "Wait for more at the end.")
+  boolean follow;
+
+  @Option(
+      names = "--skip-damage",
+      description = "Go on behind records that are damaged; without it the command ends there.")
+  boolean skipDamage;
+
+  @Option(
+      names = "--format",
+      paramLabel = "TEMPLATE",
+      description = "How to print a record ('%%v\\n'): " + RecordFormat.LEGEND + ".")
+  @Nullable String format;
+
+  @Option(names = "--raw", description = "Print the values and nothing else, not even line feeds.")
+  boolean raw;
+
+  @Mixin OutputOption output;
+  @Mixin BrokerOption broker;
+  @Spec CommandSpec spec;
+
+  @Override
+  public Integer call() throws IOException {
+    RecordOutput out = new RecordOutput(new FileOutputStream(FileDescriptor.out));
+    RecordPrinter printer = new RecordPrinter(layout(), out, max);
+    Optional<GroupSettings> member = group.settings(spec);
+    checkWhatToRead(member.isPresent());
+    ClientSettings client = follow ? broker.patientSettings() : broker.settings();
+    ConsumerSettings settings =
+        ConsumerSettings.builder(client).reset(ResetPolicy.FAIL).losses(this::lost).build();
+    try (Consumer consumer = Consumer.open(settings)) {
+      consume(consumer, client, member, printer);
+    }
+    return 0;
+  }
+
+  private void lost(TopicPartition partition, long from, long to) {
+    spec.commandLine()
+        .getErr()
+        .println(
+            "%s: offsets %d to %d are lost: they were damaged, and a repair gave them up"
+                .formatted(partition, from, to - 1));
+  }
+
+  private void checkWhatToRead(boolean inGroup) {
+    if (topics.isEmpty() == (pattern == null)) {
+      throw wrong("either topics or a --pattern must be given");
+    }
+    if (pattern != null && !inGroup) {
+      throw wrong("--pattern needs a --group");
+    }
+    if (!partitions.isEmpty() && inGroup) {
+      throw wrong("--partition and --group exclude each other: a group shares out the partitions");
+    }
+    if (!partitions.isEmpty() && topics.size() > 1) {
+      throw wrong("--partition is for one topic");
+    }
+  }
+
+  private void consume(
+      Consumer consumer,
+      ClientSettings client,
+      Optional<GroupSettings> member,
+      RecordPrinter printer)
+      throws IOException {
+    Optional<Pattern> matching = compiled();
+    List<TopicPartition> existing;
+    Map<TopicPartition, CommittedOffset> committed = new HashMap<>();
+    try (Admin admin = Admin.open(client)) {
+      List<String> names = matching.isPresent() ? matched(admin, matching.get()) : topics;
+      existing = selected(consumer, names);
+      member.ifPresent(
+          settings ->
+              names.forEach(
+                  name -> committed.putAll(admin.committedOffsets(settings.group(), name))));
+    }
+    ConsumeRange range = new ConsumeRange(consumer, existing, committed);
+    ConsumeLoop loop =
+        new ConsumeLoop(
+            consumer,
+            member.isPresent(),
+            range.starts(from, matching.isPresent()),
+            follow ? null : range.ends(),
+            new DamagePass(skipDamage, group.group, spec.commandLine().getErr()),
+            printer);
+    if (member.isEmpty()) {
+      loop.assign(existing);
+      loop.run(() -> loop.assign(selected(consumer, topics)));
+      return;
+    }
+    range.checkCommitted(member.get().group());
+    try (Interruption _ = new Interruption(consumer)) {
+      if (matching.isPresent()) {
+        consumer.subscribe(matching.get(), member.get(), loop);
+      } else {
+        consumer.subscribe(topics, member.get(), loop);
+      }
+      loop.run(() -> {});
+      // Closed here, so that an interrupted process waits until it has left the group.
+      consumer.close();
+    } catch (OffsetOutOfRangeException e) {
+      throw ConsumeRange.committedOutOfRange(
+          member.get().group(), e.partition(), e.position(), e.logStart(), e.highWatermark());
+    }
+  }
+
+  private Optional<Pattern> compiled() {
+    try {
+      return Optional.ofNullable(pattern).map(Pattern::compile);
+    } catch (PatternSyntaxException e) {
+      throw wrong("--pattern: " + e.getDescription() + " at index " + e.getIndex());
+    }
+  }
+
+  private List<String> matched(Admin admin, Pattern regex) throws IOException {
+    List<String> names =
+        admin.topics().stream()
+            .filter(topic -> !topic.internal())
+            .map(TopicDescription::name)
+            .filter(name -> regex.matcher(name).matches())
+            .toList();
+    if (names.isEmpty() && !follow) {
+      throw new IOException("no topic's name matches " + pattern);
+    }
+    return names;
+  }
+
+  private List<TopicPartition> selected(Consumer consumer, List<String> names) {
+    List<TopicPartition> selected = new ArrayList<>();
+    for (String topic : names) {
+      int count = consumer.partitionCount(topic);
+      for (int number :
+          partitions.isEmpty() ? IntStream.range(0, count).boxed().toList() : partitions) {
+        if (number >= count) {
+          throw new IllegalArgumentException(
+              "--partition is %d, %s has 0 … %d".formatted(number, topic, count - 1));
+        }
+        selected.add(new TopicPartition(topic, number));
+      }
+    }
+    return selected;
+  }
+
+  private RecordFormat layout() {
+    if ((raw ? 1 : 0) + (format == null ? 0 : 1) + (output.isJson() ? 1 : 0) > 1) {
+      throw wrong("--raw, --format and --output json exclude each other");
+    }
+    if (raw) {
+      return RecordFormat.raw();
+    }
+    if (output.isJson()) {
+      return RecordFormat.json();
+    }
+    try {
+      return RecordFormat.of(format == null ? "%v\\n" : format);
+    } catch (IllegalArgumentException e) {
+      throw wrong("--format: " + e.getMessage());
+    }
+  }
+
+  private ParameterException wrong(String message) {
+    return new ParameterException(spec.commandLine(), message);
+  }
+}

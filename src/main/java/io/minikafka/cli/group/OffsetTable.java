@@ -1,0 +1,137 @@
+package io.minikafka.cli.group;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.dataformat.csv.CsvFactory;
+import com.fasterxml.jackson.dataformat.csv.CsvParser;
+import com.fasterxml.jackson.dataformat.csv.CsvSchema;
+import io.minikafka.TopicPartition;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.regex.Pattern;
+
+/**
+ * Parses a table of offsets, separated by commas, semicolons, tabs, bars or spaces. Without a
+ * header the columns are those of Kafka's export: {@code [group,]topic,partition,offset}. A header
+ * allows any order, extra columns and a title above it. {@code #} starts a comment.
+ */
+final class OffsetTable {
+  private static final CsvFactory CSV = new CsvFactory().enable(CsvParser.Feature.TRIM_SPACES);
+  private static final Pattern QUOTED = Pattern.compile("\"[^\"]*\"");
+  private static final List<String> KAFKA_COLUMNS =
+      List.of("group", "topic", "partition", "offset");
+
+  /** In order of precedence. */
+  private static final List<String> OFFSET_COLUMNS =
+      List.of("newoffset", "new", "offset", "committedoffset", "committed", "currentoffset");
+
+  private final List<OffsetFile.Row> rows = new ArrayList<>();
+  private List<String> header = List.of();
+
+  private OffsetTable() {}
+
+  static List<OffsetFile.Row> parse(String name, String text) throws IOException {
+    OffsetTable table = new OffsetTable();
+    IOException firstError = null;
+    int number = 0;
+    for (String line : text.replaceFirst("^sep=.\n", "\n").lines().toList()) {
+      number++;
+      try {
+        List<String> cells = split(line);
+        List<String> names = cells.stream().map(OffsetTable::columnName).toList();
+        if (names.contains("topic") && names.contains("partition")) {
+          if (table.header.isEmpty() && table.rows.isEmpty()) {
+            firstError = null; // The lines so far were a title.
+          }
+          table.header = names;
+        } else if (!cells.stream().allMatch(String::isEmpty)) {
+          table.add(cells, line);
+        }
+      } catch (IllegalArgumentException e) {
+        if (firstError == null) {
+          firstError = new IOException("%s, line %d: %s".formatted(name, number, e.getMessage()));
+        }
+      }
+    }
+    if (firstError != null) {
+      throw firstError;
+    }
+    return table.rows;
+  }
+
+  private static String columnName(String cell) {
+    return cell.toLowerCase(Locale.ROOT)
+        .replaceAll("[ _-]", "")
+        .replaceAll("^consumer|(id|name)$", "");
+  }
+
+  private void add(List<String> cells, String line) {
+    List<String> columns = header;
+    if (header.isEmpty()) {
+      cells.removeIf(String::isEmpty);
+      // The first row decides, so that "orders,0,1,234" is not taken for a row with a group.
+      boolean hasGroup = rows.isEmpty() ? cells.size() == 4 : !rows.getFirst().group().isEmpty();
+      columns = KAFKA_COLUMNS.subList(hasGroup ? 0 : 1, 4);
+    }
+    if ((header.isEmpty() && cells.size() < columns.size())
+        || !cells.stream().skip(columns.size()).allMatch(String::isEmpty)) {
+      throw new IllegalArgumentException(
+          "'%.60s' is not '%s'".formatted(line.strip(), String.join(" ", columns)));
+    }
+    String group = columns.contains("group") ? cell(cells, columns, "group") : "";
+    TopicPartition partition =
+        OffsetFile.partition(cell(cells, columns, "topic"), cell(cells, columns, "partition"));
+    String column = OFFSET_COLUMNS.stream().filter(columns::contains).findFirst().orElse("offset");
+    String offset = cell(cells, columns, column);
+    rows.add(
+        new OffsetFile.Row(
+            group,
+            partition,
+            offset.equals("-") ? null : OffsetFile.offset(partition, "offset", offset)));
+  }
+
+  private static String cell(List<String> cells, List<String> columns, String name) {
+    int index = columns.indexOf(name);
+    if (index != columns.lastIndexOf(name)) {
+      throw new IllegalArgumentException("the header has two '%s' columns".formatted(name));
+    }
+    if (index < 0 || index >= cells.size() || cells.get(index).isEmpty()) {
+      throw new IllegalArgumentException("no value in column '%s'".formatted(name));
+    }
+    return cells.get(index);
+  }
+
+  /** Detects the separator line by line, because files typed by hand mix them. */
+  private static List<String> split(String line) throws IOException {
+    String masked = QUOTED.matcher(line).replaceAll(quoted -> "q".repeat(quoted.group().length()));
+    int end = (masked + "#").indexOf('#');
+    String content = line.substring(0, end).replace('\u00a0', ' ');
+    for (char separator : new char[] {';', '|', ',', '\t'}) {
+      if (masked.chars().limit(end).filter(c -> c == separator).count() >= 2) {
+        List<String> cells = split(content, separator);
+        // Fewer values than that: the character only indents or aligns.
+        long values = cells.stream().filter(cell -> !cell.isEmpty()).count();
+        if (values == 0 || values >= 3) {
+          return cells;
+        }
+      }
+    }
+    return split(content.strip().replaceAll("[\\s,;]+", ","), ',');
+  }
+
+  private static List<String> split(String line, char separator) throws IOException {
+    List<String> cells = new ArrayList<>();
+    try (CsvParser csv = CSV.createParser(line)) {
+      csv.setSchema(CsvSchema.emptySchema().withColumnSeparator(separator));
+      while (csv.nextToken() != null) {
+        if (csv.currentToken().isScalarValue()) {
+          cells.add(csv.getText().strip());
+        }
+      }
+    } catch (JsonProcessingException e) {
+      throw new IllegalArgumentException(e.getOriginalMessage(), e);
+    }
+    return cells;
+  }
+}

@@ -1,0 +1,19 @@
+package io.minikafka.cli.log;
+
+import picocli.CommandLine.Command;
+
+/** The group of commands that look into logs, over gRPC. */
+@Command(
+    name = "log",
+    mixinStandardHelpOptions = true,
+    synopsisSubcommandLabel = "COMMAND",
+    description = "Inspect, verify, repair and flush partition logs.",
+    subcommands = {
+      LogSegmentsCommand.class,
+      LogVerifyCommand.class,
+      LogRepairCommand.class,
+      LogTailCommand.class,
+      LogAppendCommand.class,
+      LogFlushCommand.class
+    })
+public final class LogCommand {}

@@ -1,0 +1,3 @@
+/** The {@code log} commands. Main thread only. */
+@org.jspecify.annotations.NullMarked
+package io.minikafka.cli.log;

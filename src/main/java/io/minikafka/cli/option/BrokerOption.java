@@ -1,0 +1,61 @@
+package io.minikafka.cli.option;
+
+import io.minikafka.client.ClientSettings;
+import io.minikafka.client.ServerAddress;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.TypeConversionException;
+
+/** Which broker a command talks to on the data port. */
+public final class BrokerOption {
+  @Option(
+      names = "--broker",
+      order = 92,
+      paramLabel = "HOST:PORT",
+      defaultValue = "${env:MINIKAFKA_BROKER:-localhost:9092}",
+      converter = Address.class,
+      description = "The broker's data port. Default: $MINIKAFKA_BROKER or localhost:9092.")
+  public ServerAddress address = new ServerAddress("localhost", 9092);
+
+  @Option(
+      names = "--timeout",
+      order = 93,
+      paramLabel = "SECONDS",
+      defaultValue = "10",
+      converter = WholeNumber.Seconds.class,
+      description = "Connect and request timeout, in seconds or with a unit (2m). Default: 10.")
+  int timeoutSeconds = 10;
+
+  public ClientSettings settings() {
+    return settings(timeoutMs());
+  }
+
+  /** Of a command that outlives the broker: it keeps trying to reach it. */
+  public ClientSettings patientSettings() {
+    return settings(WholeNumber.MAX_TIMEOUT_S * 1000);
+  }
+
+  private int timeoutMs() {
+    return timeoutSeconds * 1000;
+  }
+
+  private ClientSettings settings(int outageMs) {
+    return ClientSettings.builder(address)
+        .clientName("minikafka-cli")
+        .connectTimeoutMs(timeoutMs())
+        .requestTimeoutMs(timeoutMs())
+        .outageMs(outageMs)
+        .build();
+  }
+
+  public static final class Address implements ITypeConverter<ServerAddress> {
+    @Override
+    public ServerAddress convert(String text) {
+      try {
+        return ServerAddress.parse(text);
+      } catch (IllegalArgumentException e) {
+        throw new TypeConversionException(e.getMessage());
+      }
+    }
+  }
+}

@@ -1,0 +1,120 @@
+package io.minikafka.cli.output;
+
+import com.google.protobuf.Duration;
+import com.google.protobuf.Timestamp;
+import io.minikafka.admin.v1.DamagedRange;
+import io.minikafka.admin.v1.Durability;
+import io.minikafka.admin.v1.GroupState;
+import io.minikafka.admin.v1.MemberState;
+import java.math.BigDecimal;
+import java.time.Instant;
+import java.util.Locale;
+
+/** Formats the values of the admin API for text and JSON output. Stateless. */
+public final class Formats {
+  private static final String SIZE_UNITS = "KMGTPE";
+
+  private Formats() {}
+
+  public static String state(GroupState state) {
+    return switch (state) {
+      case GROUP_STATE_EMPTY -> "empty";
+      case GROUP_STATE_STABLE -> "stable";
+      case GROUP_STATE_REBALANCING -> "rebalancing";
+      case GROUP_STATE_UNSPECIFIED, UNRECOGNIZED -> "unknown";
+    };
+  }
+
+  public static String state(MemberState state) {
+    return switch (state) {
+      case MEMBER_STATE_LIVE -> "live";
+      case MEMBER_STATE_AWAY -> "away";
+      case MEMBER_STATE_GONE -> "gone";
+      case MEMBER_STATE_UNSPECIFIED, UNRECOGNIZED -> "unknown";
+    };
+  }
+
+  /** As a number, without what follows the last millisecond. */
+  public static BigDecimal seconds(Duration duration) {
+    long ms = duration.getSeconds() * 1000 + duration.getNanos() / 1_000_000;
+    return BigDecimal.valueOf(ms, 3);
+  }
+
+  /** "1h 5m", "3.250s": the two largest units. */
+  public static String duration(Duration duration) {
+    long seconds = duration.getSeconds();
+    long days = seconds / 86_400;
+    long hours = seconds / 3_600 % 24;
+    long minutes = seconds / 60 % 60;
+    if (days > 0) {
+      return days + "d " + hours + "h";
+    }
+    if (hours > 0) {
+      return hours + "h " + minutes + "m";
+    }
+    return minutes > 0 ? minutes + "m " + seconds % 60 + "s" : seconds(duration) + "s";
+  }
+
+  /** A number, or a dash where there is none. */
+  public static Object orDash(boolean known, Object value) {
+    return known ? value : "-";
+  }
+
+  public static Instant instant(Timestamp time) {
+    return Instant.ofEpochSecond(time.getSeconds(), time.getNanos());
+  }
+
+  public static Duration toProto(java.time.Duration duration) {
+    return Duration.newBuilder()
+        .setSeconds(duration.toSeconds())
+        .setNanos(duration.toNanosPart())
+        .build();
+  }
+
+  public static Timestamp toProto(Instant time) {
+    return Timestamp.newBuilder()
+        .setSeconds(time.getEpochSecond())
+        .setNanos(time.getNano())
+        .build();
+  }
+
+  public static String damage(DamagedRange range) {
+    return "offsets %d to %d are corrupt: %s (segment %d, %s%s)"
+        .formatted(
+            range.getFromOffset(),
+            range.getToOffset() - 1,
+            range.getCause(),
+            range.getSegmentBaseOffset(),
+            range.getSizeBytes() == 0
+                ? "no bytes are left"
+                : "%d bytes at position %d".formatted(range.getSizeBytes(), range.getPosition()),
+            range.hasFoundAt() ? ", found " + instant(range.getFoundAt()) : "");
+  }
+
+  public static JsonObject damageJson(DamagedRange range) {
+    return new JsonObject()
+        .putRange(range.getFromOffset(), range.getToOffset())
+        .put("segmentBaseOffset", range.getSegmentBaseOffset())
+        .put("position", range.getPosition())
+        .put("sizeBytes", range.getSizeBytes())
+        .put("cause", range.getCause())
+        .putIf(range.hasFoundAt(), "foundAt", range.getFoundAt());
+  }
+
+  public static String durability(Durability durability) {
+    return durability == Durability.DURABILITY_FLUSHED ? "flushed" : "written";
+  }
+
+  public static String size(long bytes) {
+    double size = bytes;
+    int unit = -1;
+    // What would be printed as 1024.0 is one of the next unit.
+    while (size >= 1023.95 && unit + 1 < SIZE_UNITS.length()) {
+      size /= 1024;
+      unit++;
+    }
+    return unit < 0
+        ? bytes + " B"
+        : String.format(Locale.ROOT, "%.1f %ciB", size, SIZE_UNITS.charAt(unit));
+  }
+}

@@ -1,0 +1,101 @@
+package io.minikafka.cli.output;
+
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.protobuf.Duration;
+import com.google.protobuf.Timestamp;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Collection;
+import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One object of {@code --output json}, built as a Jackson tree. Fields keep their insertion order.
+ * It avoids {@code ObjectMapper}, whose initialization would slow the start of every command.
+ */
+public final class JsonObject {
+  private final ObjectNode node = JsonNodeFactory.instance.objectNode();
+
+  /** Starts an object that describes a partition. */
+  public static JsonObject of(String topic, int partition) {
+    return new JsonObject().put("topic", topic).put("partition", partition);
+  }
+
+  /** A protobuf timestamp becomes RFC 3339, a duration becomes seconds, and bytes become base64. */
+  public JsonObject put(String name, @Nullable Object value) {
+    node.set(name, toNode(value));
+    return this;
+  }
+
+  public <T> JsonObject put(String name, Collection<T> items, Function<T, JsonObject> toJson) {
+    return put(name, items.stream().map(toJson).toList());
+  }
+
+  public JsonObject putIf(boolean present, String name, @Nullable Object value) {
+    return present ? put(name, value) : this;
+  }
+
+  public JsonObject putNonEmpty(String name, String text) {
+    return putIf(!text.isEmpty(), name, text);
+  }
+
+  /** Adds the first and last offset of {@code [from, to)}, unless it is empty. */
+  public JsonObject putRange(long from, long to) {
+    return putIf(to > from, "firstOffset", from).putIf(to > from, "lastOffset", to - 1);
+  }
+
+  public JsonObject putAll(JsonObject other) {
+    node.setAll(other.node);
+    return this;
+  }
+
+  private JsonNode toNode(@Nullable Object value) {
+    return switch (value) {
+      case null -> node.nullNode();
+      case String text -> node.textNode(text);
+      case Integer number -> node.numberNode(number);
+      case Long number -> node.numberNode(number);
+      case Boolean flag -> node.booleanNode(flag);
+      case byte[] bytes -> node.binaryNode(bytes);
+      case JsonObject object -> object.node;
+      case List<?> items -> node.arrayNode().addAll(items.stream().map(this::toNode).toList());
+      case Timestamp time -> node.textNode(Formats.instant(time).toString());
+      case Duration duration -> node.numberNode(Formats.seconds(duration));
+      default -> throw new IllegalArgumentException("no JSON form for " + value.getClass());
+    };
+  }
+
+  /** Prints one line to standard output, in UTF-8 whatever the locale. */
+  public void print() {
+    System.out.writeBytes(toLine());
+    System.out.flush();
+  }
+
+  @Override
+  public String toString() {
+    return new String(toLine(), StandardCharsets.UTF_8).strip();
+  }
+
+  private byte[] toLine() {
+    ByteArrayOutputStream line = new ByteArrayOutputStream();
+    try (JsonParser tree = node.traverse()) {
+      tree.nextToken();
+      Json.line(
+          line,
+          json -> {
+            while (tree.nextFieldName() != null) {
+              json.copyCurrentStructure(tree);
+            }
+          });
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return line.toByteArray();
+  }
+}

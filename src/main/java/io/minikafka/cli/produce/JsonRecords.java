@@ -1,0 +1,195 @@
+package io.minikafka.cli.produce;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.core.StreamReadFeature;
+import io.minikafka.cli.option.TimeConverter;
+import io.minikafka.cli.output.Json;
+import io.minikafka.client.ProducerRecord;
+import io.minikafka.codec.Bytes;
+import io.minikafka.record.Entry;
+import io.minikafka.record.Header;
+import io.minikafka.text.TextInput;
+import java.io.IOException;
+import java.io.InputStream;
+import java.time.DateTimeException;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads records in the format of {@code consume --output json}. Objects may span lines or be in an
+ * array, as jq writes them. Unknown fields are errors, so that a typing mistake cannot drop a key
+ * or turn a record into a tombstone. One thread.
+ */
+final class JsonRecords {
+  private static final JsonFactory FACTORY =
+      JsonFactory.builder()
+          .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+          .streamReadConstraints(
+              StreamReadConstraints.builder().maxStringLength(2 * Entry.MAX_PAYLOAD_BYTES).build())
+          .build();
+
+  private final JsonParser json;
+  private final LineRecords records;
+  private final @Nullable Integer partitionCount;
+
+  /**
+   * Blocks until the input begins.
+   *
+   * @param records supplies the topic, and the partition and headers given as options
+   * @param partitionCount of the topic; null to ignore the partitions in the input
+   */
+  JsonRecords(InputStream in, LineRecords records, @Nullable Integer partitionCount)
+      throws IOException {
+    this.json = FACTORY.createParser(TextInput.asUtf8(in));
+    this.records = records;
+    this.partitionCount = partitionCount;
+  }
+
+  /** Returns the next record, or null at the end of the input. */
+  @Nullable ProducerRecord next() throws IOException {
+    try {
+      JsonToken token = json.nextToken();
+      while (token == JsonToken.START_ARRAY || token == JsonToken.END_ARRAY) {
+        token = json.nextToken();
+      }
+      return token == null ? null : readRecord();
+    } catch (JsonProcessingException e) {
+      throw invalid(Json.problem(e));
+    }
+  }
+
+  private ProducerRecord readRecord() throws IOException {
+    expect(JsonToken.START_OBJECT, "a record must be a JSON object");
+    Map<String, byte @Nullable []> data = new HashMap<>();
+    List<Header> headers = new ArrayList<>();
+    long timestamp = -1;
+    int partition = -1;
+    for (String field = json.nextFieldName(); field != null; field = json.nextFieldName()) {
+      boolean isNull = json.nextToken() == JsonToken.VALUE_NULL;
+      switch (field) {
+        case "topic", "offset", "appendTime" -> json.skipChildren();
+        case "partition" -> partition = isNull ? -1 : readPartition();
+        case "timestamp" -> timestamp = isNull ? -1 : readTimestamp();
+        case "headers" -> headers = isNull ? headers : readHeaders();
+        case "key", "keyBase64", "value", "valueBase64" -> readBytes(field, data);
+        default ->
+            throw invalid(
+                "unknown field '%.60s'; expected key, keyBase64, value, valueBase64, headers, timestamp or partition"
+                    .formatted(field));
+      }
+    }
+    if (!data.containsKey("value")) {
+      throw invalid("missing field 'value'; write \"value\":null for a tombstone");
+    }
+    ProducerRecord record = records.of(data.get("key"), data.get("value"), headers, line());
+    record = timestamp < 0 ? record : record.at(timestamp);
+    return partition < 0 ? record : record.inPartition(partition);
+  }
+
+  private int readPartition() throws IOException {
+    if (!json.getText().matches("[0-9]{1,9}")) {
+      throw invalid("partition must be an integer of 0 or more");
+    }
+    if (partitionCount == null) {
+      return -1;
+    }
+    int partition = Integer.parseInt(json.getText());
+    if (partition >= partitionCount) {
+      throw invalid(
+          "the topic has no partition %d; use --repartition to partition by key"
+              .formatted(partition));
+    }
+    return partition;
+  }
+
+  /** Returns -1 for a record that was stored without a timestamp. */
+  private long readTimestamp() throws IOException {
+    String text = json.getText();
+    try {
+      long ms =
+          text.matches("-?[0-9]{1,18}")
+              ? Long.parseLong(text)
+              : TimeConverter.parseAbsolute(text).toEpochMilli();
+      if (ms < -1) {
+        throw invalid("timestamp '%s' is before 1970".formatted(text));
+      }
+      return ms;
+    } catch (DateTimeException | ArithmeticException e) {
+      throw invalid(
+          "timestamp '%.60s' must be epoch milliseconds or a time with a zone (2026-01-31T12:00:00Z)"
+              .formatted(text));
+    }
+  }
+
+  private List<Header> readHeaders() throws IOException {
+    String shape = "headers must be an array of {\"key\":...,\"value\":...}";
+    expect(JsonToken.START_ARRAY, shape);
+    List<Header> headers = new ArrayList<>();
+    while (json.nextToken() != JsonToken.END_ARRAY) {
+      expect(JsonToken.START_OBJECT, shape);
+      Map<String, byte @Nullable []> data = new HashMap<>();
+      for (String field = json.nextFieldName(); field != null; field = json.nextFieldName()) {
+        json.nextToken();
+        switch (field) {
+          case "key", "value", "valueBase64" -> readBytes(field, data);
+          default -> throw invalid(shape);
+        }
+      }
+      byte[] key = data.get("key");
+      if (key == null) {
+        throw invalid(shape);
+      }
+      headers.add(
+          new Header(
+              new String(key, UTF_8), Optional.ofNullable(data.get("value")).map(Bytes::of)));
+    }
+    return headers;
+  }
+
+  /** Stores the field's bytes under "key" or "value", whichever encoding it has. */
+  private void readBytes(String field, Map<String, byte @Nullable []> data) throws IOException {
+    String name = field.replace("Base64", "");
+    if (json.hasToken(JsonToken.VALUE_NULL)) {
+      data.putIfAbsent(name, null);
+      return;
+    }
+    expect(JsonToken.VALUE_STRING, field + " must be a string or null");
+    String text = json.getText();
+    if (text.codePoints().anyMatch(c -> Character.getType(c) == Character.SURROGATE)) {
+      throw invalid(field + " is not valid Unicode");
+    }
+    try {
+      byte[] bytes = name.equals(field) ? text.getBytes(UTF_8) : Base64.getDecoder().decode(text);
+      if (data.put(name, bytes) != null) {
+        throw invalid("specify %s or %sBase64, not both".formatted(name, name));
+      }
+    } catch (IllegalArgumentException e) {
+      throw invalid(field + " is not valid base64");
+    }
+  }
+
+  private void expect(JsonToken token, String problem) throws IOException {
+    if (!json.hasToken(token)) {
+      throw invalid(problem);
+    }
+  }
+
+  private IOException invalid(String problem) {
+    return new IOException("line %d: %s".formatted(line(), problem));
+  }
+
+  private int line() {
+    return json.currentLocation().getLineNr();
+  }
+}

@@ -1,0 +1,257 @@
+package io.minikafka.cli.produce;
+
+import io.minikafka.cli.command.BaseCommand;
+import io.minikafka.cli.command.Change;
+import io.minikafka.cli.command.Failures;
+import io.minikafka.cli.option.BrokerOption;
+import io.minikafka.cli.option.KeyValues;
+import io.minikafka.cli.option.OutputOption;
+import io.minikafka.cli.option.WantedDurability;
+import io.minikafka.cli.option.WholeNumber;
+import io.minikafka.client.MinikafkaException;
+import io.minikafka.client.NotSentException;
+import io.minikafka.client.Producer;
+import io.minikafka.client.ProducerRecord;
+import io.minikafka.client.ProducerSettings;
+import io.minikafka.record.Header;
+import io.minikafka.text.TextInput;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Sends the lines of a file or of standard input, each a record. */
+@Command(
+    name = "produce",
+    description = "Produce records from a file or standard input.",
+    footer = {
+      "",
+      "Records without a key fill a batch for one partition, then move to the next.",
+      "A record is limited to 16777216 bytes (16 MiB), including its key, its headers"
+          + " and at least 12 bytes of overhead.",
+      "Reading stops at the first failure or on interrupt. The summary shows how many"
+          + " records were acknowledged.",
+      "",
+      "Examples:",
+      "  echo hello | minikafka produce greetings",
+      "  minikafka produce access --file access.log --batch 1000",
+      "  printf 'ada:1\\nbob:2\\n' | minikafka produce users --key-separator :",
+      "  minikafka consume users --output json | minikafka produce copy --input json",
+      "  minikafka produce blobs --raw --file any.bin --partition 0",
+      "  minikafka produce access --file access.log --output json"
+    })
+public final class ProduceCommand extends BaseCommand implements Change {
+  @Parameters(paramLabel = "TOPIC", description = "Topic name. The topic must exist.")
+  String topic = "";
+
+  @Option(
+      names = "--file",
+      paramLabel = "FILE",
+      description = "Read this file instead of standard input.")
+  @Nullable Path file;
+
+  @Option(
+      names = "--input",
+      paramLabel = "text|json",
+      description =
+          "Input format: text (one record per line) or json (as printed by consume --output json; keeps key, value, headers, timestamp and partition). Default: text.")
+  OutputOption.Kind input = OutputOption.Kind.TEXT;
+
+  @Option(
+      names = "--repartition",
+      description = "With --input json: ignore the partitions in the input and partition by key.")
+  boolean repartition;
+
+  @Option(names = "--key", paramLabel = "KEY", description = "The key of every record.")
+  @Nullable String key;
+
+  @Option(
+      names = "--key-separator",
+      paramLabel = "TEXT",
+      description =
+          "Split each line into key and value at the first TEXT (\\t is a tab). Blank lines are skipped; any other line without TEXT is an error.")
+  @Nullable String keySeparator;
+
+  @Option(
+      names = "--null-value",
+      paramLabel = "TEXT",
+      description = "Send a value equal to TEXT as null (a tombstone).")
+  @Nullable String nullValue;
+
+  @Option(
+      names = "--header",
+      paramLabel = "NAME=VALUE",
+      description = "Add a header to every record. Repeatable.")
+  List<String> headers = new ArrayList<>();
+
+  @Option(
+      names = "--partition",
+      paramLabel = "N",
+      converter = WholeNumber.Partition.class,
+      description = "Send every record to this partition.")
+  @Nullable Integer partition;
+
+  @Option(
+      names = "--batch",
+      paramLabel = "RECORDS",
+      defaultValue = "10000",
+      converter = WholeNumber.BatchRecords.class,
+      description =
+          "Maximum records per batch, 1 to 1000000. A batch is also full at 128 KiB."
+              + " Default: 10000.")
+  int batch;
+
+  @Option(
+      names = "--linger-ms",
+      paramLabel = "MS",
+      defaultValue = "0",
+      converter = WholeNumber.LingerMs.class,
+      description =
+          "Time to wait for a batch to fill, 0 to 86400000 ms or with a unit (2s). Default: 0.")
+  int lingerMs;
+
+  @Option(
+      names = "--durability",
+      paramLabel = "topic|written|flushed",
+      defaultValue = "topic",
+      description =
+          "When to acknowledge: topic (per the topic's flush.policy), written (in the page"
+              + " cache) or flushed (after fsync). Default: topic.")
+  WantedDurability durability = WantedDurability.TOPIC;
+
+  @Option(
+      names = "--raw",
+      description =
+          "Keep every byte, including line endings and a byte-order mark, so that consume --raw reproduces the input.")
+  boolean raw;
+
+  @Mixin BrokerOption broker;
+
+  private final ProduceOutcome outcome = new ProduceOutcome();
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    if (input == OutputOption.Kind.JSON
+        && (raw || key != null || keySeparator != null || nullValue != null)) {
+      throw usageError(
+          "--input json cannot be combined with --raw, --key, --key-separator or --null-value");
+    }
+    ProducerSettings settings = settings();
+    LineRecords records =
+        new LineRecords(
+            topic,
+            partition,
+            key,
+            keySeparator,
+            nullValue,
+            headers.stream().map(this::header).toList());
+    // Whoever types the records needs the line for them.
+    Progress progress = new Progress(err(), "produced", namedFile() != null);
+    try (InputStream in = open();
+        Producer producer = Producer.open(settings)) {
+      // An unknown topic is told before the first line is read.
+      int partitionCount = producer.partitionCount(topic);
+      checkPartition(partitionCount);
+      try (ProduceEnd end = new ProduceEnd(producer, () -> interrupted(progress))) {
+        try {
+          send(source(in, records, partitionCount), producer, progress);
+        } finally {
+          producer.flush();
+          end.take();
+          summary(progress);
+        }
+      }
+    }
+    MinikafkaException failure = outcome.failure();
+    if (failure != null) {
+      throw failure;
+    }
+    return 0;
+  }
+
+  /** Returns null at the end of the input. */
+  private interface Source {
+    @Nullable ProducerRecord next() throws IOException;
+  }
+
+  private Source source(InputStream in, LineRecords records, int partitionCount)
+      throws IOException {
+    if (input == OutputOption.Kind.JSON) {
+      boolean keepPartitions = !repartition && partition == null;
+      return new JsonRecords(in, records, keepPartitions ? partitionCount : null)::next;
+    }
+    LineSource lines = new LineSource(in, raw, records.maxLineBytes());
+    return () -> {
+      ProducerRecord record = records.next(lines);
+      if (record != null && lines.isCrOnly()) {
+        err().println("warning: the input has CR but no LF; sending it as one record");
+      }
+      return record;
+    };
+  }
+
+  private void send(Source source, Producer producer, Progress progress) throws IOException {
+    ProducerRecord record = source.next();
+    while (record != null && outcome.failure() == null) {
+      producer.send(record, outcome.of(record.value().map(value -> value.length).orElse(0)));
+      outcome.show(progress);
+      record = source.next();
+    }
+  }
+
+  private void summary(Progress progress) {
+    progress.end();
+    if (output.isJson()) {
+      outcome.json(topic).print();
+    } else {
+      err().println(outcome.summary(progress));
+    }
+  }
+
+  /** What is given up by that is told by the summary alone. */
+  private void interrupted(Progress progress) {
+    summary(progress);
+    MinikafkaException failure = outcome.failure();
+    if (failure != null && !(failure instanceof NotSentException)) {
+      Failures.failed(failure, spec.commandLine(), output.isJson());
+    }
+  }
+
+  private ProducerSettings settings() {
+    return ProducerSettings.builder(broker.settings())
+        .batchRecords(batch)
+        .lingerMs(lingerMs)
+        .durability(durability.ofClient())
+        .build();
+  }
+
+  private void checkPartition(int count) throws IOException {
+    if (partition != null && partition >= count) {
+      throw new IOException(
+          "--partition is %d, but %s has partitions 0 to %d"
+              .formatted(partition, topic, count - 1));
+    }
+  }
+
+  /** Null for standard input. */
+  private @Nullable Path namedFile() {
+    Path named = file;
+    return named == null || named.toString().equals("-") ? null : named;
+  }
+
+  private InputStream open() throws IOException {
+    Path named = namedFile();
+    return named == null ? System.in : TextInput.open(named);
+  }
+
+  private Header header(String text) {
+    var header = KeyValues.header(text, spec);
+    return Header.of(header.getKey(), header.getValue());
+  }
+}

@@ -1,0 +1,3 @@
+/** The {@code produce} command. The main thread reads; producer threads report the results. */
+@org.jspecify.annotations.NullMarked
+package io.minikafka.cli.produce;

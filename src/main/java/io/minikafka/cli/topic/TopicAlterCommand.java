@@ -1,0 +1,114 @@
+package io.minikafka.cli.topic;
+
+import io.minikafka.Counted;
+import io.minikafka.admin.v1.Setting;
+import io.minikafka.admin.v1.TopicServiceAddPartitionsRequest;
+import io.minikafka.admin.v1.TopicServiceUpdateConfigRequest;
+import io.minikafka.admin.v1.TopicServiceUpdateConfigResponse;
+import io.minikafka.cli.command.ChangeCommand;
+import io.minikafka.cli.option.KeyValues;
+import io.minikafka.cli.option.WholeNumber;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+    name = "alter",
+    description = "Change a topic's configs or add partitions.",
+    footer = {
+      "",
+      "Adding partitions changes which partition a key maps to. Partitions cannot be removed.",
+      "",
+      "Examples:",
+      "  minikafka topic alter access --config retention.ms=7d",
+      "  minikafka topic alter access --reset retention.ms",
+      "  minikafka topic alter access --partitions 16"
+    })
+final class TopicAlterCommand extends ChangeCommand {
+  @Parameters(paramLabel = "TOPIC", description = "Topic name.")
+  String topic = "";
+
+  @Option(
+      names = "--config",
+      paramLabel = "KEY=VALUE",
+      description = "Set a topic config. Accepts units (7d, 64MiB). Repeatable.")
+  List<String> config = new ArrayList<>();
+
+  @Option(
+      names = "--reset",
+      paramLabel = "KEY",
+      description = "Reset a config to the broker's default. Repeatable.")
+  List<String> reset = new ArrayList<>();
+
+  @Option(
+      names = "--partitions",
+      paramLabel = "N",
+      converter = WholeNumber.PartitionCount.class,
+      description = "New partition count. Must exceed the current count.")
+  @Nullable Integer partitions;
+
+  @Override
+  public Integer call() throws IOException {
+    Map<String, String> set = KeyValues.parse(config, spec);
+    reset.replaceAll(KeyValues::key);
+    boolean settings = !set.isEmpty() || !reset.isEmpty();
+    if (settings == (partitions != null)) {
+      throw usageError("specify either --config and --reset, or --partitions");
+    }
+    if (partitions != null) {
+      addPartitions(partitions);
+    } else {
+      changeSettings(set);
+    }
+    return 0;
+  }
+
+  private void changeSettings(Map<String, String> set) throws IOException {
+    TopicServiceUpdateConfigRequest request =
+        TopicServiceUpdateConfigRequest.newBuilder()
+            .setName(topic)
+            .putAllSet(set)
+            .addAllReset(reset)
+            .setValidateOnly(dryRun)
+            .build();
+    TopicServiceUpdateConfigResponse answer = admin.call(stub -> stub.updateConfig(request));
+    if (output.isJson()) {
+      TopicJson.topic(answer.getTopic())
+          .put("dryRun", dryRun)
+          .put("settings", TopicJson.settings(answer.getSettingsList()))
+          .print();
+      return;
+    }
+    PrintWriter out = out();
+    for (Setting setting : answer.getSettingsList()) {
+      if (set.containsKey(setting.getKey()) || reset.contains(setting.getKey())) {
+        out.println(
+            "%s %s = %s (%s)"
+                .formatted(
+                    dryRun ? "would be:" : "is now:",
+                    setting.getKey(),
+                    setting.getValue(),
+                    TopicJson.source(setting)));
+      }
+    }
+  }
+
+  private void addPartitions(int count) throws IOException {
+    TopicServiceAddPartitionsRequest request =
+        TopicServiceAddPartitionsRequest.newBuilder()
+            .setName(topic)
+            .setPartitionCount(count)
+            .setValidateOnly(dryRun)
+            .build();
+    var answer = admin.call(stub -> stub.addPartitions(request));
+    printResult(
+        TopicJson.topic(answer.getTopic()).put("dryRun", dryRun),
+        "%s %s %s".formatted(topic, dryRun ? "would have" : "has", Counted.of(count, "partition")));
+  }
+}

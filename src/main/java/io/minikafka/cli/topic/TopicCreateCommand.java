@@ -1,0 +1,91 @@
+package io.minikafka.cli.topic;
+
+import io.grpc.Status;
+import io.minikafka.Counted;
+import io.minikafka.Names;
+import io.minikafka.admin.v1.Topic;
+import io.minikafka.admin.v1.TopicServiceCreateRequest;
+import io.minikafka.cli.command.CallFailedException;
+import io.minikafka.cli.command.ChangeCommand;
+import io.minikafka.cli.option.KeyValues;
+import io.minikafka.cli.option.WholeNumber;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+    name = "create",
+    description = "Create a topic.",
+    footer = {
+      "",
+      "Examples:",
+      "  minikafka topic create access --partitions 8",
+      "  minikafka topic create audit --config retention.ms=-1",
+    })
+final class TopicCreateCommand extends ChangeCommand {
+  @Parameters(
+      paramLabel = "TOPIC",
+      description = "Topic name: 1 to 200 characters from A-Z a-z 0-9 . _ -")
+  String topic = "";
+
+  @Option(
+      names = "--partitions",
+      paramLabel = "N",
+      defaultValue = "1",
+      converter = WholeNumber.PartitionCount.class,
+      description = "Create 1 to 10000 partitions. Default: 1.")
+  int partitions;
+
+  @Option(
+      names = "--config",
+      paramLabel = "KEY=VALUE",
+      description = {
+        "Set a topic config; topic describe lists them. Repeatable.",
+        "Durations and sizes accept units: 7d, 64MiB."
+      })
+  List<String> config = new ArrayList<>();
+
+  @Option(
+      names = "--if-not-exists",
+      description = "Succeed without changes if the topic already exists.")
+  boolean ifNotExists;
+
+  @Override
+  public Integer call() throws IOException {
+    Names.topicNameError(topic)
+        .ifPresent(
+            wrong -> {
+              throw usageError(wrong);
+            });
+    TopicServiceCreateRequest request =
+        TopicServiceCreateRequest.newBuilder()
+            .setName(topic)
+            .setPartitionCount(partitions)
+            .putAllSettings(KeyValues.parse(config, spec))
+            .setValidateOnly(dryRun)
+            .build();
+    try {
+      print(admin.call(stub -> stub.create(request)).getTopic(), false);
+    } catch (CallFailedException e) {
+      if (!ifNotExists || e.code() != Status.Code.ALREADY_EXISTS) {
+        throw e;
+      }
+      print(admin.describeTopic(topic).getTopic(), true);
+    }
+    return 0;
+  }
+
+  private void print(Topic result, boolean existed) {
+    String size = Counted.of(result.getPartitionCount(), "partition");
+    String created =
+        dryRun
+            ? "would create %s with %s".formatted(topic, size)
+            : "created %s with %s, id %s".formatted(topic, size, result.getId());
+    printResult(
+        TopicJson.topic(result).put("dryRun", dryRun).putIf(ifNotExists, "existed", existed),
+        existed ? "%s already exists with %s; no changes made".formatted(topic, size) : created);
+  }
+}

@@ -1,0 +1,94 @@
+package io.minikafka.cli.topic;
+
+import io.minikafka.admin.v1.Partition;
+import io.minikafka.admin.v1.Setting;
+import io.minikafka.admin.v1.TopicServiceDescribeResponse;
+import io.minikafka.cli.command.AdminCommand;
+import io.minikafka.cli.output.Formats;
+import io.minikafka.cli.output.Table;
+import java.io.IOException;
+import java.io.PrintWriter;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+@Command(
+    name = "describe",
+    description = "Show a topic's configs and partition offsets.",
+    footer = {"", "Examples:", "  minikafka topic describe access"})
+final class TopicDescribeCommand extends AdminCommand {
+  @Parameters(paramLabel = "TOPIC", description = "Topic name.")
+  String topic = "";
+
+  @Override
+  public Integer call() throws IOException {
+    TopicServiceDescribeResponse answer = admin.describeTopic(topic);
+    if (output.isJson()) {
+      TopicJson.topic(answer.getTopic())
+          .put("settings", TopicJson.settings(answer.getSettingsList()))
+          .put("partitions", answer.getPartitionsList(), TopicJson::partition)
+          .print();
+    } else {
+      print(answer, out());
+    }
+    return 0;
+  }
+
+  private static void print(TopicServiceDescribeResponse answer, PrintWriter out) {
+    out.println(
+        "%s, id %s%s"
+            .formatted(
+                answer.getTopic().getName(),
+                answer.getTopic().getId(),
+                answer.getTopic().getInternal() ? ", internal" : ""));
+    out.println();
+    Table settings = new Table("SETTING", "VALUE", "FROM", "ALLOWED");
+    for (Setting setting : answer.getSettingsList()) {
+      settings.row(
+          setting.getKey(), setting.getValue(), TopicJson.source(setting), setting.getAllowed());
+    }
+    settings.print(out);
+    out.println();
+    Table partitions =
+        new Table(
+            "PARTITION", "START", "DURABLE", "HIGH-WATERMARK", "END", "SIZE", "SEGMENTS", "EPOCH");
+    for (Partition partition : answer.getPartitionsList()) {
+      if (!partition.getOfflineReason().isEmpty() && !partition.hasSizeBytes()) {
+        // The log is unreadable, so its offsets are unknown.
+        partitions.row(partition.getPartition(), "-", "-", "-", "-", "-", "-", "-");
+        continue;
+      }
+      partitions.row(
+          partition.getPartition(),
+          partition.getLogStartOffset(),
+          partition.getDurableOffset(),
+          partition.getHighWatermark(),
+          partition.getLogEndOffset(),
+          partition.hasSizeBytes() ? Formats.size(partition.getSizeBytes()) : "-",
+          partition.hasSegmentCount() ? partition.getSegmentCount() : "-",
+          partition.getEpoch());
+    }
+    partitions.print(out);
+    for (Partition partition : answer.getPartitionsList()) {
+      partition
+          .getDamageList()
+          .forEach(
+              range ->
+                  out.println("%s: %s".formatted(name(answer, partition), Formats.damage(range))));
+      int more = partition.getDamagedRangeCount() - partition.getDamageCount();
+      if (more > 0) {
+        out.println("%s: %d more corrupt ranges".formatted(name(answer, partition), more));
+      }
+    }
+    answer.getPartitionsList().stream()
+        .filter(partition -> !partition.getOfflineReason().isEmpty())
+        .forEach(
+            partition ->
+                out.println(
+                    "%s is offline: %s"
+                        .formatted(name(answer, partition), partition.getOfflineReason())));
+  }
+
+  private static String name(TopicServiceDescribeResponse answer, Partition partition) {
+    return answer.getTopic().getName() + "-" + partition.getPartition();
+  }
+}
