@@ -47,8 +47,20 @@ final class Ladder {
           rung("topic").on(STORE).on("partition"),
           // These two know partitions by offset only: no file, path or position, no local store.
           rung("coordinator").on(FORMATS).on("partition", "group"),
-          rung("broker").on(FORMATS).on("partition", "group", "topic", "coordinator"),
-          rung("net").on(STORE).on("partition", "broker").using("io.vertx.core.", "io.netty."),
+          broker("broker.api"),
+          broker("broker.data").on("broker.api"),
+          broker("broker.topics").on("broker.api", "broker.data"),
+          broker("broker.logs").on("broker.api", "broker.data"),
+          broker("broker.groups").on("broker.api"),
+          broker("broker.offsets").on("broker.groups"),
+          broker("broker.wire").on("broker.api", "broker.data", "broker.topics"),
+          broker("broker").on("broker"),
+          rung("net.http").on(ROOT).using("io.vertx.core.", "io.netty."),
+          rung("net.memory").on("codec", "broker.api").using("io.netty."),
+          rung("net")
+              .on(STORE)
+              .on("partition", "broker", "net")
+              .using("io.vertx.core.", "io.netty."),
           rung(STUBS).using(GRPC).using(CDI).using("io.smallrye.mutiny."),
           rung("admin")
               .on(STORE)
@@ -160,7 +172,7 @@ final class Ladder {
           found.add(rung.get().title() + " may not import " + to.getName() + ": " + topLevel(from));
         }
       }
-      if (ENGINE.contains(rung.get().name)) {
+      if (ENGINE.contains(rung.get().parent())) {
         ForbiddenCalls.madeBy(from)
             .forEach(call -> found.add(rung.get().title() + " may not call " + call));
       }
@@ -173,9 +185,11 @@ final class Ladder {
     if (isOurs(target)) {
       Optional<Rung> other = rungOf(target);
       return other.isPresent()
-          && (other.get().equals(rung) || rung.imports.contains(other.get().name));
+          && (other.get().equals(rung)
+              || rung.imports.contains(other.get().name)
+              || rung.imports.contains(other.get().parent()));
     }
-    if (ENGINE.contains(rung.name)) {
+    if (ENGINE.contains(rung.parent())) {
       boolean file = FILES.contains(to.getName());
       if ((file && !MAY_TOUCH_FILES.contains(rung.name)) || target.equals("java.util.logging")) {
         return false;
@@ -206,6 +220,10 @@ final class Ladder {
     return type.getEnclosingClass().map(Ladder::topLevel).orElse(type.getName());
   }
 
+  private static Rung broker(String name) {
+    return rung(name).on(FORMATS).on("partition", "group", "topic", "coordinator");
+  }
+
   private static Rung rung(String name) {
     return new Rung(name, List.of(), List.of());
   }
@@ -218,6 +236,11 @@ final class Ladder {
 
     Rung using(String... more) {
       return new Rung(name, imports, joined(libraries, more));
+    }
+
+    /** The top-level package. Its name in the table covers its sub-packages, except the stubs. */
+    String parent() {
+      return name.equals(STUBS) ? name : name.replaceFirst("\\..*", "");
     }
 
     String title() {
