@@ -1,8 +1,7 @@
 package io.minikafka.client;
 
 import io.minikafka.record.BatchMarker;
-import io.minikafka.record.Entry;
-import io.minikafka.record.Entry.Problem;
+import io.minikafka.record.RecordCursor;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 
@@ -24,27 +23,24 @@ record AnswerOutline(long endOffset, int lastEpoch, long batchEnd, Optional<Stri
    * @param batchEnd of the batch before; {@code Long.MAX_VALUE} if it is not known
    */
   static AnswerOutline of(ByteBuffer entries, long offset, int lastEpoch, long batchEnd) {
-    int at = entries.position();
-    int limit = entries.limit();
+    RecordCursor cursor = new RecordCursor(entries, entries.position(), entries.limit());
     int epoch = lastEpoch;
     boolean maySkip = offset < batchEnd;
     long end = batchEnd;
     long endOffset = -1;
     Optional<String> problem = Optional.empty();
-    while (Entry.problem(entries, at, limit) == Problem.NONE) {
+    while (cursor.next()) {
+      int at = cursor.position();
       if (BatchMarker.isMarker(entries, at)) {
         maySkip |= BatchMarker.isCompacted(entries, at);
         epoch = entries.getInt(at + BatchMarker.LOG_EPOCH);
         end = entries.getLong(at + BatchMarker.BASE_OFFSET) + entries.getInt(at + BatchMarker.SPAN);
       } else {
-        long from = Entry.offset(entries, at);
-        long to = from + Entry.span(entries, at);
         if (endOffset < 0) {
-          problem = startProblem(offset, from, to, maySkip);
+          problem = startProblem(offset, cursor.offset(), cursor.nextOffset(), maySkip);
         }
-        endOffset = to;
+        endOffset = cursor.nextOffset();
       }
-      at += Entry.bytes(entries, at);
     }
     if (endOffset < 0) {
       problem = Optional.of("%d bytes without a whole record".formatted(entries.remaining()));

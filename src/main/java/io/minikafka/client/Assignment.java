@@ -82,7 +82,7 @@ final class Assignment {
     for (AssignedPartition state : partitions.stream().map(this::state).toList()) {
       state.seek(point);
     }
-    fetcher.sought();
+    fetcher.abandonFetch();
   }
 
   void setPaused(Collection<TopicPartition> partitions, boolean paused) {

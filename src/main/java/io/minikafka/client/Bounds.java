@@ -23,4 +23,11 @@ final class Bounds {
     }
     return value;
   }
+
+  static long notNegative(String name, long value) {
+    if (value < 0) {
+      throw new IllegalArgumentException("%s %d is negative".formatted(name, value));
+    }
+    return value;
+  }
 }

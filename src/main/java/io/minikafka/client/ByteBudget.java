@@ -85,8 +85,4 @@ final class ByteBudget {
   void giveBack(long bytes) {
     free.release((int) bytes);
   }
-
-  long usedBytes() {
-    return limitBytes - free.availablePermits();
-  }
 }

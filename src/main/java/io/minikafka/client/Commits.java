@@ -7,6 +7,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 
 /**
  * The polling thread's side of commits: what they say, waiting for them, telling their callbacks,
@@ -151,15 +152,11 @@ final class Commits {
     return queue.isQuiet();
   }
 
-  private interface Condition {
-    boolean holds();
-  }
-
   /** Ends by itself: at the end of the session everything is settled. */
-  private void await(Condition condition, boolean wakes) {
+  private void await(BooleanSupplier condition, boolean wakes) {
     while (true) {
       queue.refuseLost();
-      if (condition.holds()) {
+      if (condition.getAsBoolean()) {
         return;
       }
       if (wakes) {

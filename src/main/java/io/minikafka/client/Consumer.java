@@ -262,20 +262,17 @@ public final class Consumer implements AutoCloseable {
    * @throws IllegalArgumentException if the partition is not assigned or the offset negative
    */
   public void seek(TopicPartition partition, long offset) {
-    if (offset < 0) {
-      throw new IllegalArgumentException("offset %d is negative".formatted(offset));
-    }
-    seek(List.of(partition), new StartPoint.At(offset));
+    seek(List.of(partition), new StartPoint.At(Bounds.notNegative("offset", offset)));
   }
 
   /** To the first record there is, at the time of the next {@code poll} or {@code position}. */
   public void seekToBeginning(Collection<TopicPartition> partitions) {
-    seek(partitions, new StartPoint.Beginning());
+    seek(partitions, new StartPoint.Lookup(ListOffsets.START));
   }
 
   /** Behind the last record there is, at the time of the next {@code poll} or {@code position}. */
   public void seekToEnd(Collection<TopicPartition> partitions) {
-    seek(partitions, new StartPoint.End());
+    seek(partitions, new StartPoint.Lookup(ListOffsets.HIGH_WATERMARK));
   }
 
   /**
@@ -285,7 +282,7 @@ public final class Consumer implements AutoCloseable {
    *     server speaks version 0
    */
   public void seekToTime(TopicPartition partition, long timestampMs) {
-    seek(List.of(partition), new StartPoint.Time(notNegative(timestampMs)));
+    seek(List.of(partition), new StartPoint.Lookup(Bounds.notNegative("timestamp", timestampMs)));
   }
 
   private void seek(Collection<TopicPartition> partitions, StartPoint point) {
@@ -354,8 +351,8 @@ public final class Consumer implements AutoCloseable {
    * @throws UnsupportedByServerException if the server speaks version 0
    */
   public OptionalLong offsetForTime(TopicPartition partition, long timestampMs) {
-    long offset =
-        offsets(List.of(partition), notNegative(timestampMs)).getOrDefault(partition, -1L);
+    Bounds.notNegative("timestamp", timestampMs);
+    long offset = offsets(List.of(partition), timestampMs).getOrDefault(partition, -1L);
     return offset < 0 ? OptionalLong.empty() : OptionalLong.of(offset);
   }
 
@@ -403,12 +400,5 @@ public final class Consumer implements AutoCloseable {
             runtime.close();
           }
         });
-  }
-
-  private static long notNegative(long timestampMs) {
-    if (timestampMs < 0) {
-      throw new IllegalArgumentException("timestamp %d is negative".formatted(timestampMs));
-    }
-    return timestampMs;
   }
 }

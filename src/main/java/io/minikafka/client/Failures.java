@@ -1,5 +1,6 @@
 package io.minikafka.client;
 
+import io.minikafka.protocol.ErrorCode;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
@@ -43,6 +44,11 @@ final class Failures {
         Thread.currentThread().interrupt();
       }
     }
+  }
+
+  static boolean isUnknownTopic(Throwable thrown) {
+    return of(thrown) instanceof ServerException refusal
+        && refusal.error() == ErrorCode.UNKNOWN_TOPIC;
   }
 
   private static Throwable unwrap(Throwable thrown) {

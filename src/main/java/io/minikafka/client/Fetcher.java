@@ -1,7 +1,6 @@
 package io.minikafka.client;
 
 import io.minikafka.Timers;
-import io.minikafka.protocol.ErrorCode;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -64,11 +63,6 @@ final class Fetcher {
     if (added) {
       abandonFetch();
     }
-  }
-
-  /** Some partitions were moved. */
-  void sought() {
-    abandonFetch();
   }
 
   /** A long poll without the resumed partition would delay its records. */
@@ -274,7 +268,8 @@ final class Fetcher {
     question = null;
     if (asked.answer().isCompletedExceptionally()) {
       MinikafkaException why = Failures.of(asked.answer().exceptionNow());
-      if (isUnknown(why) && asked.partitions().stream().anyMatch(AssignedPartition::isSeated)) {
+      if (Failures.isUnknownTopic(why)
+          && asked.partitions().stream().anyMatch(AssignedPartition::isSeated)) {
         asked.partitions().forEach(this::holdBack);
         return false;
       }
@@ -292,10 +287,6 @@ final class Fetcher {
       lookup.resolve(asked.partitions(), asked.answer().resultNow());
     }
     return true;
-  }
-
-  private static boolean isUnknown(MinikafkaException why) {
-    return why instanceof ServerException refusal && refusal.error() == ErrorCode.UNKNOWN_TOPIC;
   }
 
   private void askForUnknown(Session session) {
@@ -361,7 +352,8 @@ final class Fetcher {
     return answer.isDone();
   }
 
-  private void abandonFetch() {
+  /** Stops waiting for the fetch in flight, after a seek for example. */
+  void abandonFetch() {
     if (fetch != null) {
       abandoned.add(fetch.answer());
       fetch = null;

@@ -1,5 +1,7 @@
 package io.minikafka.client;
 
+import static io.minikafka.client.Version0.unsupported;
+
 import io.minikafka.TopicPartition;
 import io.minikafka.protocol.Heartbeat;
 import io.minikafka.protocol.JoinGroup;
@@ -126,11 +128,5 @@ record GroupVersion0(Connection connection, int requestTimeoutMs) implements Gro
         .call(LeaveGroup.V0, new LeaveGroup.RequestV0(group, member), requestTimeoutMs)
         .answer()
         .thenApply(left -> null);
-  }
-
-  private static <T> CompletableFuture<T> unsupported(String what) {
-    return CompletableFuture.failedFuture(
-        new UnsupportedByServerException(
-            what + " is not in version 0 of the protocol, all this server speaks", null));
   }
 }

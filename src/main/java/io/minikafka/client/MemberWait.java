@@ -66,7 +66,7 @@ final class MemberWait {
       }
       forWork();
     }
-    return result(answer);
+    return Failures.await(answer);
   }
 
   /**
@@ -82,13 +82,6 @@ final class MemberWait {
       }
       until(deadlineNanos);
     }
-    return result(answer);
-  }
-
-  private static <T> T result(CompletableFuture<T> answer) {
-    if (answer.isCompletedExceptionally()) {
-      throw Failures.of(answer.exceptionNow());
-    }
-    return answer.resultNow();
+    return Failures.await(answer);
   }
 }

@@ -76,7 +76,7 @@ final class OffsetLookup {
                   .thenCompose(
                       infos ->
                           offsets(infos, queries)
-                              .thenCompose(found -> endsInstead(infos, queries, found))
+                              .thenCompose(found -> endsInstead(infos, found))
                               .thenApply(
                                   found -> new Findings(infos, generations, committed, found)));
             })
@@ -210,9 +210,7 @@ final class OffsetLookup {
     return switch (state.start()) {
       case StartPoint.At at ->
           throw new AssertionError("an offset needs no look-up: " + at.offset());
-      case StartPoint.Beginning ignored -> ListOffsets.START;
-      case StartPoint.End ignored -> ListOffsets.HIGH_WATERMARK;
-      case StartPoint.Time time -> time.timestampMs();
+      case StartPoint.Lookup lookup -> lookup.query();
       case StartPoint.Committed ignored -> throw new AssertionError("asked of the group");
       case StartPoint.Unsaid ignored ->
           switch (reset) {
@@ -271,9 +269,7 @@ final class OffsetLookup {
 
   /** Where no record is new enough for a time, the end is meant. */
   private CompletableFuture<Map<TopicPartition, Long>> endsInstead(
-      Map<String, TopicInfo> infos,
-      Map<TopicPartition, Long> queries,
-      Map<TopicPartition, Long> found) {
+      Map<String, TopicInfo> infos, Map<TopicPartition, Long> found) {
     Map<TopicPartition, Long> ends = new LinkedHashMap<>();
     found.forEach(
         (partition, offset) -> {

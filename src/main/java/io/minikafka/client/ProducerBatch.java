@@ -5,6 +5,7 @@ import io.minikafka.record.BatchBuilder;
 import io.minikafka.record.BatchMarker;
 import io.minikafka.record.Entry;
 import io.minikafka.record.Header;
+import io.minikafka.record.RecordCursor;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -105,17 +106,20 @@ final class ProducerBatch {
   List<ProducerBatch> split(int maxBytes) {
     List<ProducerBatch> parts = new ArrayList<>();
     ByteBuffer entries = builder.version0();
-    int at = entries.position();
-    for (int first = 0; first < count(); first += parts.getLast().count()) {
-      ProducerBatch part = new ProducerBatch(topic, partition, new BatchBuilder(0), 0);
-      do {
-        part.builder.appendEntry(entries, at);
-        at += Entry.bytes(entries, at);
-      } while (at < entries.limit() && part.wireBytes() + Entry.bytes(entries, at) <= maxBytes);
+    RecordCursor cursor = new RecordCursor(entries, entries.position(), entries.limit());
+    while (cursor.nextTrusted()) {
+      if (parts.isEmpty()
+          || parts.getLast().wireBytes() + cursor.end() - cursor.position() > maxBytes) {
+        parts.add(new ProducerBatch(topic, partition, new BatchBuilder(0), 0));
+      }
+      parts.getLast().builder.appendEntry(entries, cursor.position());
+    }
+    int first = 0;
+    for (ProducerBatch part : parts) {
       part.callbacks = Arrays.copyOfRange(callbacks, first, first + part.count());
       part.bytes = part.entriesBytes();
       part.needsVersion1 = needsVersion1;
-      parts.add(part);
+      first += part.count();
     }
     ProducerBatch last = parts.set(parts.size() - 1, this);
     builder = last.builder;
@@ -204,14 +208,12 @@ final class ProducerBatch {
   /** Tells the callbacks, in the order of the records. Once, when settled, without a lock. */
   void deliver() {
     ByteBuffer entries = builder.version0();
-    int at = entries.position();
-    int count = builder.count();
-    for (int i = 0; i < count; i++) {
+    RecordCursor cursor = new RecordCursor(entries, entries.position(), entries.limit());
+    for (int i = 0; cursor.nextTrusted(); i++) {
       SendCallback callback = callbacks[i];
       if (callback != null) {
-        tell(callback, i, Entry.timestamp(entries, at));
+        tell(callback, i, Entry.timestamp(entries, cursor.position()));
       }
-      at += Entry.bytes(entries, at);
     }
   }
 

@@ -56,9 +56,7 @@ public final class ProducerRecord {
 
   /** The same, for this partition whatever the key says. */
   public ProducerRecord inPartition(int number) {
-    if (number < 0) {
-      throw new IllegalArgumentException("partition %d is negative".formatted(number));
-    }
+    Bounds.notNegative("partition", number);
     return new ProducerRecord(topic, number, timestamp, key, value, headers);
   }
 
@@ -68,9 +66,7 @@ public final class ProducerRecord {
    * @param timestampMs since the epoch, 0 or more
    */
   public ProducerRecord at(long timestampMs) {
-    if (timestampMs < 0) {
-      throw new IllegalArgumentException("timestamp %d is negative".formatted(timestampMs));
-    }
+    Bounds.notNegative("timestamp", timestampMs);
     return new ProducerRecord(topic, partition, timestampMs, key, value, headers);
   }
 

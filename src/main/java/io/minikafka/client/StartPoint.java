@@ -4,12 +4,8 @@ package io.minikafka.client;
 sealed interface StartPoint {
   record At(long offset) implements StartPoint {}
 
-  record Beginning() implements StartPoint {}
-
-  record End() implements StartPoint {}
-
-  /** The first record that is not older, or the end. */
-  record Time(long timestampMs) implements StartPoint {}
+  /** The result of a ListOffsets query; the end if no record is new enough for a time. */
+  record Lookup(long query) implements StartPoint {}
 
   /** Where the group has come to; if it has not begun, what the reset policy says. */
   record Committed(CommittedSource source) implements StartPoint {}

@@ -1,7 +1,6 @@
 package io.minikafka.client;
 
 import io.minikafka.Timers;
-import io.minikafka.protocol.ErrorCode;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -148,8 +147,7 @@ final class SubscribedTopics {
               .thenApply(Optional::of)
               .exceptionallyCompose(
                   thrown ->
-                      Failures.of(thrown) instanceof ServerException refusal
-                              && refusal.error() == ErrorCode.UNKNOWN_TOPIC
+                      Failures.isUnknownTopic(thrown)
                           ? CompletableFuture.completedFuture(Optional.empty())
                           : CompletableFuture.failedFuture(thrown));
       all =

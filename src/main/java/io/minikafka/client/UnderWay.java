@@ -37,10 +37,6 @@ final class UnderWay {
     return unanswered;
   }
 
-  boolean isEmpty() {
-    return batches.isEmpty();
-  }
-
   /** Whether a batch sent there stays in order: the end of an older connection may yet be told. */
   boolean maySendOn(Connection next) {
     return !retrying && (unanswered == 0 || connection == next);

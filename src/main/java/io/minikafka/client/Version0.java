@@ -148,7 +148,7 @@ record Version0(Connection connection, int requestTimeoutMs) implements Dialect 
     return all;
   }
 
-  private static <T> CompletableFuture<T> unsupported(String what) {
+  static <T> CompletableFuture<T> unsupported(String what) {
     return CompletableFuture.failedFuture(
         new UnsupportedByServerException(
             what + " is not in version 0 of the protocol, all this server speaks", null));
