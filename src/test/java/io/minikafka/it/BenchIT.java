@@ -232,7 +232,7 @@ class BenchIT {
     assertFalse(broker.isAlive());
     // The floor that was measured by then has its row.
     assertEquals("floor", RowFile.read(out).getFirst().text(Column.EXPERIMENT));
-    assertEquals(List.of("broker.log", "latencies.hlog", "rows.csv", "rows.jsonl"), namesIn(out));
+    assertEquals(List.of("broker.log", "rows.csv", "rows.jsonl"), namesIn(out));
   }
 
   /** The first row is that of a floor; then the broker is under load, for an hour. */

@@ -5,10 +5,10 @@ import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import org.HdrHistogram.Histogram;
 import org.HdrHistogram.HistogramLogWriter;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Every sample of the latencies of a run, as histograms in HdrHistogram's own log format, in {@code
@@ -16,50 +16,43 @@ import org.HdrHistogram.HistogramLogWriter;
  */
 public final class HistogramFile implements AutoCloseable {
   private final Path path;
-  private final PrintStream out;
-  private final HistogramLogWriter writer;
-  private boolean hasHead;
+  private @Nullable PrintStream out;
 
-  private HistogramFile(Path path, PrintStream out) {
+  private HistogramFile(Path path) {
     this.path = path;
-    this.out = out;
-    this.writer = new HistogramLogWriter(out);
   }
 
-  /** Appends to what is there; nothing as long as there are no histograms. */
-  public static HistogramFile open(Path directory) throws IOException {
-    Path path = directory.resolve("latencies.hlog");
-    return new HistogramFile(
-        path,
-        new PrintStream(new FileOutputStream(path.toFile(), true), false, StandardCharsets.UTF_8));
+  /** Appends to an existing file. A new one is created by the first {@link #write}. */
+  public static HistogramFile open(Path directory) {
+    return new HistogramFile(directory.resolve("latencies.hlog"));
   }
 
   /**
    * @param tag without commas, blanks and line feeds
    */
   public void write(String tag, Latencies latencies, long nowMs) throws IOException {
-    if (!hasHead) {
-      writer.outputLogFormatVersion();
-      writer.outputLegend();
-      hasHead = true;
+    if (out == null) {
+      out =
+          new PrintStream(new FileOutputStream(path.toFile(), true), false, StandardCharsets.UTF_8);
+      HistogramLogWriter header = new HistogramLogWriter(out);
+      header.outputLogFormatVersion();
+      header.outputLegend();
     }
     Histogram histogram = latencies.histogram();
     histogram.setTag(tag);
     histogram.setStartTimeStamp(nowMs);
     histogram.setEndTimeStamp(nowMs);
-    writer.outputIntervalHistogram(histogram);
+    new HistogramLogWriter(out).outputIntervalHistogram(histogram);
     out.flush();
     if (out.checkError()) {
       throw new IOException("cannot write latencies.hlog");
     }
   }
 
-  /** Leaves no file that says nothing. */
   @Override
-  public void close() throws IOException {
-    out.close();
-    if (Files.size(path) == 0) {
-      Files.delete(path);
+  public void close() {
+    if (out != null) {
+      out.close();
     }
   }
 }

@@ -176,7 +176,7 @@ public final class ReportPage {
     for (Column column : CONDITIONS) {
       String values =
           rows.stream().map(row -> row.text(column)).distinct().collect(Collectors.joining("; "));
-      page.append("| %s | %s |\n".formatted(column.title(), values));
+      line(page, List.of(column.title(), values));
     }
     var loads =
         rows.stream().flatMapToDouble(row -> row.number(LOAD1).stream()).summaryStatistics();
@@ -201,7 +201,10 @@ public final class ReportPage {
   }
 
   private static void line(StringBuilder page, List<String> cells) {
-    page.append("| ").append(String.join(" | ", cells)).append(" |\n");
+    for (String cell : cells) {
+      page.append("| ").append(cell.replaceAll("[\\\\|<\\[`*]", "\\\\$0")).append(' ');
+    }
+    page.append("|\n");
   }
 
   private static List<Column> columns(String experiment) {

@@ -1,6 +1,7 @@
 package io.minikafka.bench.output;
 
 import io.minikafka.bench.model.Row;
+import io.minikafka.text.TextInput;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -56,7 +57,7 @@ public final class RowFile {
     Path path = directory.resolve(CSV);
     List<String> lines;
     try {
-      lines = Files.readAllLines(path);
+      lines = TextInput.read(path).lines().toList();
     } catch (NoSuchFileException e) {
       throw new IOException("no rows: cannot find " + path, e);
     }

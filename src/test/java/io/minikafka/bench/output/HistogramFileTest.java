@@ -25,6 +25,13 @@ class HistogramFileTest {
   }
 
   @Test
+  void fileIsNotCreatedBeforeTheFirstHistogram() throws Exception {
+    try (HistogramFile _ = HistogramFile.open(dir)) {
+      assertFalse(Files.exists(dir.resolve("latencies.hlog")));
+    }
+  }
+
+  @Test
   void eachRunBeginsWithOneHead() throws Exception {
     write("one", "two");
     write("three");

@@ -81,6 +81,14 @@ class ReportPageTest {
         page);
   }
 
+  @Test
+  void userTextCannotSplitATableCell() {
+    Row row = consume("a|b").text(Column.REVISION, "<c>|d").build();
+    String page = ReportPage.render(List.of(row), List.of());
+    assertTrue(page.contains("| a\\|b | raw |"), page);
+    assertTrue(page.contains("| revision | \\<c>\\|d |"), page);
+  }
+
   private static String withoutLines(String page) {
     return page.replaceAll("(?s)(## Performance goals\n\n).*?\n\n", "$1…\n\n");
   }

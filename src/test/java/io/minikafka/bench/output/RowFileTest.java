@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.minikafka.bench.model.Column;
 import io.minikafka.bench.model.Row;
 import java.io.IOException;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -76,6 +77,13 @@ class RowFileTest {
     Files.writeString(dir.resolve("rows.csv"), "run,colour\n");
     IOException refusal = assertThrows(IOException.class, () -> RowFile.open(dir));
     assertTrue(refusal.toString().contains("--out"), refusal::toString);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"UTF-8", "UTF-16LE"})
+  void readsRowsSavedByASpreadsheet(Charset charset) throws IOException {
+    Files.writeString(dir.resolve("rows.csv"), "\uFEFFexperiment,reps\r\nflush,3\r\n", charset);
+    assertEquals(List.of("flush"), experiments());
   }
 
   @Test
