@@ -117,7 +117,7 @@ final class Checkpointer implements LogContext.Checkpoints {
       write();
     } catch (IOException e) {
       System.getLogger(Checkpointer.class.getName())
-          .log(System.Logger.Level.WARNING, "no checkpoint was written: {0}", e.getMessage());
+          .log(System.Logger.Level.WARNING, "Checkpoint write failed: {0}", e.getMessage());
       if (e instanceof DiskFullException || e instanceof OpenFileLimitException) {
         soon();
       }
@@ -132,7 +132,7 @@ final class Checkpointer implements LogContext.Checkpoints {
         return;
       }
       if (ended) {
-        throw new IOException("nothing is written any more in this data directory");
+        throw new IOException("the data directory is closed for writes");
       }
       long covered = requests.get();
       write(false);

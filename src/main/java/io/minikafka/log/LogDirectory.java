@@ -60,8 +60,7 @@ public final class LogDirectory implements PartitionStores {
   /** Without descriptors nothing was tried, and trying at once again would only spin. */
   private static final long RETRY_NANOS = 100_000_000;
 
-  private static final String AFTER_A_FAILED_FORCE =
-      "a force failed; only a new process may use the data directory";
+  private static final String AFTER_A_FAILED_FORCE = "an fsync failed; restart the broker";
 
   private final Path data;
   private final Disk disk;
@@ -286,7 +285,7 @@ public final class LogDirectory implements PartitionStores {
       return Optional.empty();
     }
     return Optional.of(
-        "%d partitions need a file descriptor each, besides %d for sealed segments and %d for all else; the process may have %d files open (ulimit -n)"
+        "%d partitions need a file descriptor each, besides %d for sealed segments and %d for other uses; the open file limit is %d (ulimit -n)"
             .formatted(partitions, sealed, reserved, settings.descriptorLimit()));
   }
 
@@ -350,7 +349,7 @@ public final class LogDirectory implements PartitionStores {
   private void onForceFailed(String what, Throwable cause) {
     cleanEnd.spoil();
     checkpointer.end();
-    String reason = "making %s durable failed: %s".formatted(what, cause);
+    String reason = "fsync of %s failed: %s".formatted(what, cause);
     openLogs().forEach(log -> log.goOffline(reason));
     around.fatal().accept(reason);
   }

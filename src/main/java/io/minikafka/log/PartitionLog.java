@@ -233,7 +233,7 @@ public final class PartitionLog implements PartitionStore {
       System.getLogger(PartitionLog.class.getName())
           .log(
               System.Logger.Level.WARNING,
-              "the deleted records of {0} keep their room for now: {1}",
+              "Cannot free the disk space of deleted records in {0} yet: {1}",
               log.id(),
               e.getMessage());
     }

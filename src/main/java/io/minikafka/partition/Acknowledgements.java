@@ -140,7 +140,7 @@ final class Acknowledgements {
       waiting.removeAll(gone);
     }
     gone.forEach(
-        waiter -> Outside.run(id, () -> waiter.done.accept("the log was cut by a repair")));
+        waiter -> Outside.run(id, () -> waiter.done.accept("the log was truncated by a repair")));
     complete();
   }
 

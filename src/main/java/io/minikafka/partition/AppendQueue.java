@@ -289,7 +289,8 @@ final class AppendQueue {
       observer.onWriteFailed(id, true, String.valueOf(e.getMessage()));
       refuseRest(
           new Refused(
-              Reason.DISK_FULL, "no room on the broker's disk; nothing of this batch was written"));
+              Reason.DISK_FULL,
+              "the broker's disk is full or at its reserve; the batch was not written"));
       return;
     } catch (IOException e) {
       observer.onWriteFailed(id, false, String.valueOf(e.getMessage()));
@@ -368,8 +369,8 @@ final class AppendQueue {
 
   /** Stops writing for good: nobody knows any more what the store holds. */
   private void endFor(Throwable bug) {
-    LOG.log(System.Logger.Level.ERROR, "partition " + id + " takes no more appends", bug);
-    String reason = "an internal error ended the partition, see the broker's log";
+    LOG.log(System.Logger.Level.ERROR, "partition " + id + " is offline", bug);
+    String reason = "an internal error took the partition offline, see the broker's log";
     if (ended.isEmpty()) {
       ended = Optional.of(new Refused(Reason.STORAGE_FAILED, reason));
       broken = reason;

@@ -150,7 +150,7 @@ public final class Partition {
     if (batch.firstKeyless() >= 0 && cleanup.compacts()) {
       return new Refused(
           Reason.KEYLESS,
-          "record %d of the batch has no key; cleanup.policy is %s, which goes by keys"
+          "record %d of the batch has no key; cleanup.policy is %s, which requires keys"
               .formatted(batch.firstKeyless(), cleanup.policy().text()));
     }
     return null;

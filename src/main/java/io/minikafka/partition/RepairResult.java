@@ -23,6 +23,6 @@ public sealed interface RepairResult {
   }
 
   static RepairResult notDamaged(long offset) {
-    return new Refused(Reason.NOT_DAMAGED, "offset %d is not damaged".formatted(offset));
+    return new Refused(Reason.NOT_DAMAGED, "offset %d is not corrupt".formatted(offset));
   }
 }

@@ -26,7 +26,7 @@ public sealed interface BatchCheck permits CheckedBatch, BatchCheck.Refused {
    */
   static BatchCheck version0(Bytes entries, int count) {
     if (entries.index() < BatchMarker.BYTES) {
-      throw new IllegalArgumentException("no room for a marker in front of the entries");
+      throw new IllegalArgumentException("no space for a batch header before the entries");
     }
     if (count < 1) {
       return new Refused(
@@ -39,7 +39,7 @@ public sealed interface BatchCheck permits CheckedBatch, BatchCheck.Refused {
       return walk.refusal;
     }
     if (walk.count != count) {
-      return new Refused("%d records announced, %d found".formatted(count, walk.count));
+      return new Refused("%d records declared, %d found".formatted(count, walk.count));
     }
     int markerAt = entries.index() - BatchMarker.BYTES;
     BatchMarker.produced(walk.maxTimestamp, entries.length(), count, walk.entriesHash)
@@ -56,10 +56,10 @@ public sealed interface BatchCheck permits CheckedBatch, BatchCheck.Refused {
     int limit = at + batch.length();
     switch (BatchMarker.check(in, at, limit)) {
       case BAD -> {
-        return new Refused("the batch does not begin with a marker whose checksum holds");
+        return new Refused("the batch does not begin with a batch header with a valid checksum");
       }
       case UNKNOWN_VERSION -> {
-        return new Refused("the batch marker has an unknown version");
+        return new Refused("the batch header has an unknown version");
       }
       case GOOD -> {}
     }
@@ -70,18 +70,18 @@ public sealed interface BatchCheck permits CheckedBatch, BatchCheck.Refused {
         || marker.appendTime() != 0
         || marker.durableOffset() != 0
         || marker.partitionHash() != 0) {
-      return new Refused("the fields of the marker that the broker fills are not zero");
+      return new Refused("the broker-assigned batch header fields are not zero");
     }
     if (marker.flags() != 0) {
-      return new Refused("the marker has flags no producer may set: %#x".formatted(marker.flags()));
+      return new Refused("the batch header has reserved flags: %#x".formatted(marker.flags()));
     }
     if (marker.producerId() == -1
         && (marker.producerEpoch() != -1 || marker.baseSequence() != -1)) {
-      return new Refused("the marker has a producer epoch or a sequence but no producer id");
+      return new Refused("the batch header has a producer epoch or sequence but no producer id");
     }
     if (marker.bytes() != batch.length() - BatchMarker.BYTES) {
       return new Refused(
-          "the marker announces %s bytes of entries, %d found"
+          "the batch header declares %s bytes of entries, %d found"
               .formatted(
                   Integer.toUnsignedString(marker.bytes()), batch.length() - BatchMarker.BYTES));
     }
@@ -91,14 +91,14 @@ public sealed interface BatchCheck permits CheckedBatch, BatchCheck.Refused {
     }
     if (walk.count != marker.span()) {
       return new Refused(
-          "the marker announces %s records, %d found"
+          "the batch header declares %s records, %d found"
               .formatted(Integer.toUnsignedString(marker.span()), walk.count));
     }
     if (walk.maxTimestamp != marker.maxTimestamp()) {
-      return new Refused("the marker's largest timestamp is not that of its records");
+      return new Refused("the batch header's largest timestamp does not match its records");
     }
     if (walk.entriesHash != marker.entriesHash()) {
-      return new Refused("the marker's hash is not that of its entries");
+      return new Refused("the batch header's hash does not match its entries");
     }
     return walk.checked(in, at, marker.producerId(), marker.producerEpoch(), marker.baseSequence());
   }

@@ -179,7 +179,7 @@ public final class Entry {
   public enum Problem {
     NONE("nothing"),
     SHORT("an entry goes beyond the end of the data"),
-    LENGTH("a payload length is impossible for its kind or above 16 MiB"),
+    LENGTH("a payload length is invalid for its kind or above 16 MiB"),
     KEY_LENGTH("a key is longer than the payload that holds it"),
     ATTRIBUTES("an attributed record's flags, headers and lengths do not agree"),
     SPAN("a span is outside 1 … 2^31-1");

@@ -36,7 +36,7 @@ final class EntryWalk {
               refuse(
                   version1
                       ? "a producer may send plain and attributed records only"
-                      : "version 0 knows no null key and no extension entries");
+                      : "version 0 does not support null keys or extension entries");
           return;
         }
         if (kword != Entry.NULL_KEY && !Attributed.headerKeysAreText(in, next)) {
@@ -48,7 +48,7 @@ final class EntryWalk {
         firstKeyless = count;
       }
       if (!Entry.checksumHolds(in, next, checksum)) {
-        refusal = refuse("its checksum does not match its bytes");
+        refusal = refuse("checksum mismatch");
         return;
       }
       hash = EntriesHash.add(hash, Entry.lengthAndCrc(in, next));

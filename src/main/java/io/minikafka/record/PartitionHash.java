@@ -36,7 +36,7 @@ public final class PartitionHash {
       byte[] digest = ((MessageDigest) SHA_256.clone()).digest(input);
       return ByteBuffer.wrap(digest).order(ByteOrder.LITTLE_ENDIAN).getLong();
     } catch (CloneNotSupportedException e) {
-      throw new AssertionError("that of every JDK can be cloned", e);
+      throw new AssertionError("the JDK's SHA-256 is cloneable", e);
     }
   }
 }

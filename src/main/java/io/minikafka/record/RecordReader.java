@@ -107,12 +107,12 @@ public final class RecordReader {
   /** Verifies the current entry and moves the expected offset past it. */
   private EntryType accept(int at) {
     if (!Entry.checksumHolds(in, at, checksum)) {
-      throw new CorruptEntryException(nextOffset(), "its checksum does not match its bytes");
+      throw new CorruptEntryException(nextOffset(), "checksum mismatch");
     }
     long offset = cursor.offset();
     long end = cursor.nextOffset();
     if (offset < 0 || end < 0) {
-      throw new CorruptEntryException(nextOffset(), "an impossible offset " + offset);
+      throw new CorruptEntryException(nextOffset(), "invalid offset " + offset);
     }
     EntryType type = cursor.type();
     // The first entry may lie before fromOffset (a batch, a span) or behind it (compaction).
@@ -120,8 +120,7 @@ public final class RecordReader {
         || (type == EntryType.RECORD && end > batchEnd)
         || (type == EntryType.BATCH_HEADER && offset != in.getLong(at + BatchMarker.BASE_OFFSET))) {
       throw new CorruptEntryException(
-          skippedAt >= 0 ? skippedAt : nextOffset(),
-          "the entry found there carries offset " + offset);
+          skippedAt >= 0 ? skippedAt : nextOffset(), "found an entry with offset " + offset);
     }
     if (type == EntryType.BATCH_HEADER) {
       markerAt = at;
@@ -130,7 +129,7 @@ public final class RecordReader {
       insideCompacted = BatchMarker.isCompacted(in, at);
       if (!EntriesHash.holesHold(in, at, limit)) {
         throw new CorruptEntryException(
-            Math.max(offset, fromOffset), "offsets of its batch are not what was written");
+            Math.max(offset, fromOffset), "the offsets of its batch are corrupt");
       }
     } else if (type == EntryType.GAP) {
       insideCompacted = false;

@@ -83,7 +83,7 @@ public interface Disk {
       throw e;
     } catch (IOException e) {
       throw new ForceFailedException(
-          "%s cannot be made durable: %s".formatted(directory, e.getMessage()), e);
+          "fsync of %s failed: %s".formatted(directory, e.getMessage()), e);
     }
   }
 

@@ -68,7 +68,7 @@ public final class LocalDisk implements Disk {
   private static void refuseAllButRegular(Path file) throws IOException {
     Optional<BasicFileAttributes> there = attributes(file);
     if (there.isPresent() && !there.get().isRegularFile()) {
-      throw new IOException(file + " is no regular file");
+      throw new IOException(file + " is not a regular file");
     }
   }
 

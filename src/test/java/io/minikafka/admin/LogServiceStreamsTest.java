@@ -290,7 +290,7 @@ class LogServiceStreamsTest {
           new Refusal(
               Status.Code.FAILED_PRECONDITION,
               "NOT_DAMAGED",
-              "streams-0: offset 0 is not damaged; nothing in this partition is known to be",
+              "streams-0: offset 0 is not corrupt; this partition has no known corruption",
               Map.of()),
           well);
     }

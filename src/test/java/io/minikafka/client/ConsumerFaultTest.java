@@ -168,8 +168,7 @@ class ConsumerFaultTest {
       Exception e = assertThrows(CorruptDataException.class, () -> consumer.poll(LONG));
 
       assertTrue(
-          String.valueOf(e.getMessage())
-              .endsWith("at offset 4: the entry found there carries offset 6"),
+          String.valueOf(e.getMessage()).endsWith("at offset 4: found an entry with offset 6"),
           e.getMessage());
     }
   }

@@ -107,7 +107,7 @@ class CoordinatorTest {
     rig.store.trouble = Optional.of(CoordinatorTest::noRoom);
     Reply refused = rig.commit("g", 0, 6);
     assertEquals(Cause.DISK_FULL, refused.failed().cause());
-    assertTrue(refused.failed().message().contains("no room"), refused.failed().message());
+    assertTrue(refused.failed().message().contains("disk is full"), refused.failed().message());
     assertTrue(rig.observed.told.contains("failed"));
     rig.store.trouble = Optional.empty();
     rig.advanceMs(Runner.RETRY_MS);

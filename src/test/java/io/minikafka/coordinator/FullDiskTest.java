@@ -41,7 +41,7 @@ class FullDiskTest {
     for (int i = 0; i < 30; i++) {
       for (Reply refused : new Reply[] {rig.commit("g", 0, 6), joined(rig, "h" + i)}) {
         assertEquals(Cause.DISK_FULL, refused.failed().cause());
-        assertTrue(refused.failed().message().contains("no room"), refused.failed()::message);
+        assertTrue(refused.failed().message().contains("disk is full"), refused.failed()::message);
       }
       rig.advanceMs(Runner.RETRY_MS / 3);
     }

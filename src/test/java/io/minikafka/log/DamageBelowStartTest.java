@@ -51,7 +51,7 @@ class DamageBelowStartTest {
     verified(store);
     store.trimTo(5);
     assertEquals(
-        "the log begins at offset 5, and what lies right before is damaged too; skip it instead",
+        "the log begins at offset 5, and the preceding range is also corrupt; skip it instead",
         refused(store, RepairAction.CUT, 5).message());
     repaired(store, RepairAction.SKIP, 5);
     assertEquals(offsets(10, 30), served(store));

@@ -197,7 +197,7 @@ class DamagedLogTest {
     int batch = size / (int) (next / RECORDS);
     bench.restart(store);
     smash(bench.logFile(0), batch, 60);
-    DamageRange wide = new DamageRange(10, next, 0, batch, size, "no batch begins there", 77);
+    DamageRange wide = new DamageRange(10, next, 0, batch, size, "no valid batch header", 77);
     DamageFile.save(bench.disk, bench.partition(), new DamageRanges(List.of(wide), false));
     store = bench.open(LogBench.segments(8000));
     assertEquals(new ReadResult.Damaged(10, next), store.read(20, 1 << 20, true, end(store)));

@@ -298,7 +298,7 @@ public final class LogBench implements AutoCloseable {
       RecordReader reader = new RecordReader(bytes(entries), next);
       for (RecordView view = reader.next(); view != null; view = reader.next()) {
         if (view.offset() != next) {
-          throw new AssertionError("offset %d where %d is due".formatted(view.offset(), next));
+          throw new AssertionError("found offset %d, expected %d".formatted(view.offset(), next));
         }
         values.add(new String(view.value().orElseThrow().toArray(), StandardCharsets.UTF_8));
         next++;

@@ -143,7 +143,7 @@ class LogDirectoryTest {
     }
     assertEquals(
         List.of(
-            "the end of %s is not marked clean (No space left on device); the next start reads the ends of all logs"
+            "Shutdown of %s is not marked clean (No space left on device); the next start will run recovery"
                 .formatted(data)),
         told);
     bench.disk.fault = (action, path) -> {};

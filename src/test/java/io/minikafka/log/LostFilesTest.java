@@ -43,7 +43,7 @@ class LostFilesTest {
     Finding.Unreadable finding = onlyFinding();
 
     assertEquals(10, finding.segmentBase());
-    assertTrue(finding.what().contains("gone"), finding::what);
+    assertTrue(finding.what().contains("its file was deleted"), finding::what);
   }
 
   @Test

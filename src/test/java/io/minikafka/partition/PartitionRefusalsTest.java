@@ -35,7 +35,7 @@ class PartitionRefusalsTest {
     assertEquals(
         new Refused(
             Reason.KEYLESS,
-            "record 0 of the batch has no key; cleanup.policy is compact,delete, which goes by keys"),
+            "record 0 of the batch has no key; cleanup.policy is compact,delete, which requires keys"),
         bench.answers.getFirst().result());
     assertEquals(List.of(), bench.store.kept);
     var _ = bench.partition.configure(plain);
@@ -72,7 +72,8 @@ class PartitionRefusalsTest {
 
     assertEquals(
         new Refused(
-            Reason.DISK_FULL, "no room on the broker's disk; nothing of this batch was written"),
+            Reason.DISK_FULL,
+            "the broker's disk is full or at its reserve; the batch was not written"),
         bench.answers.getLast().result());
   }
 

@@ -70,7 +70,7 @@ class BatchCheckTest {
 
   @Test
   void whatOnlyAProducerWithAnIdHasIsRefusedWithoutOne() {
-    String reason = "the marker has a producer epoch or a sequence but no producer id";
+    String reason = "the batch header has a producer epoch or sequence but no producer id";
     assertRefused(reason, changedMarker(version1(login), out -> out.putShort(34, (short) 0)));
     assertRefused(reason, changedMarker(version1(login), out -> out.putInt(36, 0)));
   }
@@ -121,8 +121,8 @@ class BatchCheckTest {
   @Test
   void aCountThatIsNotThatOfTheRecordsIsRefused() {
     byte[] batch = Raw.join(login, logout);
-    assertRefused("1 records announced, 2 found", version0(batch, 1));
-    assertRefused("3 records announced, 2 found", version0(batch, 3));
+    assertRefused("1 records declared, 2 found", version0(batch, 1));
+    assertRefused("3 records declared, 2 found", version0(batch, 3));
     assertRefused("record count 0 is outside 1 … 2^31-1", version0(batch, 0));
     assertRefused("record count 4294967295 is outside 1 … 2^31-1", version0(batch, -1));
   }
@@ -145,7 +145,7 @@ class BatchCheckTest {
           Raw.spanning(0, 100, 1)
         }) {
       assertRefused(
-          "record 1 of the batch: version 0 knows no null key and no extension entries",
+          "record 1 of the batch: version 0 does not support null keys or extension entries",
           version0(Raw.join(login, entry), 2));
     }
   }
@@ -162,12 +162,12 @@ class BatchCheckTest {
   void aPayloadOver16MebibytesIsRefused() {
     byte[] lying = Raw.changed(logout, out -> out.putInt(8, (16 << 20) + 1));
     assertRefused(
-        "record 0 of the batch: a payload length is impossible for its kind or above 16 MiB",
+        "record 0 of the batch: a payload length is invalid for its kind or above 16 MiB",
         version0(lying, 1));
     byte[] huge = new byte[16 + (16 << 20) + 1];
     Raw.buffer(huge).putInt(8, (16 << 20) + 1);
     assertRefused(
-        "record 0 of the batch: a payload length is impossible for its kind or above 16 MiB",
+        "record 0 of the batch: a payload length is invalid for its kind or above 16 MiB",
         version0(Raw.restamp(huge), 1));
   }
 
@@ -203,7 +203,7 @@ class BatchCheckTest {
 
   @Test
   void aBatchBeginsWithAMarker() {
-    String expected = "the batch does not begin with a marker whose checksum holds";
+    String expected = "the batch does not begin with a batch header with a valid checksum";
     assertRefused(expected, BatchCheck.version1(Bytes.EMPTY));
     assertRefused(expected, BatchCheck.version1(Bytes.of(Raw.join(login, logout))));
     assertRefused(expected, BatchCheck.version1(Bytes.of(Arrays.copyOf(version1(login), 95))));
@@ -215,13 +215,13 @@ class BatchCheckTest {
   @Test
   void aMarkerOfAnotherVersionIsRefusedAsSuch() {
     assertRefused(
-        "the batch marker has an unknown version",
+        "the batch header has an unknown version",
         changedMarker(version1(login), out -> out.putShort(32, (short) 2)));
   }
 
   @Test
   void theFieldsOfTheBrokerAreZero() {
-    String expected = "the fields of the marker that the broker fills are not zero";
+    String expected = "the broker-assigned batch header fields are not zero";
     for (int at : new int[] {0, 64, 72, 80, 88}) {
       assertRefused(expected, changedMarker(version1(login), out -> out.putLong(at, 1)));
     }
@@ -233,7 +233,7 @@ class BatchCheckTest {
     for (int bit = 0; bit < 24; bit++) {
       int flag = 1 << bit;
       assertRefused(
-          "the marker has flags no producer may set: 0x" + Integer.toHexString(flag),
+          "the batch header has reserved flags: 0x" + Integer.toHexString(flag),
           changedMarker(version1(login), out -> out.putInt(24, Entry.kwordOf(0, flag))));
     }
   }
@@ -243,21 +243,22 @@ class BatchCheckTest {
     byte[] batch = version1(login, logout);
     int bytes = login.length + logout.length;
     assertRefused(
-        "the marker announces %d bytes of entries, %d found".formatted(bytes - 1, bytes),
+        "the batch header declares %d bytes of entries, %d found".formatted(bytes - 1, bytes),
         changedMarker(batch, out -> out.putInt(48, bytes - 1)));
     assertRefused(
-        "the marker announces 4294967295 bytes of entries, %d found".formatted(bytes),
+        "the batch header declares 4294967295 bytes of entries, %d found".formatted(bytes),
         changedMarker(batch, out -> out.putInt(48, -1)));
     assertRefused(
-        "the marker announces 3 records, 2 found", changedMarker(batch, out -> out.putInt(52, 3)));
+        "the batch header declares 3 records, 2 found",
+        changedMarker(batch, out -> out.putInt(52, 3)));
     assertRefused(
-        "the marker announces 4294967295 records, 2 found",
+        "the batch header declares 4294967295 records, 2 found",
         changedMarker(batch, out -> out.putInt(52, -1)));
     assertRefused(
-        "the marker's largest timestamp is not that of its records",
+        "the batch header's largest timestamp does not match its records",
         changedMarker(batch, out -> out.putLong(16, 8)));
     assertRefused(
-        "the marker's hash is not that of its entries",
+        "the batch header's hash does not match its entries",
         changedMarker(batch, out -> out.putInt(56, out.getInt(56) + 1)));
   }
 
@@ -266,7 +267,7 @@ class BatchCheckTest {
     byte[] one = version1(login, logout);
     byte[] other = version1(logout, login);
     assertRefused(
-        "the marker's hash is not that of its entries",
+        "the batch header's hash does not match its entries",
         BatchCheck.version1(
             Bytes.of(
                 Raw.join(Arrays.copyOf(one, 96), Arrays.copyOfRange(other, 96, other.length)))));
@@ -330,9 +331,7 @@ class BatchCheckTest {
   void aWrongChecksumIsTold() {
     byte[] wrong = logout.clone();
     wrong[12] ^= 1;
-    assertRefused(
-        "record 1 of the batch: its checksum does not match its bytes",
-        version0(Raw.join(login, wrong), 2));
+    assertRefused("record 1 of the batch: checksum mismatch", version0(Raw.join(login, wrong), 2));
   }
 
   @Test
@@ -340,7 +339,7 @@ class BatchCheckTest {
     accepted(HexText.golden("batch-produced"));
     assertInstanceOf(CheckedBatch.class, version0(HexText.golden("batch-v0-produced"), 2));
     assertRefused(
-        "the fields of the marker that the broker fills are not zero",
+        "the broker-assigned batch header fields are not zero",
         BatchCheck.version1(Bytes.of(HexText.golden("batch-stamped"))));
   }
 

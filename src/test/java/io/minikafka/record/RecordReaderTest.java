@@ -35,7 +35,7 @@ class RecordReaderTest {
   void noRecordLiesBehindTheEndOfItsBatch() {
     assertCorrupt(
         10,
-        "corrupt entry at offset 10: the entry found there carries offset 30",
+        "corrupt entry at offset 10: found an entry with offset 30",
         marker(10, COMPACTED),
         Raw.plain(30, "", ""));
     RecordReader inPieces =
@@ -114,7 +114,7 @@ class RecordReaderTest {
   void aMissingRecordIsFound() {
     assertCorrupt(
         11,
-        "corrupt entry at offset 11: the entry found there carries offset 12",
+        "corrupt entry at offset 11: found an entry with offset 12",
         Raw.plain(10, "", ""),
         Raw.plain(12, "", ""));
   }
@@ -123,7 +123,7 @@ class RecordReaderTest {
   void aRecordThatComesTwiceIsFound() {
     assertCorrupt(
         11,
-        "corrupt entry at offset 11: the entry found there carries offset 10",
+        "corrupt entry at offset 11: found an entry with offset 10",
         Raw.plain(10, "", ""),
         Raw.plain(10, "", ""));
   }
@@ -142,13 +142,13 @@ class RecordReaderTest {
     // Where the first was missing, one of the others may have flipped.
     assertCorrupt(
         10,
-        "corrupt entry at offset 10: the entry found there carries offset 15",
+        "corrupt entry at offset 10: found an entry with offset 15",
         marker(10, COMPACTED),
         Raw.plain(15, "", ""),
         Raw.plain(15, "", ""));
     assertCorrupt(
         31,
-        "corrupt entry at offset 31: the entry found there carries offset 33",
+        "corrupt entry at offset 31: found an entry with offset 33",
         marker(10, COMPACTED),
         Raw.plain(12, "", ""),
         marker(30, 0),
@@ -161,10 +161,7 @@ class RecordReaderTest {
     byte[] wrong = Raw.plain(11, "k", "v");
     wrong[wrong.length - 1] ^= 1;
     assertCorrupt(
-        11,
-        "corrupt entry at offset 11: its checksum does not match its bytes",
-        Raw.plain(10, "", ""),
-        wrong);
+        11, "corrupt entry at offset 11: checksum mismatch", Raw.plain(10, "", ""), wrong);
   }
 
   @Test
@@ -176,21 +173,20 @@ class RecordReaderTest {
         Raw.entry(11, 0, 50, new byte[9]));
     assertCorrupt(
         10,
-        "corrupt entry at offset 10:"
-            + " a payload length is impossible for its kind or above 16 MiB",
+        "corrupt entry at offset 10:" + " a payload length is invalid for its kind or above 16 MiB",
         Raw.changed(Raw.plain(10, "", ""), out -> out.putInt(8, 1 << 25)));
   }
 
   @Test
   void anOffsetBelowZeroOrBeyondTheLastIsFound() {
-    assertCorrupt(0, "corrupt entry at offset 0: an impossible offset -1", Raw.plain(-1, "", ""));
+    assertCorrupt(0, "corrupt entry at offset 0: invalid offset -1", Raw.plain(-1, "", ""));
     assertCorrupt(
         0,
-        "corrupt entry at offset 0: an impossible offset 9223372036854775807",
+        "corrupt entry at offset 0: invalid offset 9223372036854775807",
         Raw.plain(Long.MAX_VALUE, "", ""));
     assertCorrupt(
         0,
-        "corrupt entry at offset 0: an impossible offset 9223372036854775800",
+        "corrupt entry at offset 0: invalid offset 9223372036854775800",
         Raw.spanning(Long.MAX_VALUE - 7, 4, 8));
   }
 

@@ -80,7 +80,7 @@ class LocalDiskTest {
     Path pipe = folder.resolve("pipe");
     assertEquals(0, new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor());
     for (Path file : List.of(pipe, Files.createDirectory(folder.resolve("d")))) {
-      String refusal = file + " is no regular file";
+      String refusal = file + " is not a regular file";
       IOException read = assertThrows(IOException.class, () -> disk.open(file, Mode.READ));
       assertEquals(refusal, read.getMessage());
       IOException lock = assertThrows(IOException.class, () -> disk.lock(file));

@@ -138,7 +138,7 @@ public final class CompactedSegment {
     long free = disk.usableBytes(directory);
     if (free - bytes < LEAST_FREE_BYTES) {
       throw new DiskFullException(
-          "%s: %d bytes are free, compaction leaves %d of them to appends"
+          "%s: %d bytes are free, compaction must leave %d for appends"
               .formatted(directory, free, LEAST_FREE_BYTES));
     }
     file.write(buffer.flip(), written);

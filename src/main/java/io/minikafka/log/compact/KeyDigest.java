@@ -45,7 +45,7 @@ final class KeyDigest {
     try {
       sha256.digest(digest, 0, SHA_256_BYTES);
     } catch (DigestException e) {
-      throw new AssertionError("the room is as large as the digest", e);
+      throw new AssertionError("the buffer fits the digest", e);
     }
     return true;
   }

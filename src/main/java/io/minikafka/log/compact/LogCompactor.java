@@ -78,7 +78,7 @@ public final class LogCompactor {
         .observer()
         .onStranger(
             LogFiles.compaction(log.directory()).toString(),
-            "cannot be read as what its name says; tombstones stay longer");
+            "is corrupt or has an unknown format; tombstones will be retained longer");
   }
 
   private Optional<CompactionHistory> load() throws IOException {

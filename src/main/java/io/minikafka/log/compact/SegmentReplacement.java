@@ -126,7 +126,7 @@ public final class SegmentReplacement {
       swap.takeBack();
     } catch (IOException e) {
       log.goOffline(
-          "putting a segment in place failed (%s) and could not be taken back: %s"
+          "a segment swap failed (%s) and could not be rolled back: %s"
               .formatted(cause.getMessage(), e.getMessage()));
     }
   }
@@ -154,8 +154,7 @@ public final class SegmentReplacement {
       originals.forEach(original -> bases.add(original.baseOffset()));
       swap.finish(bases);
     } catch (IOException e) {
-      log.goOffline(
-          "putting a segment in place could not be finished, a restart will: " + e.getMessage());
+      log.goOffline("restart the broker to finish a failed segment swap: " + e.getMessage());
       throw e;
     }
   }

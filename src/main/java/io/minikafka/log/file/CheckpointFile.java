@@ -147,7 +147,7 @@ public final class CheckpointFile {
   private Optional<Checkpoint> read(Path from, List<String> problems) throws IOException {
     if (disk.exists(from) && !disk.isRegularFile(from) && !disk.isDirectory(from)) {
       // A pipe, say: nothing was ever in it, and the next one is renamed over it.
-      problems.add(from + " is damaged: it is no regular file");
+      problems.add(from + " is corrupt: not a regular file");
       return Optional.empty();
     }
     Optional<ByteBuffer> content = AtomicFile.read(disk, from);
@@ -157,7 +157,7 @@ public final class CheckpointFile {
     try {
       return Optional.of(Checkpoint.decode(from, content.get()));
     } catch (MalformedException e) {
-      problems.add("%s is damaged: %s".formatted(from, e.getMessage()));
+      problems.add("%s is corrupt: %s".formatted(from, e.getMessage()));
       return Optional.empty();
     }
   }

@@ -87,7 +87,7 @@ public final class CleanEnd {
     System.getLogger(CleanEnd.class.getName())
         .log(
             System.Logger.Level.WARNING,
-            "the end of {0} is not marked clean ({1}); the next start reads the ends of all logs",
+            "Shutdown of {0} is not marked clean ({1}); the next start will run recovery",
             data,
             why);
   }

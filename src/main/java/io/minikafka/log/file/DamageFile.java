@@ -71,7 +71,7 @@ public final class DamageFile {
       return Optional.of(DamageRanges.NONE);
     }
     if (!disk.isRegularFile(file)) {
-      throw new IOException(file + " is no regular file");
+      throw new IOException(file + " is not a regular file");
     }
     if (disk.size(file) > MOST_BYTES) {
       return Optional.empty();

@@ -33,7 +33,8 @@ public record DamageRange(
 
   /** Offsets between the end of a segment file and the next segment. */
   public static DamageRange missingEnd(long from, long to, long base, int size) {
-    return new DamageRange(from, to, base, size, size, "nothing up to the next segment's offset");
+    return new DamageRange(
+        from, to, base, size, size, "records are missing before the next segment");
   }
 
   /** The last offset, in messages: both ends that are named are damaged. */

@@ -97,7 +97,7 @@ public final class LocalMeta implements MetaStore {
 
   private Path file(String name) {
     if (!name.matches("[a-z0-9][a-z0-9-]{0,99}")) {
-      throw new IllegalArgumentException("no name of a value: " + name);
+      throw new IllegalArgumentException("invalid metadata name: " + name);
     }
     return directory.resolve(name);
   }
@@ -106,7 +106,7 @@ public final class LocalMeta implements MetaStore {
     try {
       return BODY.readAll(ENVELOPE.decode(file, content).body());
     } catch (MalformedException e) {
-      throw new IOException("%s is damaged: %s".formatted(file, e.getMessage()), e);
+      throw new IOException("%s is corrupt: %s".formatted(file, e.getMessage()), e);
     }
   }
 }

@@ -41,7 +41,7 @@ public final class Quarantine {
     if (bytes < to - from) {
       observer.onStranger(
           LogFiles.quarantine(data).toString(),
-          "is full (%d bytes): of the torn tail of %s, %d bytes at offset %d, it takes %d"
+          "is full (%d bytes): the torn tail of %s has %d bytes in segment %d; only %d are saved"
               .formatted(mostBytes, id, to - from, base, bytes));
     }
     if (bytes == 0) {
@@ -55,7 +55,8 @@ public final class Quarantine {
       // Room for it may never come, and nothing in it was promised to anyone.
       disk.delete(copy);
       observer.onStranger(
-          copy.toString(), "was not made, the disk is full: the torn tail is cut without a copy");
+          copy.toString(),
+          "was not written, the disk is full: truncating the torn tail without a copy");
     }
     disk.forceDirectory(LogFiles.quarantine(data));
   }
@@ -79,7 +80,7 @@ public final class Quarantine {
     disk.forceDirectory(data);
     if (to - from > mostBytes - usedBytes()) {
       throw new DiskFullException(
-          "%s may hold %d bytes and has no room for %d more"
+          "%s is limited to %d bytes and cannot take %d more"
               .formatted(LogFiles.quarantine(data), mostBytes, to - from));
     }
     Path copy = unused(id, base, from);

@@ -85,7 +85,7 @@ public final class Reserve {
         disk.delete(file);
       }
     } catch (IOException e) {
-      LOG.log(Level.DEBUG, "nothing is in reserve: {0}", e.getMessage());
+      LOG.log(Level.DEBUG, "Cannot allocate the reserve file: {0}", e.getMessage());
     }
   }
 
@@ -115,7 +115,7 @@ public final class Reserve {
       LOG.log(
           Level.WARNING,
           () ->
-              "%s has %d bytes of the %d that are kept for making room on a full disk; there is no room for more"
+              "%s has only %d of its %d reserved bytes because the disk is full"
                   .formatted(file, there, bytes));
     }
     isShort = isLess;

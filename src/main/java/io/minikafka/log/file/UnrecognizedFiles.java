@@ -37,7 +37,7 @@ public final class UnrecognizedFiles {
 
   /** Goes on without what a file of ours should say, since it cannot be read. */
   public void passOver(Path file, String instead) {
-    tell(file, "cannot be read as what its name says; " + instead);
+    tell(file, "is corrupt or has an unknown format; " + instead);
   }
 
   /** Moves something out of the way, or leaves it if that fails. */
@@ -77,7 +77,7 @@ public final class UnrecognizedFiles {
       } else if (topic.isPresent()) {
         lookThroughTopic(path);
       } else if (!LogFiles.belongsInData(name)) {
-        leave(path, "is nothing of a broker's");
+        leave(path, "is not a recognized broker file");
       }
     }
   }
@@ -85,7 +85,7 @@ public final class UnrecognizedFiles {
   private void lookThroughTopic(Path topic) {
     names(topic).stream()
         .filter(name -> !LogFiles.isPartition(name))
-        .forEach(name -> leave(topic.resolve(name), "is no partition"));
+        .forEach(name -> leave(topic.resolve(name), "is not a partition directory"));
   }
 
   private List<String> names(Path directory) {

@@ -96,7 +96,7 @@ public final class LogReader {
     }
 
     DoubtException(LogState.View view, RangeFinder.Range range) {
-      super("position %d: the entry is not what was written".formatted(range.position()));
+      super("position %d: corrupt entry".formatted(range.position()));
       this.view = view;
       this.inEntry = true;
     }

@@ -210,7 +210,7 @@ final class RangeFinder {
   private void check(long expected, boolean exact) throws BadEntryException {
     if (exact ? cursor.offset() != expected : cursor.offset() < expected) {
       throw new BadEntryException(
-          cursor.position(), "offset %d where %d is due".formatted(cursor.offset(), expected));
+          cursor.position(), "found offset %d, expected %d".formatted(cursor.offset(), expected));
     }
     // Else it would pass for one that is not visible yet, and a reader would wait for it for ever.
     if (cursor.nextOffset() > endOffset && !cursor.isGap()) {

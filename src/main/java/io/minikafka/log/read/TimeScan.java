@@ -198,7 +198,7 @@ final class TimeScan implements AutoCloseable {
               && marker.maxTimestamp() <= times.maxTimestamp(entry);
     }
     if (!agrees) {
-      throw new BadEntryException(cursor.position(), "the time index names another batch");
+      throw new BadEntryException(cursor.position(), "the time index does not match the log");
     }
   }
 
@@ -216,7 +216,7 @@ final class TimeScan implements AutoCloseable {
 
   private BatchMarker marker() throws BadEntryException {
     if (cursor.checkMarker() != BatchMarker.Check.GOOD) {
-      throw new BadEntryException(cursor.position(), "a broken batch marker");
+      throw new BadEntryException(cursor.position(), "invalid batch header");
     }
     return cursor.marker();
   }

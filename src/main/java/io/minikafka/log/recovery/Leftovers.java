@@ -126,13 +126,15 @@ public final class Leftovers {
     }
     long lacking = missing(range, listing);
     if (lacking <= swap.content.missing) {
-      setAside(swap, "is no whole compacted segment of this partition: " + swap.content.wrong);
+      setAside(
+          swap, "is not a complete compacted segment of this partition: " + swap.content.wrong);
     } else {
       List<Long> originals = listing.baseOffsets().stream().filter(range::holds).toList();
       for (long base : originals) {
         move(
             LogFiles.log(directory, base),
-            "was compacted, and what it became is damaged (%s)".formatted(swap.content.wrong));
+            "was replaced by a compacted segment that is corrupt (%s)"
+                .formatted(swap.content.wrong));
       }
       finish(range);
     }
@@ -148,7 +150,7 @@ public final class Leftovers {
   }
 
   private void setAside(Swap swap, String what) throws IOException {
-    move(LogFiles.swap(directory, swap.range), what + "; the segments in its range stay the log");
+    move(LogFiles.swap(directory, swap.range), what + "; keeping the original segments");
   }
 
   private void move(Path file, String what) throws IOException {
@@ -156,7 +158,7 @@ public final class Leftovers {
       strangers.move(file, what);
     } catch (DiskFullException e) {
       // Offline, this partition does not keep the others from starting and making room.
-      throw new IOException("no room to set %s aside: %s".formatted(file, e.getMessage()), e);
+      throw new IOException("no disk space to set %s aside: %s".formatted(file, e.getMessage()), e);
     }
   }
 

@@ -139,8 +139,7 @@ public final class LogRecovery {
           listing.baseOffsets().subList(expired.size(), listing.baseOffsets().size());
       Optional<DamageRanges> marked = DamageFile.load(disk, directory);
       if (marked.isEmpty()) {
-        strangers.passOver(
-            LogFiles.damage(directory), "the whole log is read to find its damage again");
+        strangers.passOver(LogFiles.damage(directory), "scanning the whole log for corruption");
       }
       boolean believed = clean && !settled.swaps() && isAsLeft(bases, marked);
       if (!believed) {
@@ -304,10 +303,10 @@ public final class LogRecovery {
         strangers.setAside(orphan.file(), "an index without its segment");
       }
       for (Path inTheWay : listing.inTheWay()) {
-        strangers.setAside(inTheWay, "no regular file, with the name of a log's");
+        strangers.setAside(inTheWay, "has a log file name but is not a regular file");
       }
       for (String name : listing.strange()) {
-        strangers.leave(directory.resolve(name), "is nothing of a log's");
+        strangers.leave(directory.resolve(name), "is not a recognized log file");
       }
     }
 

@@ -122,7 +122,7 @@ final class LogTruncator {
 
   /** Offline, this partition does not keep the others from starting and making room. */
   private static IOException noRoom(DiskFullException cause) {
-    return new IOException("no room to write its end again: " + cause.getMessage(), cause);
+    return new IOException("no disk space to rewrite the log tail: " + cause.getMessage(), cause);
   }
 
   private void removeSegment(long base) throws IOException {

@@ -267,7 +267,7 @@ final class Survey {
         scan(base, scan.limitOffset, scan.lastEpoch, OptionalInt.of(before.bytes()));
     if (now.fingerprint() != before.fingerprint()) {
       throw new IOException(
-          "%s changed while it was being made durable: the disk does not hold what was read first"
+          "%s changed during recovery: its contents differ after the fsync"
               .formatted(LogFiles.log(directory, base)));
     }
   }

@@ -172,9 +172,9 @@ record Verdict(long start, long end, Optional<Cut> cut, List<DamageRange> damage
   }
 
   private static String refusal(DamageRange tail) {
-    return "the end of the log is damaged from offset %d to %d (%s); the partition stays"
+    return "the end of the log is corrupt from offset %d to %d (%s); the partition stays"
         .formatted(tail.from(), tail.last(), tail.what())
-        .concat(" closed for appends until it is repaired; every byte is kept; the topic can be")
+        .concat(" closed for appends until it is repaired; no data was removed; the topic can be")
         .concat(" deleted");
   }
 }

@@ -48,8 +48,7 @@ public final class LogRepair {
       new RepairResult.Refused(Reason.CLOSED, "the partition was closed");
 
   private static final RepairResult.Refused GIVEN_UP =
-      new RepairResult.Refused(
-          Reason.NOT_DAMAGED, "the segment was given up by retention meanwhile");
+      new RepairResult.Refused(Reason.NOT_DAMAGED, "retention has deleted the segment");
 
   private final OpenLog log;
   private final LogWriter writer;
@@ -120,7 +119,7 @@ public final class LogRepair {
           return log.isClosed()
               ? CLOSED
               : new RepairResult.Refused(
-                  Reason.NOT_POSSIBLE, "the segment has changed meanwhile; look again");
+                  Reason.NOT_POSSIBLE, "the segment changed during the repair; try again");
         }
         originals.add(sealed);
       }
@@ -229,7 +228,7 @@ public final class LogRepair {
   private RepairResult endAnew(Window window, RepairPlan plan) throws IOException {
     if (plan.way() != RepairPlan.Way.NEW_END) {
       return new RepairResult.Refused(
-          Reason.NOT_POSSIBLE, "the log has changed meanwhile; look again");
+          Reason.NOT_POSSIBLE, "the log changed during the repair; try again");
     }
     return withCopies(
         plan,
@@ -287,13 +286,13 @@ public final class LogRepair {
         log.context().quarantine().forget(copy);
       } catch (IOException e) {
         System.getLogger(LogRepair.class.getName())
-            .log(System.Logger.Level.DEBUG, "a copy that is of no use stays", e);
+            .log(System.Logger.Level.DEBUG, "Cannot delete an unused quarantine copy", e);
       }
     }
   }
 
   private static RepairResult noRoom(IOException cause) {
     return new RepairResult.Refused(
-        Reason.NO_ROOM, "there is no room for the repair: " + cause.getMessage());
+        Reason.NO_ROOM, "not enough disk space for the repair: " + cause.getMessage());
   }
 }

@@ -157,8 +157,8 @@ public final class LogScrub implements LogCheck {
       found.add(
           new Finding.Unreadable(
               view.segment().baseOffset(),
-              "its file is gone from the directory, and its records are with the next start; copy"
-                  + " what is read of it until then"));
+              "its file was deleted and its records will be lost at the next start; copy"
+                  + " them with a consumer before restarting"));
     }
   }
 
@@ -224,10 +224,7 @@ public final class LogScrub implements LogCheck {
       log.lookAgain(view);
     } catch (IOException e) {
       System.getLogger(LogScrub.class.getName())
-          .log(
-              System.Logger.Level.DEBUG,
-              "reads behind what was damaged go without an index for now",
-              e);
+          .log(System.Logger.Level.DEBUG, "Cannot rebuild the index", e);
     }
   }
 

@@ -68,7 +68,7 @@ final class NewEnd {
         log.namesChanged();
         log.damage().saveIfPossible();
       } catch (IOException e) {
-        log.goOffline("a repair could not be finished, a restart will: " + e.getMessage());
+        log.goOffline("restart the broker to finish a failed repair: " + e.getMessage());
         throw e;
       }
       return true;

@@ -49,19 +49,19 @@ final class RepairPlanner {
     if (!now.readable() || log.context().committer().hasFailed()) {
       return refused(
           Reason.NOT_POSSIBLE,
-          "the partition cannot be repaired while it cannot be read (%s); a restart comes first"
+          "the partition cannot be repaired while it cannot be read (%s); restart the broker first"
               .formatted(now.offline()));
     }
     if (now.isOffline() && !now.damage().endRefused()) {
       return refused(
           Reason.NOT_POSSIBLE,
-          "the partition is offline, and not for damage (%s); a restart comes first"
+          "the partition is offline for a reason other than corruption (%s); restart the broker first"
               .formatted(now.offline()));
     }
     Optional<DamageRange> known = now.damage().at(offset).or(() -> behindTheEnd(now, offset));
     if (known.isEmpty()) {
       return refused(
-          Reason.NOT_DAMAGED, "offset %d is not damaged; %s".formatted(offset, named(now)));
+          Reason.NOT_DAMAGED, "offset %d is not corrupt; %s".formatted(offset, named(now)));
     }
     Outcome outcome = plan(action, offset, now, known.get());
     return outcome instanceof Outcome.Planned(RepairPlan plan) ? unlessNoRoom(plan) : outcome;
@@ -81,23 +81,23 @@ final class RepairPlanner {
             active == null ? offset : active.baseOffset(),
             position,
             position,
-            "bytes behind the end"));
+            "bytes after the log end"));
   }
 
   private static String named(LogState now) {
     List<DamageRange> ranges = now.damageInReach();
     if (now.damage().endRefused() && ranges.stream().noneMatch(range -> range.to() == now.end())) {
-      return "what stands behind offset %d is".formatted(now.end());
+      return "the bytes after offset %d are".formatted(now.end());
     }
     if (ranges.isEmpty()) {
-      return "nothing in this partition is known to be";
+      return "this partition has no known corruption";
     }
     String first =
         ranges.stream()
             .limit(MOST_NAMED)
             .map(range -> "%d to %d".formatted(range.from(), range.to() - 1))
             .collect(Collectors.joining(", "));
-    return "damaged are %s%s".formatted(first, ranges.size() > MOST_NAMED ? " and more" : "");
+    return "corrupt offsets: %s%s".formatted(first, ranges.size() > MOST_NAMED ? " and more" : "");
   }
 
   private Outcome plan(RepairAction action, long offset, LogState now, DamageRange known)
@@ -111,27 +111,26 @@ final class RepairPlanner {
       return known.to() - rewrittenBase(known, view) > Integer.MAX_VALUE
           ? refused(
               Reason.NOT_POSSIBLE,
-              "the damage reaches over more offsets than a segment can; cut the log instead")
+              "the corrupt range is too large for one segment; truncate the log instead")
           : planned(action, now, known, Way.NEW_END);
     }
     if (view.isEmpty()) {
       return known.to() - known.from() > Integer.MAX_VALUE
           ? refused(
               Reason.NOT_POSSIBLE,
-              "the damage reaches over more offsets than a segment can; delete the records below"
+              "the corrupt range is too large for one segment; delete the records below"
                   + " offset %d instead".formatted(known.to()))
           : planned(action, now, known, Way.SWAP);
     }
     boolean active = view.get().segment() instanceof ActiveSegment;
     if (active && now.isOffline()) {
-      return refused(
-          Reason.NOT_POSSIBLE, "the end of the log is refused; it has to be repaired first");
+      return refused(Reason.NOT_POSSIBLE, "the end of the log is corrupt; repair it first");
     }
     Optional<DamageRange> range = narrowed(known, offset, view.get());
     if (range.isEmpty()) {
       return refused(
           Reason.NOT_DAMAGED,
-          "a closer look finds offset %d good; verify names what is damaged".formatted(offset));
+          "offset %d is intact; run log verify to list the corrupt ranges".formatted(offset));
     }
     Way way = active ? Way.SEAL_AND_SWAP : Way.SWAP;
     return planned(action, now, range.get(), way);
@@ -142,20 +141,22 @@ final class RepairPlanner {
     if (known.from() < start) {
       return refused(
           Reason.NOT_POSSIBLE,
-          "the log begins at offset %d, within the damage; skip it instead".formatted(start));
+          "the log begins at offset %d, inside the corrupt range; skip it instead"
+              .formatted(start));
     }
     Optional<DamageRange> before =
         now.damage().ranges().stream().filter(range -> range.to() == known.from()).findFirst();
     if (before.isPresent() && before.get().from() < start) {
       return refused(
           Reason.NOT_POSSIBLE,
-          "the log begins at offset %d, and what lies right before is damaged too; skip it instead"
+          "the log begins at offset %d, and the preceding range is also corrupt; skip it instead"
               .formatted(start));
     }
     if (before.isPresent()) {
       return refused(
           Reason.NOT_POSSIBLE,
-          "what ends at offset %d is damaged too; cut there".formatted(known.from() - 1));
+          "the range ending at offset %d is also corrupt; truncate there"
+              .formatted(known.from() - 1));
     }
     return planned(RepairAction.CUT, now, known, Way.NEW_END);
   }
@@ -224,8 +225,8 @@ final class RepairPlanner {
     if (aside > room) {
       return refused(
           Reason.NO_ROOM,
-          ("%d bytes go and a copy of them is to be kept, but quarantine takes %d bytes more"
-                  + " (minikafka.storage.quarantine-bytes); move away what is in it, or raise that")
+          ("the repair must save %d bytes, but the quarantine has only %d bytes left"
+                  + " (minikafka.storage.quarantine-bytes); empty it or raise the limit")
               .formatted(aside, room));
     }
     long written = aside + bytesWritten(plan) + CompactedSegment.LEAST_FREE_BYTES;

@@ -78,7 +78,7 @@ final class RepairedSegment {
     for (DamageRange bad : check.damage()) {
       if (bad.overlaps(range) || (isEnd && bad.to() == offsets.to())) {
         throw new IOException(
-            "what a repair wrote is not good from offset %d to %d (%s); nothing was changed"
+            "the repaired segment is corrupt from offset %d to %d (%s); nothing was changed"
                 .formatted(bad.from(), bad.last(), bad.what()));
       }
     }

@@ -48,16 +48,16 @@ public final class EntriesCheck {
     EntryCursor cursor = new EntryCursor(window, begin, begin + marker.bytes());
     while (cursor.next()) {
       if (cursor.isMarker()) {
-        return wrong(count, "a second marker inside the batch");
+        return wrong(count, "a second batch header inside the batch");
       }
       if (!Entry.checksumHolds(cursor.buffer(), cursor.index(), checksum)) {
-        return wrong(count, "its checksum does not match its bytes");
+        return wrong(count, "checksum mismatch");
       }
       long offset = cursor.offset();
       int span = cursor.span();
       boolean follows = maySkip ? offset >= next : offset == next;
       if (!follows || offset > limitOffset - span) {
-        return wrong(count, "it carries offset %d, expected was %d".formatted(offset, next));
+        return wrong(count, "found offset %d, expected %d".formatted(offset, next));
       }
       indexes.addEntry(offset, cursor.position());
       hash = EntriesHash.add(hash, marker.flags(), offset - next, cursor.lengthAndCrc());
@@ -68,11 +68,11 @@ public final class EntriesCheck {
       return wrong(count, cursor.problem().text());
     }
     if (next != limitOffset && !maySkip) {
-      return "its entries end at offset %d, the marker says %d".formatted(next, limitOffset);
+      return "its entries end at offset %d, the batch header says %d".formatted(next, limitOffset);
     }
     return EntriesHash.finish(hash) == marker.entriesHash()
         ? ""
-        : "the marker's hash is not that of its entries";
+        : "the batch header's hash does not match its entries";
   }
 
   private static String wrong(int count, String what) {

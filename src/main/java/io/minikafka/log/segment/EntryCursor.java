@@ -263,7 +263,7 @@ public final class EntryCursor {
     }
     buffer.clear().limit(want);
     if (file.read(buffer, position) < want) {
-      throw new BadEntryException(position, "the file ends within what was written to it");
+      throw new BadEntryException(position, "unexpected end of file");
     }
     buffer.flip();
     bufferPosition = position;

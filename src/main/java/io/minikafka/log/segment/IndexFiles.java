@@ -199,7 +199,7 @@ public final class IndexFiles {
       System.getLogger(IndexFiles.class.getName())
           .log(
               System.Logger.Level.WARNING,
-              "the index {0} cannot be read and is made again from the log: {1}",
+              "the index {0} cannot be read and will be rebuilt from the log: {1}",
               file,
               e);
       return Optional.empty();

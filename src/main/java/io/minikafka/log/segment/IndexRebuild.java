@@ -117,7 +117,7 @@ public final class IndexRebuild {
     } else {
       boolean follows = compacted ? cursor.offset() >= expected : cursor.offset() == expected;
       if (!inside || !follows || cursor.nextOffset() > batchNext) {
-        throw bad("offset %d where %d is due".formatted(cursor.offset(), expected));
+        throw bad("found offset %d, expected %d".formatted(cursor.offset(), expected));
       }
       indexes.addEntry(cursor.offset(), cursor.position());
       expected = cursor.nextOffset();
@@ -131,7 +131,7 @@ public final class IndexRebuild {
   /** In place of batches that compaction dropped. */
   private void takeGap() throws BadEntryException {
     if (cursor.offset() != expected || cursor.nextOffset() > nextOffset || !cursor.checkGap()) {
-      throw bad("a gap that does not belong there");
+      throw bad("invalid gap entry");
     }
     indexes.addEntry(cursor.offset(), cursor.position());
     expected = cursor.nextOffset();
@@ -141,7 +141,7 @@ public final class IndexRebuild {
 
   private void takeMarker(boolean inside) throws BadEntryException {
     if (inside || cursor.checkMarker() != BatchMarker.Check.GOOD) {
-      throw bad("no batch marker where one is due");
+      throw bad("missing or invalid batch header");
     }
     BatchMarker marker = cursor.marker();
     long end = (long) cursor.endPosition() + marker.bytes();
@@ -151,7 +151,7 @@ public final class IndexRebuild {
         || marker.span() > nextOffset - expected
         || marker.bytes() < 0
         || end > bytes) {
-      throw bad("a batch marker that does not belong there");
+      throw bad("batch header with invalid offsets or length");
     }
     batchPosition = cursor.position();
     batchEnd = (int) end;

@@ -29,7 +29,7 @@ public record LogRules(long partitionHash, long openOffset, int leastEpoch) {
     }
     if (marker.logEpoch() < lastEpoch
         || (marker.baseOffset() >= openOffset && marker.logEpoch() < leastEpoch)) {
-      return "it is stale: log epoch %d where at least %d is due"
+      return "it is stale: log epoch %d is below %d"
           .formatted(
               marker.logEpoch(),
               marker.baseOffset() >= openOffset ? Math.max(lastEpoch, leastEpoch) : lastEpoch);
@@ -40,7 +40,7 @@ public record LogRules(long partitionHash, long openOffset, int leastEpoch) {
         || marker.bytes() < 0
         || marker.durableOffset() < 0
         || marker.durableOffset() > marker.baseOffset()) {
-      return "its offsets or lengths are impossible";
+      return "its offsets or lengths are invalid";
     }
     return "";
   }

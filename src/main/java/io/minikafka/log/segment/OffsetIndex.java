@@ -41,7 +41,7 @@ public final class OffsetIndex {
     }
     if (n > 0 && (offset <= offset(n - 1) || position <= position(n - 1))) {
       throw new IllegalArgumentException(
-          "offset %d at position %d does not rise".formatted(offset, position));
+          "offset %d at position %d is out of order".formatted(offset, position));
     }
     if (n == pairs.length) {
       pairs = Arrays.copyOf(pairs, n * 2);

@@ -49,7 +49,7 @@ public final class SegmentFile {
    */
   public synchronized DiskFile lease() throws IOException {
     if (retired) {
-      throw new NoSuchFileException(path.toString(), null, "the segment was given up");
+      throw new NoSuchFileException(path.toString(), null, "the segment was deleted or replaced");
     }
     DiskFile file = open;
     if (file == null) {

@@ -178,10 +178,10 @@ public final class SegmentScan {
   private Found batch(BatchMarker marker, int markerCrc) throws IOException {
     String objection = rules.objection(marker, lastEpoch, limitOffset);
     if (objection.isEmpty() && marker.baseOffset() != expected) {
-      objection = "it carries offset %d, expected was %d".formatted(marker.baseOffset(), expected);
+      objection = "found offset %d, expected %d".formatted(marker.baseOffset(), expected);
     }
     if (!objection.isEmpty()) {
-      return badRange("the marker there is not good: " + objection);
+      return badRange("invalid batch header: " + objection);
     }
     lastEpoch = marker.logEpoch();
     int at = position;
@@ -198,7 +198,7 @@ public final class SegmentScan {
     String wrong =
         marker.offset() == marker.baseOffset()
             ? entries.check(marker, at)
-            : "the marker's offset is %d in front and %d inside"
+            : "the batch header has offset %d but base offset %d"
                 .formatted(marker.offset(), marker.baseOffset());
     if (!wrong.isEmpty()) {
       return badBatch(marker, at, wrong);
@@ -216,7 +216,7 @@ public final class SegmentScan {
   private Found gapOrBad() throws IOException {
     Optional<Found.Gap> gap = GapEntry.at(window, position, expected, limitOffset);
     if (gap.isEmpty()) {
-      return badRange("no batch begins there");
+      return badRange("no valid batch header");
     }
     indexes.addEntry(expected, position);
     lastGoodPosition = position;

@@ -48,7 +48,8 @@ public final class TimeIndex {
         && (offset <= offset(n - 1)
             || maxTimestamp < maxTimestamp(n - 1)
             || appendTime < appendTime(n - 1))) {
-      throw new IllegalArgumentException("time index entry for %d falls".formatted(offset));
+      throw new IllegalArgumentException(
+          "time index entry for %d is out of order".formatted(offset));
     }
     if ((n + 1) * STRIDE > fields.length) {
       fields = Arrays.copyOf(fields, fields.length * 2);

@@ -100,7 +100,7 @@ public final class KnownDamage {
     } catch (IOException e) {
       // Told already, and final.
       System.getLogger(KnownDamage.class.getName())
-          .log(System.Logger.Level.DEBUG, "damage was not written down", e);
+          .log(System.Logger.Level.DEBUG, "Cannot save the corrupt ranges", e);
     }
   }
 

@@ -78,7 +78,7 @@ public record LogContext(
   private IOException failed(String what, IOException cause) {
     committer.fail(what, cause);
     return new ForceFailedException(
-        "making %s durable failed: %s".formatted(what, cause.getMessage()), cause);
+        "fsync of %s failed: %s".formatted(what, cause.getMessage()), cause);
   }
 
   /** Writes checkpoints of the whole data directory. Any thread. */

@@ -133,7 +133,7 @@ final class AppendAttempt {
         force();
       }
     } catch (IOException e) {
-      log.goOffline("what a failed append left could not be removed: " + e.getMessage());
+      log.goOffline("cannot roll back a failed append: " + e.getMessage());
     }
   }
 

@@ -48,7 +48,7 @@ final class SpareSegment {
     try {
       Path file = LogFiles.spare(log.directory());
       if (log.disk().exists(file) && !log.disk().isRegularFile(file)) {
-        throw new IOException(file + " is no regular file");
+        throw new IOException(file + " is not a regular file");
       }
       log.disk().delete(file);
       log.disk().open(file, Disk.Mode.CREATE).close();
@@ -57,7 +57,7 @@ final class SpareSegment {
       System.getLogger(SpareSegment.class.getName())
           .log(
               System.Logger.Level.DEBUG,
-              "no segment was made ahead for {0}: {1}",
+              "Cannot create a spare segment for {0}: {1}",
               log.id(),
               e.getMessage());
     } finally {

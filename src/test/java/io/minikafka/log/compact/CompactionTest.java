@@ -362,7 +362,8 @@ class CompactionTest {
     log.bench.advanceMs(30_000);
 
     assertEquals(
-        List.of(file + " cannot be read as what its name says; tombstones stay longer"), told);
+        List.of(file + " is corrupt or has an unknown format; tombstones will be retained longer"),
+        told);
     assertEquals("a", log.read().get(1L));
   }
 

@@ -89,7 +89,7 @@ class CheckpointFileTest {
     CheckpointFile.Loaded loaded = file.load();
 
     assertEquals(entry(10), loaded.entry(ID).orElseThrow());
-    assertEquals(List.of(pipe + " is damaged: it is no regular file"), loaded.problems());
+    assertEquals(List.of(pipe + " is corrupt: not a regular file"), loaded.problems());
     assertFalse(loaded.newest());
     file.write(List.of(entry(30)), false);
     assertEquals(entry(30), new CheckpointFile(disk, data).load().entry(ID).orElseThrow());
@@ -107,7 +107,7 @@ class CheckpointFileTest {
         CheckpointFile.Loaded loaded = new CheckpointFile(disk, data).load();
         assertEquals(entry(10), loaded.entry(ID).orElseThrow(), "byte " + at);
         assertEquals(1, loaded.problems().size());
-        assertTrue(loaded.problems().getFirst().contains(data + "/checkpoint is damaged"));
+        assertTrue(loaded.problems().getFirst().contains(data + "/checkpoint is corrupt"));
         assertFalse(loaded.newest());
         assertFalse(loaded.clean());
       }

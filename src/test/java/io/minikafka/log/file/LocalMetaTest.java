@@ -61,7 +61,7 @@ class LocalMetaTest {
 
     IOException refused = assertThrows(IOException.class, () -> meta().read("topics"));
 
-    assertEquals(pipe + " is no regular file", refused.getMessage());
+    assertEquals(pipe + " is not a regular file", refused.getMessage());
   }
 
   @Test

@@ -98,7 +98,7 @@ class NextLifeTest {
           }
         };
     RecoveredLog recovered = rig.unclean(log.checkpoint(log.batch(1).base()));
-    assertTrue(recovered.offline().contains("changed while"), recovered.offline());
+    assertTrue(recovered.offline().contains("changed during recovery"), recovered.offline());
 
     RecoveredLog next = rig.unclean(log.checkpoint(log.batch(1).base()));
     rig.assertOpenAt(next, dropped.base());

@@ -78,7 +78,7 @@ class RecoveryDamageTest {
     assertEquals(
         List.of(
             data.relativize(LogFiles.damage(rig.directory))
-                + " cannot be read as what its name says; the whole log is read to find its damage again"),
+                + " is corrupt or has an unknown format; scanning the whole log for corruption"),
         rig.strangers);
     rig.strangers.clear();
     assertDamaged(rig.clean(log.checkpoint(log.end)), hit);

@@ -174,8 +174,8 @@ class RecoveryFilesTest {
     String directory = data.relativize(log.directory).toString();
     assertEquals(
         List.of(
-            directory + "/900.log is nothing of a log's; left alone",
-            directory + "/notes.txt is nothing of a log's; left alone"),
+            directory + "/900.log is not a recognized log file; left alone",
+            directory + "/notes.txt is not a recognized log file; left alone"),
         rig.strangers.subList(1, 3));
     assertTrue(rig.strangers.getFirst().contains("moved to"), rig.strangers::toString);
     assertFalse(Files.exists(LogFiles.log(log.directory, 900)));
@@ -194,7 +194,7 @@ class RecoveryFilesTest {
     rig.assertOpenAt(recovered, log.end);
     assertEquals(0, recovered.active().orElseThrow().baseOffset());
     assertEquals(2, rig.strangers.size(), rig.strangers::toString);
-    assertTrue(rig.strangers.getFirst().contains("no regular file"), rig.strangers::toString);
+    assertTrue(rig.strangers.getFirst().contains("not a regular file"), rig.strangers::toString);
     assertFalse(rig.disk.list(log.directory).contains(pipe.getFileName().toString()));
     assertFalse(rig.disk.list(log.directory).contains(link.getFileName().toString()));
   }
@@ -228,7 +228,7 @@ class RecoveryFilesTest {
     assertEquals(0, new ProcessBuilder("mkfifo", pipe).start().waitFor());
     RecoveredLog recovered = rig.unclean(log.checkpoint(log.end));
     assertFalse(recovered.readable());
-    assertTrue(recovered.offline().contains("no regular file"), recovered.offline());
+    assertTrue(recovered.offline().contains("not a regular file"), recovered.offline());
   }
 
   @Test

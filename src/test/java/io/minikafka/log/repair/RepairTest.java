@@ -242,14 +242,14 @@ class RepairTest {
   void repairsThatCannotBeAreRefusedAndChangeNothing() throws IOException {
     PartitionStore store = rig.reopened(rig.written());
     assertEquals(
-        "offset 3 is not damaged; nothing in this partition is known to be",
+        "offset 3 is not corrupt; this partition has no known corruption",
         refused(store, RepairAction.SKIP, 3).message());
     rig.flip(10);
     verified(store);
     TreeMap<String, byte[]> image = image();
     RepairResult.Refused good = refused(store, RepairAction.SKIP, 20);
     assertEquals(Reason.NOT_DAMAGED, good.reason());
-    assertEquals("offset 20 is not damaged; damaged are 15 to 19", good.message());
+    assertEquals("offset 20 is not corrupt; corrupt offsets: 15 to 19", good.message());
     rig.bench.disk.fault =
         (action, path) -> {
           if (!action.equals("open")) {
