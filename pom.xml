@@ -26,6 +26,12 @@
     <tests.apart>%regex[io/minikafka/(admin/.*|it/HttpWindows|.*(Race|Races|Stress))Test.class]</tests.apart>
 
     <quarkus.version>3.33.2</quarkus.version>
+    <kafka.version>4.4.0</kafka.version>
+    <!-- The versions that kafka-clients is built with. They override those of the Quarkus BOM. -->
+    <zstd.version>1.5.7-17</zstd.version>
+    <lz4.version>1.11.2</lz4.version>
+    <snappy.version>1.1.10.7</snappy.version>
+    <jazzer.version>0.30.0</jazzer.version>
     <jspecify.version>1.0.0</jspecify.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <xchart.version>3.8.8</xchart.version>
@@ -108,6 +114,27 @@
       <artifactId>netty-transport-native-epoll</artifactId>
       <classifier>linux-aarch_64</classifier>
     </dependency>
+    <!-- The message classes of the Kafka protocol, and its compression codecs. -->
+    <dependency>
+      <groupId>org.apache.kafka</groupId>
+      <artifactId>kafka-clients</artifactId>
+      <version>${kafka.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>com.github.luben</groupId>
+      <artifactId>zstd-jni</artifactId>
+      <version>${zstd.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>at.yawk.lz4</groupId>
+      <artifactId>lz4-java</artifactId>
+      <version>${lz4.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>org.xerial.snappy</groupId>
+      <artifactId>snappy-java</artifactId>
+      <version>${snappy.version}</version>
+    </dependency>
     <!-- Plain picocli, not the Quarkus extension: a command line must not boot the service. -->
     <dependency>
       <groupId>info.picocli</groupId>
@@ -171,6 +198,12 @@
       <groupId>com.tngtech.archunit</groupId>
       <artifactId>archunit-junit5</artifactId>
       <version>${archunit.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.code-intelligence</groupId>
+      <artifactId>jazzer-junit</artifactId>
+      <version>${jazzer.version}</version>
       <scope>test</scope>
     </dependency>
     <!-- Compares the client API with the released jar. Only its XML reports need JAXB. -->
