@@ -114,9 +114,9 @@ final class BrokerMessages {
               .setLoadedRecords(loaded.records())
               .setDamagedRangeCount(loaded.missing().size())
               .build();
-      case Status.Loading l -> unserved("the offsets log is read");
+      case Status.Loading l -> unserved("loading the offsets log");
       case Status.Unavailable(String reason) -> unserved(reason);
-      case Status.Stopped s -> unserved("they have stopped");
+      case Status.Stopped s -> unserved("the group coordinator has stopped");
     };
   }
 

@@ -41,8 +41,7 @@ public class CallContext implements ServerInterceptor {
   private static final Refusal NO_REQUEST =
       Refusal.of(
           ErrorCode.INVALID_REQUEST,
-          "there is no request that can be read: none came, or it is no message of this call (a text"
-              + " in it that is not UTF-8, a field that is cut)");
+          "the request is missing or malformed (for example invalid UTF-8 or a truncated field)");
 
   private static final Context.Key<Call> KEY = Context.key("minikafka-call");
 

@@ -187,8 +187,8 @@ final class Calls {
     if (failure instanceof CancellationException) {
       return Status.CANCELLED.asRuntimeException();
     }
-    LOG.log(System.Logger.Level.ERROR, "a call of " + service + " failed", failure);
+    LOG.log(System.Logger.Level.ERROR, "gRPC call to " + service + " failed", failure);
     return Statuses.of(
-        Refusal.of(ErrorCode.INTERNAL_ERROR, "internal error; the broker's log has more"));
+        Refusal.of(ErrorCode.INTERNAL_ERROR, "internal error; see the broker's log"));
   }
 }

@@ -58,7 +58,7 @@ public class HealthGrpcService implements BindableService {
     if (response.getStatusValue() == SERVICE_UNKNOWN) {
       out.onError(
           Status.NOT_FOUND
-              .withDescription("there is no service '%s'".formatted(request.getService()))
+              .withDescription("unknown service '%s'".formatted(request.getService()))
               .asException());
     } else {
       out.onNext(response);

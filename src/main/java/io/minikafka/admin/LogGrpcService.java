@@ -94,7 +94,7 @@ public class LogGrpcService implements LogService {
         return refused(
             Refusal.invalid(
                 "records.timestamp",
-                "timestamp of %d s and %d ns must lie in the years 1 to 9999"
+                "timestamp of %d s and %d ns must be within the years 1 to 9999"
                     .formatted(
                         appended.getTimestamp().getSeconds(), appended.getTimestamp().getNanos())));
       }

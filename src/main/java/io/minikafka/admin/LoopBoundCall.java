@@ -103,7 +103,7 @@ final class LoopBoundCall<Q, A> extends SimpleForwardingServerCall<Q, A> impleme
             super.close(status, trailers);
           } catch (IllegalStateException e) {
             // The server has refused the request itself, and then told us that none came.
-            LOG.log(System.Logger.Level.DEBUG, "a call was answered already", e);
+            LOG.log(System.Logger.Level.DEBUG, "gRPC call was already closed", e);
           }
         });
   }

@@ -96,8 +96,8 @@ final class PageToken {
     return Result.refused(
         Refusal.invalid(
             "page_token",
-            "page_token is none that this list gave; pass next_page_token on as it is, with the same"
-                + " choice of what is listed, or leave it out for the first page"));
+            "invalid page_token; pass next_page_token unchanged with the same filters, or omit "
+                + "it for the first page"));
   }
 
   private int crc(byte[] text) {

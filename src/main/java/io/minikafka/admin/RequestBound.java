@@ -67,8 +67,7 @@ public class RequestBound {
     response.putHeader(STATUS, EXHAUSTED);
     response.putHeader(
         MESSAGE,
-        "the headers of the call have %d bytes; the limit is %d"
-            .formatted(headerBytes, MAX_HEADER_BYTES));
+        "request headers are %d bytes; the limit is %d".formatted(headerBytes, MAX_HEADER_BYTES));
     response.end();
   }
 
@@ -80,7 +79,7 @@ public class RequestBound {
   /** Of our own refusals each has a message, in which no character needs to be escaped here. */
   private void explain(MultiMap headers) {
     if (EXHAUSTED.equals(headers.get(STATUS)) && !headers.contains(MESSAGE)) {
-      headers.set(MESSAGE, "the request is larger than %d bytes, the limit".formatted(maxBytes));
+      headers.set(MESSAGE, "the request exceeds the limit of %d bytes".formatted(maxBytes));
     }
   }
 }

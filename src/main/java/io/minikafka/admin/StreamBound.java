@@ -42,7 +42,8 @@ public class StreamBound implements ServerInterceptor {
   private static Refusal tooMany(HttpUse use) {
     return Refusal.of(
         ErrorCode.LIMIT_REACHED,
-        "%d connections of the HTTP port have open streams or wait for an answer; beyond %d of %d no stream begins (minikafka.http.max-connections)"
+        ("too many streams: %d HTTP connections are busy, and streams may use %d of %d "
+                + "(minikafka.http.max-connections)")
             .formatted(use.busy(), use.streamLimit(), use.limit()));
   }
 }

@@ -48,7 +48,7 @@ final class TailMessages {
     }
     if (request.hasFromTime() && !Timestamps.isValid(request.getFromTime())) {
       return Result.refused(
-          Refusal.invalid("from_time", "from_time must lie in the years 1 to 9999"));
+          Refusal.invalid("from_time", "from_time must be within the years 1 to 9999"));
     }
     TailStart start =
         switch (request.getStartCase()) {

@@ -115,11 +115,11 @@ public class BrokerNode implements NodeStatus, BrokerAccess {
         announce(made);
       }
     } catch (StartRefused e) {
-      LOG.log(Level.DEBUG, "the start was refused", e);
+      LOG.log(Level.DEBUG, "Startup refused", e);
       Ending.because(String.valueOf(e.getMessage()));
     } catch (RuntimeException | Error e) {
-      LOG.log(Level.ERROR, "the start failed", e);
-      Ending.because("the start failed: " + e);
+      LOG.log(Level.ERROR, "Startup failed", e);
+      Ending.because("startup failed: " + e);
     }
   }
 
@@ -138,16 +138,16 @@ public class BrokerNode implements NodeStatus, BrokerAccess {
   }
 
   private void storageFailed(String reason) {
-    LOG.log(Level.ERROR, "the storage failed: {0}", reason);
+    LOG.log(Level.ERROR, "Storage failed: {0}", reason);
     if (Files.notExists(settings.dataDir())) {
       Ending.because(
-          "the data directory %s is gone, and with it what was in it: %s"
+          "the data directory %s no longer exists: %s"
               .formatted(settings.dataDir().toAbsolutePath().normalize(), reason));
       return;
     }
     Ending.because(
-        ("the storage of %s failed: %s. What was acknowledged is safe; what the disk holds of the"
-                + " rest is unknown until the next start. Check the disk, then start again")
+        ("storage in %s failed: %s. Acknowledged records are safe; recovery will check the "
+                + "rest. Check the disk, then restart")
             .formatted(settings.dataDir().toAbsolutePath().normalize(), reason));
   }
 

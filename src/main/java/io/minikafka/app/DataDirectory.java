@@ -41,7 +41,7 @@ final class DataDirectory {
   static String alsoInUse(Disk disk, Path directory) {
     Path data = directory.toAbsolutePath().normalize();
     return DirectoryInUse.isSo(data, disk)
-        ? "; the data directory %s is in use, too: another broker runs there".formatted(data)
+        ? "; the data directory %s is also in use by another broker".formatted(data)
         : "";
   }
 
@@ -50,7 +50,8 @@ final class DataDirectory {
     Path standing = nearest(directory);
     if (!Files.isDirectory(standing)) {
       return new StartRefused(
-          "the data directory %s cannot be made: %s is no directory (--data-dir chooses another)"
+          ("the data directory %s cannot be created: %s is not a directory (change it with "
+                  + "--data-dir)")
               .formatted(directory, standing),
           e);
     }
@@ -72,7 +73,7 @@ final class DataDirectory {
           e);
     }
     return new StartRefused(
-        "the data directory %s cannot be used: %s (--data-dir chooses another)"
+        "the data directory %s cannot be used: %s (change it with --data-dir)"
             .formatted(directory, reason(e)),
         e);
   }

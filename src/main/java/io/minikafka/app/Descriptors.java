@@ -55,11 +55,11 @@ public record Descriptors(
       least++;
     }
     return Optional.of(
-        ("the process may have %d files open (ulimit -n), a broker needs %d: %d for the program, %d %%"
-                + " of all for connections (minikafka.net.connection-descriptors-percent), a"
-                + " sixteenth for those of the HTTP port, %d for sealed segments"
-                + " (minikafka.storage.open-sealed-segments), and one for each partition; raise the"
-                + " limit, say to 65536 (ulimit -n, or LimitNOFILE= of a service)")
+        ("the process may have %d files open (ulimit -n), but the broker needs %d: %d for the JVM, "
+                + "%d%% of the limit for connections (minikafka.net.connection-descriptors-percent), "
+                + "1/16 for HTTP connections, %d for sealed segments "
+                + "(minikafka.storage.open-sealed-segments), and one per partition; raise the limit, "
+                + "for example to 65536 (ulimit -n, or LimitNOFILE= in systemd)")
             .formatted(limit, least, PROGRAM, connectionsPercent, sealedSegments));
   }
 

@@ -28,9 +28,8 @@ public final class Ending {
    */
   static void outOfMemory(String reason) {
     because(
-        ("out of memory: %s. Give the process more (JAVA_OPTS=-XX:MaxDirectMemorySize=…), or let it"
-                + " take less (minikafka.net.total-in-flight-bytes), and start again; what was"
-                + " acknowledged is safe")
+        ("out of memory: %s. Raise the limit (JAVA_OPTS=-XX:MaxDirectMemorySize=…) or lower "
+                + "minikafka.net.total-in-flight-bytes, then restart; acknowledged records are safe")
             .formatted(reason));
   }
 

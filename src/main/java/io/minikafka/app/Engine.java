@@ -150,13 +150,13 @@ final class Engine {
     } catch (BindException e) {
       throw portRefused(e);
     } catch (IOException e) {
-      LOG.log(Level.DEBUG, "whether the port is free shows when it is opened", e);
+      LOG.log(Level.DEBUG, "Could not check whether the data port is free", e);
     }
   }
 
   private StartRefused portRefused(Throwable cause) {
     return new StartRefused(
-        "the data port %s:%d cannot be opened: %s (--port and --host choose another)%s"
+        "the data port %s:%d cannot be opened: %s (change it with --port or --host)%s"
             .formatted(
                 settings.host(),
                 settings.port(),
@@ -176,7 +176,7 @@ final class Engine {
     try {
       madeCoordinator.start().get();
     } catch (ExecutionException e) {
-      throw new IllegalStateException("reading the groups failed", e);
+      throw new IllegalStateException("loading groups failed", e);
     } catch (InterruptedException e) {
       throw interrupted(e);
     }
@@ -237,7 +237,9 @@ final class Engine {
       if (startEnded.await(settings.shutdown().flushTimeoutMs() + GRACE_MS, MILLISECONDS)) {
         takeDown();
       } else {
-        LOG.log(Level.WARNING, "recovery does not stop and is left; the next start begins it anew");
+        LOG.log(
+            Level.WARNING,
+            "Timed out waiting for recovery to stop; it will run again at the next start");
       }
     } catch (InterruptedException e) {
       throw interrupted(e);
@@ -253,7 +255,7 @@ final class Engine {
       enter(Phase.DRAINING);
       long drainMs = settings.shutdown().drainTimeoutMs();
       server.ifPresent(s -> await("the data port", s.stop(drainMs), drainMs + GRACE_MS));
-      coordinator.ifPresent(c -> await("the groups", c.stop(), drainMs + GRACE_MS));
+      coordinator.ifPresent(c -> await("the group coordinator", c.stop(), drainMs + GRACE_MS));
       flush();
       assembly.threads().close();
       enter(Phase.STOPPED);
@@ -303,9 +305,7 @@ final class Engine {
       }
       return true;
     } catch (TimeoutException e) {
-      LOG.log(
-          Level.WARNING,
-          () -> "closing %s took more than %d ms and is left".formatted(what, timeoutMs));
+      LOG.log(Level.WARNING, () -> "closing %s timed out after %d ms".formatted(what, timeoutMs));
       return false;
     } catch (InterruptedException e) {
       throw interrupted(e);
@@ -321,7 +321,7 @@ final class Engine {
   }
 
   private static IllegalStateException interrupted(InterruptedException e) {
-    return new IllegalStateException("nobody may interrupt this thread", e);
+    return new IllegalStateException("interrupted during startup or shutdown", e);
   }
 
   private void storageFailed(String reason) {

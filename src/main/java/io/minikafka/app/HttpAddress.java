@@ -49,7 +49,7 @@ public record HttpAddress(String host, int port) {
       return Optional.empty();
     }
     return Optional.of(
-        "the data port and the HTTP port are both %d (--port and --http-port choose others)"
+        "the data port and the HTTP port are both %d (change --port or --http-port)"
             .formatted(port));
   }
 
@@ -69,7 +69,7 @@ public record HttpAddress(String host, int port) {
   public String refused(IOException why, Path dataDir) {
     // The transport puts the call and its error number before what happened.
     String message = String.valueOf(why.getMessage());
-    return "the HTTP port %s:%d cannot be opened: %s (--http-port and --host choose another)%s"
+    return "the HTTP port %s:%d cannot be opened: %s (change it with --http-port or --host)%s"
         .formatted(
             host,
             port,

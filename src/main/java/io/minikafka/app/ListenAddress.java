@@ -22,7 +22,7 @@ public final class ListenAddress {
       return Optional.empty();
     } catch (UnknownHostException e) {
       return Optional.of(
-          "minikafka.host is \"%s\", which is no address and no name of one that is known here"
+          "minikafka.host is \"%s\", which is not an address or a resolvable host name"
               .formatted(settings.host()));
     }
   }

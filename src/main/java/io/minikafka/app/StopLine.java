@@ -15,7 +15,7 @@ record StopLine(String version, Path dataDir, boolean clean) {
             version,
             clean
                 ? " cleanly"
-                : "; the end of %s is not marked clean, the next start checks its logs"
+                : "; %s was not shut down cleanly, so the next start will check its logs"
                     .formatted(dataDir));
   }
 }

@@ -85,7 +85,7 @@ final class TimerThread implements Timers {
     try {
       work.run();
     } catch (RuntimeException | Error e) {
-      LOG.log(Level.ERROR, "a timer failed", e);
+      LOG.log(Level.ERROR, "Timer task failed", e);
       Ending.ifOutOfMemory(e);
     }
   }

@@ -7,6 +7,6 @@ import picocli.CommandLine.Command;
     name = "minikafka",
     mixinStandardHelpOptions = true,
     synopsisSubcommandLabel = "COMMAND",
-    description = "A one-node event log: the broker and its command line.",
-    footer = {"", "minikafka help COMMAND, or COMMAND --help, tells what a command takes."})
+    description = "A single-node event log: broker and command-line tools.",
+    footer = {"", "Run 'minikafka help COMMAND' or 'minikafka COMMAND --help' for details."})
 final class RootCommand {}

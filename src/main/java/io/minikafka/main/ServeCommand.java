@@ -18,11 +18,11 @@ import picocli.CommandLine.Spec;
     name = "serve",
     mixinStandardHelpOptions = true,
     sortOptions = false,
-    description = "Runs the broker until it is told to stop (SIGTERM or Ctrl-C).",
+    description = "Run the broker until SIGTERM or Ctrl-C.",
     footer = {
       "",
-      "A flag sets the default of its setting; a topic's own setting wins. docs/SETTINGS.md lists"
-          + " them all.",
+      "Topics can override the segment, index, retention and flush options. Sizes and "
+          + "durations accept units (64MiB, 7d). See docs/SETTINGS.md for all settings.",
       "",
       "Examples:",
       "  minikafka serve",
@@ -33,54 +33,56 @@ final class ServeCommand implements Callable<Integer> {
   @Option(
       names = "--data-dir",
       paramLabel = "DIR",
-      description = "Where everything is kept (./minikafka-data).")
+      description = "Data directory. Default: ./minikafka-data.")
   @Nullable String dataDir;
 
   @Option(
       names = "--host",
       paramLabel = "ADDRESS",
-      description = "Address of the data port and the HTTP port (0.0.0.0; :: is IPv6 too).")
+      description = "Listen address for both ports; :: includes IPv6. Default: 0.0.0.0.")
   @Nullable String host;
 
-  @Option(names = "--port", paramLabel = "N", description = "Data port (9092); 0: any free one.")
+  @Option(
+      names = "--port",
+      paramLabel = "N",
+      description = "Data port; 0 picks a free port. Default: 9092.")
   @Nullable String port;
 
   @Option(
       names = "--http-port",
       paramLabel = "N",
-      description = "Port of gRPC, metrics and health (8080); 0: any free one.")
+      description = "Port for gRPC, metrics and health; 0 picks a free port. Default: 8080.")
   @Nullable Integer httpPort;
 
   @Option(
       names = "--segment-bytes",
       paramLabel = "BYTES",
-      description = "Size beyond which a segment is sealed (67108864).")
+      description = "Size at which a segment rolls. Default: 67108864.")
   @Nullable String segmentBytes;
 
   @Option(
       names = "--index-interval",
       paramLabel = "BYTES",
-      description = "Bytes of log between two index entries (4096).")
+      description = "Log bytes between index entries. Default: 4096.")
   @Nullable String indexInterval;
 
   @Option(
       names = "--retention-bytes",
       paramLabel = "BYTES",
-      description = "Bytes a partition keeps (-1: everything).")
+      description = "Size limit per partition. Default: -1 (no limit).")
   @Nullable String retentionBytes;
 
   @Option(
       names = "--retention-ms",
       paramLabel = "MS",
-      description = "Milliseconds a record is kept at least (-1: for ever).")
+      description = "Minimum time to keep a record. Default: -1 (no limit).")
   @Nullable String retentionMs;
 
   @Option(
       names = "--flush",
       paramLabel = "POLICY",
       description =
-          "When an append is acknowledged: none, interval, or commit (the default: once it is on"
-              + " stable storage).")
+          "Flush policy: none, interval, or commit (acknowledge after fsync). Default: commit.")
   @Nullable String flush;
 
   @Option(

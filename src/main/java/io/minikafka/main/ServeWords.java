@@ -147,9 +147,9 @@ record ServeWords(Map<String, String> flags, Map<String, String> properties) {
     List<String> wrong = new ArrayList<>();
     for (String name : properties.keySet()) {
       if (name.isBlank()) {
-        wrong.add("-D is without a name, must be NAME=VALUE");
+        wrong.add("-D needs a name, as in NAME=VALUE");
       } else if (!NAME.matcher(name).matches() || isOursButForItsForm(name)) {
-        wrong.add(name + " is no setting");
+        wrong.add(name + " is not a known setting");
       }
     }
     portProblem(HTTP_PORT, flags.get(HTTP_PORT)).ifPresent(wrong::add);

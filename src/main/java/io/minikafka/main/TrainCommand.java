@@ -23,12 +23,15 @@ import picocli.CommandLine.Spec;
  * {@code minikafka-train} uses it. What the commands print is thrown away; the first that fails
  * ends it.
  */
-@Command(name = "train", hidden = true, description = "Runs the commands in a file, one a line.")
+@Command(name = "train", hidden = true, description = "Run the commands in a file, one per line.")
 final class TrainCommand implements Callable<Integer> {
-  @Parameters(paramLabel = "FILE", description = "Commands, words apart by spaces.")
+  @Parameters(paramLabel = "FILE", description = "File of commands with space-separated arguments.")
   Path file = Path.of("");
 
-  @Option(names = "--get", paramLabel = "URL", description = "Also asks for this, as a probe does.")
+  @Option(
+      names = "--get",
+      paramLabel = "URL",
+      description = "Also request this URL, as a health probe would.")
   List<URI> asked = List.of();
 
   @Spec CommandSpec spec = CommandSpec.create();

@@ -41,7 +41,7 @@ class BrokerReadiness implements HealthCheck {
   /** Records are served also while groups are not: that alone takes no client away. */
   private HealthCheckResponseBuilder withGroups(HealthCheckResponseBuilder answer) {
     return switch (node.groups()) {
-      case Status.Loading l -> answer.withData("groups", "not served: the offsets log is read");
+      case Status.Loading l -> answer.withData("groups", "not served: loading the offsets log");
       case Status.Unavailable(String reason) -> answer.withData("groups", "not served: " + reason);
       case Status.Stopped s -> answer.withData("groups", "not served: stopped");
       case Status.Serving(Status.Loaded loaded) -> {
@@ -57,7 +57,7 @@ class BrokerReadiness implements HealthCheck {
     return missing.stream()
         .map(
             one ->
-                "offsets %d to %d are lost, of groups: %s"
+                "offsets %d to %d are lost; affected groups: %s"
                     .formatted(one.from(), one.to() - 1, String.join(" ", one.groups())))
         .collect(Collectors.joining("; "));
   }

@@ -20,7 +20,7 @@ public final class EventLog implements EngineObserver {
       Pattern.compile("\\p{XDigit}{8}(?:-\\p{XDigit}{4}){3}-\\p{XDigit}{12}");
 
   /** Of a partition, and why. */
-  private static final String GIVEN_UP = "a compaction of partition %s was given up: %s";
+  private static final String GIVEN_UP = "compaction of partition %s was aborted: %s";
 
   private final System.Logger log;
   private final Function<UUID, Optional<String>> names;
@@ -42,9 +42,9 @@ public final class EventLog implements EngineObserver {
         new Refusals(
             log,
             timers,
-            "no room to append to partition %s: %s"::formatted,
+            "no disk space to append to partition %s: %s"::formatted,
             (count, partition) ->
-                "no room: %d more appends were refused within %d s, the last to partition %s"
+                "disk full: %d more appends were refused within %d s, the last to partition %s"
                     .formatted(count, Refusals.INTERVAL_S, partition));
     this.compactionRefusals =
         new Refusals(
@@ -52,17 +52,17 @@ public final class EventLog implements EngineObserver {
             timers,
             GIVEN_UP::formatted,
             (count, partition) ->
-                "no room: %d more compactions were given up within %d s, the last of partition %s"
+                "disk full: %d more compactions were aborted within %d s, the last of partition %s"
                     .formatted(count, Refusals.INTERVAL_S, partition));
     this.httpRefusals =
         new Refusals(
             log,
             timers,
             (port, reason) ->
-                "%s has as many connections as it may (minikafka.http.max-connections), one was closed: %s"
+                "%s reached minikafka.http.max-connections and closed a connection: %s"
                     .formatted(port, reason),
             (count, port) ->
-                "%s: %d more connections were closed for want of room within %d s"
+                "%s: %d more connections were closed at the limit within %d s"
                     .formatted(port, count, Refusals.INTERVAL_S));
   }
 
@@ -100,7 +100,9 @@ public final class EventLog implements EngineObserver {
   public void onRoll(PartitionId partition, long newBaseOffset) {
     log.log(
         Level.DEBUG,
-        () -> "partition %s goes on in a segment at %d".formatted(name(partition), newBaseOffset));
+        () ->
+            "partition %s rolled a new segment at offset %d"
+                .formatted(name(partition), newBaseOffset));
   }
 
   @Override
@@ -108,7 +110,7 @@ public final class EventLog implements EngineObserver {
     log.log(
         Level.DEBUG,
         () ->
-            "partition %s starts at %d now; %d bytes were given up"
+            "partition %s now starts at offset %d; deleted %d bytes"
                 .formatted(name(partition), newStart, bytes));
   }
 
@@ -150,7 +152,8 @@ public final class EventLog implements EngineObserver {
     log.log(
         level,
         () ->
-            "partition %s ends at %d: %d bytes checked, %d bytes of torn tail cut, %d ranges damaged"
+            ("recovered partition %s to offset %d: %d bytes checked, %d bytes truncated, %d "
+                    + "corrupt ranges")
                 .formatted(name(partition), end, scannedBytes, cutBytes, damagedRanges));
   }
 
@@ -159,7 +162,7 @@ public final class EventLog implements EngineObserver {
     log.log(
         Level.ERROR,
         () ->
-            "offsets %d to %d of partition %s are damaged: %s"
+            "offsets %d to %d of partition %s are corrupt: %s"
                 .formatted(from, to - 1, name(partition), what));
   }
 
@@ -168,12 +171,12 @@ public final class EventLog implements EngineObserver {
     log.log(
         Level.WARNING,
         () ->
-            "offsets %d to %d of partition %s are given up: %s"
+            "repair removed offsets %d to %d of partition %s: %s"
                 .formatted(
                     from,
                     to - 1,
                     name(partition),
-                    cut ? "the log was cut there" : "readers pass over them"));
+                    cut ? "the log was truncated" : "readers skip them"));
   }
 
   @Override

@@ -10,56 +10,52 @@ public enum MeterNames {
   PRODUCED_RECORDS("produced.records", Kind.COUNTER, "", "Records written to logs."),
   PRODUCED_BATCHES("produced.batches", Kind.COUNTER, "", "Batches written to logs."),
   PRODUCED_BYTES(
-      "produced", Kind.COUNTER, "bytes", "Bytes written to logs, batch markers included."),
+      "produced", Kind.COUNTER, "bytes", "Bytes written to logs, including batch headers."),
   WRITE(
       "write",
       Kind.TIMER,
       "seconds",
-      "One positional write of one or more batches to a log, into the page cache."),
+      "Duration of one write of one or more batches to the page cache."),
   WRITE_STALLS(
       "write.stalls",
       Kind.COUNTER,
       "",
-      "Writes that held an event loop for more than 5 ms; the log then moves to a worker."),
+      "Writes that blocked an event loop for more than 5 ms; the log then moves to a "
+          + "worker thread."),
   WRITE_FAILURES("write.failures", Kind.COUNTER, "", "Writes that failed.", "cause"),
-  FORCE("force", Kind.TIMER, "seconds", "One step of group commit: forcing logs to the disk."),
+  FORCE("force", Kind.TIMER, "seconds", "Duration of one group commit fsync."),
   FORCED_LOGS(
       "forced.logs",
       Kind.COUNTER,
       "",
-      "Logs made durable; divided by the count of forces, the logs one force covers."),
+      "Logs fsynced; divide by the number of group commits for logs per commit."),
   ACKNOWLEDGEMENT(
       "acknowledgement",
       Kind.TIMER,
       "seconds",
-      "From a batch's arrival at its partition to its acknowledgement.",
+      "Time from a batch reaching its partition to its acknowledgement.",
       "durability"),
   UNFLUSHED_BYTES(
-      "unflushed",
-      Kind.GAUGE,
-      "bytes",
-      "Bytes written and not yet forced, in one data directory.",
-      "directory"),
+      "unflushed", Kind.GAUGE, "bytes", "Bytes written but not yet fsynced.", "directory"),
 
-  FETCHED_RECORDS("fetched.records", Kind.COUNTER, "", "Records that fetches were answered with."),
-  FETCHED_BYTES(
-      "fetched", Kind.COUNTER, "bytes", "Bytes of entries that fetches were answered with."),
-  PARKED_FETCHES("parked.fetches", Kind.GAUGE, "", "Fetches that wait for records."),
+  FETCHED_RECORDS("fetched.records", Kind.COUNTER, "", "Records returned by fetches."),
+  FETCHED_BYTES("fetched", Kind.COUNTER, "bytes", "Log bytes returned by fetches."),
+  PARKED_FETCHES("parked.fetches", Kind.GAUGE, "", "Fetches waiting for records."),
   PINNED_BYTES(
-      "pinned", Kind.GAUGE, "bytes", "Bytes of segments that readers hold until they are sent."),
+      "pinned", Kind.GAUGE, "bytes", "Segment bytes held for responses that are being sent."),
 
   REQUEST(
       "request",
       Kind.TIMER,
       "seconds",
-      "From a request's last byte to its answer; of a fetch, its waiting too.",
+      "Time from receiving a request to its response, including fetch wait time.",
       "api",
       "version"),
   REQUEST_ERRORS(
       "request.errors",
       Kind.COUNTER,
       "",
-      "Requests answered with an error.",
+      "Requests that returned an error.",
       "api",
       "version",
       "error"),
@@ -67,8 +63,7 @@ public enum MeterNames {
   CONNECTIONS_OPENED("connections.opened", Kind.COUNTER, "", "Connections that were accepted."),
   CONNECTIONS_REFUSED(
       "connections.refused", Kind.COUNTER, "", "Connections the broker closed.", "reason"),
-  IN_FLIGHT_BYTES(
-      "in.flight", Kind.GAUGE, "bytes", "Bytes of requests and answers under way, all together."),
+  IN_FLIGHT_BYTES("in.flight", Kind.GAUGE, "bytes", "Bytes of requests and responses in flight."),
   HTTP_CONNECTIONS("http.connections", Kind.GAUGE, "", "Open connections of the HTTP port."),
   HTTP_CONNECTIONS_REFUSED(
       "http.connections.refused",
@@ -83,46 +78,43 @@ public enum MeterNames {
       "partitions.unmeasured",
       Kind.GAUGE,
       "",
-      "Partitions without metrics of their own, because minikafka.metrics.max-partitions have some."),
+      "Partitions without their own series because minikafka.metrics.max-partitions is reached."),
   OFFLINE_PARTITIONS(
-      "offline.partitions", Kind.GAUGE, "", "Partitions that take no appends; the log says why."),
+      "offline.partitions",
+      Kind.GAUGE,
+      "",
+      "Offline partitions; the broker's log gives the reason."),
   DISK_USED_BYTES(
       "disk.used", Kind.GAUGE, "bytes", "Bytes of all logs in one data directory.", "directory"),
   DISK_USABLE_BYTES(
       "disk.usable",
       Kind.GAUGE,
       "bytes",
-      "Bytes that can still be written to one data directory.",
+      "Free space available to the data directory.",
       "directory"),
-  ROLLS("rolls", Kind.COUNTER, "", "Segments sealed because the next one began."),
-  TRIMS("trims", Kind.COUNTER, "", "Times a log start moved up, by retention or by DeleteRecords."),
-  TRIMMED_BYTES("trimmed", Kind.COUNTER, "bytes", "Bytes of segments given up by that."),
-  COMPACTION("compaction", Kind.TIMER, "seconds", "One compaction of one log, pauses included."),
+  ROLLS("rolls", Kind.COUNTER, "", "Segment rolls."),
+  TRIMS("trims", Kind.COUNTER, "", "Times retention or DeleteRecords advanced a log start offset."),
+  TRIMMED_BYTES(
+      "trimmed", Kind.COUNTER, "bytes", "Segment bytes deleted by retention or DeleteRecords."),
+  COMPACTION(
+      "compaction", Kind.TIMER, "seconds", "Duration of one compaction, including throttling."),
   COMPACTION_INPUT_BYTES(
-      "compaction.input",
-      Kind.COUNTER,
-      "bytes",
-      "Bytes of the segments that compactions looked at, before."),
+      "compaction.input", Kind.COUNTER, "bytes", "Segment bytes before compaction."),
   COMPACTION_OUTPUT_BYTES(
-      "compaction.output", Kind.COUNTER, "bytes", "Bytes of what compactions left of these."),
+      "compaction.output", Kind.COUNTER, "bytes", "Segment bytes after compaction."),
   COMPACTION_REMOVED_RECORDS(
       "compaction.removed.records", Kind.COUNTER, "", "Records that compactions removed."),
   COMPACTION_FAILURES(
-      "compaction.failures",
-      Kind.COUNTER,
-      "",
-      "Compactions that were given up; the log is as it was.",
-      "cause"),
-  DAMAGED_RANGES(
-      "damaged.ranges", Kind.COUNTER, "", "Ranges of offsets that were found to be damaged."),
-  REPAIRS("repairs", Kind.COUNTER, "", "Damaged ranges that operators had repaired."),
-  REPAIRED_OFFSETS("repaired.offsets", Kind.COUNTER, "", "Offsets that these repairs gave up."),
+      "compaction.failures", Kind.COUNTER, "", "Compactions that were aborted.", "cause"),
+  DAMAGED_RANGES("damaged.ranges", Kind.COUNTER, "", "Corrupt offset ranges detected."),
+  REPAIRS("repairs", Kind.COUNTER, "", "Corrupt ranges repaired."),
+  REPAIRED_OFFSETS("repaired.offsets", Kind.COUNTER, "", "Offsets removed by repairs."),
   STRANGERS(
       "strangers",
       Kind.COUNTER,
       "",
-      "Files in the data directory that nobody knows, left or moved, or of the broker's own that"
-          + " cannot be read and are done without."),
+      "Unrecognized files and unreadable metadata files in the data directory that were "
+          + "ignored or moved aside."),
 
   RECOVERY_SECONDS("recovery", Kind.GAUGE, "seconds", "How long the last recovery took."),
   RECOVERY_SCANNED_BYTES(
@@ -131,7 +123,7 @@ public enum MeterNames {
       "bytes",
       "Bytes of log the last recovery read and checked; 0 after a clean shutdown."),
   RECOVERY_CUT_BYTES(
-      "recovery.cut", Kind.GAUGE, "bytes", "Bytes of torn tails the last recovery cut."),
+      "recovery.cut", Kind.GAUGE, "bytes", "Bytes of torn writes truncated by the last recovery."),
 
   GROUPS("groups", Kind.GAUGE, "", "Consumer groups that have members or commits."),
   GROUP_MEMBERS("group.members", Kind.GAUGE, "", "Members of all groups."),
@@ -139,14 +131,14 @@ public enum MeterNames {
       "group.generations",
       Kind.GAUGE,
       "",
-      "Generations of all groups together: rises with every rebalance that begins."),
+      "Sum of all group generations; increases with every rebalance."),
   GROUPS_SERVED(
-      "groups.served", Kind.GAUGE, "", "1 while groups are served, 0 while they are not."),
+      "groups.served", Kind.GAUGE, "", "1 if the group coordinator is available, otherwise 0."),
   GROUP_LAG_RECORDS(
       "group.lag.records",
       Kind.GAUGE,
       "",
-      "Offsets between what a group has committed, or the log start if that is higher, and the high watermark.",
+      "High watermark minus the greater of the committed offset and the log start offset.",
       "group",
       "topic",
       "partition"),
@@ -154,7 +146,8 @@ public enum MeterNames {
       "group.lag",
       Kind.GAUGE,
       "seconds",
-      "Age of the oldest unread record, by its append time; 0 if nothing is unread, NaN if it is damaged.",
+      "Age of the oldest unread record by append time; 0 if there is none, NaN if it is "
+          + "corrupt.",
       "group",
       "topic",
       "partition"),
@@ -162,7 +155,7 @@ public enum MeterNames {
       "group.deleted.unread.records",
       Kind.GAUGE,
       "",
-      "Offsets between what a group has committed and the log start: they were deleted unread.",
+      "Offsets deleted before the group read them.",
       "group",
       "topic",
       "partition"),
@@ -176,53 +169,46 @@ public enum MeterNames {
       "group.lag.unmeasured",
       Kind.GAUGE,
       "",
-      "Partitions of groups without series for their lag, because minikafka.metrics.max-group-partitions have some."),
-  COMMITS(
-      "committed.partitions",
-      Kind.COUNTER,
-      "",
-      "Partitions whose offset was committed, each time."),
+      "Group partitions without lag series because minikafka.metrics.max-group-partitions"
+          + " is reached."),
+  COMMITS("committed.partitions", Kind.COUNTER, "", "Offset commits, counted per partition."),
   COMMITS_CLAMPED(
       "commits.clamped",
       Kind.COUNTER,
       "",
-      "Commits that lay beyond the log recovery left and were set back."),
-  COMMITS_EXPIRED(
-      "commits.expired", Kind.COUNTER, "", "Commits dropped because nobody used them any more."),
+      "Committed offsets moved back because they were past the recovered log end."),
+  COMMITS_EXPIRED("commits.expired", Kind.COUNTER, "", "Committed offsets that expired."),
   REBALANCE(
       "rebalance",
       Kind.TIMER,
       "seconds",
-      "From the beginning of a rebalance until every partition was with its owner."),
+      "Time from the start of a rebalance until all partitions were handed over."),
   REBALANCES_OVERTAKEN(
       "rebalances.overtaken",
       Kind.COUNTER,
       "",
-      "Rebalances that the next one began before every partition was with its owner."),
+      "Rebalances superseded by another before they finished."),
   PARTITIONS_MOVED(
-      "moved.partitions", Kind.COUNTER, "", "Partitions that were to change their owner."),
+      "moved.partitions", Kind.COUNTER, "", "Partitions reassigned to a different member."),
   COORDINATOR_MAILBOX(
-      "coordinator.mailbox", Kind.GAUGE, "", "Events of groups that wait or are being handled."),
+      "coordinator.mailbox", Kind.GAUGE, "", "Coordinator events queued or in progress."),
   GROUPS_LOAD_SECONDS(
-      "groups.load", Kind.GAUGE, "seconds", "How long the offsets log was read last."),
+      "groups.load", Kind.GAUGE, "seconds", "Duration of the last load of the offsets log."),
   GROUPS_LOADED_RECORDS(
-      "groups.loaded.records", Kind.GAUGE, "", "Records of the offsets log that were read then."),
+      "groups.loaded.records", Kind.GAUGE, "", "Records read by the last load of the offsets log."),
   GROUP_FAILURES(
       "group.failures",
       Kind.COUNTER,
       "",
-      "Appends to the offsets log that failed; the groups are then read anew."),
+      "Failed appends to the offsets log; each makes the coordinator reload."),
   GROUP_STALLS(
       "group.stalls",
       Kind.COUNTER,
       "seconds",
-      "Time the broker itself stood still while groups had members; sessions are extended by it."),
+      "Time the broker stalled while groups had members; sessions are extended by this time."),
 
   ALLOCATED_BYTES(
-      "allocated",
-      Kind.COUNTER,
-      "bytes",
-      "Bytes of heap that threads of the process have allocated, ended ones too."),
+      "allocated", Kind.COUNTER, "bytes", "Heap bytes allocated since the process started."),
 
   LOG_SIZE_BYTES(
       "log.size", Kind.GAUGE, "bytes", "Bytes of a partition's log.", "topic", "partition"),
@@ -245,14 +231,14 @@ public enum MeterNames {
       "durable.offset",
       Kind.GAUGE,
       "",
-      "All below this offset of a partition is on stable storage.",
+      "Offset below which all records of a partition are fsynced.",
       "topic",
       "partition"),
   HIGH_WATERMARK(
       "high.watermark",
       Kind.GAUGE,
       "",
-      "All below this offset of a partition is visible to readers.",
+      "Offset below which records of a partition are visible to consumers.",
       "topic",
       "partition");
 

@@ -52,7 +52,7 @@ final class Refusals {
     log.log(
         Level.WARNING,
         () ->
-            "%s; more such refusals are counted, and told each %d s"
+            "%s; further occurrences are summarized every %d s"
                 .formatted(first.apply(what, why), INTERVAL_S));
     countOn();
   }

@@ -88,7 +88,7 @@ final class CatalogFormat {
   static CatalogContent decode(ByteBuffer bytes) {
     ByteBuffer in = bytes.slice().order(ByteOrder.LITTLE_ENDIAN);
     if (in.remaining() < HEADER_BYTES) {
-      throw new MalformedException("it has %d bytes only".formatted(in.remaining()));
+      throw new MalformedException("it is only %d bytes long".formatted(in.remaining()));
     }
     if (in.getInt() != MAGIC) {
       throw new MalformedException("it does not begin with 'MKT1'");
@@ -96,8 +96,7 @@ final class CatalogFormat {
     int version = in.getShort() & 0xffff;
     if (version != VERSION) {
       throw new MalformedException(
-          "it has version %d and this build knows %d only; it was written by another minikafka"
-              .formatted(version, VERSION));
+          "it has version %d, but this build supports only version %d".formatted(version, VERSION));
     }
     int flags = in.getShort() & 0xffff;
     if (flags != 0) {
@@ -129,11 +128,11 @@ final class CatalogFormat {
       }
       Names.partitionCountError(row.partitions).ifPresent(CatalogFormat::refuse);
       if (!ids.add(row.id)) {
-        refuse("the id %s is there twice".formatted(row.id));
+        refuse("duplicate topic id %s".formatted(row.id));
       }
       TopicEntry entry = new TopicEntry(row.name, row.id, row.partitions, settings(row));
       if (topics.put(row.name, entry) != null) {
-        refuse("topic '%s' is there twice".formatted(row.name));
+        refuse("duplicate topic '%s'".formatted(row.name));
       }
     }
     return new CatalogContent(topics, Set.copyOf(rows.deleting));

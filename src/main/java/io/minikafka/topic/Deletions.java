@@ -77,7 +77,7 @@ final class Deletions {
     } catch (IOException e) {
       LOG.log(
           System.Logger.Level.WARNING,
-          "bytes of deleted topic {0} are left; the next start tries again: {1}",
+          "Could not remove the files of deleted topic {0}; will retry at the next start: {1}",
           id,
           e.getMessage());
       return false;

@@ -31,15 +31,15 @@ final class MissingCatalog {
     }
     if (!accepted) {
       throw new IOException(
-          ("the topic catalog %s is missing, and there are records of %s. Put back a copy of"
-                  + " this file from a backup of the same data directory; or, to go on without these"
-                  + " topics, start once with -D minikafka.storage.accept-missing-catalog=true, which"
-                  + " moves their directories to set-aside")
+          ("the topic catalog %s is missing, but data exists for %s. Restore this file from a "
+                  + "backup of the same data directory. To continue without these topics, start once "
+                  + "with -D minikafka.storage.accept-missing-catalog=true, which moves their "
+                  + "directories to set-aside")
               .formatted(catalog.place(), Counted.of(found, "topic")));
     }
     LOG.log(
         System.Logger.Level.WARNING,
-        "the topic catalog {0} is missing; records of {1} topics are set aside, as was asked for",
+        "Topic catalog {0} is missing; moving the data of {1} topics to set-aside as configured",
         catalog.place(),
         found);
     Optional<Refusal> error = catalog.replace(CatalogContent.EMPTY);

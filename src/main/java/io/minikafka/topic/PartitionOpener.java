@@ -83,7 +83,7 @@ final class PartitionOpener {
           return;
         }
         if (stop.getAsBoolean()) {
-          failure.compareAndSet(null, new IOException("stopped while partitions were opened"));
+          failure.compareAndSet(null, new IOException("shutdown began while opening partitions"));
           return;
         }
         try {

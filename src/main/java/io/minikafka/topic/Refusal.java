@@ -81,7 +81,7 @@ public record Refusal(Kind kind, String reason, String message, List<FieldError>
 
   private static Kind kind(ErrorCode code) {
     return switch (code) {
-      case NONE -> throw new IllegalArgumentException("no refusal without an error");
+      case NONE -> throw new IllegalArgumentException("a refusal needs an error code");
       case UNKNOWN_TOPIC, UNKNOWN_MEMBER, UNKNOWN_PRODUCER -> Kind.NOT_FOUND;
       case TOPIC_EXISTS -> Kind.ALREADY_EXISTS;
       case INVALID_REQUEST, CORRUPT_MESSAGE, MESSAGE_TOO_LARGE -> Kind.INVALID;

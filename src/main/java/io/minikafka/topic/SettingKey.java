@@ -21,98 +21,94 @@ public enum SettingKey {
       1 << 10,
       1 << 30,
       defaults -> String.valueOf(defaults.store().segmentBytes()),
-      "Size beyond which the active segment is sealed. More: fewer files, coarser retention. Less:"
-          + " retention and recovery in smaller steps, more descriptors."),
+      "Size at which the active segment rolls. Smaller segments make retention and "
+          + "recovery finer-grained but need more files."),
   SEGMENT_MS(
       "segment.ms",
       Unit.MS,
       1,
       Long.MAX_VALUE,
       defaults -> String.valueOf(defaults.store().segmentMs()),
-      "Age beyond which the active segment is sealed even when small, so that time retention"
-          + " reaches it. More: old records may outlive their retention by as much. Less: more and"
-          + " smaller files on quiet partitions."),
+      "Age at which the active segment rolls even if it is not full. Records can outlive "
+          + "retention.ms by up to this long."),
   INDEX_INTERVAL_BYTES(
       "index.interval.bytes",
       Unit.BYTES,
       1,
       1 << 30,
       defaults -> String.valueOf(defaults.store().indexIntervalBytes()),
-      "Bytes of log between two entries of the sparse index. More: smaller indexes, longer walks to"
-          + " an offset. Less: the reverse."),
+      "Log bytes between index entries. Larger values give smaller indexes and longer scans."),
   RETENTION_BYTES(
       "retention.bytes",
       Unit.BYTES,
       1,
       Long.MAX_VALUE,
       defaults -> String.valueOf(defaults.store().retentionBytes()),
-      "Bytes a partition keeps; the oldest sealed segments go beyond it. -1 keeps everything. What"
-          + " remains is between this and this plus one segment."),
+      "Size limit per partition; -1 for no limit. Only whole segments are deleted, so up "
+          + "to one more segment is kept."),
   RETENTION_MS(
       "retention.ms",
       Unit.MS,
       1,
       Long.MAX_VALUE,
       defaults -> String.valueOf(defaults.store().retentionMs()),
-      "Time a record is kept at least before its segment may go; -1 keeps it for ever."),
+      "Minimum time to keep a record; -1 for no limit."),
   FLUSH_POLICY(
       "flush.policy",
       Unit.CHOICE,
       0,
       0,
       defaults -> defaults.store().flushPolicy().text(),
-      "When an append is acknowledged: commit once it is on stable storage, interval at once and"
-          + " forced each flush.interval.ms, none at once and forced when the system likes. A change"
-          + " to commit forces what is there before it counts."),
+      "commit: acknowledge after fsync. interval: acknowledge at once and fsync every "
+          + "flush.interval.ms. none: acknowledge at once and fsync in the background. Changing"
+          + " to commit first fsyncs existing data."),
   FLUSH_INTERVAL_MS(
       "flush.interval.ms",
       Unit.MS,
       1,
       24 * 60 * 60 * 1000L,
       defaults -> String.valueOf(defaults.store().flushIntervalMs()),
-      "Time between two forces under the flush policy interval. More: fewer forces, more to lose at"
-          + " a power failure. Less: the reverse."),
+      "Time between fsyncs when flush.policy is interval. A power failure can lose the "
+          + "records written since the last one."),
   MAX_MESSAGE_BYTES(
       "max.message.bytes",
       Unit.BYTES,
       1 << 10,
       60 << 20,
       defaults -> String.valueOf(defaults.maxMessageBytes()),
-      "Largest produced batch, its marker included. More: larger requests are held in memory. Less:"
-          + " producers with larger records are refused."),
+      "Maximum size of a produced batch, including its header."),
   CLEANUP_POLICY(
       "cleanup.policy",
       Unit.CHOICE,
       0,
       0,
       defaults -> defaults.store().cleanup().policy().text(),
-      "What becomes of old records: delete gives up the oldest segments as retention.bytes and"
-          + " retention.ms say, compact keeps the newest record of each key and retains all keys;"
-          + " compact,delete does both. Where it compacts, records without a key are refused."),
+      "delete: remove old segments by retention.bytes and retention.ms. compact: keep the"
+          + " newest record of each key, and reject records without a key. compact,delete: "
+          + "both."),
   DELETE_RETENTION_MS(
       "delete.retention.ms",
       Unit.MS,
       0,
       Long.MAX_VALUE,
       defaults -> String.valueOf(defaults.store().cleanup().deleteRetentionMs()),
-      "Time a tombstone stays after the compaction that first saw it, so that readers learn of the"
-          + " deletion. More: slow readers miss no deletion. Less: deleted keys take no room."),
+      "Time to keep a tombstone after its first compaction. A consumer that lags by more "
+          + "can miss the deletion."),
   MIN_CLEANABLE_DIRTY_RATIO(
       "min.cleanable.dirty.ratio",
       Unit.RATIO,
       0,
       1,
       defaults -> String.valueOf(defaults.store().cleanup().minDirtyRatio()),
-      "Part of the sealed bytes that no compaction has seen, from which on one runs. More: fewer"
-          + " rewrites, more outdated records. Less: the reverse."),
+      "Fraction of sealed bytes that must be uncompacted before compaction runs. Higher "
+          + "values mean fewer rewrites and more obsolete records."),
   MIN_COMPACTION_LAG_MS(
       "min.compaction.lag.ms",
       Unit.MS,
       0,
       Long.MAX_VALUE,
       defaults -> String.valueOf(defaults.store().cleanup().minLagMs()),
-      "Time a record is left alone at least before a newer one of its key may take its place. More:"
-          + " readers that are not behind by more see every record. Less: room is made sooner."),
+      "Minimum age of a record before compaction may remove it."),
   MAX_COMPACTION_LAG_MS(
       "max.compaction.lag.ms",
       Unit.MS,
@@ -177,7 +173,7 @@ public enum SettingKey {
   /** What to say to an unknown name. */
   public static String unknownError(String key) {
     String known = Arrays.stream(values()).map(SettingKey::key).collect(Collectors.joining(", "));
-    return "'%s' is no setting of a topic; there are %s".formatted(Echo.of(key), known);
+    return "unknown topic config '%s'; valid configs: %s".formatted(Echo.of(key), known);
   }
 
   /** As it stands in requests and answers, for example {@code segment.bytes}. */

@@ -43,7 +43,7 @@ public record Topic(TopicEntry entry, PartitionSettings settings, List<Partition
 
   /** What is told of a number for which {@link #partition} has none. */
   public String noPartition(long number) {
-    return "topic '%s' has no partition %d; there are 0 … %d"
+    return "topic '%s' has no partition %d; valid partitions are 0 to %d"
         .formatted(name(), number, partitions.size() - 1);
   }
 }

@@ -47,9 +47,9 @@ final class TopicCatalog {
               meta, CatalogFormat.decode(stored.get().value()), stored.get().version());
     } catch (IOException | MalformedException e) {
       throw new IOException(
-          ("the topic catalog %s cannot be used: %s. Nothing was changed. Put back a copy of this"
-                  + " file from a backup of the same data directory, or start with the version of"
-                  + " minikafka that wrote it")
+          ("the topic catalog %s cannot be used: %s. Nothing was changed. Restore this file "
+                  + "from a backup of the same data directory, or start with the version of minikafka "
+                  + "that wrote it")
               .formatted(meta.place(VALUE), e.getMessage()),
           e);
     }
@@ -96,7 +96,7 @@ final class TopicCatalog {
     }
     try {
       if (!way.replace(VALUE, CatalogFormat.encode(next), version)) {
-        return fail("somebody else has changed it");
+        return fail("it was modified concurrently");
       }
     } catch (IOException e) {
       return oldIsInPlace() ? Optional.of(unchanged(e)) : fail(String.valueOf(e.getMessage()));
@@ -119,7 +119,7 @@ final class TopicCatalog {
     return full
         ? Refusal.of(
             ErrorCode.DISK_FULL,
-            "no room on the broker's disk for the topic catalog; nothing was changed")
+            "not enough disk space to write the topic catalog; nothing was changed")
         : Refusal.of(
             ErrorCode.STORAGE_FAILED,
             "the topic catalog could not be written (%s); nothing was changed"
@@ -130,7 +130,7 @@ final class TopicCatalog {
     unsure =
         Refusal.of(
             ErrorCode.STORAGE_FAILED,
-            "writing the topic catalog failed (%s) and whether the last change holds shows at the"
+            "writing the topic catalog failed (%s); the outcome is unknown until the"
                     .formatted(reason)
                 + " next start; until then no topic can be changed");
     return Optional.of(unsure);

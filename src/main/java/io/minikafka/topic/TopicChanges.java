@@ -72,7 +72,7 @@ final class TopicChanges {
       error =
           Optional.of(
               Refusal.of(
-                  ErrorCode.TOPIC_EXISTS, "topic '%s' exists already".formatted(draft.name())));
+                  ErrorCode.TOPIC_EXISTS, "topic '%s' already exists".formatted(draft.name())));
     }
     error = error.or(() -> limitError(draft, 1, draft.partitions()));
     if (error.isPresent() || validateOnly) {
@@ -126,7 +126,7 @@ final class TopicChanges {
             : Optional.of(
                 Refusal.invalid(
                     "partitions",
-                    "partition count %d must be more than the %d there are; partitions cannot be taken away"
+                    "partition count %d must be greater than the current %d; partitions cannot be removed"
                         .formatted(partitions, present)));
     if (error.isPresent() || validateOnly) {
       return now(answer(error, entry));

@@ -22,7 +22,7 @@ final class TopicDraft {
   /** As only the broker may. */
   static Result<TopicEntry> internal(String name, int partitions, List<SettingChange> settings) {
     if (!Names.isInternal(name)) {
-      throw new IllegalArgumentException(name + " is no internal name");
+      throw new IllegalArgumentException(name + " is not an internal topic name");
     }
     return checked(name, partitions, settings, new ArrayList<>());
   }

@@ -109,7 +109,7 @@ class BrokerServiceTest extends TopicServiceBench {
     BrokerServiceDescribeResponse told = describe();
     assertFalse(told.getCounts().hasGroups());
     assertFalse(told.getGroups().getServed());
-    assertEquals("the offsets log is read", told.getGroups().getReason());
+    assertEquals("loading the offsets log", told.getGroups().getReason());
   }
 
   @Test

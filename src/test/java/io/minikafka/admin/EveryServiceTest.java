@@ -219,7 +219,7 @@ class EveryServiceTest extends TopicServiceBench {
           DynamicMessage request = empty(method).toBuilder().setUnknownFields(much).build();
           Refusal refusal = refused(() -> call(client.channel, method, request));
           assertEquals(Status.Code.RESOURCE_EXHAUSTED, refusal.code());
-          assertEquals("the request is larger than 262144 bytes, the limit", refusal.message());
+          assertEquals("the request exceeds the limit of 262144 bytes", refusal.message());
         });
   }
 
@@ -235,8 +235,7 @@ class EveryServiceTest extends TopicServiceBench {
                 new Refusal(
                     Status.Code.INVALID_ARGUMENT,
                     "INVALID_REQUEST",
-                    "there is no request that can be read: none came, or it is no message of this"
-                        + " call (a text in it that is not UTF-8, a field that is cut)",
+                    "the request is missing or malformed (for example invalid UTF-8 or a truncated field)",
                     Map.of()),
                 refusal);
           }
@@ -301,7 +300,7 @@ class EveryServiceTest extends TopicServiceBench {
           Refusal refusal = refused(() -> call(client.channel, method, request(method, "")));
           if (refusal.code() == Status.Code.INTERNAL) {
             found.add(method.getFullName());
-            assertEquals("internal error; the broker's log has more", refusal.message());
+            assertEquals("internal error; see the broker's log", refusal.message());
             assertEquals("INTERNAL_ERROR", refusal.reason());
           } else {
             // It was refused before anything could go wrong.
@@ -406,7 +405,7 @@ class EveryServiceTest extends TopicServiceBench {
     StatusRuntimeException refusal =
         assertThrows(StatusRuntimeException.class, () -> health.check(request));
     assertEquals(Status.Code.NOT_FOUND, refusal.getStatus().getCode());
-    assertEquals("there is no service 'nobody'", refusal.getStatus().getDescription());
+    assertEquals("unknown service 'nobody'", refusal.getStatus().getDescription());
     int serviceUnknown = 3;
     assertEquals(serviceUnknown, health.watch(request).next().getStatusValue());
     assertEquals(

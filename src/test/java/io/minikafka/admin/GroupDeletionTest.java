@@ -87,10 +87,10 @@ class GroupDeletionTest extends GroupChangesBench {
         new Refusal(
             Status.Code.NOT_FOUND,
             "UNKNOWN_TOPIC",
-            "topic 'a' has no partition 3; there are 0 … 2; there is no topic 'x'",
+            "topic 'a' has no partition 3; valid partitions are 0 to 2; there is no topic 'x'",
             Map.of(
                 "partitions[0].partitions[1]",
-                "topic 'a' has no partition 3; there are 0 … 2",
+                "topic 'a' has no partition 3; valid partitions are 0 to 2",
                 "partitions[1].topic",
                 "there is no topic 'x'")),
         unknown);

@@ -69,9 +69,7 @@ class HttpEdgeTest {
         Refusal refusal = refused(() -> create(client, "t", bytes));
         assertEquals(Status.Code.RESOURCE_EXHAUSTED, refusal.code(), refusal::message);
         assertTrue(
-            refusal
-                .message()
-                .matches("the headers of the call have [0-9]+ bytes; the limit is 16384"),
+            refusal.message().matches("request headers are [0-9]+ bytes; the limit is 16384"),
             refusal::message);
       }
       refused(() -> create(client, "t", 100_000));
@@ -99,7 +97,7 @@ class HttpEdgeTest {
           new Refusal(
               Status.Code.RESOURCE_EXHAUSTED,
               "",
-              "the request is larger than 262144 bytes, the limit",
+              "the request exceeds the limit of 262144 bytes",
               Map.of()),
           refusal);
     }

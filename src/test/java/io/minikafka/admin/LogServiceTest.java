@@ -194,7 +194,8 @@ class LogServiceTest {
                         .setPartition(1)
                         .build()));
     assertEquals(Status.Code.NOT_FOUND, partition.code());
-    assertEquals("topic 'logs' has no partition 1; there are 0 … 0", partition.message());
+    assertEquals(
+        "topic 'logs' has no partition 1; valid partitions are 0 to 0", partition.message());
     Refusal topic =
         refused(
             () ->

@@ -271,7 +271,7 @@ class OffsetResetPlanTest extends GroupChangesBench {
             "partitions[1].topic",
             "there is no topic 'x?'",
             "partitions[2].partitions[1]",
-            "topic 'a' has no partition -1; there are 0 … 2"),
+            "topic 'a' has no partition -1; valid partitions are 0 to 2"),
         unknown.fields());
   }
 

@@ -101,8 +101,8 @@ class PageTokenTest extends GroupChangesBench {
     assertEquals(
         Map.of(
             "page_token",
-            "page_token is none that this list gave; pass next_page_token on as it is, with the"
-                + " same choice of what is listed, or leave it out for the first page"),
+            "invalid page_token; pass next_page_token unchanged with the same filters, or omit "
+                + "it for the first page"),
         refusal.fields(),
         which);
   }

@@ -68,7 +68,7 @@ class TopicServiceDeleteRecordsTest extends TopicServiceBench {
         new Refusal(
             Status.Code.NOT_FOUND,
             "UNKNOWN_TOPIC",
-            "topic 't' has no partition 2; there are 0 … 1",
+            "topic 't' has no partition 2; valid partitions are 0 to 1",
             Map.of()),
         partition);
     Refusal twice = refused(() -> client.topics.deleteRecords(deletion("t", 0, 2, 0, 2).build()));

@@ -58,7 +58,7 @@ class TopicServiceRefusalsTest extends TopicServiceBench {
     Refusal refusal = refused(() -> client.create("t", 1));
     assertEquals(
         new Refusal(
-            Status.Code.ALREADY_EXISTS, "TOPIC_EXISTS", "topic 't' exists already", Map.of()),
+            Status.Code.ALREADY_EXISTS, "TOPIC_EXISTS", "topic 't' already exists", Map.of()),
         refusal);
   }
 
@@ -96,7 +96,7 @@ class TopicServiceRefusalsTest extends TopicServiceBench {
         new Refusal(
             Status.Code.INTERNAL,
             "INTERNAL_ERROR",
-            "internal error; the broker's log has more",
+            "internal error; see the broker's log",
             Map.of()),
         refusal);
   }

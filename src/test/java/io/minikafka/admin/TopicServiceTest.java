@@ -212,7 +212,7 @@ class TopicServiceTest extends TopicServiceBench {
     assertEquals(
         Map.of(
             "partition_count",
-            "partition count 4 must be more than the 5 there are; partitions cannot be taken away"),
+            "partition count 4 must be greater than the current 5; partitions cannot be removed"),
         refusal.fields());
   }
 }

@@ -32,7 +32,8 @@ class DataDirectoryTest {
         assertThrows(
             StartRefused.class, () -> DataDirectory.prepare(new LocalDisk(), file.resolve("data")));
     assertEquals(
-        "the data directory %s/data cannot be made: %s is no directory (--data-dir chooses another)"
+        ("the data directory %s/data cannot be created: %s is not a directory (change it "
+                + "with --data-dir)")
             .formatted(file, file),
         refused.getMessage());
   }
@@ -92,7 +93,8 @@ class DataDirectoryTest {
   void anythingElseIsToldInTheSystemsWords() {
     IOException full = new FileSystemException("/d/x", null, "No space left on device");
     assertEquals(
-        "the data directory %s cannot be used: No space left on device (--data-dir chooses another)"
+        ("the data directory %s cannot be used: No space left on device (change it with "
+                + "--data-dir)")
             .formatted(dir),
         DataDirectory.refused(dir, full).getMessage());
   }

@@ -27,12 +27,11 @@ class DescriptorsTest {
   void limitThatLeavesNoneForAPartitionIsRefusedWithWhatIsNeeded() {
     assertEquals(
         Optional.of(
-            "the process may have 100 files open (ulimit -n), a broker needs 1117: 256 for the"
-                + " program, 25 % of all for connections"
-                + " (minikafka.net.connection-descriptors-percent), a sixteenth for those of the"
-                + " HTTP port, 512 for sealed segments (minikafka.storage.open-sealed-segments), and"
-                + " one for each partition; raise the limit, say to 65536 (ulimit -n, or LimitNOFILE="
-                + " of a service)"),
+            "the process may have 100 files open (ulimit -n), but the broker needs 1117: 256 for the "
+                + "JVM, 25% of the limit for connections (minikafka.net.connection-descriptors-percent), 1/16"
+                + " for HTTP connections, 512 for sealed segments "
+                + "(minikafka.storage.open-sealed-segments), and one per partition; raise the limit, "
+                + "for example to 65536 (ulimit -n, or LimitNOFILE= in systemd)"),
         new Descriptors(100, 10_000, 25, 256, 512).error());
   }
 

@@ -252,9 +252,9 @@ class EngineTest {
       StartRefused refused =
           assertThrows(StartRefused.class, () -> bench.engine(settings("port", "" + port)).start());
       assertEquals(
-          "the data port 127.0.0.1:%d cannot be opened: Address already in use (--port and --host"
+          "the data port 127.0.0.1:%d cannot be opened: Address already in use (change it with --port"
                   .formatted(port)
-              + " choose another)",
+              + " or --host)",
           refused.getMessage());
       bench.disk.beforeOpen = file -> {};
     }
@@ -279,8 +279,8 @@ class EngineTest {
             StartRefused.class,
             () -> bench.engine(TestSettings.of(wrong, "host", "192.0.2.1")).start());
     assertEquals(
-        "the data port 192.0.2.1:0 cannot be opened: Cannot assign requested address (--port and"
-            + " --host choose another)",
+        "the data port 192.0.2.1:0 cannot be opened: Cannot assign requested address "
+            + "(change it with --port or --host)",
         refused.getMessage());
     assertFalse(Files.exists(wrong));
   }
@@ -323,7 +323,7 @@ class EngineTest {
     assertTrue(message.contains(":" + port + " cannot be opened: "), message);
     assertTrue(
         message.endsWith(
-            "; the data directory %s is in use, too: another broker runs there".formatted(data())),
+            "; the data directory %s is also in use by another broker".formatted(data())),
         message);
   }
 

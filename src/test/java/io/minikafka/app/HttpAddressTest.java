@@ -25,9 +25,9 @@ class HttpAddressTest {
       int port = taken.getLocalPort();
       assertEquals(
           Optional.of(
-              "the HTTP port 127.0.0.1:%d cannot be opened: Address already in use (--http-port and"
+              "the HTTP port 127.0.0.1:%d cannot be opened: Address already in use (change it with"
                       .formatted(port)
-                  + " --host choose another)"),
+                  + " --http-port or --host)"),
           new HttpAddress("127.0.0.1", port).error(data));
     }
     assertFalse(Files.exists(data));

@@ -11,7 +11,8 @@ class StopLineTest {
     assertEquals(
         "minikafka 1.0 stopped cleanly", new StopLine("1.0", Path.of("/d"), true).toString());
     assertEquals(
-        "minikafka 1.0 stopped; the end of /d is not marked clean, the next start checks its logs",
+        "minikafka 1.0 stopped; /d was not shut down cleanly, so the next start will check "
+            + "its logs",
         new StopLine("1.0", Path.of("/d"), false).toString());
   }
 }

@@ -193,8 +193,8 @@ class HttpFloodIT {
 
         assertTrue(refusals.size() >= 2 * bound - 12, refusals.toString());
         String said =
-            "\\d+ connections of the HTTP port have open streams or wait for an answer; beyond 12 of"
-                + " 16 no stream begins \\(minikafka.http.max-connections\\)";
+            "\\d+ HTTP connections are busy, and streams may use 12 of 16 "
+                + "\\(minikafka.http.max-connections\\)";
         refusals.forEach(refusal -> assertTrue(refusal.matches(said), refusal));
         for (int i = 0; i < bound; i++) {
           assertEquals(200, broker.status("/q/health/live"));

@@ -196,7 +196,7 @@ class LauncherIT {
       assertEquals(
           "minikafka serve: the HTTP port 127.0.0.1:%d cannot be opened: Address already in use"
                   .formatted(broker.httpPort())
-              + " (--http-port and --host choose another)\n",
+              + " (change it with --http-port or --host)\n",
           second.err());
       assertEquals("", second.out());
       assertFalse(Files.exists(dir.resolve("second")));
@@ -212,9 +212,9 @@ class LauncherIT {
       assertEquals(
           "minikafka serve: the HTTP port 127.0.0.1:%d cannot be opened: Address already in use"
                   .formatted(broker.httpPort())
-              + " (--http-port and --host choose another); the data directory %s is in use, too:"
+              + " (change it with --http-port or --host); the data directory %s is also in use by"
                   .formatted(data)
-              + " another broker runs there\n",
+              + " another broker\n",
           second.err());
       assertEquals(200, broker.status("/q/health/ready"));
     }
@@ -268,8 +268,8 @@ class LauncherIT {
         BrokerProcess.startBy(
             List.of("env", "MINIKAFKA_LOG_SEGMNT_BYTES=2048"), dir.resolve("data"))) {
       String told =
-          "MINIKAFKA_LOG_SEGMNT_BYTES in the environment is no setting and is not read; did you"
-              + " mean MINIKAFKA_LOG_SEGMENT_BYTES?";
+          "Ignoring unknown environment variable MINIKAFKA_LOG_SEGMNT_BYTES; did you mean "
+              + "MINIKAFKA_LOG_SEGMENT_BYTES?";
       String output = broker.output();
       assertTrue(output.contains(told), output);
     }

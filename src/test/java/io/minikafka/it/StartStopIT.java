@@ -89,7 +89,9 @@ class StartStopIT {
       assertEquals(143, broker.terminate());
       assertTrue(!broker.output().contains("serves: data port " + broker.port()), broker.output());
       assertTrue(
-          broker.output().endsWith(" is not marked clean, the next start checks its logs\n"),
+          broker
+              .output()
+              .endsWith(" was not shut down cleanly, so the next start will check its logs\n"),
           broker.output());
     }
     setLengths(10L << 20);
@@ -119,7 +121,8 @@ class StartStopIT {
       Result second = serve(List.of(), "--port", "" + broker.port());
       assertEquals(1, second.exitCode());
       assertEquals(
-          "minikafka serve: the data port 127.0.0.1:%d cannot be opened: Address already in use (--port and --host choose another)\n"
+          ("minikafka serve: the data port 127.0.0.1:%d cannot be opened: Address already in "
+                  + "use (change it with --port or --host)\n")
               .formatted(broker.port()),
           second.err());
     }
@@ -173,7 +176,8 @@ class StartStopIT {
       }
       String output = broker.output();
       assertTrue(
-          output.contains("minikafka serve: the data directory %s is gone, ".formatted(data)),
+          output.contains(
+              "minikafka serve: the data directory %s no longer exists: ".formatted(data)),
           output);
     }
   }
@@ -195,7 +199,7 @@ class StartStopIT {
       }
       String output = broker.output();
       assertTrue(
-          output.contains("minikafka serve: the storage of %s failed: ".formatted(data)), output);
+          output.contains("minikafka serve: storage in %s failed: ".formatted(data)), output);
     }
   }
 

@@ -74,7 +74,13 @@ final class Ladder {
               .on("partition", "log", "group", "topic", "coordinator", "broker")
               .using(CDI)
               .using("io.micrometer.core."),
+          rung("app.settings")
+              .on(STORE)
+              .on("partition", "topic", "broker")
+              .using(CDI)
+              .using("io.smallrye.config."),
           rung("app")
+              .on("app.settings")
               .on(STORE)
               .on(
                   "partition",

@@ -100,11 +100,11 @@ class CommandTreeTest {
           "minikafka.prot"
         }) {
       assertEquals(2, run("serve", "-D", name + "=1"), name);
-      assertEquals("minikafka serve: " + name + " is no setting\n", said());
+      assertEquals("minikafka serve: " + name + " is not a known setting\n", said());
       err.getBuffer().setLength(0);
     }
     assertEquals(2, run("serve", "-D", "=1"));
-    assertEquals("minikafka serve: -D is without a name, must be NAME=VALUE\n", said());
+    assertEquals("minikafka serve: -D needs a name, as in NAME=VALUE\n", said());
   }
 
   @Test
@@ -119,8 +119,8 @@ class CommandTreeTest {
     assertEquals(
         2, run("serve", "--port", "9092", "--http-port", "9092", "--data-dir", data.toString()));
     assertEquals(
-        "minikafka serve: the data port and the HTTP port are both 9092 (--port and --http-port"
-            + " choose others)\n",
+        "minikafka serve: the data port and the HTTP port are both 9092 (change --port or "
+            + "--http-port)\n",
         said());
     assertFalse(Files.exists(data));
   }
@@ -185,8 +185,8 @@ class CommandTreeTest {
   void hostThatIsNoAddressIsNamedWithItsFlag() {
     assertEquals(1, run("serve", "--host", "256.0.0.1"));
     assertEquals(
-        "minikafka serve: --host is \"256.0.0.1\", which is no address and no name of one that is"
-            + " known here\n",
+        "minikafka serve: --host is \"256.0.0.1\", which is not an address or a resolvable "
+            + "host name\n",
         said());
     err.getBuffer().setLength(0);
     System.clearProperty("minikafka.host");
@@ -208,8 +208,8 @@ class CommandTreeTest {
   void everyProblemIsSaidInTheSameLine() {
     assertEquals(2, run("serve", "--flush", "sometimes", "-P", "minikafka.log.size=3"));
     assertEquals(
-        "minikafka serve: --flush is \"sometimes\", must be one of commit, interval, none;"
-            + " minikafka.log.size is no setting\n",
+        "minikafka serve: --flush is \"sometimes\", must be one of commit, interval, none; "
+            + "minikafka.log.size is not a known setting\n",
         said());
   }
 

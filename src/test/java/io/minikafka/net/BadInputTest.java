@@ -84,7 +84,7 @@ class BadInputTest extends DataPortHarness {
         Requests.produce0(7, "t", -1, RECORD),
         Requests.produce1(7, topic.id(), -1, Wire.batch(RECORD)),
         ErrorCode.UNKNOWN_TOPIC,
-        "topic 't' has no partition 4294967295; there are 0 … 0");
+        "topic 't' has no partition 4294967295; valid partitions are 0 to 0");
   }
 
   @Test

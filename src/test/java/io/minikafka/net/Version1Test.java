@@ -76,7 +76,7 @@ class Version1Test extends DataPortHarness {
     Topic topic = broker.topics.topic("t").orElseThrow();
     assertArrayEquals(Wire.body().id(topic.id()).u32(2).bytes(), answer.bytes());
     assertEquals(2048, topic.settings().maxMessageBytes());
-    assertFails(client.ask(request), ErrorCode.TOPIC_EXISTS, "exists already");
+    assertFails(client.ask(request), ErrorCode.TOPIC_EXISTS, "already exists");
   }
 
   @Test

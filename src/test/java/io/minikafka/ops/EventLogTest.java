@@ -61,19 +61,22 @@ class EventLogTest {
     refuse(1000);
     assertEquals(
         List.of(
-            "no room to append to partition orders/0 (%s/0): No space left on device; more such refusals are counted, and told each 10 s"
+            ("no disk space to append to partition orders/0 (%s/0): No space left on device; "
+                    + "further occurrences are summarized every 10 s")
                 .formatted(ORDERS_ID)),
         lines);
     timers.advanceMs(10_000);
     assertEquals(
-        "no room: 999 more appends were refused within 10 s, the last to partition orders/0 (%s/0)"
+        ("disk full: 999 more appends were refused within 10 s, the last to partition "
+                + "orders/0 (%s/0)")
             .formatted(ORDERS_ID),
         lines.getLast());
     refuse(5);
     timers.advanceMs(10_000);
     assertEquals(3, lines.size());
     assertEquals(
-        "no room: 5 more appends were refused within 10 s, the last to partition orders/1 (%s/1)"
+        ("disk full: 5 more appends were refused within 10 s, the last to partition orders/1"
+                + " (%s/1)")
             .formatted(ORDERS_ID),
         lines.getLast());
   }
@@ -87,9 +90,11 @@ class EventLogTest {
 
     assertEquals(
         List.of(
-            "a compaction of partition orders/0 (%s/0) was given up: 0 bytes are free; more such refusals are counted, and told each 10 s"
+            ("compaction of partition orders/0 (%s/0) was aborted: 0 bytes are free; further "
+                    + "occurrences are summarized every 10 s")
                 .formatted(ORDERS_ID),
-            "no room: 99 more compactions were given up within 10 s, the last of partition orders/99 (%s/99)"
+            ("disk full: 99 more compactions were aborted within 10 s, the last of partition "
+                    + "orders/99 (%s/99)")
                 .formatted(ORDERS_ID)),
         lines);
   }
@@ -122,11 +127,13 @@ class EventLogTest {
 
     assertEquals(
         List.of(
-            "partition orders/2 (%s/2) ends at 10: 1000 bytes checked, 7 bytes of torn tail cut, 0 ranges damaged"
+            ("recovered partition orders/2 (%s/2) to offset 10: 1000 bytes checked, 7 bytes "
+                    + "truncated, 0 corrupt ranges")
                 .formatted(ORDERS_ID),
-            "offsets 5 to 8 of partition orders/2 (%s/2) are damaged: a checksum is wrong"
+            "offsets 5 to 8 of partition orders/2 (%s/2) are corrupt: a checksum is wrong"
                 .formatted(ORDERS_ID),
-            "partition 00000000-0000-0000-0000-000000000002/2 ends at 10: 1000 bytes checked, 7 bytes of torn tail cut, 0 ranges damaged"),
+            "recovered partition 00000000-0000-0000-0000-000000000002/2 to offset 10: 1000 "
+                + "bytes checked, 7 bytes truncated, 0 corrupt ranges"),
         lines);
   }
 

@@ -43,8 +43,8 @@ class HealthTest {
     Status.Missing missing = new Status.Missing(5, 9, 0, List.of("a", "b"));
     Status status = new Status.Serving(new Status.Loaded(2, 0, 0, 0, List.of(missing)));
     assertEquals(
-        "UP {groups=served, offlinePartitions=0, offsetsLogDamage=offsets 5 to 8 are lost, of"
-            + " groups: a b, port=9092}",
+        "UP {groups=served, offlinePartitions=0, offsetsLogDamage=offsets 5 to 8 are lost; "
+            + "affected groups: a b, port=9092}",
         answer(new BrokerReadiness(new Fixed(new NodeState.Serving(9092), 0, status))));
   }
 

@@ -110,9 +110,7 @@ class CatalogFormatTest {
   @Test
   void newerVersionIsNotTakenForDamage() {
     ByteBuffer bytes = CatalogFormat.encode(SMALL).putShort(4, (short) 2);
-    assertEquals(
-        "it has version 2 and this build knows 1 only; it was written by another minikafka",
-        refusal(bytes));
+    assertEquals("it has version 2, but this build supports only version 1", refusal(bytes));
   }
 
   @ParameterizedTest
@@ -130,19 +128,19 @@ class CatalogFormatTest {
   @Test
   void idThatIsThereTwiceIsRefused() {
     CatalogContent content = CatalogContent.EMPTY.with(entry("a", 1, 1)).with(entry("b", 1, 1));
-    assertTrue(refusal(CatalogFormat.encode(content)).contains("is there twice"));
+    assertTrue(refusal(CatalogFormat.encode(content)).contains("duplicate topic"));
   }
 
   @Test
   void settingThatThisBuildDoesNotKnowIsRefusedWithTheTopic() {
     byte[] bytes = array(CatalogFormat.encode(SMALL));
     int key = new String(bytes, java.nio.charset.StandardCharsets.ISO_8859_1).indexOf("segment");
-    bytes[key] = 'S';
+    bytes[key] = 'x';
     ByteBuffer changed = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
     CRC32C crc = new CRC32C();
     crc.update(bytes, 12, bytes.length - 12);
     changed.putInt(8, (int) crc.getValue());
-    assertTrue(refusal(changed).startsWith("topic 'a': 'Segment.bytes' is no setting"));
+    assertTrue(refusal(changed).startsWith("topic 'a': unknown topic config 'xegment.bytes'"));
   }
 
   static TopicEntry entry(String name, long id, int partitions, SettingChange... own) {

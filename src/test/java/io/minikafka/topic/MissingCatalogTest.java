@@ -56,10 +56,10 @@ class MissingCatalogTest {
     String message = refused(() -> started(stores));
 
     assertEquals(
-        "the topic catalog /data/topics is missing, and there are records of 1 topic. Put back a"
-            + " copy of this file from a backup of the same data directory; or, to go on without"
-            + " these topics, start once with -D minikafka.storage.accept-missing-catalog=true,"
-            + " which moves their directories to set-aside",
+        "the topic catalog /data/topics is missing, but data exists for 1 topic. Restore "
+            + "this file from a backup of the same data directory. To continue without these "
+            + "topics, start once with -D minikafka.storage.accept-missing-catalog=true, which "
+            + "moves their directories to set-aside",
         message);
     assertEquals(starts, stores.known.size(), "nothing was set aside");
   }

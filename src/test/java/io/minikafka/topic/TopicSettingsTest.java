@@ -106,10 +106,10 @@ class TopicSettingsTest {
         refused(TopicSettings.NONE.with(List.of(SettingChange.set("retention.hours", "1"))));
     assertEquals("settings.retention.hours", error.fields().getFirst().field());
     assertEquals(
-        "'retention.hours' is no setting of a topic; there are segment.bytes, segment.ms,"
-            + " index.interval.bytes, retention.bytes, retention.ms, flush.policy,"
-            + " flush.interval.ms, max.message.bytes, cleanup.policy, delete.retention.ms,"
-            + " min.cleanable.dirty.ratio, min.compaction.lag.ms, max.compaction.lag.ms",
+        "unknown topic config 'retention.hours'; valid configs: segment.bytes, segment.ms, "
+            + "index.interval.bytes, retention.bytes, retention.ms, flush.policy, "
+            + "flush.interval.ms, max.message.bytes, cleanup.policy, delete.retention.ms, "
+            + "min.cleanable.dirty.ratio, min.compaction.lag.ms, max.compaction.lag.ms",
         error.message());
   }
 
@@ -119,7 +119,7 @@ class TopicSettingsTest {
         refused(
             TopicSettings.NONE.with(
                 List.of(SettingChange.set("a\n\u001b" + "b".repeat(5000), ""))));
-    assertTrue(error.message().startsWith("'a??bbb"), error.message());
+    assertTrue(error.message().startsWith("unknown topic config 'a??bbb"), error.message());
     assertTrue(error.message().length() < 400, error.message());
   }
 

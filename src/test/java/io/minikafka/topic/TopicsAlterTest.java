@@ -122,7 +122,7 @@ class TopicsAlterTest {
       Refusal error = refused(topics.addPartitions("t", count, false));
       assertEquals("partitions", error.fields().getFirst().field());
       assertEquals(
-          "partition count %d must be more than the 2 there are; partitions cannot be taken away"
+          "partition count %d must be greater than the current 2; partitions cannot be removed"
               .formatted(count),
           error.message());
     }

@@ -260,7 +260,7 @@ class TopicsCrashTest {
       }
       for (Step step : STORY) {
         if (step.change.make(broker) instanceof Result.Refused<?>(Refusal error)) {
-          if (error.message().contains("shows at the next start")) {
+          if (error.message().contains("unknown until the next start")) {
             uncertain++;
             possible.add(acknowledged);
             possible.add(shapes(step.then));

@@ -89,9 +89,9 @@ class TopicsStartTest {
     int starts = stores.known.size();
     String message = refusedStart(Fixtures.topics(stores, Runnable::run));
     assertEquals(
-        "the topic catalog /data/topics cannot be used: it does not begin with 'MKT1'. Nothing was"
-            + " changed. Put back a copy of this file from a backup of the same data directory, or"
-            + " start with the version of minikafka that wrote it",
+        "the topic catalog /data/topics cannot be used: it does not begin with 'MKT1'. "
+            + "Nothing was changed. Restore this file from a backup of the same data directory, "
+            + "or start with the version of minikafka that wrote it",
         message);
     assertEquals(starts, stores.known.size());
     assertEquals(Set.of(), stores.open.keySet());
@@ -190,7 +190,7 @@ class TopicsStartTest {
     done(topics.create("t", 1, List.of(), false));
     stores.meta.fault = Optional.of(Fault.AFTER);
     Refusal error = refused(topics.create("u", 2, List.of(), false));
-    assertTrue(error.message().contains("whether the last change holds shows at the next start"));
+    assertTrue(error.message().contains("the outcome is unknown until the next start"));
     assertEquals(Optional.empty(), topics.topic("u"));
     assertEquals(1, stores.open.size());
     assertEquals(error, refused(topics.create("v", 1, List.of(), true)));
@@ -221,7 +221,7 @@ class TopicsStartTest {
     Topics topics = started(stores);
     stores.meta.fault = Optional.of(Fault.LOST_RACE);
     Refusal error = refused(topics.create("t", 1, List.of(), false));
-    assertTrue(error.message().contains("somebody else has changed it"), error.message());
+    assertTrue(error.message().contains("it was modified concurrently"), error.message());
     refused(topics.create("t", 1, List.of(), false));
   }
 

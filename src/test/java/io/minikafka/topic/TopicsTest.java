@@ -96,7 +96,7 @@ class TopicsTest {
   void nameOfATopicThatExistsIsRefused() {
     create("t", 3);
     Refusal error = refused(topics.create("t", 1, List.of(), false));
-    assertEquals(Refusal.of(ErrorCode.TOPIC_EXISTS, "topic 't' exists already"), error);
+    assertEquals(Refusal.of(ErrorCode.TOPIC_EXISTS, "topic 't' already exists"), error);
     assertEquals(3, topics.topic("t").orElseThrow().partitions().size());
   }
 

@@ -44,7 +44,7 @@ public final class ConfigProblems {
     String line = PREFIX.matcher(problem).replaceAll("").replaceAll("\\s+", " ").strip();
     Matcher unknown = UNKNOWN.matcher(line);
     if (unknown.find()) {
-      return unknown.group(1) + " is no setting";
+      return unknown.group(1) + " is not a known setting";
     }
     Matcher empty = EMPTY.matcher(line);
     if (empty.find()) {

@@ -51,12 +51,12 @@ public final class UnreadVariables {
     for (String name : ours.keySet()) {
       if (!known.contains(name)) {
         warnings.add(
-            "%s in the environment is no setting and is not read%s"
+            "Ignoring unknown environment variable %s%s"
                 .formatted(
                     name,
                     Spelling.nearest(name, known, (name.length() - PREFIX.length()) / 3)
                         .map("; did you mean %s?"::formatted)
-                        .orElse("; docs/SETTINGS.md lists them all")));
+                        .orElse("; see docs/SETTINGS.md")));
       }
     }
     return warnings;

@@ -133,7 +133,7 @@ class SettingsReaderTest {
   @Test
   void misspeltSettingIsRefused() {
     assertEquals(
-        List.of("minikafka.log.segmnt-bytes is no setting"),
+        List.of("minikafka.log.segmnt-bytes is not a known setting"),
         refused("minikafka.log.segmnt-bytes", "2048"));
   }
 

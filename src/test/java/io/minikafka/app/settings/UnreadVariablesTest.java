@@ -12,12 +12,11 @@ class UnreadVariablesTest {
   void misspeltVariableIsToldWithTheOneThatIsNearest() {
     assertEquals(
         List.of(
-            "MINIKAFKA_LOG_SEGMNT_BYTES in the environment is no setting and is not read; did you"
-                + " mean MINIKAFKA_LOG_SEGMENT_BYTES?",
-            "MINIKAFKA_SEGMENT_BYTES in the environment is no setting and is not read; did you mean"
-                + " MINIKAFKA_LOG_SEGMENT_BYTES?",
-            "MINIKAFKA_ZOOKEEPER in the environment is no setting and is not read; docs/SETTINGS.md"
-                + " lists them all"),
+            "Ignoring unknown environment variable MINIKAFKA_LOG_SEGMNT_BYTES; did you mean "
+                + "MINIKAFKA_LOG_SEGMENT_BYTES?",
+            "Ignoring unknown environment variable MINIKAFKA_SEGMENT_BYTES; did you mean "
+                + "MINIKAFKA_LOG_SEGMENT_BYTES?",
+            "Ignoring unknown environment variable MINIKAFKA_ZOOKEEPER; see docs/SETTINGS.md"),
         UnreadVariables.warnings(
             Map.of(
                 "MINIKAFKA_LOG_SEGMNT_BYTES", "2048",
