@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.Test;
 class GoldenFilesTest {
   private static final Path FORMAT = Path.of("docs/FORMAT.md");
   private static final Path PROTOCOL = Path.of("docs/PROTOCOL.md");
+  private static final Pattern LINK = Pattern.compile("/golden/([\\w-]+)\\.hex\\)");
 
   @Test
   void examplesInDocumentsAreGoldenBytes() throws IOException {
@@ -31,10 +33,12 @@ class GoldenFilesTest {
   }
 
   @Test
-  void theDocumentsShowEverythingButTheListsOfErrors() throws IOException {
+  void theDocumentsShowOrLinkEverythingButTheListsOfErrors() throws IOException {
     TreeSet<String> shown = new TreeSet<>();
     for (Path document : new Path[] {FORMAT, PROTOCOL}) {
-      shown.addAll(HexText.blocks(Files.readString(document)).keySet());
+      String text = Files.readString(document);
+      shown.addAll(HexText.blocks(text).keySet());
+      LINK.matcher(text).results().forEach(link -> shown.add(link.group(1)));
     }
     TreeSet<String> golden = new TreeSet<>(HexText.allGolden().keySet());
     golden.removeIf(name -> name.endsWith("-errors"));

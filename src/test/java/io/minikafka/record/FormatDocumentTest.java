@@ -63,14 +63,14 @@ class FormatDocumentTest {
             BatchMarker.APPEND_TIME + " appendTime",
             BatchMarker.DURABLE_OFFSET + " durableOffset",
             BatchMarker.PARTITION_HASH + " partitionHash"),
-        fields("## Batch marker"));
+        fields("## Batch header"));
   }
 
   /** Each field ends where the next begins. */
   @Test
   void theFieldsOfAMarkerLeaveNoHole() {
     int next = 0;
-    for (List<String> row : Tables.behind(document, "## Batch marker")) {
+    for (List<String> row : Tables.behind(document, "## Batch header")) {
       assertEquals(next, Integer.parseInt(row.get(0)), row::toString);
       next += Integer.parseInt(row.get(1).substring(1)) / 8;
     }
