@@ -9,13 +9,13 @@ import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** docs/OPERATIONS.md says of topic settings what the code says. */
+/** The topic settings in docs/SETTINGS.md match the code. */
 class SettingTableTest {
   @Test
   void tableInTheDocsIsTheOneInTheCode() throws IOException {
     List<String> documented =
-        Files.readAllLines(Path.of("docs/OPERATIONS.md")).stream()
-            .dropWhile(line -> !line.startsWith("| setting |"))
+        Files.readAllLines(Path.of("docs/SETTINGS.md")).stream()
+            .dropWhile(line -> !line.startsWith("| Topic setting |"))
             .skip(2)
             .takeWhile(line -> line.startsWith("|"))
             .toList();
