@@ -29,6 +29,7 @@ final class Ladder {
   private static final String[] BENCH = {
     "bench", "bench.model", "bench.output", "bench.process", "bench.load"
   };
+  private static final String[] CLI_SHARED = {"cli.output", "cli.option", "cli.command"};
   private static final String[] GRPC = {"io.grpc.", "com.google.protobuf.", "com.google.common."};
   private static final String[] CDI = {"jakarta.", "io.quarkus.", "org.eclipse.microprofile."};
 
@@ -107,12 +108,17 @@ final class Ladder {
           rung("bench").on(FORMATS).on(BENCH).on("bench.floor", "bench.run"),
           // In a process of its own, with java.desktop; nobody imports it.
           rung("bench.report").on("bench.model", "bench.output").using("org.knowm.xchart."),
-          rung("cli")
-              .on(STORE)
-              .on("partition", "log", "client", STUBS)
-              .on(BENCH)
-              .using(GRPC)
-              .using("picocli.", "com.fasterxml.jackson.", "com.google.rpc."),
+          cli("cli.output"),
+          cli("cli.option").on("cli.output"),
+          cli("cli.command").on("cli.output", "cli.option"),
+          cli("cli.topic").on(CLI_SHARED),
+          cli("cli.group").on(CLI_SHARED),
+          cli("cli.log").on(CLI_SHARED),
+          cli("cli.produce").on(CLI_SHARED),
+          cli("cli.consume").on(CLI_SHARED),
+          cli("cli.broker").on(CLI_SHARED),
+          cli("cli.bench").on(CLI_SHARED).on("bench"),
+          cli("cli").on("cli"),
           rung("main")
               .on(STORE)
               .on("partition", "log", "group", "topic", "coordinator", "broker", "net", "admin")
@@ -228,6 +234,14 @@ final class Ladder {
 
   private static Rung broker(String name) {
     return rung(name).on(FORMATS).on("partition", "group", "topic", "coordinator");
+  }
+
+  private static Rung cli(String name) {
+    return rung(name)
+        .on(FORMATS)
+        .on("text", "client", STUBS)
+        .using(GRPC)
+        .using("picocli.", "com.fasterxml.jackson.", "com.google.rpc.");
   }
 
   private static Rung rung(String name) {
