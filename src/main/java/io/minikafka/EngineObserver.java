@@ -68,6 +68,9 @@ public interface EngineObserver {
   /** A request was answered. {@code error} is the protocol's code, 0 for none. */
   default void onRequest(String api, int version, int error, long nanos) {}
 
+  /** A Kafka request completed. The names are Kafka's; {@code error} is empty for none. */
+  default void onKafkaRequest(String api, int version, String error, long nanos) {}
+
   /**
    * Memory ran out, in the midst of something: what is left of that nobody knows, so the process
    * should end.

@@ -23,9 +23,14 @@ import io.minikafka.broker.topics.TopicAdministration;
 import io.minikafka.broker.wire.RequestDispatcher;
 import io.minikafka.coordinator.Coordinator;
 import io.minikafka.coordinator.Surroundings;
+import io.minikafka.kafka.ApiTable;
+import io.minikafka.kafka.KafkaBroker;
+import io.minikafka.kafka.KafkaOptions;
+import io.minikafka.kafka.KafkaProtocol;
 import io.minikafka.log.LogDirectory;
 import io.minikafka.net.DataServer;
 import io.minikafka.net.NativeProtocol;
+import io.minikafka.net.WireProtocol;
 import io.minikafka.net.http.HttpConnections;
 import io.minikafka.net.memory.NetMemory;
 import io.minikafka.ops.EngineGauges;
@@ -51,8 +56,10 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.IntSupplier;
 import org.eclipse.microprofile.config.ConfigProvider;
 
@@ -79,6 +86,9 @@ final class Assembly {
   private final NetMemory memory;
   private final HttpConnections httpConnections;
   private final GroupClients groupClients = new GroupClients();
+
+  /** Completes just after the data port opens; Kafka connections wait for it. */
+  private final CompletableFuture<ControlPlane> controls = new CompletableFuture<>();
 
   /** Present once they were made. */
   private volatile Optional<Topics> topics = Optional.empty();
@@ -291,22 +301,25 @@ final class Assembly {
       Coordinator coordinator,
       BrokerAdministration broker,
       StopSignal stopping) {
-    return new ControlPlane(
-        administration,
-        makeInspection(topics, coordinator),
-        new GroupDeletion(topics, coordinator),
-        makeResets(topics, coordinator),
-        new LogAdministration(
-            topics,
-            new LogAdministration.Surroundings(
-                threads.worker(),
-                threads.timers(),
-                InstantSource.system(),
-                settings.storage().verifyBytesPerSecond(),
-                parkedFetches,
-                coordinator::partitionCut)),
-        broker,
-        stopping);
+    ControlPlane made =
+        new ControlPlane(
+            administration,
+            makeInspection(topics, coordinator),
+            new GroupDeletion(topics, coordinator),
+            makeResets(topics, coordinator),
+            new LogAdministration(
+                topics,
+                new LogAdministration.Surroundings(
+                    threads.worker(),
+                    threads.timers(),
+                    InstantSource.system(),
+                    settings.storage().verifyBytesPerSecond(),
+                    parkedFetches,
+                    coordinator::partitionCut)),
+            broker,
+            stopping);
+    controls.complete(made);
+    return made;
   }
 
   private OffsetResets makeResets(Topics topics, Coordinator coordinator) {
@@ -344,14 +357,25 @@ final class Assembly {
             groupClients,
             observers);
     RequestDispatcher dispatcher = new RequestDispatcher(data, administration, identity(port));
+    WireProtocol own = new NativeProtocol(dispatcher, data.limits().maxFrameBytes());
     return new DataServer(
         around.vertx,
         EngineSettings.net(settings, budget),
         memory,
         data,
-        List.of(new NativeProtocol(dispatcher, data.limits().maxFrameBytes())),
+        settings.kafka().enabled() ? List.of(kafka(data, identity(port)), own) : List.of(own),
         InstantSource.system(),
         () -> ConfigProvider.getConfig().getValue("quarkus.http.port", Integer.class));
+  }
+
+  private WireProtocol kafka(DataPlane data, BrokerIdentity identity) {
+    var options =
+        new KafkaOptions(settings.kafka().autoCreateTopics(), settings.kafka().defaultPartitions());
+    Function<ControlPlane, ApiTable> load =
+        control ->
+            KafkaApis.table(
+                new KafkaBroker(data, control, identity, (_, _) -> identity.node().get(), options));
+    return new KafkaProtocol(() -> controls.thenApplyAsync(load, threads.worker()));
   }
 
   private BrokerIdentity identity(IntSupplier port) {

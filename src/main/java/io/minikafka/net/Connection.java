@@ -133,7 +133,8 @@ final class Connection extends ChannelInboundHandlerAdapter
     if (reason.isPresent() || (fifth < 0 && !chosen.equals(all.getLast()))) {
       return null;
     }
-    handler = chosen.open(session, socket.channel().localAddress());
+    handler =
+        chosen.open(session, socket.channel().localAddress(), socket.channel().remoteAddress());
     return chosen.framing();
   }
 

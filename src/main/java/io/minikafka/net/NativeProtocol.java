@@ -38,7 +38,8 @@ public final class NativeProtocol implements WireProtocol {
   }
 
   @Override
-  public Consumer<Request> open(Session session, SocketAddress localAddress) {
+  public Consumer<Request> open(
+      Session session, SocketAddress localAddress, SocketAddress remoteAddress) {
     return request -> handle(session, request);
   }
 

@@ -19,4 +19,17 @@ public interface Response {
   default long heapBytes() {
     return 0;
   }
+
+  /** Sends nothing, and closes the connection once the earlier responses are sent. */
+  static Response close(CloseReason reason) {
+    return new Response() {
+      @Override
+      public void encode(ResponseEncoder out) {}
+
+      @Override
+      public Optional<CloseReason> closes() {
+        return Optional.of(reason);
+      }
+    };
+  }
 }

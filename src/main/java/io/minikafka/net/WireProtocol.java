@@ -24,5 +24,5 @@ public interface WireProtocol {
    * Returns the handler of one connection's requests. It is called on the event loop in arrival
    * order, must neither block nor throw, and must respond to each request exactly once.
    */
-  Consumer<Request> open(Session session, SocketAddress localAddress);
+  Consumer<Request> open(Session session, SocketAddress localAddress, SocketAddress remoteAddress);
 }

@@ -138,6 +138,11 @@ public class MetricsObserver implements EngineObserver {
   }
 
   @Override
+  public void onKafkaRequest(String api, int version, String error, long nanos) {
+    requests.kafkaAnswered(api, version, error, nanos);
+  }
+
+  @Override
   public void onRoll(PartitionId partition, long newBaseOffset) {
     rolls.increment();
   }

@@ -10,7 +10,7 @@ import io.minikafka.protocol.ErrorCode;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,7 +22,11 @@ final class RequestMeters {
   /** By API and version; never changes. */
   private final Map<String, @Nullable OneCall[]> calls = new HashMap<>();
 
+  private final Map<String, Map<Integer, OneCall>> kafkaCalls = new ConcurrentHashMap<>();
+  private final Meters meters;
+
   RequestMeters(Meters meters) {
+    this.meters = meters;
     for (Call<?, ?> call : Calls.ALL) {
       OneCall[] versions =
           calls.computeIfAbsent(call.api().name(), api -> new OneCall[call.api().maxVersion() + 1]);
@@ -35,8 +39,19 @@ final class RequestMeters {
     @Nullable OneCall[] versions = calls.get(api);
     OneCall call = versions == null || version >= versions.length ? null : versions[version];
     if (call != null) {
-      call.answered(error, nanos);
+      call.answered(error == 0 ? "" : ErrorCode.of(error).name(), nanos);
     }
+  }
+
+  /**
+   * Kafka's ListOffsets is labelled kafka_list_offsets, so the native series keep their meaning.
+   */
+  void kafkaAnswered(String api, int version, String error, long nanos) {
+    kafkaCalls
+        .computeIfAbsent(api, _ -> new ConcurrentHashMap<>())
+        .computeIfAbsent(
+            version, _ -> new OneCall(meters, "kafka" + api.replaceAll("[A-Z]", "_$0"), version))
+        .answered(error, nanos);
   }
 
   private static final class OneCall {
@@ -45,9 +60,7 @@ final class RequestMeters {
     private final String version;
     private volatile @Nullable Timer time;
 
-    /** By code; null for those that never happened. */
-    private final AtomicReferenceArray<@Nullable Counter> errors =
-        new AtomicReferenceArray<>(ErrorCode.values().length);
+    private final Map<String, Counter> errors = new ConcurrentHashMap<>();
 
     OneCall(Meters meters, String api, int version) {
       this.meters = meters;
@@ -55,7 +68,7 @@ final class RequestMeters {
       this.version = String.valueOf(version);
     }
 
-    void answered(int error, long nanos) {
+    void answered(String error, long nanos) {
       Timer timer = time;
       if (timer == null) {
         // Registering the same once more gives the same timer.
@@ -63,17 +76,17 @@ final class RequestMeters {
         time = timer;
       }
       timer.record(nanos, NANOSECONDS);
-      if (error != 0) {
-        count(ErrorCode.of(error));
+      if (!error.isEmpty()) {
+        count(error);
       }
     }
 
-    private void count(ErrorCode error) {
-      Counter counter = errors.get(error.code());
+    private void count(String error) {
+      Counter counter = errors.get(error);
       if (counter == null) {
         // Registering the same once more gives the same counter.
-        counter = meters.counter(MeterNames.REQUEST_ERRORS, api, version, label(error.name()));
-        errors.set(error.code(), counter);
+        counter = meters.counter(MeterNames.REQUEST_ERRORS, api, version, label(error));
+        errors.put(error, counter);
       }
       counter.increment();
     }

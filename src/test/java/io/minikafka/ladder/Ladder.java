@@ -62,6 +62,11 @@ final class Ladder {
               .on(STORE)
               .on("partition", "broker", "net")
               .using("io.vertx.core.", "io.netty."),
+          kafka("kafka"),
+          // "kafka" also covers the sub-packages, which share translations.
+          kafka("kafka.data").on("kafka"),
+          kafka("kafka.group").on("kafka"),
+          kafka("kafka.admin").on("kafka"),
           rung(STUBS).using(GRPC).using(CDI).using("io.smallrye.mutiny."),
           rung("admin")
               .on(STORE)
@@ -91,6 +96,7 @@ final class Ladder {
                   "coordinator",
                   "broker",
                   "net",
+                  "kafka",
                   "admin",
                   "ops")
               .using(CDI)
@@ -122,7 +128,7 @@ final class Ladder {
           rung("main")
               .on(STORE)
               .on("partition", "log", "group", "topic", "coordinator", "broker", "net", "admin")
-              .on("ops", "app", "client", "bench", "cli", STUBS)
+              .on("kafka", "ops", "app", "client", "bench", "cli", STUBS)
               .using(ANYTHING));
 
   /** Everything below {@code app} on the server's side: no thread, no clock, no framework's log. */
@@ -140,6 +146,7 @@ final class Ladder {
           "coordinator",
           "broker",
           "net",
+          "kafka",
           "admin",
           "ops");
 
@@ -242,6 +249,10 @@ final class Ladder {
         .on("text", "client", STUBS)
         .using(GRPC)
         .using("picocli.", "com.fasterxml.jackson.", "com.google.rpc.");
+  }
+
+  private static Rung kafka(String name) {
+    return broker(name).on("text", "broker", "net").using("org.apache.kafka.common.");
   }
 
   private static Rung rung(String name) {

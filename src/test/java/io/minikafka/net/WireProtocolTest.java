@@ -32,7 +32,8 @@ class WireProtocolTest extends DataPortHarness {
     }
 
     @Override
-    public Consumer<Request> open(Session session, SocketAddress localAddress) {
+    public Consumer<Request> open(
+        Session session, SocketAddress localAddress, SocketAddress remoteAddress) {
       return request -> {
         request.begin(0, true, false);
         received.add(request);

@@ -62,6 +62,9 @@ public interface BrokerSettings {
   /** Bounds of the data port. */
   NetSettings net();
 
+  /** The Kafka protocol. */
+  KafkaSettings kafka();
+
   /** Bounds of the HTTP port. */
   HttpSettings http();
 

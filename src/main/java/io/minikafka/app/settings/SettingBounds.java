@@ -1,5 +1,6 @@
 package io.minikafka.app.settings;
 
+import io.minikafka.Names;
 import io.minikafka.broker.api.BrokerLimits;
 import io.minikafka.topic.SettingKey;
 import java.util.ArrayList;
@@ -133,6 +134,11 @@ public final class SettingBounds {
           row("shutdown.delay-ms", 0, DAY_MS, s -> s.shutdown().delayMs()),
           row("shutdown.drain-timeout-ms", 0, DAY_MS, s -> s.shutdown().drainTimeoutMs()),
           row("shutdown.flush-timeout-ms", 0, DAY_MS, s -> s.shutdown().flushTimeoutMs()),
+          row(
+              "kafka.default-partitions",
+              1,
+              Names.MAX_PARTITIONS,
+              s -> s.kafka().defaultPartitions()),
           row("metrics.max-partitions", 0, 1_000_000, s -> s.metrics().maxPartitions()),
           row("metrics.max-group-partitions", 0, 1_000_000, s -> s.metrics().maxGroupPartitions()));
 

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -127,6 +128,22 @@ public final class Session {
   /** Takes the name the client gave itself. */
   public void introduce(String clientName) {
     caller = new Caller(caller.connection(), caller.principal(), clientName, caller.host());
+  }
+
+  /** Reads no further request until the future completes. */
+  public void pauseUntil(CompletableFuture<?> future) {
+    peer.slowDown(
+        new Pressure() {
+          @Override
+          public boolean exceeded() {
+            return !future.isDone();
+          }
+
+          @Override
+          public void whenRelieved(Runnable work) {
+            var _ = future.whenComplete((_, _) -> work.run());
+          }
+        });
   }
 
   DataPlane data() {

@@ -1,0 +1,16 @@
+package io.minikafka.app;
+
+import io.minikafka.kafka.ApiTable;
+import io.minikafka.kafka.KafkaBroker;
+import io.minikafka.kafka.data.DataApis;
+
+/** Collects the handlers of the Kafka protocol. Loaded when the first Kafka client connects. */
+final class KafkaApis {
+  private KafkaApis() {}
+
+  static ApiTable table(KafkaBroker broker) {
+    ApiTable table = new ApiTable(broker);
+    DataApis.register(table, broker);
+    return table;
+  }
+}

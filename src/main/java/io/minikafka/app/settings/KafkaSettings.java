@@ -1,0 +1,21 @@
+package io.minikafka.app.settings;
+
+import io.smallrye.config.WithConverter;
+import io.smallrye.config.WithDefault;
+
+/** The Kafka protocol, {@code minikafka.kafka.}. */
+public interface KafkaSettings {
+  /** Whether the data port accepts Kafka clients. */
+  @WithDefault("true")
+  @WithConverter(TrueOrFalse.class)
+  boolean enabled();
+
+  /** Whether a Kafka client creates a missing topic by requesting its metadata. */
+  @WithDefault("true")
+  @WithConverter(TrueOrFalse.class)
+  boolean autoCreateTopics();
+
+  /** Partitions of a topic that a Kafka client creates without giving a count. */
+  @WithDefault("1")
+  int defaultPartitions();
+}

@@ -1,0 +1,28 @@
+package io.minikafka.kafka;
+
+import java.util.Arrays;
+import org.apache.kafka.common.acl.AclOperation;
+
+/**
+ * The bit sets of permitted operations in responses. Without ACLs, every operation is permitted.
+ */
+public final class AuthorizedOperations {
+  private static final int COMMON =
+      bits(
+          AclOperation.CREATE,
+          AclOperation.ALTER,
+          AclOperation.DESCRIBE,
+          AclOperation.DESCRIBE_CONFIGS,
+          AclOperation.ALTER_CONFIGS);
+
+  public static final int TOPIC =
+      COMMON | bits(AclOperation.READ, AclOperation.WRITE, AclOperation.DELETE);
+  public static final int CLUSTER =
+      COMMON | bits(AclOperation.CLUSTER_ACTION, AclOperation.IDEMPOTENT_WRITE);
+
+  private AuthorizedOperations() {}
+
+  private static int bits(AclOperation... operations) {
+    return Arrays.stream(operations).mapToInt(operation -> 1 << operation.code()).sum();
+  }
+}

@@ -1,0 +1,110 @@
+package io.minikafka.kafka;
+
+import io.minikafka.Timers;
+import io.minikafka.net.Request;
+import java.nio.ByteBuffer;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongPredicate;
+import org.apache.kafka.common.protocol.ByteBufferAccessor;
+
+/**
+ * Reads a request while reserving heap for the objects that it becomes. A few bytes on the wire can
+ * decode to far more, so the frame size alone is not a limit. Records stay in the frame and are
+ * free.
+ */
+final class BoundedReader extends ByteBufferAccessor {
+  /** Estimated heap per field, including its part of the enclosing object and of the response. */
+  private static final int FIELD_BYTES = 24;
+
+  private static final int ARRAY_BYTES = 48;
+  private static final int STEP_BYTES = 2 << 10;
+
+  /** Kafka's keyed collections take quadratic time for equal keys, so large requests are timed. */
+  private static final long UNTIMED_BYTES = 256 << 10;
+
+  private static final long MAX_MILLIS = 500;
+
+  private final LongPredicate reserve;
+  private final Timers timers;
+  private long usedBytes;
+  private long reservedBytes = Request.OVERHEAD_BYTES;
+  private long timedFromNanos;
+
+  /** The request may be well-formed, but is too expensive to decode. */
+  static final class LimitException extends RuntimeException {
+    private static final long serialVersionUID = 1;
+
+    LimitException(String message) {
+      super(message, null, false, false);
+    }
+  }
+
+  BoundedReader(ByteBuffer frame, LongPredicate reserve, Timers timers) {
+    super(frame);
+    this.reserve = reserve;
+    this.timers = timers;
+  }
+
+  private void charge(long bytes) {
+    usedBytes += bytes;
+    if (usedBytes <= reservedBytes) {
+      return;
+    }
+    if (reservedBytes <= UNTIMED_BYTES) {
+      timedFromNanos = timers.nanoTime();
+    } else if (timers.nanoTime() - timedFromNanos > TimeUnit.MILLISECONDS.toNanos(MAX_MILLIS)) {
+      throw new LimitException("took more than " + MAX_MILLIS + " ms to decode");
+    }
+    long more = Math.max(STEP_BYTES, usedBytes - reservedBytes);
+    if (!reserve.test(more)) {
+      throw new LimitException(
+          "needs more heap than is free. Send smaller requests or give the broker more memory");
+    }
+    reservedBytes += more;
+  }
+
+  @Override
+  public byte readByte() {
+    charge(FIELD_BYTES);
+    return super.readByte();
+  }
+
+  @Override
+  public short readShort() {
+    charge(FIELD_BYTES);
+    return super.readShort();
+  }
+
+  @Override
+  public int readInt() {
+    charge(FIELD_BYTES);
+    return super.readInt();
+  }
+
+  @Override
+  public long readLong() {
+    charge(FIELD_BYTES);
+    return super.readLong();
+  }
+
+  @Override
+  public int readUnsignedVarint() {
+    charge(FIELD_BYTES);
+    return super.readUnsignedVarint();
+  }
+
+  @Override
+  public byte[] readArray(int size) {
+    if (size >= 0 && size <= remaining()) {
+      // Twice: strings are decoded from the array, and responses often repeat them.
+      charge(ARRAY_BYTES + 2L * size);
+    }
+    return super.readArray(size);
+  }
+
+  @Override
+  public ByteBuffer readByteBuffer(int length) {
+    charge(4 * ARRAY_BYTES);
+    return super.readByteBuffer(length);
+  }
+}

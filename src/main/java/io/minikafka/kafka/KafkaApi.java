@@ -1,0 +1,36 @@
+package io.minikafka.kafka;
+
+import java.util.function.Supplier;
+import org.apache.kafka.common.protocol.ApiMessage;
+
+/**
+ * One row of the {@link ApiTable}.
+ *
+ * @param name as in Kafka's protocol guide, such as ListOffsets
+ * @param firstFlexibleVersion from this version on, headers have tagged fields
+ */
+public record KafkaApi<Q extends ApiMessage>(
+    short key,
+    String name,
+    short minVersion,
+    short maxVersion,
+    short firstFlexibleVersion,
+    Supplier<Q> newRequest,
+    KafkaHandler<Q> handler) {
+  static final short PRODUCE = 0;
+  static final short FETCH = 1;
+  static final short API_VERSIONS = 18;
+
+  boolean supports(short version) {
+    return version >= minVersion && version <= maxVersion;
+  }
+
+  short requestHeaderVersion(short version) {
+    return (short) (version >= firstFlexibleVersion ? 2 : 1);
+  }
+
+  /** Always 0 for ApiVersions: the client parses it before it knows the broker's versions. */
+  short responseHeaderVersion(short version) {
+    return (short) (version >= firstFlexibleVersion && key != API_VERSIONS ? 1 : 0);
+  }
+}

@@ -1,0 +1,133 @@
+package io.minikafka.kafka;
+
+import io.minikafka.broker.data.Session;
+import io.minikafka.net.CloseReason;
+import io.minikafka.net.Request;
+import io.minikafka.net.Response;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.apache.kafka.common.message.RequestHeaderData;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decodes and dispatches the requests of one connection, on its event loop. Produce requests are
+ * pipelined; any other starts when those before it have completed. As in Kafka, a request that
+ * cannot be decoded closes the connection, because the protocol has no generic error response.
+ */
+final class KafkaConnection implements Consumer<Request> {
+  /** Limits what a connection retains, and what logs and connection lists show. */
+  private static final int MAX_CLIENT_NAME_CHARS = 255;
+
+  private final KafkaProtocol protocol;
+  private final CompletableFuture<ApiTable> table;
+  final Session session;
+  final InetSocketAddress local;
+  final InetSocketAddress remote;
+
+  /** Why the connection is closing. Requests after a rejected one must have no effect. */
+  private @Nullable CloseReason rejected;
+
+  KafkaConnection(
+      KafkaProtocol protocol,
+      CompletableFuture<ApiTable> table,
+      Session session,
+      InetSocketAddress local,
+      InetSocketAddress remote) {
+    this.protocol = protocol;
+    this.table = table;
+    this.session = session;
+    this.local = local;
+    this.remote = remote;
+  }
+
+  KafkaBroker broker() {
+    return table.resultNow().broker();
+  }
+
+  @Override
+  public void accept(Request request) {
+    ByteBuffer frame = request.frame().slice();
+    short key = frame.getShort(0);
+    short version = frame.getShort(2);
+    request.begin(version, true, false);
+    if (rejected != null || table.isCompletedExceptionally()) {
+      request.respond(Response.close(Objects.requireNonNullElse(rejected, CloseReason.FAILED)));
+      return;
+    }
+    KafkaApi<?> api = table.resultNow().api(key);
+    if (api == null) {
+      reject(request, CloseReason.UNSUPPORTED_REQUEST, "API key " + key + " is not supported");
+    } else if (api.supports(version)) {
+      dispatch(api, version, request, frame);
+    } else if (key == KafkaApi.API_VERSIONS) {
+      var body = ApiVersionsHandler.response(Errors.UNSUPPORTED_VERSION, List.of(api));
+      request.respond(KafkaResponse.of(api, (short) 0, frame.getInt(4), body));
+    } else {
+      reject(
+          request,
+          CloseReason.UNSUPPORTED_REQUEST,
+          "%s v%d is not supported; use v%d to v%d"
+              .formatted(api.name(), version, api.minVersion(), api.maxVersion()));
+    }
+  }
+
+  private <Q extends ApiMessage> void dispatch(
+      KafkaApi<Q> api, short version, Request request, ByteBuffer frame) {
+    var in =
+        new BoundedReader(
+            frame,
+            bytes -> request.reserveHeap(bytes, api.key() == KafkaApi.FETCH),
+            broker().data().timers());
+    Q body = api.newRequest().get();
+    KafkaCall call;
+    try {
+      var header = new RequestHeaderData(in, api.requestHeaderVersion(version));
+      introduce(Objects.requireNonNullElse(header.clientId(), ""));
+      call = new KafkaCall(this, request, api, header, frame.slice());
+      body.read(in, version);
+    } catch (BoundedReader.LimitException e) {
+      reject(request, CloseReason.REQUEST_LIMIT, api.name() + " request " + e.getMessage());
+      return;
+    } catch (RuntimeException e) {
+      reject(
+          request,
+          CloseReason.MALFORMED_REQUEST,
+          "malformed %s v%d request: %s".formatted(api.name(), version, e));
+      return;
+    }
+    Runnable start = () -> call.guard(() -> api.handler().handle(body, call));
+    if (api.key() == KafkaApi.PRODUCE) {
+      start.run();
+    } else {
+      session.endOfBurst();
+      request.startInTurn(start);
+    }
+  }
+
+  private void introduce(String clientId) {
+    String name = clientId.substring(0, Math.min(clientId.length(), MAX_CLIENT_NAME_CHARS));
+    if (!name.equals(session.caller().clientName())) {
+      session.introduce(name);
+    }
+  }
+
+  private void reject(Request request, CloseReason reason, String why) {
+    rejected = reason;
+    logClose(why);
+    request.respond(Response.close(reason));
+  }
+
+  /** Any thread. */
+  void logClose(String why) {
+    protocol.warn(
+        broker().data().timers().nanoTime(),
+        "Closing Kafka connection from %s:%s: %s"
+            .formatted(remote.getHostString(), remote.getPort(), why));
+  }
+}

@@ -1,0 +1,14 @@
+package io.minikafka.kafka.data;
+
+import io.minikafka.kafka.ApiTable;
+import io.minikafka.kafka.KafkaBroker;
+import org.apache.kafka.common.message.MetadataRequestData;
+
+/** Registers the APIs that producers and consumers use to find, write and read records. */
+public final class DataApis {
+  private DataApis() {}
+
+  public static void register(ApiTable table, KafkaBroker broker) {
+    table.add(MetadataRequestData::new, 0, 13, new MetadataHandler(broker));
+  }
+}

@@ -1,0 +1,174 @@
+package io.minikafka.kafka.data;
+
+import io.minikafka.Names;
+import io.minikafka.kafka.AuthorizedOperations;
+import io.minikafka.kafka.KafkaBroker;
+import io.minikafka.kafka.KafkaCall;
+import io.minikafka.kafka.KafkaHandler;
+import io.minikafka.net.CloseReason;
+import io.minikafka.partition.Partition;
+import io.minikafka.protocol.ErrorCode;
+import io.minikafka.protocol.Metadata;
+import io.minikafka.topic.Refusal;
+import io.minikafka.topic.Result;
+import io.minikafka.topic.Topic;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.MetadataRequestData;
+import org.apache.kafka.common.message.MetadataRequestData.MetadataRequestTopic;
+import org.apache.kafka.common.message.MetadataResponseData;
+import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseBroker;
+import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePartition;
+import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
+import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Metadata, and the auto-creation of topics. The response waits for the creation, so a client never
+ * sees a topic that it cannot write to yet.
+ */
+final class MetadataHandler implements KafkaHandler<MetadataRequestData> {
+  /** Each creation takes several fsyncs. The client's next request creates the remaining topics. */
+  private static final int MAX_CREATIONS = 100;
+
+  private final KafkaBroker broker;
+
+  MetadataHandler(KafkaBroker broker) {
+    this.broker = broker;
+  }
+
+  @Override
+  public void handle(MetadataRequestData request, KafkaCall call) {
+    List<MetadataRequestTopic> asked = request.topics();
+    if (asked == null || (asked.isEmpty() && call.version() == 0)) {
+      call.respond(response(request, call, broker.topics().stream().map(this::describe)));
+    } else if (asked.size() > broker.data().limits().maxRequestTopics()) {
+      call.close(CloseReason.REQUEST_LIMIT, "Metadata request exceeds net.max-request-topics");
+    } else if (asked.stream()
+        .allMatch(one -> one.name() != null && one.topicId().equals(Uuid.ZERO_UUID))) {
+      byName(request, call, asked.stream().map(MetadataRequestTopic::name).distinct().toList());
+    } else if (call.version() < 12) {
+      call.fail(Errors.INVALID_REQUEST);
+    } else {
+      // As in Kafka, a request with topic ids has its names ignored.
+      Stream<Uuid> ids =
+          asked.stream()
+              .map(MetadataRequestTopic::topicId)
+              .filter(id -> !id.equals(Uuid.ZERO_UUID));
+      call.respond(response(request, call, ids.distinct().map(this::byId)));
+    }
+  }
+
+  private MetadataResponseTopic byId(Uuid id) {
+    return broker
+        .topic(id)
+        .map(this::describe)
+        .orElseGet(() -> failed(null, Errors.UNKNOWN_TOPIC_ID).setTopicId(id));
+  }
+
+  private void byName(MetadataRequestData request, KafkaCall call, List<String> names) {
+    Map<String, CompletableFuture<Errors>> creations = new HashMap<>();
+    if (request.allowAutoTopicCreation() && broker.options().autoCreateTopics()) {
+      names.stream()
+          .filter(name -> broker.topic(name).isEmpty() && Names.topicNameError(name).isEmpty())
+          .limit(MAX_CREATIONS)
+          .forEach(name -> creations.put(name, create(name, call)));
+    }
+    call.respond(
+        CompletableFuture.allOf(creations.values().toArray(CompletableFuture<?>[]::new))
+            .thenApply(
+                _ ->
+                    response(
+                        request,
+                        call,
+                        names.stream().map(name -> lookUp(name, creations.get(name))))));
+  }
+
+  /**
+   * Completes with the error to report if the topic is still missing. Losing a race is harmless.
+   */
+  private CompletableFuture<Errors> create(String name, KafkaCall call) {
+    return broker
+        .controls()
+        .topics()
+        .create(call.caller(), name, broker.options().defaultPartitions(), List.of(), false)
+        .thenApply(
+            result ->
+                result instanceof Result.Refused<?>(Refusal refusal)
+                        && refusal.code() == ErrorCode.LIMIT_REACHED
+                    ? Errors.POLICY_VIOLATION
+                    : Errors.UNKNOWN_TOPIC_OR_PARTITION);
+  }
+
+  private MetadataResponseTopic lookUp(String name, @Nullable CompletableFuture<Errors> creation) {
+    Optional<Topic> topic = broker.topic(name);
+    if (topic.isPresent()) {
+      return describe(topic.get());
+    }
+    if (Names.topicNameError(name).isPresent() && !Names.isInternal(name)) {
+      return failed(name, Errors.INVALID_TOPIC_EXCEPTION);
+    }
+    return failed(
+        name, creation == null ? Errors.UNKNOWN_TOPIC_OR_PARTITION : creation.resultNow());
+  }
+
+  private static MetadataResponseTopic failed(@Nullable String name, Errors error) {
+    return new MetadataResponseTopic().setName(name).setErrorCode(error.code());
+  }
+
+  private MetadataResponseTopic describe(Topic topic) {
+    int node = broker.identity().node().get().node();
+    List<Integer> replicas = List.of(node);
+    var described =
+        new MetadataResponseTopic().setName(topic.name()).setTopicId(KafkaBroker.uuid(topic.id()));
+    for (Partition partition : topic.partitions()) {
+      var one =
+          new MetadataResponsePartition()
+              .setPartitionIndex(partition.id().partition())
+              .setReplicaNodes(replicas);
+      if (partition.snapshot().readable()) {
+        one.setLeaderId(node).setIsrNodes(replicas);
+      } else {
+        // Without a leader, producers send records that have no key to the other partitions.
+        one.setErrorCode(Errors.LEADER_NOT_AVAILABLE.code())
+            .setLeaderId(-1)
+            .setOfflineReplicas(replicas);
+      }
+      described.partitions().add(one);
+    }
+    return described;
+  }
+
+  private MetadataResponseData response(
+      MetadataRequestData request, KafkaCall call, Stream<MetadataResponseTopic> topics) {
+    Metadata.Node node = call.node();
+    var response =
+        new MetadataResponseData()
+            .setClusterId(broker.identity().clusterId())
+            .setControllerId(node.node());
+    response
+        .brokers()
+        .add(
+            new MetadataResponseBroker()
+                .setNodeId(node.node())
+                .setHost(node.host())
+                .setPort(node.port()));
+    if (request.includeClusterAuthorizedOperations()) {
+      response.setClusterAuthorizedOperations(AuthorizedOperations.CLUSTER);
+    }
+    topics.forEach(
+        topic -> {
+          if (request.includeTopicAuthorizedOperations()) {
+            topic.setTopicAuthorizedOperations(AuthorizedOperations.TOPIC);
+          }
+          call.noteError(Errors.forCode(topic.errorCode()));
+          response.topics().add(topic);
+        });
+    return response;
+  }
+}

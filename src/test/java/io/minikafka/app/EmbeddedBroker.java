@@ -1,0 +1,124 @@
+package io.minikafka.app;
+
+import io.micrometer.core.instrument.MeterRegistry;
+import io.minikafka.Caller;
+import io.minikafka.FreePorts;
+import io.minikafka.broker.ControlPlane;
+import io.minikafka.broker.topics.TopicDescription;
+import io.minikafka.topic.Result;
+import io.minikafka.topic.SettingChange;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.logging.Level;
+import java.util.logging.Logger;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
+
+/** The real engine and data port in the test's JVM, without Quarkus. Restarts keep the port. */
+public final class EmbeddedBroker implements AutoCloseable {
+  /** Held so that the level is not garbage collected. Override it with -Dkafka.log=INFO. */
+  private static final Logger KAFKA_LOG = Logger.getLogger("org.apache.kafka");
+
+  private final EngineBench bench = new EngineBench();
+  private final int port = FreePorts.next();
+  private final List<String> settings =
+      new ArrayList<>(List.of("port", "" + port, "shutdown.delay-ms", "0"));
+  private final Path directory;
+  private Engine engine;
+
+  private EmbeddedBroker(Path directory) {
+    this.directory = directory;
+  }
+
+  /** Settings are pairs of a name, without the {@code minikafka.} prefix, and a value. */
+  public static EmbeddedBroker start(Path directory, String... settings) {
+    KAFKA_LOG.setLevel(Level.parse(System.getProperty("kafka.log", "SEVERE")));
+    EmbeddedBroker broker = new EmbeddedBroker(directory);
+    try {
+      broker.restart(settings);
+    } catch (RuntimeException e) {
+      broker.close();
+      throw e;
+    }
+    return broker;
+  }
+
+  /** Shuts down cleanly; {@link #restart} starts again. */
+  public void stop() {
+    if (engine != null) {
+      engine.stop();
+    }
+  }
+
+  public void restart(String... changedSettings) {
+    stop();
+    settings.addAll(List.of(changedSettings));
+    engine = bench.started(TestSettings.of(directory, settings.toArray(String[]::new)));
+  }
+
+  public int port() {
+    return port;
+  }
+
+  /** The host:port for clients of both protocols. */
+  public String address() {
+    return "127.0.0.1:" + port;
+  }
+
+  public ControlPlane controls() {
+    return engine.controls().orElseThrow();
+  }
+
+  /** The metrics since the last start. */
+  public MeterRegistry metrics() {
+    return bench.registry;
+  }
+
+  /** Configs are pairs of a name and a value. Returns the topic id. */
+  public UUID createTopic(String name, int partitions, String... configs) {
+    List<SettingChange> changes = new ArrayList<>();
+    for (int i = 0; i < configs.length; i += 2) {
+      changes.add(SettingChange.set(configs[i], configs[i + 1]));
+    }
+    var result = controls().topics().create(Caller.BROKER, name, partitions, changes, false).join();
+    if (result instanceof Result.Done<TopicDescription>(var topic)) {
+      return topic.entry().id();
+    }
+    throw new AssertionError(result);
+  }
+
+  /** The configuration of a Kafka client: bootstrap.servers and these pairs of name and value. */
+  public Map<String, Object> clientConfig(String... configs) {
+    Map<String, Object> all = new HashMap<>(Map.of("bootstrap.servers", address()));
+    for (int i = 0; i < configs.length; i += 2) {
+      all.put(configs[i], configs[i + 1]);
+    }
+    return all;
+  }
+
+  public KafkaProducer<byte[], byte[]> producer(String... configs) {
+    return new KafkaProducer<>(
+        clientConfig(configs), new ByteArraySerializer(), new ByteArraySerializer());
+  }
+
+  public KafkaConsumer<byte[], byte[]> consumer(String... configs) {
+    return new KafkaConsumer<>(
+        clientConfig(configs), new ByteArrayDeserializer(), new ByteArrayDeserializer());
+  }
+
+  public Admin admin(String... configs) {
+    return Admin.create(clientConfig(configs));
+  }
+
+  @Override
+  public void close() {
+    bench.close();
+  }
+}
