@@ -28,7 +28,7 @@ public final class Names {
     for (int i = 0; i < name.length(); i++) {
       if (!isLegal(name.charAt(i))) {
         return Optional.of(
-            "topic name has an illegal character at index %d; legal are A-Z a-z 0-9 . _ -"
+            "topic name has an illegal character at index %d; allowed characters are A-Z a-z 0-9 . _ -"
                 .formatted(i));
       }
     }
@@ -44,7 +44,8 @@ public final class Names {
   /** Why {@code count} is no legal number of partitions; empty when it is legal. */
   public static Optional<String> partitionCountError(long count) {
     if (count < 1 || count > MAX_PARTITIONS) {
-      return Optional.of("partition count %d is outside 1 … %d".formatted(count, MAX_PARTITIONS));
+      return Optional.of(
+          "partition count %d must be between 1 and %d".formatted(count, MAX_PARTITIONS));
     }
     return Optional.empty();
   }

@@ -34,7 +34,8 @@ class NamesTest {
       assertEquals(expected, Names.topicNameError("a" + (char) c).isEmpty(), "character " + c);
     }
     assertError(
-        "topic name has an illegal character at index 2; legal are A-Z a-z 0-9 . _ -", "../x");
+        "topic name has an illegal character at index 2; allowed characters are A-Z a-z 0-9 . _ -",
+        "../x");
   }
 
   @Test
@@ -42,9 +43,9 @@ class NamesTest {
     assertEquals(Optional.empty(), Names.partitionCountError(1));
     assertEquals(Optional.empty(), Names.partitionCountError(10_000));
     assertEquals(
-        Optional.of("partition count 0 is outside 1 … 10000"), Names.partitionCountError(0));
+        Optional.of("partition count 0 must be between 1 and 10000"), Names.partitionCountError(0));
     assertEquals(
-        Optional.of("partition count 10001 is outside 1 … 10000"),
+        Optional.of("partition count 10001 must be between 1 and 10000"),
         Names.partitionCountError(10_001));
     assertTrue(Names.partitionCountError(-1).isPresent());
     assertTrue(Names.partitionCountError(Long.MAX_VALUE).isPresent());

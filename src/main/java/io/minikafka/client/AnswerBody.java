@@ -26,7 +26,7 @@ final class AnswerBody {
       }
       int piece = in.read(body, read, body.length - read);
       if (piece < 0) {
-        throw new EOFException("the connection ended inside an answer");
+        throw new EOFException("the connection closed in the middle of a response");
       }
       read += piece;
       if (read < length) {

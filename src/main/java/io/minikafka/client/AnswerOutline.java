@@ -43,7 +43,7 @@ record AnswerOutline(long endOffset, int lastEpoch, long batchEnd, Optional<Stri
       }
     }
     if (endOffset < 0) {
-      problem = Optional.of("%d bytes without a whole record".formatted(entries.remaining()));
+      problem = Optional.of("%d bytes without a complete record".formatted(entries.remaining()));
     }
     return new AnswerOutline(Math.max(endOffset, offset), epoch, end, problem);
   }
@@ -51,11 +51,12 @@ record AnswerOutline(long endOffset, int lastEpoch, long batchEnd, Optional<Stri
   private static Optional<String> startProblem(long offset, long from, long to, boolean maySkip) {
     if (to <= offset) {
       return Optional.of(
-          "an overlap: offset %d was asked for, the answer begins with %d".formatted(offset, from));
+          "overlap: offset %d was requested, the response starts at %d".formatted(offset, from));
     }
     if (from > offset && !maySkip) {
       return Optional.of(
-          "a hole: offset %d was asked for, the answer begins with %d".formatted(offset, from));
+          "missing records: offset %d was requested, the response starts at %d"
+              .formatted(offset, from));
     }
     return Optional.empty();
   }

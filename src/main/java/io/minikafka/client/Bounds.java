@@ -19,7 +19,7 @@ final class Bounds {
   static long within(String setting, long value, long least, long most) {
     if (value < least || value > most) {
       throw new IllegalArgumentException(
-          "%s %d is outside %d … %d".formatted(setting, value, least, most));
+          "%s %d must be between %d and %d".formatted(setting, value, least, most));
     }
     return value;
   }

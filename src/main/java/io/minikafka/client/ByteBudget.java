@@ -41,7 +41,8 @@ final class ByteBudget {
   void take(long bytes, boolean mayWait) {
     if (bytes > limitBytes) {
       throw new BufferFullException(
-          "a record of %d bytes; maxBufferedBytes is %d".formatted(bytes, limitBytes), null);
+          "a record of %d bytes is too large; maxBufferedBytes is %d".formatted(bytes, limitBytes),
+          null);
     }
     // Without a queue barging takes nobody's place.
     if (!free.hasQueuedThreads() && free.tryAcquire((int) bytes)) {
@@ -56,7 +57,7 @@ final class ByteBudget {
               : free.tryAcquire((int) bytes);
       if (!taken) {
         throw new BufferFullException(
-            "%d bytes are waiting to be sent or answered; maxBufferedBytes is %d%s"
+            "%d bytes are buffered or in flight; maxBufferedBytes is %d%s"
                 .formatted(limitBytes - free.availablePermits(), limitBytes, reason(mayWait)),
             null);
       }
@@ -74,7 +75,7 @@ final class ByteBudget {
     }
     return mayWait
         ? ", and none became free within %d ms".formatted(maxBlockMs)
-        : ", and a callback cannot wait for room";
+        : ", and a callback cannot wait for buffer space";
   }
 
   /** Whether somebody waits for bytes. */

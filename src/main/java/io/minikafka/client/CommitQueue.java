@@ -134,13 +134,13 @@ final class CommitQueue {
                 partition,
                 group,
                 lasting
-                    ? "the partition is not this member's"
-                    : "the session of this member is over"));
+                    ? "this member does not own the partition"
+                    : "this member's session has expired"));
   }
 
   private ConnectionException unanswered(Commit commit) {
     return new ConnectionException(
-        "the commit of %s was sent to group %s, and not answered before the session was over: it may be stored"
+        "the commit of %s was sent to group %s, but the session ended before the response: it may be stored"
             .formatted(commit.offsets.keySet().stream().map(Seat::partition).toList(), group),
         null);
   }

@@ -162,7 +162,7 @@ final class Connection {
   private ServerException tooLarge(Exchange<?> exchange) {
     return new ServerException(
         ErrorCode.MESSAGE_TOO_LARGE,
-        "%s: %s of %d bytes; the largest frame this server takes has %d"
+        "%s: %s of %d bytes; the server's frame size limit is %d"
             .formatted(
                 ErrorCode.MESSAGE_TOO_LARGE,
                 exchange,
@@ -299,26 +299,28 @@ final class Connection {
     }
     if (read < ANSWER_HEAD_BYTES) {
       throw new EOFException(
-          read == 0 ? "the server closed the connection" : "the connection ended inside an answer");
+          read == 0
+              ? "the server closed the connection"
+              : "the connection closed in the middle of a response");
     }
     int length = head.getInt(0);
     if (length < Frames.RESPONSE_HEADER_BYTES || length > maxFrameBytes) {
       return refuse(
-          "an answer announces %s bytes; maxFrameBytes is %d"
+          "a response declares %s bytes; maxFrameBytes is %d"
               .formatted(Integer.toUnsignedString(length), maxFrameBytes));
     }
     ByteBuffer body = AnswerBody.read(in, length - Frames.RESPONSE_HEADER_BYTES, this::pieceCame);
     int id = head.getInt(Frames.LENGTH_BYTES);
     Exchange<?> exchange = unanswered(id);
     if (exchange == null) {
-      return refuse("an answer came to nothing that was asked");
+      return refuse("a response has an unknown correlation id");
     }
     Runnable completion;
     try {
       completion = exchange.read(head.getShort(Frames.LENGTH_BYTES + 4) & 0xffff, body);
     } catch (MalformedException e) {
       // It stays unanswered and fails in its turn, when the connection is closed.
-      return refuse("the answer to %s cannot be read: %s".formatted(exchange, e.getMessage()));
+      return refuse("the response to %s is malformed: %s".formatted(exchange, e.getMessage()));
     }
     lock.lock();
     try {
@@ -351,7 +353,9 @@ final class Connection {
   }
 
   private boolean refuse(String what) {
-    close(new ConnectionException("%s: %s; is that a minikafka?".formatted(server, what), null));
+    close(
+        new ConnectionException(
+            "%s: %s; is this a minikafka data port?".formatted(server, what), null));
     return false;
   }
 
@@ -387,7 +391,8 @@ final class Connection {
     if (late != null) {
       close(
           new ConnectionException(
-              "%s did not answer %s within %d ms".formatted(server, late, late.timeoutMs), null));
+              "%s did not respond to %s within %d ms".formatted(server, late, late.timeoutMs),
+              null));
     }
   }
 }

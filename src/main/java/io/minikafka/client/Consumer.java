@@ -128,7 +128,7 @@ public final class Consumer implements AutoCloseable {
           Subscription now = subscription;
           if (now == null && !assignment.isEmpty()) {
             throw new IllegalStateException(
-                "partitions are assigned by hand; assign none before subscribing");
+                "partitions are assigned manually; clear the assignment before subscribing");
           }
           if (now == null) {
             subscription =
@@ -137,7 +137,7 @@ public final class Consumer implements AutoCloseable {
             now.resubscribe(topics, listener);
           } else {
             throw new IllegalStateException(
-                "a member of group %s already, with other settings; unsubscribe first"
+                "already subscribed to group %s with different settings; unsubscribe first"
                     .formatted(now.group()));
           }
         });
@@ -250,7 +250,7 @@ public final class Consumer implements AutoCloseable {
 
   private Subscription subscribed() {
     if (subscription == null) {
-      throw new IllegalStateException("not subscribed: there is no group to commit for");
+      throw new IllegalStateException("the consumer is not subscribed to a group");
     }
     return subscription;
   }

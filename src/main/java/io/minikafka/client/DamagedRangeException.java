@@ -14,7 +14,7 @@ public final class DamagedRangeException extends FetchException {
   DamagedRangeException(TopicPartition partition, long from, long to) {
     super(
         partition,
-        "offsets %d … %d are damaged; seek to %d to go on behind them".formatted(from, to - 1, to),
+        "offsets %d to %d are corrupt; seek to %d to skip them".formatted(from, to - 1, to),
         null);
     this.from = from;
     this.to = to;

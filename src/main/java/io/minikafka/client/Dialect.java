@@ -46,6 +46,6 @@ sealed interface Dialect permits Version0, Version1 {
     if (blob instanceof Bytes bytes) {
       return bytes;
     }
-    throw new AssertionError("a decoded blob lies in memory");
+    throw new AssertionError("a decoded blob must be in memory");
   }
 }

@@ -92,7 +92,7 @@ final class Exchange<R> {
   private ServerException refusal(ErrorCode error, int code, ByteBuffer body) {
     String name = error.code() == code ? error.name() : "error " + code;
     if (call.version() == 0 || !body.hasRemaining()) {
-      return new ServerException(error, "the server answered %s to %s".formatted(name, call));
+      return new ServerException(error, "the server returned %s for %s".formatted(name, call));
     }
     return new ServerException(error, name + ": " + Frames.Failure.CODEC.read(body).message());
   }

@@ -14,7 +14,7 @@ final class Failures {
     Throwable cause = unwrap(thrown);
     return cause instanceof MinikafkaException known
         ? known
-        : new ConnectionException("an error of the client: " + cause, cause);
+        : new ConnectionException("internal client error: " + cause, cause);
   }
 
   /**
@@ -31,7 +31,7 @@ final class Failures {
         } catch (InterruptedException e) {
           interrupted = true;
           if (!future.isDone()) {
-            throw new ConnectionException("interrupted while waiting for an answer", e);
+            throw new ConnectionException("interrupted while waiting for a response", e);
           }
         } catch (ExecutionException e) {
           MinikafkaException failure = of(e);
@@ -68,7 +68,7 @@ final class Failures {
     private static final long serialVersionUID = 1;
 
     CallerTrace() {
-      super("waited for here");
+      super("caller's stack trace");
     }
   }
 }

@@ -72,7 +72,7 @@ sealed interface GroupDialect permits GroupVersion0, GroupVersion1 {
           INVALID_REQUEST ->
           new CommitRefusedException(
               refusal.error(),
-              "group %s did not take the commit of %s: %s"
+              "group %s rejected the commit of %s: %s"
                   .formatted(
                       group, seats.stream().map(Seat::partition).toList(), refusal.getMessage()));
       default -> refusal;

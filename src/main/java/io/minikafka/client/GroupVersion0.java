@@ -37,7 +37,7 @@ record GroupVersion0(Connection connection, int requestTimeoutMs) implements Gro
   public CompletableFuture<GroupList> join(
       GroupSettings settings, String member, List<String> topics) {
     if (settings.isStatic() || !settings.assignor().isEmpty()) {
-      return unsupported("a static member, or the choice of an assignor,");
+      return unsupported("static membership or choosing an assignor");
     }
     JoinGroup.RequestV0 request =
         new JoinGroup.RequestV0(settings.group(), member, settings.sessionMs(), topics);
@@ -73,7 +73,7 @@ record GroupVersion0(Connection connection, int requestTimeoutMs) implements Gro
   public CompletableFuture<Void> commit(
       String group, String member, long generation, Map<Seat, CommittedOffset> offsets) {
     if (offsets.values().stream().anyMatch(offset -> !offset.metadata().isEmpty())) {
-      return unsupported("metadata of a commit");
+      return unsupported("commit metadata");
     }
     List<CompletableFuture<?>> all = new ArrayList<>(offsets.size());
     offsets.forEach(

@@ -113,7 +113,8 @@ record GroupVersion1(Connection connection, int requestTimeoutMs) implements Gro
 
   private static void check(String group, List<Seat> seats, OffsetCommit.Response answer) {
     if (answer.answers().size() != seats.size()) {
-      throw new ConnectionException("a commit was answered for other partitions", null);
+      throw new ConnectionException(
+          "the commit response does not match the requested partitions", null);
     }
     for (int i = 0; i < seats.size(); i++) {
       ErrorCode error = ErrorCode.of(answer.answers().get(i).error());
@@ -141,7 +142,8 @@ record GroupVersion1(Connection connection, int requestTimeoutMs) implements Gro
         .thenApply(
             response -> {
               if (response.answers().size() != names.size()) {
-                throw new ConnectionException("offsets were answered for other partitions", null);
+                throw new ConnectionException(
+                    "the offsets response lists the wrong partitions", null);
               }
               Map<TopicPartition, CommittedOffset> found = new LinkedHashMap<>();
               for (int i = 0; i < names.size(); i++) {

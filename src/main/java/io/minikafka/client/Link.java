@@ -252,7 +252,7 @@ final class Link implements AutoCloseable {
       pauseMs = backoff.afterFailureMs();
       return !closed;
     } catch (InterruptedException e) {
-      throw new AssertionError("nobody interrupts the connecting thread", e);
+      throw new AssertionError("the connecting thread was interrupted", e);
     } finally {
       lock.unlock();
     }
@@ -339,7 +339,7 @@ final class Link implements AutoCloseable {
         return new Attempt(
             null,
             new ConnectionException(
-                "%s wants authentication by one of %s, which this client does not know"
+                "%s requires authentication with one of %s, which this client does not support"
                     .formatted(settings.server(), answer.mechanisms()),
                 null),
             true);
@@ -359,7 +359,7 @@ final class Link implements AutoCloseable {
                 new Version0(connection, settings.requestTimeoutMs()),
                 new ServerDescription(0, "", "", settings.maxFrameBytes())));
       }
-      return Attempt.failed("%s refused the greeting: %s".formatted(settings.server(), e), e);
+      return Attempt.failed("%s rejected the handshake: %s".formatted(settings.server(), e), e);
     } catch (MinikafkaException e) {
       if (e.getCause() instanceof ProtocolException other) {
         String message =
@@ -395,7 +395,9 @@ final class Link implements AutoCloseable {
   private record Attempt(@Nullable Session session, ConnectionException failure, boolean isFinal) {
     static Attempt made(Session session) {
       return new Attempt(
-          session, new ConnectionException("the connection ended at once", null), false);
+          session,
+          new ConnectionException("the connection closed after the handshake", null),
+          false);
     }
 
     static Attempt failed(String message, Throwable cause) {

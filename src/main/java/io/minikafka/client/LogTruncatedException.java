@@ -13,7 +13,7 @@ public final class LogTruncatedException extends FetchException {
   LogTruncatedException(TopicPartition partition, long position, long epoch, long validTo) {
     super(
         partition,
-        "the log was cut at offset %d (end of epoch %d), below the position %d"
+        "the log was truncated at offset %d (end of epoch %d), below the position %d"
             .formatted(validTo, epoch, position),
         null);
     this.validTo = validTo;

@@ -287,7 +287,7 @@ final class Membership {
         forget();
         ownership.tell(
             new FencedInstanceException(
-                "group %s: another process has taken the place of instance %s"
+                "group %s: fenced by another process that joined as instance %s"
                     .formatted(settings.group(), settings.instance())),
             true);
       }

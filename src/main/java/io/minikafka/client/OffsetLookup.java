@@ -127,7 +127,7 @@ final class OffsetLookup {
       if (denied) {
         throw new ServerException(
             ErrorCode.UNKNOWN_TOPIC,
-            "%s: the server describes the topic but does not serve the partition"
+            "%s: the topic exists, but the server does not serve the partition"
                 .formatted(state.partition()));
       }
       if (replaced && state.isResolved()) {
@@ -148,7 +148,7 @@ final class OffsetLookup {
           state.latestStart().map(start -> start.firstPosition(state.id(), offset)).orElse(offset));
     } else if (state.start() instanceof StartPoint.Committed start) {
       throw new IllegalStateException(
-          "group %s has committed nothing of %s: seek, or choose a reset policy"
+          "group %s has no committed offset for %s: seek, or choose a reset policy"
               .formatted(start.source().group(), state.partition()));
     }
   }
@@ -169,7 +169,7 @@ final class OffsetLookup {
     if (reset == ResetPolicy.FAIL) {
       throw new ServerException(
           ErrorCode.UNKNOWN_TOPIC,
-          "%s: the topic was deleted and created again; position %d means nothing there"
+          "%s: the topic was deleted and recreated; position %d is no longer valid"
               .formatted(state.partition(), position));
     }
   }
@@ -209,9 +209,9 @@ final class OffsetLookup {
   private long query(AssignedPartition state) {
     return switch (state.start()) {
       case StartPoint.At at ->
-          throw new AssertionError("an offset needs no look-up: " + at.offset());
+          throw new AssertionError("offset is already resolved: " + at.offset());
       case StartPoint.Lookup lookup -> lookup.query();
-      case StartPoint.Committed ignored -> throw new AssertionError("asked of the group");
+      case StartPoint.Committed ignored -> throw new AssertionError("expected a group lookup");
       case StartPoint.Unsaid ignored ->
           switch (reset) {
             case EARLIEST -> ListOffsets.START;

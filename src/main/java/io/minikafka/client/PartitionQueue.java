@@ -357,7 +357,7 @@ final class PartitionQueue {
         }
       } else {
         connectionEnded(
-            thrown == null ? new ConnectionException("no answer", null) : Failures.of(thrown));
+            thrown == null ? new ConnectionException("no response", null) : Failures.of(thrown));
       }
       underWay.takeRetries().reversed().forEach(sealed::addFirst);
       if (hasNothingToWaitFor()) {

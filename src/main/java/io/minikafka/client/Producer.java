@@ -122,7 +122,7 @@ public final class Producer implements AutoCloseable {
     long bytes = BatchBuilder.entryBytes(record.rawKey(), value, record.headers());
     if (bytes - Entry.HEADER_BYTES > Entry.MAX_PAYLOAD_BYTES) {
       throw new IllegalArgumentException(
-          "a record of %d payload bytes; the limit is %d"
+          "record has %d payload bytes; the limit is %d"
               .formatted(bytes - Entry.HEADER_BYTES, Entry.MAX_PAYLOAD_BYTES));
     }
     try {
@@ -205,7 +205,8 @@ public final class Producer implements AutoCloseable {
     if (telling.get() && !future.isDone()) {
       future.whenComplete((info, failure) -> learn(info));
       throw new NotSentException(
-          "topic %s is being asked for, and a callback cannot wait for that".formatted(topic),
+          "metadata for topic %s is not loaded yet, and a callback cannot wait for it"
+              .formatted(topic),
           null);
     }
     try {
@@ -214,12 +215,12 @@ public final class Producer implements AutoCloseable {
       throw Failures.of(e);
     } catch (TimeoutException e) {
       throw new NotSentException(
-          "nothing was learnt of topic %s within maxBlockMs %d"
+          "no metadata received for topic %s within maxBlockMs %d"
               .formatted(topic, settings.maxBlockMs()),
           e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new NotSentException("interrupted while asking for topic " + topic, e);
+      throw new NotSentException("interrupted while looking up topic " + topic, e);
     }
   }
 
@@ -239,12 +240,12 @@ public final class Producer implements AutoCloseable {
    */
   public void flush() throws InterruptedException {
     if (telling.get()) {
-      throw new IllegalStateException("a callback cannot flush: it would wait for itself");
+      throw new IllegalStateException("a callback cannot flush: it would deadlock");
     }
     try {
       flushed().get();
     } catch (ExecutionException e) {
-      throw new AssertionError("the end of a batch is no failure", e);
+      throw new AssertionError("batch delivery failed unexpectedly", e);
     }
   }
 
@@ -285,7 +286,7 @@ public final class Producer implements AutoCloseable {
     } catch (TimeoutException e) {
       // What is left fails below.
     } catch (ExecutionException e) {
-      throw new AssertionError("the end of a batch is no failure", e);
+      throw new AssertionError("batch delivery failed unexpectedly", e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

@@ -12,7 +12,7 @@ public record ServerAddress(String host, int port) {
       throw new IllegalArgumentException("host is empty");
     }
     if (port < 1 || port > 0xffff) {
-      throw new IllegalArgumentException("port %d is outside 1 … 65535".formatted(port));
+      throw new IllegalArgumentException("port %d must be between 1 and 65535".formatted(port));
     }
   }
 
@@ -23,8 +23,7 @@ public record ServerAddress(String host, int port) {
    */
   public static ServerAddress parse(String text) {
     if (text.contains("://")) {
-      throw new IllegalArgumentException(
-          "'%s' is not host:port; leave the scheme out".formatted(text));
+      throw new IllegalArgumentException("'%s' is not host:port; omit the scheme".formatted(text));
     }
     int colon = text.lastIndexOf(':');
     boolean bracketed = text.startsWith("[");
@@ -35,7 +34,7 @@ public record ServerAddress(String host, int port) {
     String host = text.substring(bracketed ? 1 : 0, hostEnd);
     if (!bracketed && host.indexOf(':') >= 0) {
       throw new IllegalArgumentException(
-          "'%s': an IPv6 address stands in brackets, as in [::1]:9092".formatted(text));
+          "'%s': an IPv6 address needs brackets, as in [::1]:9092".formatted(text));
     }
     String port = text.substring(colon + 1);
     if (!port.matches("[0-9]{1,9}")) {

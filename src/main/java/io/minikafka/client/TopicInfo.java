@@ -21,7 +21,7 @@ record TopicInfo(String name, UUID id, int partitions, boolean internal, int ver
   /** What a call fails with that names a partition it does not have. */
   ServerException noPartition(int partition) {
     return unknownTopic(
-        "topic '%s' has no partition %d; there are 0 … %d"
+        "topic '%s' has no partition %d; valid partitions are 0 to %d"
             .formatted(name, partition, partitions - 1));
   }
 

@@ -135,7 +135,7 @@ final class UnderWay {
         && Failures.of(question.answer().exceptionNow()) instanceof ServerException refusal) {
       return settle(batch, refusal);
     } else if (question.exchange().mayHaveBeenSent()) {
-      return Optional.of(settleUnknown(batch, "was sent but not answered", why));
+      return Optional.of(settleUnknown(batch, "was sent but got no response", why));
     } else if (batch.behind() instanceof UnknownOutcomeException earlier) {
       batch.settle(
           new NotSentException(
@@ -167,7 +167,7 @@ final class UnderWay {
     switch (refusal.error()) {
       // The bytes may have been written before that happened.
       case INTERNAL_ERROR, STORAGE_FAILED -> {
-        return Optional.of(settleUnknown(batch, "met a failure of the server", refusal));
+        return Optional.of(settleUnknown(batch, "failed with a server error", refusal));
       }
       default ->
           batch.settle(

@@ -50,7 +50,7 @@ record Version0(Connection connection, int requestTimeoutMs) implements Dialect 
       return unsupported("validating a topic without creating it");
     }
     if (!settings.isEmpty()) {
-      return unsupported("creating a topic with settings of its own");
+      return unsupported("creating a topic with config overrides");
     }
     return connection
         .call(CreateTopic.V0, new CreateTopic.RequestV0(name, partitions), requestTimeoutMs)
@@ -62,7 +62,7 @@ record Version0(Connection connection, int requestTimeoutMs) implements Dialect 
   public Optional<String> objection(ProducerBatch batch) {
     return batch.needsVersion1()
         ? Optional.of(
-            "version 0 of the protocol, all this server speaks, has no null keys, no tombstones and no headers")
+            "null keys, tombstones and headers are not supported: the server only speaks protocol version 0")
         : Optional.empty();
   }
 
@@ -115,7 +115,7 @@ record Version0(Connection connection, int requestTimeoutMs) implements Dialect 
               Dialect.inMemory(answer.records())));
     }
     if (!matches) {
-      throw new ConnectionException("a fetch was answered with other partitions", null);
+      throw new ConnectionException("the fetch response lists the wrong partitions", null);
     }
     return answers;
   }
@@ -151,6 +151,6 @@ record Version0(Connection connection, int requestTimeoutMs) implements Dialect 
   static <T> CompletableFuture<T> unsupported(String what) {
     return CompletableFuture.failedFuture(
         new UnsupportedByServerException(
-            what + " is not in version 0 of the protocol, all this server speaks", null));
+            what + " is not supported: the server only speaks protocol version 0", null));
   }
 }

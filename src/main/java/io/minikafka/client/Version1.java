@@ -41,7 +41,7 @@ record Version1(Connection connection, int requestTimeoutMs, boolean hasProduceV
             response -> {
               if (response.topics().size() != 1) {
                 throw new ConnectionException(
-                    "%d topics described, 1 asked for".formatted(response.topics().size()), null);
+                    "expected 1 topic, received %d".formatted(response.topics().size()), null);
               }
               Metadata.Topic topic = response.topics().getFirst();
               ErrorCode error = ErrorCode.of(topic.error());
@@ -50,7 +50,7 @@ record Version1(Connection connection, int requestTimeoutMs, boolean hasProduceV
               }
               if (error != ErrorCode.NONE) {
                 throw new ServerException(
-                    error, "%s: topic '%s' is not described".formatted(error, name));
+                    error, "%s: no metadata for topic '%s'".formatted(error, name));
               }
               return info(topic);
             });
@@ -87,7 +87,7 @@ record Version1(Connection connection, int requestTimeoutMs, boolean hasProduceV
   public Optional<String> objection(ProducerBatch batch) {
     return batch.topic().version() == 1
         ? Optional.empty()
-        : Optional.of("the batch was made for a server that speaks version 0");
+        : Optional.of("the batch was built for protocol version 0");
   }
 
   @Override
@@ -150,7 +150,7 @@ record Version1(Connection connection, int requestTimeoutMs, boolean hasProduceV
               Dialect.inMemory(answer.entries())));
     }
     if (!matches) {
-      throw new ConnectionException("a fetch was answered with other partitions", null);
+      throw new ConnectionException("the fetch response lists the wrong partitions", null);
     }
     return answers;
   }
@@ -171,7 +171,7 @@ record Version1(Connection connection, int requestTimeoutMs, boolean hasProduceV
 
   private static List<Long> offsets(List<OffsetQuestion> questions, ListOffsets.Response response) {
     if (response.answers().size() != questions.size()) {
-      throw new ConnectionException("offsets were answered for other partitions", null);
+      throw new ConnectionException("the offsets response lists the wrong partitions", null);
     }
     List<Long> offsets = new ArrayList<>(questions.size());
     for (int i = 0; i < questions.size(); i++) {

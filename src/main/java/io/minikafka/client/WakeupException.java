@@ -5,6 +5,6 @@ public final class WakeupException extends MinikafkaException {
   private static final long serialVersionUID = 1;
 
   WakeupException() {
-    super("woken up", null);
+    super("the consumer was woken up or interrupted", null);
   }
 }

@@ -54,7 +54,7 @@ public final class BufferSink implements Sink {
       case Chain chain -> chain.parts().forEach(this::blob);
       case Blob other ->
           throw new IllegalArgumentException(
-              "a memory sink takes no " + other.getClass().getName());
+              "cannot write to a memory buffer: " + other.getClass().getName());
     }
   }
 

@@ -34,7 +34,7 @@ public interface Codec<T> {
   default T readAll(ByteBuffer in) {
     T value = read(in);
     if (in.hasRemaining()) {
-      throw new MalformedException(in.remaining() + " bytes too many");
+      throw new MalformedException(in.remaining() + " unexpected trailing bytes");
     }
     return value;
   }

@@ -44,7 +44,7 @@ public final class Codecs {
         Boolean get(ByteBuffer in) {
           int value = in.get();
           if ((value & ~1) != 0) {
-            throw new MalformedException("%d is neither 0 nor 1".formatted(value & 0xff));
+            throw new MalformedException("%d is not a boolean (0 or 1)".formatted(value & 0xff));
           }
           return value == 1;
         }
@@ -212,7 +212,7 @@ public final class Codecs {
   public static <T> Codec<List<T>> list(Codec<T> element) {
     int elementBytes = element.leastBytes();
     if (elementBytes < 1) {
-      throw new IllegalArgumentException("a list of nothing");
+      throw new IllegalArgumentException("list elements must not be empty");
     }
     return new Codec<>() {
       @Override
@@ -229,7 +229,8 @@ public final class Codecs {
         int count = in.getInt();
         if (count < 0 || count > in.remaining() / elementBytes) {
           throw new MalformedException(
-              "%s elements in %d bytes".formatted(Integer.toUnsignedString(count), in.remaining()));
+              "%s elements do not fit in %d bytes"
+                  .formatted(Integer.toUnsignedString(count), in.remaining()));
         }
         // Not sized by count: it grows as elements turn out to be there.
         List<T> values = new ArrayList<>(Math.min(count, 64));
@@ -280,7 +281,7 @@ public final class Codecs {
     int length = in.getInt();
     if (length < 0 || length > in.remaining()) {
       throw new MalformedException(
-          "length %s with %d bytes left"
+          "length %s exceeds the %d bytes left"
               .formatted(Integer.toUnsignedString(length), in.remaining()));
     }
     ByteBuffer view = in.duplicate().limit(in.position() + length);

@@ -67,7 +67,7 @@ class ForeignClientTest {
     Buf.Run run = call("Create", "{\"name\": \"foreign\", \"partitionCount\": 0}");
     assertNotEquals(0, run.exit());
     assertTrue(run.err().contains("\"code\": \"invalid_argument\""), run.err());
-    assertTrue(run.err().contains("partition count 0 is outside 1 … 10000"), run.err());
+    assertTrue(run.err().contains("partition count 0 must be between 1 and 10000"), run.err());
     assertTrue(run.err().contains("google.rpc.BadRequest"), run.err());
   }
 }

@@ -33,9 +33,9 @@ class TopicServiceRefusalsTest extends TopicServiceBench {
     assertEquals(
         Map.of(
             "name",
-            "topic name has an illegal character at index 2; legal are A-Z a-z 0-9 . _ -",
+            "topic name has an illegal character at index 2; allowed characters are A-Z a-z 0-9 . _ -",
             "partition_count",
-            "partition count 0 is outside 1 … 10000",
+            "partition count 0 must be between 1 and 10000",
             "settings[\"segment.bytes\"]",
             "segment.bytes is 1, must be 1024 to 1073741824 bytes"),
         refusal.fields());

@@ -128,7 +128,7 @@ class ConnectionTest {
       timers.advanceMs(1);
 
       assertEquals(
-          server.address() + " did not answer METADATA v0 within 1000 ms",
+          server.address() + " did not respond to METADATA v0 within 1000 ms",
           failure(hasty.answer()).getMessage());
       assertInstanceOf(ConnectionException.class, failure(patient.answer()));
       assertFalse(connection.isOpen());
@@ -308,7 +308,7 @@ class ConnectionTest {
 
       assertTrue(
           String.valueOf(failure(exchange.answer()).getMessage())
-              .contains("an answer announces 20971521 bytes; maxFrameBytes is 20971520"));
+              .contains("a response declares 20971521 bytes; maxFrameBytes is 20971520"));
     }
   }
 
@@ -327,7 +327,8 @@ class ConnectionTest {
       Exchange<?> exchange = ask(connection, "a");
 
       assertTrue(
-          String.valueOf(failure(exchange.answer()).getMessage()).endsWith("is that a minikafka?"));
+          String.valueOf(failure(exchange.answer()).getMessage())
+              .endsWith("is this a minikafka data port?"));
     }
   }
 
@@ -343,7 +344,7 @@ class ConnectionTest {
 
       assertTrue(
           String.valueOf(failure(exchange.answer()).getMessage())
-              .contains("an answer came to nothing that was asked"));
+              .contains("a response has an unknown correlation id"));
     }
   }
 

@@ -189,7 +189,8 @@ class ConsumerFaultTest {
       assertEquals(named(0, 1), read(consumer, 1));
       Exception e = assertThrows(CorruptDataException.class, () -> consumer.poll(LONG));
 
-      assertEquals("t-0: a hole: offset 1 was asked for, the answer begins with 2", e.getMessage());
+      assertEquals(
+          "t-0: missing records: offset 1 was requested, the response starts at 2", e.getMessage());
     }
   }
 
@@ -205,7 +206,7 @@ class ConsumerFaultTest {
       Exception e = assertThrows(CorruptDataException.class, () -> consumer.poll(LONG));
 
       assertEquals(
-          "t-0: an overlap: offset 1 was asked for, the answer begins with 0", e.getMessage());
+          "t-0: overlap: offset 1 was requested, the response starts at 0", e.getMessage());
     }
   }
 
@@ -265,7 +266,7 @@ class ConsumerFaultTest {
 
       Exception e = assertThrows(CorruptDataException.class, () -> consumer.poll(LONG));
 
-      assertEquals("t-0: 106 bytes without a whole record", e.getMessage());
+      assertEquals("t-0: 106 bytes without a complete record", e.getMessage());
     }
   }
 
@@ -280,8 +281,7 @@ class ConsumerFaultTest {
       DamagedRangeException e =
           assertThrows(DamagedRangeException.class, () -> consumer.poll(LONG));
 
-      assertEquals(
-          "t-0: offsets 0 … 3 are damaged; seek to 4 to go on behind them", e.getMessage());
+      assertEquals("t-0: offsets 0 to 3 are corrupt; seek to 4 to skip them", e.getMessage());
       consumer.seek(e.partition(), e.to());
       assertEquals(named(4, 7), read(consumer, 3));
     }

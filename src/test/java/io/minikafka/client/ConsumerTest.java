@@ -236,7 +236,9 @@ class ConsumerTest {
       ServerException e =
           assertThrows(ServerException.class, () -> consumer.poll(Duration.ofSeconds(10)));
 
-      assertEquals("UNKNOWN_TOPIC: topic 't' has no partition 2; there are 0 … 1", e.getMessage());
+      assertEquals(
+          "UNKNOWN_TOPIC: topic 't' has no partition 2; valid partitions are 0 to 1",
+          e.getMessage());
     }
   }
 

@@ -289,7 +289,8 @@ class GroupAutoCommitTest {
             assertThrows(IllegalStateException.class, () -> member.pollUntil(() -> false));
 
         assertEquals(
-            "group g has committed nothing of t-0: seek, or choose a reset policy", e.getMessage());
+            "group g has no committed offset for t-0: seek, or choose a reset policy",
+            e.getMessage());
         member.consumer.seek(T0, 6);
         member.pollUntilRead(2);
       }

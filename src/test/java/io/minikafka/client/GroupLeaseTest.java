@@ -70,7 +70,7 @@ class GroupLeaseTest {
 
         assertEquals(ErrorCode.UNKNOWN_MEMBER, e.error());
         assertEquals(
-            "the commit of t-0 was not sent to group g: the session of this member is over",
+            "the commit of t-0 was not sent to group g: this member's session has expired",
             e.getMessage());
         assertEquals(List.of(), server.received(Api.OFFSET_COMMIT));
         server.group.speak();
@@ -330,7 +330,7 @@ class GroupLeaseTest {
           assertThrows(FencedInstanceException.class, () -> member.pollUntilHeard("nothing"));
       assertThrows(FencedInstanceException.class, member::poll);
 
-      assertEquals("group g: another process has taken the place of instance i", e.getMessage());
+      assertEquals("group g: fenced by another process that joined as instance i", e.getMessage());
       assertEquals(List.of("assigned t-0", "lost t-0"), member.heard);
       assertEquals(List.of(), server.group.members());
     }

@@ -352,12 +352,12 @@ class GroupRebalanceTest {
           "group g assigns the partitions of this consumer; unsubscribe first",
           assigned.getMessage());
       assertEquals(
-          "a member of group g already, with other settings; unsubscribe first",
+          "already subscribed to group g with different settings; unsubscribe first",
           other.getMessage());
       assertEquals(
-          "partitions are assigned by hand; assign none before subscribing",
+          "partitions are assigned manually; clear the assignment before subscribing",
           subscribed.getMessage());
-      assertEquals("not subscribed: there is no group to commit for", committed.getMessage());
+      assertEquals("the consumer is not subscribed to a group", committed.getMessage());
     }
   }
 

@@ -87,8 +87,8 @@ class GroupVersion0Test {
         Exception e =
             assertThrows(UnsupportedByServerException.class, () -> member.pollUntil(() -> false));
         assertEquals(
-            "a static member, or the choice of an assignor, is not in version 0 of the protocol,"
-                + " all this server speaks",
+            "static membership or choosing an assignor is not supported:"
+                + " the server only speaks protocol version 0",
             e.getMessage());
       }
       try (Consumer consumer = consumer(server)) {
@@ -97,7 +97,7 @@ class GroupVersion0Test {
         Exception e =
             assertThrows(UnsupportedByServerException.class, () -> member.pollUntil(() -> false));
         assertEquals(
-            "listing the topics is not in version 0 of the protocol, all this server speaks",
+            "listing the topics is not supported: the server only speaks protocol version 0",
             e.getMessage());
       }
       try (GroupReading member = member(server).pollUntilHeard("assigned t-0")) {
@@ -106,7 +106,7 @@ class GroupVersion0Test {
                 UnsupportedByServerException.class,
                 () -> member.consumer.commitSync(Map.of(T0, new CommittedOffset(1, 0, "why"))));
         assertEquals(
-            "metadata of a commit is not in version 0 of the protocol, all this server speaks",
+            "commit metadata is not supported: the server only speaks protocol version 0",
             e.getMessage());
       }
     }

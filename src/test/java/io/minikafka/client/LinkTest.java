@@ -178,7 +178,7 @@ class LinkTest {
 
       String failure = failure(link.session());
 
-      assertTrue(failure.contains("wants authentication by one of [SCRAM]"), failure);
+      assertTrue(failure.contains("requires authentication with one of [SCRAM]"), failure);
       assertEquals(1, server.received(Api.HELLO).size());
     }
   }

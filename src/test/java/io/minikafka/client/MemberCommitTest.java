@@ -202,7 +202,7 @@ class MemberCommitTest {
 
       assertEquals(ErrorCode.NOT_OWNER, e.error());
       assertEquals(
-          "the commit of t-1 was not sent to group g: the partition is not this member's",
+          "the commit of t-1 was not sent to group g: this member does not own the partition",
           e.getMessage());
     }
   }
@@ -227,7 +227,7 @@ class MemberCommitTest {
 
       assertEquals("DISK_FULL: no room", full.getMessage());
       assertEquals(
-          "group g did not take the commit of [t-0]: INVALID_REQUEST: metadata has 9 bytes",
+          "group g rejected the commit of [t-0]: INVALID_REQUEST: metadata has 9 bytes",
           invalid.getMessage());
     }
   }
@@ -300,9 +300,10 @@ class MemberCommitTest {
             IllegalArgumentException.class, () -> GroupSettings.builder("g").sessionMs(9).build());
     Exception group = assertThrows(IllegalArgumentException.class, () -> GroupSettings.of(""));
 
-    assertEquals("committed offset -1 is outside 0 … 9223372036854775807", offset.getMessage());
-    assertEquals("commit metadata bytes 65538 is outside 0 … 65536", metadata.getMessage());
-    assertEquals("sessionMs 9 is outside 10 … 86400000", session.getMessage());
-    assertEquals("group name length 0 is outside 1 … 200", group.getMessage());
+    assertEquals(
+        "committed offset -1 must be between 0 and 9223372036854775807", offset.getMessage());
+    assertEquals("commit metadata bytes 65538 must be between 0 and 65536", metadata.getMessage());
+    assertEquals("sessionMs 9 must be between 10 and 86400000", session.getMessage());
+    assertEquals("group name length 0 must be between 1 and 200", group.getMessage());
   }
 }

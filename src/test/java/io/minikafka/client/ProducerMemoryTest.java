@@ -50,7 +50,7 @@ class ProducerMemoryTest {
 
       assertInstanceOf(BufferFullException.class, failure(third));
       assertEquals(
-          "76 bytes are waiting to be sent or answered; maxBufferedBytes is 81",
+          "76 bytes are buffered or in flight; maxBufferedBytes is 81",
           failure(third).getMessage());
       released.countDown();
       second.join();
@@ -151,7 +151,7 @@ class ProducerMemoryTest {
 
       assertInstanceOf(BufferFullException.class, noRoom.join());
       assertEquals(
-          "38 bytes are waiting to be sent or answered; maxBufferedBytes is 38, and a callback cannot wait for room",
+          "38 bytes are buffered or in flight; maxBufferedBytes is 38, and a callback cannot wait for buffer space",
           noRoom.join().getMessage());
       // The news may have come meanwhile, if this thread was the one that told; then there is no
       // room.
@@ -167,7 +167,9 @@ class ProducerMemoryTest {
 
       CompletableFuture<Ack> future = producer.send(record(TEN_BYTES));
 
-      assertEquals("a record of 38 bytes; maxBufferedBytes is 30", failure(future).getMessage());
+      assertEquals(
+          "a record of 38 bytes is too large; maxBufferedBytes is 30",
+          failure(future).getMessage());
     }
   }
 

@@ -125,7 +125,7 @@ class ProducerOutcomeTest {
       ServerException e = assertInstanceOf(ServerException.class, large.exceptionNow());
       assertEquals(ErrorCode.MESSAGE_TOO_LARGE, e.error());
       assertEquals(
-          "t-0: MESSAGE_TOO_LARGE: PRODUCE v1 of 100159 bytes; the largest frame this server takes has 100000",
+          "t-0: MESSAGE_TOO_LARGE: PRODUCE v1 of 100159 bytes; the server's frame size limit is 100000",
           e.getMessage());
       assertEquals(1, server.received(Api.HELLO).size());
     }

@@ -59,7 +59,9 @@ class ProducerPartitionTest {
           producer.send(ProducerRecord.of("t", bytes("v")).inPartition(3));
 
       Throwable e = future.handle((ack, thrown) -> thrown).join();
-      assertEquals("UNKNOWN_TOPIC: topic 't' has no partition 3; there are 0 … 2", e.getMessage());
+      assertEquals(
+          "UNKNOWN_TOPIC: topic 't' has no partition 3; valid partitions are 0 to 2",
+          e.getMessage());
     }
   }
 

@@ -102,7 +102,8 @@ class ProducerTest {
           producer.send(record("x").withHeaders(List.of(Header.of("h", new byte[0]))));
 
       MinikafkaException e = assertInstanceOf(UnsupportedByServerException.class, failure(future));
-      assertTrue(String.valueOf(e.getMessage()).contains("no headers"), e.getMessage());
+      assertTrue(
+          String.valueOf(e.getMessage()).contains("headers are not supported"), e.getMessage());
       assertEquals(List.of(), server.received(Api.PRODUCE));
     }
   }
@@ -115,7 +116,7 @@ class ProducerTest {
 
       Exception e = assertThrows(IllegalArgumentException.class, () -> producer.send(giant));
 
-      assertEquals("a record of 16777228 payload bytes; the limit is 16777216", e.getMessage());
+      assertEquals("record has 16777228 payload bytes; the limit is 16777216", e.getMessage());
     }
   }
 

@@ -17,13 +17,13 @@ class SettingsTest {
   @Test
   void errorsNameSettingValueAndBounds() {
     assertEquals(
-        "batchRecords 0 is outside 1 … 1000000",
+        "batchRecords 0 must be between 1 and 1000000",
         refused(() -> ProducerSettings.builder(CLIENT).batchRecords(0).build()));
     assertEquals(
-        "fetchMinBytes 9 is outside 1 … 8",
+        "fetchMinBytes 9 must be between 1 and 8",
         refused(() -> ConsumerSettings.builder(CLIENT).fetchMaxBytes(8).fetchMinBytes(9).build()));
     assertEquals(
-        "maxBackoffMs 4 is outside 5 … 86400000",
+        "maxBackoffMs 4 must be between 5 and 86400000",
         refused(() -> ClientSettings.builder(CLIENT.server()).backoffMs(5, 4).build()));
   }
 

@@ -28,8 +28,8 @@ class CodecsTest {
   void flagsAreZeroOrOne() {
     isBytes("00", Codecs.BOOL, false);
     isBytes("01", Codecs.BOOL, true);
-    isMalformed("02", Codecs.BOOL, "2 is neither 0 nor 1");
-    isMalformed("ff", Codecs.BOOL, "255 is neither 0 nor 1");
+    isMalformed("02", Codecs.BOOL, "2 is not a boolean (0 or 1)");
+    isMalformed("ff", Codecs.BOOL, "255 is not a boolean (0 or 1)");
   }
 
   @Test
@@ -88,15 +88,16 @@ class CodecsTest {
     isMalformed("01", Codecs.U16, "2 bytes needed, 1 left");
     isMalformed("01 02 03", Codecs.U32, "4 bytes needed, 3 left");
     isMalformed("01 02 03", Codecs.STR, "4 bytes needed, 3 left");
-    isMalformed("03 00 00 00 61 62", Codecs.STR, "length 3 with 2 bytes left");
-    isMalformed("03 00 00 00 61 62", Codecs.BYTES, "length 3 with 2 bytes left");
+    isMalformed("03 00 00 00 61 62", Codecs.STR, "length 3 exceeds the 2 bytes left");
+    isMalformed("03 00 00 00 61 62", Codecs.BYTES, "length 3 exceeds the 2 bytes left");
   }
 
   @Test
   void lengthsAndCountsAreUnsigned() {
-    isMalformed("ff ff ff ff 61", Codecs.STR, "length 4294967295 with 1 bytes left");
-    isMalformed("ff ff ff ff 61", Codecs.BYTES, "length 4294967295 with 1 bytes left");
-    isMalformed("ff ff ff ff 61", Codecs.list(Codecs.U8), "4294967295 elements in 1 bytes");
+    isMalformed("ff ff ff ff 61", Codecs.STR, "length 4294967295 exceeds the 1 bytes left");
+    isMalformed("ff ff ff ff 61", Codecs.BYTES, "length 4294967295 exceeds the 1 bytes left");
+    isMalformed(
+        "ff ff ff ff 61", Codecs.list(Codecs.U8), "4294967295 elements do not fit in 1 bytes");
   }
 
   /** Refused before the first element is made, by the fewest bytes an element takes. */
@@ -104,7 +105,8 @@ class CodecsTest {
   void aCountThatItsElementsCannotHaveIsRefusedAtOnce() {
     Codec<Pair> pair = pair();
     assertEquals(6, pair.leastBytes());
-    isMalformed("02 00 00 00 01 00 00 00 00 00 02", Codecs.list(pair), "2 elements in 7 bytes");
+    isMalformed(
+        "02 00 00 00 01 00 00 00 00 00 02", Codecs.list(pair), "2 elements do not fit in 7 bytes");
     assertThrows(IllegalArgumentException.class, () -> Codecs.list(Codecs.empty("")));
   }
 
@@ -118,13 +120,13 @@ class CodecsTest {
 
   @Test
   void aMalformedFieldIsNamed() {
-    isMalformed("07 00 02 00 00 00 6f", pair(), "text: length 2 with 1 bytes left");
+    isMalformed("07 00 02 00 00 00 6f", pair(), "text: length 2 exceeds the 1 bytes left");
   }
 
   @Test
   void bytesLeftOverAreRefusedWhereAllMustBeRead() {
     assertEquals(
-        "1 bytes too many",
+        "1 unexpected trailing bytes",
         assertThrows(MalformedException.class, () -> Codecs.U8.readAll(buffer("01 02")))
             .getMessage());
   }

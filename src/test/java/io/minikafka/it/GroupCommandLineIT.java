@@ -249,7 +249,7 @@ class GroupCommandLineIT {
       Launcher.Result result = rig.run("consume", "t", "--group", "g", "--session", outside);
 
       assertEquals(2, result.exitCode());
-      assertTrue(result.err().contains("must be 100 ms … 30 min"), result::err);
+      assertTrue(result.err().contains("must be 100 ms to 30 min"), result::err);
     }
   }
 

@@ -167,14 +167,16 @@ class RepairIT {
     assertEquals(1, refused.exitCode());
     assertEquals(17, refused.out().lines().count(), refused::out);
     assertEquals(
-        "minikafka consume: t-0: offsets 17 to 19 are damaged; consume t --partition 0 --from 20"
-            + " goes on behind them, --skip-damage behind all damage\n",
+        "minikafka consume: t-0: offsets 17 to 19 are corrupt; to skip them, use --skip-damage"
+            + " or run consume t --partition 0 --from 20\n",
         refused.err());
     Launcher.Result passed = rig.run("consume", "t", "--skip-damage", "--group", "reader");
     assertEquals(0, passed.exitCode(), passed::err);
     assertEquals(
-        "t-0: offsets 15 to 19 are damaged and left out\n"
-            + "t-0: offsets 20 to 24 are damaged and left out\n",
+        """
+        t-0: offsets 15 to 19 are corrupt and were skipped
+        t-0: offsets 20 to 24 are corrupt and were skipped
+        """,
         passed.err());
     assertTrue(
         rig.ok("offsets", "t", "--group", "reader", "--output", "json")
@@ -193,8 +195,10 @@ class RepairIT {
 
     assertEquals(0, passed.exitCode(), passed::err);
     assertEquals(
-        "t-0: offsets 10 to 14 are damaged and left out\n"
-            + "t-0: offsets 30 to 34 are damaged and left out\n",
+        """
+        t-0: offsets 10 to 14 are corrupt and were skipped
+        t-0: offsets 30 to 34 are corrupt and were skipped
+        """,
         passed.err());
     assertEquals(RECORDS - 2 * BATCH, passed.out().lines().count());
     append();
@@ -240,8 +244,8 @@ class RepairIT {
     assertEquals(1, refused.exitCode());
     assertEquals(15, refused.out().lines().count());
     assertEquals(
-        "minikafka consume: t-0: offsets 15 to 19 are damaged; consume t --partition 0 --from 20"
-            + " goes on behind them, --skip-damage behind all damage\n",
+        "minikafka consume: t-0: offsets 15 to 19 are corrupt; to skip them, use --skip-damage"
+            + " or run consume t --partition 0 --from 20\n",
         refused.err());
     String behind = rig.ok("consume", "t", "--partition", "0", "--from", "20", "--format", "%o\\n");
     assertTrue(behind.startsWith("20\n"), behind);
@@ -250,7 +254,7 @@ class RepairIT {
       command.addAll(List.of(group));
       Launcher.Result passed = rig.run(command.toArray(String[]::new));
       assertEquals(0, passed.exitCode(), passed::err);
-      assertEquals("t-0: offsets 15 to 19 are damaged and left out\n", passed.err());
+      assertEquals("t-0: offsets 15 to 19 are corrupt and were skipped\n", passed.err());
     }
     assertTrue(
         rig.ok("offsets", "t", "--group", "reader", "--output", "json")
@@ -371,7 +375,7 @@ class RepairIT {
     assertEquals(
         from == to
             ? ""
-            : "t-0: offsets %d to %d are lost: they were damaged, and a repair gave them up\n"
+            : "t-0: offsets %d to %d are lost: a repair removed them as corrupt\n"
                 .formatted(from, to - 1),
         result.err());
   }

@@ -283,8 +283,7 @@ class CommandLineContractTest {
   void nameOfAGroupThatIsTooLongIsToldByItsOption() {
     assertEquals(2, run("consume t --group " + "g".repeat(201)));
     assertTrue(
-        err.toString().contains(": --group is a name of 201 characters, must be 1 … 200"),
-        err::toString);
+        err.toString().contains(": --group has 201 characters, must be 1 to 200"), err::toString);
   }
 
   @Test

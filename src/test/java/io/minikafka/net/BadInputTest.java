@@ -153,7 +153,7 @@ class BadInputTest extends DataPortHarness {
     assertEquals(ErrorCode.CORRUPT_MESSAGE.code(), bad.ask(request).error());
     byte[] batch = Wire.concat(Wire.marker(1234, RECORD, RECORD), RECORD);
     assertRefused(
-        Requests.produce1(7, topic.id(), 0, batch), ErrorCode.CORRUPT_MESSAGE, "announces");
+        Requests.produce1(7, topic.id(), 0, batch), ErrorCode.CORRUPT_MESSAGE, "declares");
   }
 
   @Test
@@ -309,7 +309,7 @@ class BadInputTest extends DataPortHarness {
           Wire.body().str("new").u32(count).frame(1, 0, 7),
           Wire.body().str("new").u32(count).u8(0).u32(0).frame(1, 1, 7),
           ErrorCode.INVALID_REQUEST,
-          "outside 1 … 10000");
+          "between 1 and 10000");
     }
   }
 
@@ -320,7 +320,7 @@ class BadInputTest extends DataPortHarness {
         Wire.body().raw(cut).frame(2, 0, 7),
         Wire.body().u32(1).raw(cut).frame(2, 1, 7),
         ErrorCode.INVALID_REQUEST,
-        "length 1000 with 1 bytes left");
+        "length 1000 exceeds the 1 bytes left");
   }
 
   @Test

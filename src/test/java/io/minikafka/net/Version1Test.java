@@ -219,7 +219,8 @@ class Version1Test extends DataPortHarness {
         client.ask(produce(id, 0, 0, 3, good)),
         ErrorCode.INVALID_REQUEST,
         "durability is 3, must be 0 to 2");
-    assertFails(client.ask(produce(id, 0, 0, 0, RECORD)), ErrorCode.CORRUPT_MESSAGE, "marker");
+    assertFails(
+        client.ask(produce(id, 0, 0, 0, RECORD)), ErrorCode.CORRUPT_MESSAGE, "batch header");
     byte[] large = Wire.record(0, 1234, "k", new byte[1 << 20]);
     assertFails(
         client.ask(produce(id, 0, 0, 0, Wire.batch(large))),
@@ -261,7 +262,7 @@ class Version1Test extends DataPortHarness {
   @Test
   void trailingBytesAreRefused() throws Exception {
     Answer answer = connect().ask(Wire.body().u32(0).u8(1).frame(2, 1, 1));
-    assertFails(answer, ErrorCode.INVALID_REQUEST, "1 bytes too many");
+    assertFails(answer, ErrorCode.INVALID_REQUEST, "1 unexpected trailing bytes");
   }
 
   @Test

@@ -127,7 +127,7 @@ class TopicsAlterTest {
           error.message());
     }
     assertEquals(
-        "partition count 10001 is outside 1 … 10000",
+        "partition count 10001 must be between 1 and 10000",
         refused(topics.addPartitions("t", 10_001, false)).message());
   }
 

@@ -89,7 +89,7 @@ class TopicsTest {
   @Test
   void partitionCountBeyondAnIntIsRefusedAndNotTruncated() {
     Refusal error = refused(topics.create("t", (1L << 32) + 1, List.of(), false));
-    assertEquals("partition count 4294967297 is outside 1 … 10000", error.message());
+    assertEquals("partition count 4294967297 must be between 1 and 10000", error.message());
   }
 
   @Test

@@ -40,20 +40,20 @@ import picocli.CommandLine.Spec;
     name = "consume",
     mixinStandardHelpOptions = true,
     sortOptions = false,
-    description = "Prints the records of topics, each partition in order, and stops at the end.",
+    description = "Print the records of topics, in order within each partition.",
     footer = {
       "",
-      "The end is where the topics ended when the command began; --follow goes on behind it.",
+      "Without --follow, the command stops at the end offsets that it found at startup.",
       "",
-      "With --group several of these share the partitions, and what was printed is committed: the"
-          + " next run goes on behind it, whether this one ended or was killed. What a pipe took and"
-          + " nobody read counts as printed: --max ends it where head would not. It then ends when"
-          + " the group has read everything up to the end; what other members have counts as far"
-          + " as they have committed it. --from decides only where the group has committed nothing; where it then began is"
-          + " committed, too.",
+      "With --group, members share the partitions and commit their start offsets and what they"
+          + " print, so the next run resumes there. Records buffered in a pipe count as printed:"
+          + " use --max instead of head. The command exits when the whole group has committed"
+          + " the end offsets. --from applies only to partitions without a committed offset."
+          + " Partitions and matching topics added after the group's first run are read from"
+          + " the beginning.",
       "",
-      "It ends with 1 before records that are damaged, and says how to go on; with --skip-damage it"
-          + " says which are left out, and goes on.",
+      "The command exits with 1 at corrupt records. With --skip-damage it reports their offsets"
+          + " on standard error and continues.",
       "",
       "Examples:",
       "  minikafka consume greetings",
@@ -66,13 +66,13 @@ import picocli.CommandLine.Spec;
     })
 public final class ConsumeCommand implements Callable<Integer> {
 
-  @Parameters(paramLabel = "TOPIC", arity = "0..*", description = "What to read; they must exist.")
+  @Parameters(paramLabel = "TOPIC", arity = "0..*", description = "Topics to read.")
   List<String> topics = new ArrayList<>();
 
   @Option(
       names = "--pattern",
       paramLabel = "REGEX",
-      description = "Instead of topics: all whose whole names match; with --group.")
+      description = "Read all topics whose full name matches. Requires --group.")
   @Nullable String pattern;
 
   @Mixin GroupOption group;
@@ -82,7 +82,7 @@ public final class ConsumeCommand implements Callable<Integer> {
       paramLabel = "WHERE",
       defaultValue = "beginning",
       converter = StartPoint.Converter.class,
-      description = "Where to begin (beginning): " + StartPoint.LEGEND + ".")
+      description = "Start position (default: beginning): " + StartPoint.LEGEND + ".")
   StartPoint from = new StartPoint.Beginning();
 
   @Option(
@@ -90,31 +90,29 @@ public final class ConsumeCommand implements Callable<Integer> {
       paramLabel = "N",
       split = ",",
       converter = WholeNumber.Partition.class,
-      description = "Only these partitions; may be repeated.")
+      description = "Read only these partitions. Repeatable.")
   List<Integer> partitions = new ArrayList<>();
 
   @Option(
       names = "--max",
       paramLabel = "N",
       converter = WholeNumber.Count.class,
-      description = "Stop after so many records, 1 or more.")
+      description = "Stop after N records (at least 1).")
   @Nullable Long max;
 
-  @Option(names = "--follow", description = "Wait for more at the end.")
+  @Option(names = "--follow", description = "Keep waiting for new records.")
   boolean follow;
 
-  @Option(
-      names = "--skip-damage",
-      description = "Go on behind records that are damaged; without it the command ends there.")
+  @Option(names = "--skip-damage", description = "Skip corrupt records instead of exiting.")
   boolean skipDamage;
 
   @Option(
       names = "--format",
       paramLabel = "TEMPLATE",
-      description = "How to print a record ('%%v\\n'): " + RecordFormat.LEGEND + ".")
+      description = "Record template (default: '%%v\\n'): " + RecordFormat.LEGEND + ".")
   @Nullable String format;
 
-  @Option(names = "--raw", description = "Print the values and nothing else, not even line feeds.")
+  @Option(names = "--raw", description = "Print only the values, without separators.")
   boolean raw;
 
   @Mixin OutputOption output;
@@ -140,22 +138,22 @@ public final class ConsumeCommand implements Callable<Integer> {
     spec.commandLine()
         .getErr()
         .println(
-            "%s: offsets %d to %d are lost: they were damaged, and a repair gave them up"
+            "%s: offsets %d to %d are lost: a repair removed them as corrupt"
                 .formatted(partition, from, to - 1));
   }
 
   private void checkWhatToRead(boolean inGroup) {
     if (topics.isEmpty() == (pattern == null)) {
-      throw wrong("either topics or a --pattern must be given");
+      throw wrong("specify either topics or --pattern");
     }
     if (pattern != null && !inGroup) {
-      throw wrong("--pattern needs a --group");
+      throw wrong("--pattern requires --group");
     }
     if (!partitions.isEmpty() && inGroup) {
-      throw wrong("--partition and --group exclude each other: a group shares out the partitions");
+      throw wrong("--partition cannot be used with --group: the group assigns the partitions");
     }
     if (!partitions.isEmpty() && topics.size() > 1) {
-      throw wrong("--partition is for one topic");
+      throw wrong("--partition requires a single topic");
     }
   }
 
@@ -222,7 +220,7 @@ public final class ConsumeCommand implements Callable<Integer> {
             .filter(name -> regex.matcher(name).matches())
             .toList();
     if (names.isEmpty() && !follow) {
-      throw new IOException("no topic's name matches " + pattern);
+      throw new IOException("no topic matches " + pattern);
     }
     return names;
   }
@@ -235,7 +233,8 @@ public final class ConsumeCommand implements Callable<Integer> {
           partitions.isEmpty() ? IntStream.range(0, count).boxed().toList() : partitions) {
         if (number >= count) {
           throw new IllegalArgumentException(
-              "--partition is %d, %s has 0 … %d".formatted(number, topic, count - 1));
+              "--partition is %d, but %s has partitions 0 to %d"
+                  .formatted(number, topic, count - 1));
         }
         selected.add(new TopicPartition(topic, number));
       }
@@ -245,7 +244,7 @@ public final class ConsumeCommand implements Callable<Integer> {
 
   private RecordFormat layout() {
     if ((raw ? 1 : 0) + (format == null ? 0 : 1) + (output.isJson() ? 1 : 0) > 1) {
-      throw wrong("--raw, --format and --output json exclude each other");
+      throw wrong("--raw, --format and --output json are mutually exclusive");
     }
     if (raw) {
       return RecordFormat.raw();

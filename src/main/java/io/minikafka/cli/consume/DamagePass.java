@@ -58,7 +58,7 @@ final class DamagePass {
       OptionalLong to = first.goOnAt().isPresent() ? first.goOnAt() : e.goOnAt();
       if (to.isEmpty()) {
         throw new CorruptRangeException(
-            "%s; log verify %s tells what is damaged there"
+            "%s; run log verify %s to find the corrupt range"
                 .formatted(e.getMessage(), e.partition().topic()),
             e);
       }
@@ -69,7 +69,7 @@ final class DamagePass {
 
   private record Damage(TopicPartition partition, long from, long to) {
     String text() {
-      return "%s: offsets %d to %d are damaged".formatted(partition, from, to - 1);
+      return "%s: offsets %d to %d are corrupt".formatted(partition, from, to - 1);
     }
   }
 
@@ -78,16 +78,16 @@ final class DamagePass {
     if (!skips) {
       throw new CorruptRangeException("%s; %s".formatted(damage.text(), wayOn(damage)), why);
     }
-    err.println(damage.text() + " and left out");
+    err.println(damage.text() + " and were skipped");
     consumer.seek(damage.partition(), damage.to());
   }
 
   private String wayOn(Damage damage) {
     TopicPartition at = damage.partition();
     return group == null
-        ? "consume %s --partition %d --from %d goes on behind them, --skip-damage behind all damage"
+        ? "to skip them, use --skip-damage or run consume %s --partition %d --from %d"
             .formatted(at.topic(), at.partition(), damage.to())
-        : "--skip-damage goes on behind them, and so does group reset %s --topic %s:%d --to-offset %d"
+        : "to skip them, use --skip-damage or run group reset %s --topic %s:%d --to-offset %d"
             .formatted(group, at.topic(), at.partition(), damage.to());
   }
 }

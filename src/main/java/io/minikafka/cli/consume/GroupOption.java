@@ -18,14 +18,14 @@ final class GroupOption {
   @Option(
       names = "--group",
       paramLabel = "G",
-      description = "Read as a member of this group and commit what was printed.")
+      description = "Join this consumer group and commit the printed records.")
   @Nullable String group;
 
   @Option(
       names = "--instance",
       paramLabel = "NAME",
       description =
-          "Static member: its partitions wait for it when it ends, and its next run takes over at"
+          "Static member name. Keeps its partitions for one session timeout, so a restart resumes at"
               + " once.")
   @Nullable String instance;
 
@@ -34,7 +34,7 @@ final class GroupOption {
       paramLabel = "DURATION",
       converter = DurationConverter.class,
       description =
-          "A member silent for so long is given up (10s): seconds, or 500ms, 2.5s, 5m; 100 ms to"
+          "Session timeout, in seconds or with a unit (500ms, 5m). Default: 10s. Range: 100 ms to"
               + " 30 min.")
   @Nullable Duration session;
 
@@ -46,7 +46,8 @@ final class GroupOption {
   Optional<GroupSettings> settings(CommandSpec spec) {
     if (group == null) {
       if (instance != null || session != null) {
-        throw new ParameterException(spec.commandLine(), "--instance and --session need a --group");
+        throw new ParameterException(
+            spec.commandLine(), "--instance and --session require --group");
       }
       return Optional.empty();
     }
@@ -54,7 +55,7 @@ final class GroupOption {
     if (silent.compareTo(MIN_SESSION) < 0 || silent.compareTo(MAX_SESSION) > 0) {
       throw new ParameterException(
           spec.commandLine(),
-          "--session is %s, must be 100 ms … 30 min".formatted(DurationConverter.inWords(silent)));
+          "--session is %s, must be 100 ms to 30 min".formatted(DurationConverter.inWords(silent)));
     }
     checkName(spec, "--group", group, 1);
     checkName(spec, "--instance", instance == null ? "" : instance, 0);
@@ -71,7 +72,7 @@ final class GroupOption {
     if (name.length() < least || name.length() > MAX_NAME_LENGTH) {
       throw new ParameterException(
           spec.commandLine(),
-          "%s is a name of %d characters, must be %d … %d"
+          "%s has %d characters, must be %d to %d"
               .formatted(option, name.length(), least, MAX_NAME_LENGTH));
     }
   }

@@ -29,7 +29,7 @@ final class Interruption implements AutoCloseable {
     try {
       boolean inOrder = ended.await(PATIENCE_S, TimeUnit.SECONDS);
       if (!inOrder) {
-        System.err.println("minikafka consume: ended without leaving the group");
+        System.err.println("minikafka consume: exited without leaving the group");
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -99,7 +99,7 @@ final class RecordFormat {
       case '\\' -> '\\';
       default ->
           throw new IllegalArgumentException(
-              "'\\%c' at index %d of the format means nothing; there are \\n \\t \\r \\0 \\\\"
+              "'\\%c' at index %d of the format is unknown; valid sequences: \\n \\t \\r \\0 \\\\"
                   .formatted(letter, index));
     };
   }
@@ -120,7 +120,7 @@ final class RecordFormat {
       case 'h' -> (record, out) -> writeHeaders(record.headers(), out);
       default ->
           throw new IllegalArgumentException(
-              "'%%%c' at index %d of the format means nothing; there are %s"
+              "'%%%c' at index %d of the format is unknown; valid sequences: %s"
                   .formatted(letter, index, LEGEND.replace("%%", "%")));
     };
   }

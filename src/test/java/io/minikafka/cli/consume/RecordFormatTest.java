@@ -11,7 +11,7 @@ class RecordFormatTest {
     IllegalArgumentException e =
         assertThrows(IllegalArgumentException.class, () -> RecordFormat.of("%o %x"));
     assertEquals(
-        "'%x' at index 4 of the format means nothing",
+        "'%x' at index 4 of the format is unknown",
         String.valueOf(e.getMessage()).split(";", 2)[0]);
   }
 
