@@ -4,7 +4,7 @@ package io.minikafka.app;
  * Divides the heap among everything that grows with data, metadata or requests. The engine receives
  * each share as a plain number. Immutable.
  *
- * <p>The shares add up to 95% of the heap beyond {@link #BASE_BYTES}; the rest is for short-lived
+ * <p>The shares add up to 90% of the heap beyond {@link #BASE_BYTES}; the rest is for short-lived
  * objects. Network buffers are direct memory and have their own limit.
  *
  * @param heapBytes the maximum heap size
@@ -20,19 +20,19 @@ record MemoryBudget(long heapBytes) {
     /** The key map of the running compaction. */
     COMPACTION(14),
     /** Group members and committed offsets. */
-    GROUPS(12),
+    GROUPS(10),
     /** Decoded requests, parked fetches and responses of the data port. */
     REQUESTS(8),
     /** Open connections of the data port. */
     CONNECTIONS(5),
     /** Per-partition and per-group time series. */
-    METRICS(6),
+    METRICS(5),
     /** Cached segment indexes. */
-    INDEX_CACHE(4),
+    INDEX_CACHE(3),
     /** Unsent gRPC responses, reset plans and lag caches. */
     ADMIN(4),
     /** Reserved for the state of idempotent and transactional producers. */
-    PRODUCERS(4);
+    PRODUCERS(3);
 
     private final int percent;
 
