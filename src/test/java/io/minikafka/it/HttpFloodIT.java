@@ -193,7 +193,7 @@ class HttpFloodIT {
 
         assertTrue(refusals.size() >= 2 * bound - 12, refusals.toString());
         String said =
-            "\\d+ HTTP connections are busy, and streams may use 12 of 16 "
+            "too many streams: \\d+ HTTP connections are busy, and streams may use 12 of 16 "
                 + "\\(minikafka.http.max-connections\\)";
         refusals.forEach(refusal -> assertTrue(refusal.matches(said), refusal));
         for (int i = 0; i < bound; i++) {

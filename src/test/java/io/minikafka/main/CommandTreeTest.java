@@ -194,7 +194,7 @@ class CommandTreeTest {
     assertTrue(
         said()
             .startsWith(
-                "minikafka serve: minikafka.host is \"no-such-host.invalid\", which is no "),
+                "minikafka serve: minikafka.host is \"no-such-host.invalid\", which is not "),
         this::said);
   }
 
