@@ -17,8 +17,12 @@ import io.minikafka.storage.Disk;
 import io.minikafka.storage.DiskFile;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.function.Consumer;
 
 /**
@@ -34,6 +38,12 @@ public final class OfflineLog {
 
   /** What stands in a log, in offset order. */
   public sealed interface Step {
+    long segmentBase();
+
+    int position();
+
+    int bytes();
+
     /** A whole batch. */
     record Batch(long segmentBase, int position, int bytes, BatchMarker marker) implements Step {}
 
@@ -42,17 +52,40 @@ public final class OfflineLog {
      *
      * @param lost whether a repair skipped damage there; else compaction emptied them
      */
-    record Gap(long segmentBase, int position, long offset, int span, boolean lost)
+    record Gap(long segmentBase, int position, int bytes, long offset, int span, boolean lost)
         implements Step {}
 
     /**
      * Bytes that are not what they should be, or are missing.
      *
      * @param to first good offset behind; {@code from} if nothing good follows
-     * @param toPosition behind the bad bytes; equals {@code position} if they are missing
+     * @param bytes 0 if they are missing
      */
-    record Bad(long segmentBase, int position, int toPosition, long from, long to, String what)
+    record Bad(long segmentBase, int position, int bytes, long from, long to, String what)
         implements Step {}
+  }
+
+  /** A partition and the data directory that holds it. */
+  public record Location(Path data, PartitionId id) {}
+
+  /** The partitions in a data, topic or partition directory, given as an absolute path. */
+  public static List<Location> find(Disk disk, Path directory) throws IOException {
+    Path parent = directory.resolveSibling("");
+    String name = String.valueOf(directory.getFileName());
+    Optional<UUID> topic = LogFiles.topicId(String.valueOf(parent.getFileName()));
+    if (topic.isPresent() && LogFiles.isPartition(name)) {
+      return List.of(
+          new Location(
+              parent.resolveSibling(""), new PartitionId(topic.get(), Integer.parseInt(name))));
+    }
+    List<Location> found = new ArrayList<>();
+    for (String child : disk.list(directory)) {
+      boolean holdsLogs = LogFiles.topicId(LogFiles.isPartition(child) ? name : child).isPresent();
+      if (holdsLogs && disk.isDirectory(directory.resolve(child))) {
+        found.addAll(find(disk, directory.resolve(child)));
+      }
+    }
+    return found;
   }
 
   /**
@@ -113,12 +146,12 @@ public final class OfflineLog {
       if (found instanceof Found.Batch batch) {
         visitor.accept(new Step.Batch(base, batch.position(), batch.bytes(), batch.marker()));
       } else if (found instanceof Found.Gap gap) {
-        visitor.accept(new Step.Gap(base, gap.position(), gap.offset(), gap.span(), gap.lost()));
+        visitor.accept(
+            new Step.Gap(base, gap.position(), gap.bytes(), gap.offset(), gap.span(), gap.lost()));
       } else if (scan.problems().size() > reported) {
         DamageRange bad = scan.problems().get(reported++);
         visitor.accept(
-            new Step.Bad(
-                base, bad.fromPosition(), bad.toPosition(), bad.from(), bad.to(), bad.what()));
+            new Step.Bad(base, bad.fromPosition(), bad.bytes(), bad.from(), bad.to(), bad.what()));
       }
     }
   }

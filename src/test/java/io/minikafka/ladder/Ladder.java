@@ -119,7 +119,7 @@ final class Ladder {
           cli("cli.command").on("cli.output", "cli.option"),
           cli("cli.topic").on(CLI_SHARED),
           cli("cli.group").on(CLI_SHARED),
-          cli("cli.log").on(CLI_SHARED),
+          cli("cli.log").on(CLI_SHARED).on("log", "storage"),
           cli("cli.produce").on(CLI_SHARED),
           cli("cli.consume").on(CLI_SHARED),
           cli("cli.broker").on(CLI_SHARED),

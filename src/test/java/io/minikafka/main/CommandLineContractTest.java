@@ -291,7 +291,7 @@ class CommandLineContractTest {
     Set<String> missing = new TreeSet<>(commands().toList());
     missing.removeIf(command -> RIGHT_LINES.stream().anyMatch(line -> line.startsWith(command)));
     missing.removeIf(command -> command.startsWith("bench "));
-    assertEquals(Set.of("completion", "serve"), missing);
+    assertEquals(Set.of("completion", "log check", "log dump", "serve"), missing);
   }
 
   @Test

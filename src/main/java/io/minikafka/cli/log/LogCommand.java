@@ -2,7 +2,7 @@ package io.minikafka.cli.log;
 
 import picocli.CommandLine.Command;
 
-/** The group of commands that look into logs, over gRPC. */
+/** The group of commands that look into logs, over gRPC or in their files. */
 @Command(
     name = "log",
     mixinStandardHelpOptions = true,
@@ -14,6 +14,8 @@ import picocli.CommandLine.Command;
       LogRepairCommand.class,
       LogTailCommand.class,
       LogAppendCommand.class,
-      LogFlushCommand.class
+      LogFlushCommand.class,
+      OfflineLogCommand.Dump.class,
+      OfflineLogCommand.Check.class
     })
 public final class LogCommand {}

@@ -42,7 +42,7 @@ public record DamageRange(
     return Math.max(from, to - 1);
   }
 
-  int bytes() {
+  public int bytes() {
     return toPosition - fromPosition;
   }
 

@@ -137,7 +137,7 @@ public final class LogFiles {
   }
 
   /** Whether a partition's directory can have that name; only one spelling counts. */
-  static boolean isPartition(String name) {
+  public static boolean isPartition(String name) {
     try {
       int partition = Integer.parseInt(name);
       return partition >= 0 && Integer.toString(partition).equals(name);

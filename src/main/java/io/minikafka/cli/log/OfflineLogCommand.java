@@ -1,0 +1,159 @@
+package io.minikafka.cli.log;
+
+import io.minikafka.Counted;
+import io.minikafka.PartitionId;
+import io.minikafka.cli.command.BaseCommand;
+import io.minikafka.cli.output.JsonObject;
+import io.minikafka.log.OfflineLog;
+import io.minikafka.log.OfflineLog.Step;
+import io.minikafka.record.BatchMarker;
+import io.minikafka.storage.Disk;
+import io.minikafka.storage.LocalDisk;
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+/** The commands that read segment files directly, without a broker. */
+abstract class OfflineLogCommand extends BaseCommand {
+  private static final String NOTE =
+      "%nChanges nothing. Exits with status 1 on corruption or a read error. Stop the"
+          + " broker first: an unfinished write is reported too. Use 'log verify' on a running broker.%n";
+
+  @Command(
+      name = "dump",
+      description = "List the batches in log files, without a broker.",
+      footer = {NOTE, "Examples:", "  minikafka log dump data"})
+  static final class Dump extends OfflineLogCommand {}
+
+  @Command(
+      name = "check",
+      description = "Verify every checksum in log files, without a broker.",
+      footer = {NOTE, "Examples:", "  minikafka log check data"})
+  static final class Check extends OfflineLogCommand {}
+
+  @Parameters(
+      paramLabel = "DIR",
+      description = "A data directory, or a topic or partition directory inside one.")
+  Path directory;
+
+  private long checkedBytes;
+  private int findings;
+
+  @Override
+  public Integer call() throws IOException {
+    Disk disk = new LocalDisk();
+    List<OfflineLog.Location> logs =
+        Files.isRegularFile(directory) ? List.of() : OfflineLog.find(disk, directory.toRealPath());
+    if (logs.isEmpty()) {
+      throw new IOException(
+          "no partition logs in %s; expected a data, topic or partition directory"
+              .formatted(directory));
+    }
+    for (OfflineLog.Location log : logs) {
+      try {
+        OfflineLog.walk(disk, log.data(), log.id(), step -> visit(log.id(), step));
+      } catch (IOException e) {
+        findings++;
+        String cause =
+            e instanceof AccessDeniedException
+                ? "permission denied: " + e.getMessage()
+                : e.getMessage();
+        printResult(
+            json(log.id(), "unreadable").put("cause", cause),
+            log.id() + " cannot be read: " + cause);
+      }
+    }
+    printResult(
+        new JsonObject()
+            .put("checkedBytes", checkedBytes)
+            .put("checkedPartitionCount", logs.size())
+            .put("findingCount", findings),
+        "%s of %s read: %s"
+            .formatted(
+                Counted.grouped(checkedBytes, "byte"),
+                Counted.of(logs.size(), "partition"),
+                findings == 0 ? "no problems found" : Counted.of(findings, "finding")));
+    return findings == 0 ? 0 : 1;
+  }
+
+  private void visit(PartitionId id, Step step) {
+    checkedBytes += step.bytes();
+    if (step instanceof Step.Bad) {
+      findings++;
+    } else if (this instanceof Check) {
+      return;
+    }
+    switch (step) {
+      case Step.Batch batch -> {
+        BatchMarker header = batch.marker();
+        String appended = Instant.ofEpochMilli(header.appendTime()).toString();
+        print(
+            id,
+            step,
+            "batch",
+            header.baseOffset(),
+            header.span(),
+            new JsonObject()
+                .put("appendTime", appended)
+                .put("logEpoch", header.logEpoch())
+                .put("compacted", header.isCompacted()),
+            "appended %s, epoch %d%s"
+                .formatted(appended, header.logEpoch(), header.isCompacted() ? ", compacted" : ""));
+      }
+      case Step.Gap gap -> {
+        String cause = gap.lost() ? "repair" : "compaction";
+        print(
+            id,
+            step,
+            "gap",
+            gap.offset(),
+            gap.span(),
+            new JsonObject().put("cause", cause),
+            "left by " + cause);
+      }
+      case Step.Bad bad ->
+          print(
+              id,
+              step,
+              "corrupt",
+              bad.from(),
+              bad.to() - bad.from(),
+              new JsonObject().put("cause", bad.what()),
+              bad.what());
+    }
+  }
+
+  private void print(
+      PartitionId id,
+      Step step,
+      String type,
+      long from,
+      long span,
+      JsonObject fields,
+      String detail) {
+    String offsets =
+        span == 0 ? "at offset " + from : "offsets %d to %d".formatted(from, from + span - 1);
+    printResult(
+        json(id, type)
+            .put("segmentBaseOffset", step.segmentBase())
+            .put("position", step.position())
+            .put("sizeBytes", step.bytes())
+            .putRange(from, from + span)
+            .putAll(fields),
+        "%s segment %d position %d: %s, %s, %d bytes, %s"
+            .formatted(
+                id, step.segmentBase(), step.position(), type, offsets, step.bytes(), detail));
+  }
+
+  private static JsonObject json(PartitionId id, String type) {
+    return new JsonObject()
+        .put("topicId", id.topicId().toString())
+        .put("partition", id.partition())
+        .put("type", type);
+  }
+}
