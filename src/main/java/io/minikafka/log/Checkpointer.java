@@ -151,6 +151,13 @@ final class Checkpointer implements LogContext.Checkpoints {
     endedClean = clean;
   }
 
+  /** Writes twice, so that the previous checkpoint has the version too. */
+  synchronized void raiseFormat(int version) throws IOException {
+    file.raiseFormat(version);
+    write();
+    write();
+  }
+
   boolean hasEndedClean() {
     return endedClean;
   }

@@ -113,6 +113,7 @@ public final class LogDirectory implements PartitionStores {
     Disk.DiskLock lock = disk.lock(LogFiles.lock(data));
     boolean opened = false;
     try {
+      int metaFormat = LocalMeta.storedFormat(disk, LogFiles.meta(data));
       CheckpointFile file = new CheckpointFile(disk, data);
       CheckpointFile.Loaded loaded = file.load();
       forceNames(disk, data);
@@ -120,6 +121,7 @@ public final class LogDirectory implements PartitionStores {
         around.observer().onStranger(data.toString(), problem);
       }
       LogDirectory directory = new LogDirectory(data, settings, around, lock, file, loaded);
+      directory.meta.adoptFormat(metaFormat, file.formatVersion());
       directory.checkpointer.begin(loaded.clean());
       directory.housekeeper.start();
       opened = true;
@@ -182,7 +184,6 @@ public final class LogDirectory implements PartitionStores {
             around.observer(),
             this::retryForce,
             this::onForceFailed);
-    this.meta = new LocalMeta(disk, LogFiles.meta(data), reserve, committer::fail);
     this.checkpointer =
         new Checkpointer(
             checkpointFile,
@@ -193,6 +194,9 @@ public final class LogDirectory implements PartitionStores {
             around.worker(),
             settings.checkpointIntervalMs(),
             committer::fail);
+    this.meta =
+        new LocalMeta(
+            disk, LogFiles.meta(data), reserve, committer::fail, checkpointer::raiseFormat);
     this.cleaner = new LogCleaner(around.worker(), around.timers(), around.observer(), settings);
     this.context =
         new LogContext(
@@ -233,7 +237,7 @@ public final class LogDirectory implements PartitionStores {
       RecoveredLog recovered =
           recoverer.recover(id, known, cleanEnd.holdsFor(id), storeSettings.indexIntervalBytes());
       OpenLog open = new OpenLog(LogFiles.partition(data, id), recovered, storeSettings, context);
-      PartitionLog log = new PartitionLog(open, cleaner, () -> onClosed(open));
+      PartitionLog log = new PartitionLog(open, meta, cleaner, () -> onClosed(open));
       logs.put(id, log);
       if (context.committer().hasFailed()) {
         // Whoever took the logs offline may not have seen this one.

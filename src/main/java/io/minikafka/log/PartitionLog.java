@@ -13,6 +13,7 @@ import io.minikafka.log.segment.ActiveSegment;
 import io.minikafka.log.segment.SealedSegment;
 import io.minikafka.log.state.LogState;
 import io.minikafka.log.state.OpenLog;
+import io.minikafka.log.write.KafkaBatchFlag;
 import io.minikafka.log.write.LogFlusher;
 import io.minikafka.log.write.LogTrimmer;
 import io.minikafka.log.write.LogWriter;
@@ -22,6 +23,7 @@ import io.minikafka.partition.DeletionOutlook;
 import io.minikafka.partition.FlushPolicy;
 import io.minikafka.partition.LogCheck;
 import io.minikafka.partition.LogStats;
+import io.minikafka.partition.MetaStore;
 import io.minikafka.partition.PartitionStore;
 import io.minikafka.partition.ReadResult;
 import io.minikafka.partition.RepairAction;
@@ -52,6 +54,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
  */
 public final class PartitionLog implements PartitionStore {
   private final OpenLog log;
+  private final KafkaBatchFlag kafkaBatches;
   private final LogWriter writer;
   private final LogFlusher flusher;
   private final LogReader reader;
@@ -68,10 +71,11 @@ public final class PartitionLog implements PartitionStore {
   /**
    * @param onClosed runs once, when all files are closed or left to their readers
    */
-  PartitionLog(OpenLog log, LogCleaner cleaner, Runnable onClosed) {
+  PartitionLog(OpenLog log, MetaStore meta, LogCleaner cleaner, Runnable onClosed) {
     this.cleaner = cleaner;
     this.log = log;
-    this.writer = new LogWriter(log);
+    this.kafkaBatches = new KafkaBatchFlag(log, meta);
+    this.writer = new LogWriter(log, kafkaBatches);
     this.flusher = new LogFlusher(log, this::onSealedForced);
     this.compactor = new LogCompactor(log);
     this.repair = new LogRepair(log, writer, flusher, compactor);
@@ -89,6 +93,11 @@ public final class PartitionLog implements PartitionStore {
   @Override
   public Snapshot snapshot() {
     return log.state().snapshot();
+  }
+
+  @Override
+  public boolean hasKafkaBatches() {
+    return kafkaBatches.isSet();
   }
 
   @Override

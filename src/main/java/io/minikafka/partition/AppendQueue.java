@@ -2,6 +2,7 @@ package io.minikafka.partition;
 
 import io.minikafka.EngineObserver;
 import io.minikafka.PartitionId;
+import io.minikafka.kafkabatch.KafkaBatch;
 import io.minikafka.partition.AppendResult.Reason;
 import io.minikafka.partition.AppendResult.Refused;
 import io.minikafka.record.BatchMarker;
@@ -227,14 +228,15 @@ final class AppendQueue {
       case Batch next ->
           ended.isEmpty()
               && (slowWrites > 0
-                  || appendMayBlock(next.batch.bytes())
+                  || appendMayBlock(next.batch, 0)
                   || (next.isLarge() && pending.get() > 1));
     };
   }
 
-  private boolean appendMayBlock(int bytes) {
+  private boolean appendMayBlock(CheckedBatch batch, int precedingBytes) {
     try {
-      return store.appendMayBlock(bytes);
+      return store.appendMayBlock(precedingBytes + batch.bytes())
+          || (KafkaBatch.isEntry(batch.buffer(), batch.entriesAt()) && !store.hasKafkaBatches());
     } catch (RuntimeException | Error bug) {
       endFor(bug);
       return false;
@@ -255,8 +257,7 @@ final class AppendQueue {
     while (burst.size() < mostBatches
         && items.peek() instanceof Batch next
         && bytes + next.batch.bytes() <= mostBytes
-        && !(mustNotBlock
-            && (next.isLarge() || appendMayBlock((int) bytes + next.batch.bytes())))) {
+        && !(mustNotBlock && (next.isLarge() || appendMayBlock(next.batch, (int) bytes)))) {
       items.remove();
       burst.add(next);
       bytes += next.batch.bytes();
@@ -323,7 +324,8 @@ final class AppendQueue {
       long offset = base;
       RecordCursor cursor = new RecordCursor(out, batch.entriesAt(), batch.limit());
       while (cursor.nextTrusted()) {
-        out.putLong(cursor.position() + Entry.OFFSET, offset++);
+        out.putLong(cursor.position() + Entry.OFFSET, offset);
+        offset = cursor.nextOffset();
       }
       BatchMarker.stamp(
           out, batch.markerAt(), base, before.epoch(), now, before.durable(), partitionHash);

@@ -31,6 +31,17 @@ public interface MetaStore {
     return replace(name, value, expectedVersion);
   }
 
+  /** The durable {@link FormatVersion}. Never blocks. A store without versions has the latest. */
+  default int formatVersion() {
+    return FormatVersion.LATEST;
+  }
+
+  /**
+   * Raises the {@link FormatVersion} to at least this, durably when it returns. Blocks only if
+   * {@link #formatVersion} is lower.
+   */
+  default void requireFormat(int version) throws IOException {}
+
   /** Where a value is kept, for the operator who is told that it is damaged. */
   default String place(String name) {
     return "'" + name + "'";

@@ -4,6 +4,7 @@ import io.minikafka.EngineObserver;
 import io.minikafka.PartitionId;
 import io.minikafka.Pressure;
 import io.minikafka.codec.Bytes;
+import io.minikafka.kafkabatch.KafkaBatch;
 import io.minikafka.partition.AppendResult.Reason;
 import io.minikafka.partition.AppendResult.Refused;
 import io.minikafka.record.CheckedBatch;
@@ -140,11 +141,15 @@ public final class Partition {
   }
 
   private static @Nullable Refused refusal(CheckedBatch batch, PartitionSettings settings) {
-    if (batch.bytes() > settings.maxMessageBytes()) {
+    // Kafka clients size their batches without the headers that storage adds.
+    int bytes =
+        batch.bytes()
+            - (KafkaBatch.isEntry(batch.buffer(), batch.entriesAt()) ? KafkaBatch.PREFIX_BYTES : 0);
+    if (bytes > settings.maxMessageBytes()) {
       return new Refused(
           Reason.TOO_LARGE,
           "batch of %d bytes; max.message.bytes is %d"
-              .formatted(batch.bytes(), settings.maxMessageBytes()));
+              .formatted(bytes, settings.maxMessageBytes()));
     }
     Cleanup cleanup = settings.store().cleanup();
     if (batch.firstKeyless() >= 0 && cleanup.compacts()) {
@@ -154,6 +159,11 @@ public final class Partition {
               .formatted(batch.firstKeyless(), cleanup.policy().text()));
     }
     return null;
+  }
+
+  /** See {@link PartitionStore#hasKafkaBatches}. */
+  public boolean hasKafkaBatches() {
+    return store.hasKafkaBatches();
   }
 
   /** Writes what was offered; see {@link #offer}. */

@@ -30,6 +30,11 @@ public interface PartitionStore extends Closeable {
    */
   boolean appendMayBlock(int bytes);
 
+  /** Whether a Kafka batch was ever appended. Appending the first one may block. Any thread. */
+  default boolean hasKafkaBatches() {
+    return false;
+  }
+
   /**
    * Writes batches whose offsets follow {@code snapshot().end()} without a gap, all or none. When
    * it returns they are written (a crash of the process keeps them), not yet durable.

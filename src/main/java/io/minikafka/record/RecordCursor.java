@@ -13,7 +13,9 @@ public final class RecordCursor {
   public enum EntryType {
     BATCH_HEADER,
     RECORD,
-    GAP
+    GAP,
+    /** Only in the broker, which converts it for native clients. */
+    KAFKA_BATCH
   }
 
   private final ByteBuffer buffer;
@@ -84,6 +86,7 @@ public final class RecordCursor {
       case Entry.PLAIN, Entry.KIND_ATTRIBUTED -> EntryType.RECORD;
       case Entry.KIND_MARKER -> EntryType.BATCH_HEADER;
       case Entry.KIND_GAP -> EntryType.GAP;
+      case Entry.KIND_KAFKA_BATCH -> EntryType.KAFKA_BATCH;
       default -> throw new CorruptEntryException(offset(), "unknown entry kind " + kind);
     };
   }

@@ -115,6 +115,9 @@ public final class RecordReader {
       throw new CorruptEntryException(nextOffset(), "invalid offset " + offset);
     }
     EntryType type = cursor.type();
+    if (type == EntryType.KAFKA_BATCH) {
+      throw new CorruptEntryException(offset, "unknown entry kind " + Entry.KIND_KAFKA_BATCH);
+    }
     // The first entry may lie before fromOffset (a batch, a span) or behind it (compaction).
     if ((nextOffset >= 0 && !follows(offset, type == EntryType.RECORD))
         || (type == EntryType.RECORD && end > batchEnd)

@@ -103,7 +103,7 @@ class LogDirectoryTest {
         assertThrows(NewerVersionException.class, () -> new LogBench(newer));
 
     assertEquals(
-        "%s has version 7, this broker knows version 1".formatted(LogFiles.checkpoint(newer)),
+        "%s has version 7, this broker knows version 2".formatted(LogFiles.checkpoint(newer)),
         refused.getMessage());
     assertEquals(List.of("checkpoint", "lock"), bench.disk.list(newer));
     assertArrayEquals(checkpoint.array(), Files.readAllBytes(LogFiles.checkpoint(newer)));

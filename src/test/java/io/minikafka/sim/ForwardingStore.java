@@ -101,4 +101,9 @@ abstract class ForwardingStore implements PartitionStore {
   public void close() throws IOException {
     to.close();
   }
+
+  @Override
+  public boolean hasKafkaBatches() {
+    return to.hasKafkaBatches();
+  }
 }

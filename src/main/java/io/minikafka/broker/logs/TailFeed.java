@@ -205,6 +205,7 @@ final class TailFeed implements Feed<TailItem> {
             items.add(
                 new TailItem.Gap(
                     Math.max(next, cursor.offset()), cursor.nextOffset(), cursor.isLostGap()));
+        case KAFKA_BATCH -> throw new CorruptEntryException(next, "unconverted Kafka batch");
         case RECORD -> {
           if (cursor.offset() >= next) {
             items.add(item(new RecordView(in, cursor.position())));

@@ -11,6 +11,7 @@ import io.minikafka.PartitionId;
 import io.minikafka.codec.Codec;
 import io.minikafka.codec.MalformedException;
 import io.minikafka.codec.Messages;
+import io.minikafka.partition.FormatVersion;
 import io.minikafka.storage.NewerVersionException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -21,17 +22,19 @@ import java.util.List;
  * whole.
  *
  * <pre>
- * u32 magic "MKC1" · u16 version 1 · u16 flags (1 clean) · u64 number · u32 n · n × entry · u32 crc32c
+ * u32 magic "MKC1" · u16 version · u16 flags (1 clean) · u64 number · u32 n · n × entry · u32 crc32c
  * entry: id topic · u32 partition · u32 logEpoch · u64 start · u64 durable · u64 openOffset
  *        u64 end · u32 endPosition · u32 lastMarkerCrc
  * </pre>
  *
+ * @param version the {@link FormatVersion} of the data directory
  * @param number rises with each one written; 1 or more
  * @param clean whether it was the last thing its broker did: every log was forced and closed
  * @param entries one a log, in no order
  */
-public record Checkpoint(long number, boolean clean, List<CheckpointEntry> entries) {
-  private static final MetadataEnvelope ENVELOPE = new MetadataEnvelope("MKC1", 1);
+public record Checkpoint(int version, long number, boolean clean, List<CheckpointEntry> entries) {
+  private static final MetadataEnvelope ENVELOPE =
+      new MetadataEnvelope("MKC1", FormatVersion.LATEST);
   private static final int FLAG_CLEAN = 1;
 
   private static final Codec<CheckpointEntry> ENTRY =
@@ -56,21 +59,22 @@ public record Checkpoint(long number, boolean clean, List<CheckpointEntry> entri
           field("endPosition", U32, CheckpointEntry::endPosition),
           field("lastMarkerCrc", U32, CheckpointEntry::lastMarkerCrc));
 
-  private static Codec<Checkpoint> body(boolean clean) {
+  private static Codec<Checkpoint> body(int version, boolean clean) {
     return Messages.of(
-        (number, entries) -> new Checkpoint(number, clean, entries),
+        (number, entries) -> new Checkpoint(version, number, clean, entries),
         field("number", I64, Checkpoint::number),
         field("entries", list(ENTRY), Checkpoint::entries));
   }
 
   ByteBuffer encode() {
-    return ENVELOPE.encode(clean ? FLAG_CLEAN : 0, body(clean), this);
+    return ENVELOPE.withVersion(version).encode(clean ? FLAG_CLEAN : 0, body(version, clean), this);
   }
 
   /** Throws {@link MalformedException} if the bytes are corrupt. */
   public static Checkpoint decode(Path file, ByteBuffer bytes) throws NewerVersionException {
     MetadataEnvelope.Contents contents = ENVELOPE.decode(file, bytes);
-    Checkpoint checkpoint = body((contents.flags() & FLAG_CLEAN) != 0).readAll(contents.body());
+    Checkpoint checkpoint =
+        body(contents.version(), (contents.flags() & FLAG_CLEAN) != 0).readAll(contents.body());
     if (!checkpoint.entries.stream().allMatch(Checkpoint::isPossible)) {
       throw new MalformedException("an entry has a negative value");
     }

@@ -2,6 +2,7 @@ package io.minikafka.log.file;
 
 import io.minikafka.PartitionId;
 import io.minikafka.codec.MalformedException;
+import io.minikafka.partition.FormatVersion;
 import io.minikafka.storage.AtomicFile;
 import io.minikafka.storage.Disk;
 import io.minikafka.storage.DiskFile;
@@ -36,6 +37,7 @@ public final class CheckpointFile {
 
   // Written by load and write only.
   private long lastNumber;
+  private int formatVersion = FormatVersion.INITIAL;
 
   /** Whether {@code checkpoint} is worth being kept as the previous one. */
   private boolean currentIsValid;
@@ -84,6 +86,7 @@ public final class CheckpointFile {
     currentIsValid = current.isPresent();
     Optional<Checkpoint> best = newer(newer(unfinished, before), current);
     lastNumber = best.map(Checkpoint::number).orElse(0L);
+    best.ifPresent(found -> raiseFormat(found.version()));
     settle(best.isPresent() && best.equals(unfinished) ? unfinished : Optional.empty());
     boolean newest =
         best.isPresent() && (best.equals(current) || best.equals(unfinished)) && !currentIsBad
@@ -123,7 +126,7 @@ public final class CheckpointFile {
    * @param clean every log was forced and closed, and nothing will be written any more
    */
   public void write(Collection<CheckpointEntry> entries, boolean clean) throws IOException {
-    Checkpoint next = new Checkpoint(lastNumber + 1, clean, List.copyOf(entries));
+    Checkpoint next = new Checkpoint(formatVersion, lastNumber + 1, clean, List.copyOf(entries));
     disk.delete(temporary);
     try (DiskFile out = disk.open(temporary, Disk.Mode.CREATE)) {
       out.write(next.encode(), 0);
@@ -131,6 +134,15 @@ public final class CheckpointFile {
     }
     lastNumber++;
     moveIntoPlace();
+  }
+
+  /** The version that was loaded, and that the next checkpoint gets. */
+  public int formatVersion() {
+    return formatVersion;
+  }
+
+  public void raiseFormat(int version) {
+    formatVersion = Math.max(formatVersion, version);
   }
 
   private void moveIntoPlace() throws IOException {

@@ -6,6 +6,7 @@ import io.minikafka.codec.Codecs;
 import io.minikafka.codec.Field;
 import io.minikafka.codec.MalformedException;
 import io.minikafka.codec.Messages;
+import io.minikafka.partition.FormatVersion;
 import io.minikafka.partition.MetaStore;
 import io.minikafka.storage.AtomicFile;
 import io.minikafka.storage.Disk;
@@ -20,13 +21,20 @@ import java.util.function.BiConsumer;
  * Small named values, each in a file of its own that is replaced as a whole.
  *
  * <pre>
- * u32 magic "MKM1" · u16 layout version 1 · u16 0 · u64 version of the value · u32 length · value · u32 crc32c
+ * u32 magic "MKM1" · u16 format version · u16 0 · u64 version of the value · u32 length · value · u32 crc32c
  * </pre>
+ *
+ * <p>The {@link FormatVersion} is in both checkpoints and in every file here, so an older build
+ * refuses the directory even if some of them are lost. The empty value {@code format} is written
+ * last and shows that a raise is complete.
  *
  * <p>Any thread; one replacement at a time.
  */
 public final class LocalMeta implements MetaStore {
-  private static final MetadataEnvelope ENVELOPE = new MetadataEnvelope("MKM1", 1);
+  private static final MetadataEnvelope ENVELOPE =
+      new MetadataEnvelope("MKM1", FormatVersion.LATEST);
+  private static final String FORMAT = "format";
+  private static final String NAME_PATTERN = "[a-z0-9][a-z0-9-]{0,99}";
   private static final Codec<Versioned> BODY =
       Messages.of(
           (version, value) -> new Versioned(value.buffer(), version),
@@ -37,13 +45,25 @@ public final class LocalMeta implements MetaStore {
   private final Path directory;
   private final Reserve reserve;
   private final BiConsumer<String, Throwable> onForceFailure;
+  private final CheckpointFormat checkpoints;
+  private volatile int formatVersion = FormatVersion.INITIAL;
+
+  /** Durably rewrites the checkpoints with a format version. */
+  public interface CheckpointFormat {
+    void raise(int version) throws IOException;
+  }
 
   /**
    * @param reserve given up for what lets room be made on a full disk
    * @param onForceFailure told what could not be forced
    */
   public LocalMeta(
-      Disk disk, Path directory, Reserve reserve, BiConsumer<String, Throwable> onForceFailure) {
+      Disk disk,
+      Path directory,
+      Reserve reserve,
+      BiConsumer<String, Throwable> onForceFailure,
+      CheckpointFormat checkpoints) {
+    this.checkpoints = checkpoints;
     this.disk = disk;
     this.directory = directory;
     this.reserve = reserve;
@@ -79,15 +99,83 @@ public final class LocalMeta implements MetaStore {
     if (version != expectedVersion) {
       return false;
     }
+    write(name, new Versioned(value, version + 1), formatVersion, way);
+    return true;
+  }
+
+  private void write(String name, Versioned value, int format, Way way) throws IOException {
     disk.createDirectories(directory);
-    ByteBuffer content = ENVELOPE.encode(0, BODY, new Versioned(value, version + 1));
+    ByteBuffer content = ENVELOPE.withVersion(format).encode(0, BODY, value);
     try {
       way.run(() -> AtomicFile.replace(disk, file(name), content.duplicate()));
     } catch (ForceFailedException e) {
       onForceFailure.accept(file(name).toString(), e);
       throw e;
     }
-    return true;
+  }
+
+  /** Reads the format version without changing anything; throws if it is too new. */
+  public static int storedFormat(Disk disk, Path directory) throws IOException {
+    Path file = directory.resolve(FORMAT);
+    if (!disk.isDirectory(directory) || !disk.isRegularFile(file)) {
+      return FormatVersion.INITIAL;
+    }
+    try {
+      return ENVELOPE.decode(file, AtomicFile.read(disk, file).orElseThrow()).version();
+    } catch (MalformedException e) {
+      // The checkpoints have the version too, and adoptFormat rewrites this file.
+      return FormatVersion.INITIAL;
+    }
+  }
+
+  /** At startup: completes an interrupted raise, and restores the version where it was lost. */
+  public void adoptFormat(int ofMeta, int ofCheckpoint) throws IOException {
+    formatVersion = Math.min(ofMeta, ofCheckpoint);
+    requireFormat(Math.max(ofMeta, ofCheckpoint));
+  }
+
+  @Override
+  public int formatVersion() {
+    return formatVersion;
+  }
+
+  @Override
+  public void requireFormat(int version) throws IOException {
+    if (formatVersion < version) {
+      raiseFormat(version);
+    }
+  }
+
+  private synchronized void raiseFormat(int version) throws IOException {
+    if (formatVersion >= version) {
+      return;
+    }
+    checkpoints.raise(version);
+    for (String name : disk.list(directory)) {
+      if (name.matches(NAME_PATTERN) && !name.equals(FORMAT) && disk.isRegularFile(file(name))) {
+        rewrite(name, version);
+      }
+    }
+    write(FORMAT, new Versioned(ByteBuffer.allocate(0), 1), version, reserve::runMakingRoom);
+    formatVersion = version;
+    System.getLogger(LocalMeta.class.getName())
+        .log(
+            System.Logger.Level.INFO,
+            "The data directory now has format version {0}; builds without support for it will refuse to start on it",
+            version);
+  }
+
+  private void rewrite(String name, int format) throws IOException {
+    ByteBuffer content = AtomicFile.read(disk, file(name)).orElseThrow();
+    try {
+      write(
+          name,
+          BODY.readAll(ENVELOPE.decode(file(name), content).body()),
+          format,
+          reserve::runMakingRoom);
+    } catch (MalformedException e) {
+      // A corrupt value is reported by its reader, and a stray file is not ours to change.
+    }
   }
 
   @Override
@@ -96,7 +184,7 @@ public final class LocalMeta implements MetaStore {
   }
 
   private Path file(String name) {
-    if (!name.matches("[a-z0-9][a-z0-9-]{0,99}")) {
+    if (!name.matches(NAME_PATTERN)) {
       throw new IllegalArgumentException("invalid metadata name: " + name);
     }
     return directory.resolve(name);

@@ -43,6 +43,7 @@ public final class LogFiles {
   /** State of idempotent producers at a segment's base offset. */
   static final String PRODUCERS = ".producers";
 
+  private static final String KAFKA_BATCHES = "kafka-batches";
   private static final int DIGITS = 20;
 
   private LogFiles() {}
@@ -230,10 +231,16 @@ public final class LogFiles {
         name.endsWith(TEMPORARY) ? name.substring(0, name.length() - TEMPORARY.length()) : name;
     return whole.equals(SPARE)
         || whole.equals("damage")
+        || name.equals(KAFKA_BATCHES)
         || whole.equals("compaction")
         || swapRange(name).isPresent()
         || Stream.of(LOG, OFFSET_INDEX, TIME_INDEX, PRODUCERS, CLEANED)
             .anyMatch(suffix -> baseOffset(whole, suffix).isPresent());
+  }
+
+  /** The empty file that marks a log with Kafka batches. */
+  public static Path kafkaBatches(Path partition) {
+    return partition.resolve(KAFKA_BATCHES);
   }
 
   private static String segmentName(long baseOffset) {

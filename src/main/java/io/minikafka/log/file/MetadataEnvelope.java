@@ -21,6 +21,11 @@ record MetadataEnvelope(String magic, int version) {
 
   record Contents(int version, int flags, ByteBuffer body) {}
 
+  /** The same framing for writing an older version. */
+  MetadataEnvelope withVersion(int written) {
+    return new MetadataEnvelope(magic, written);
+  }
+
   <T> ByteBuffer encode(int flags, Codec<T> codec, T body) {
     BufferSink out = new BufferSink(256);
     out.raw(magicBytes());

@@ -29,9 +29,11 @@ import java.util.function.Predicate;
 public final class LogWriter {
   private final OpenLog log;
   private final SpareSegment spare;
+  private final KafkaBatchFlag kafkaBatches;
   private final ReentrantLock lock;
 
-  public LogWriter(OpenLog log) {
+  public LogWriter(OpenLog log, KafkaBatchFlag kafkaBatches) {
+    this.kafkaBatches = kafkaBatches;
     this.log = log;
     this.spare = new SpareSegment(log);
     this.lock = log.appendLock();
@@ -75,6 +77,7 @@ public final class LogWriter {
       makeEpochDurable();
       AppendAttempt attempt = new AppendAttempt(log, this, before, batches);
       try {
+        kafkaBatches.prepare(batches);
         attempt.write();
       } catch (IOException e) {
         attempt.undo();

@@ -35,7 +35,7 @@ class CheckpointFileTest {
 
   @Test
   void bytesAreThoseOfTheFormat() {
-    ByteBuffer encoded = new Checkpoint(9, true, List.of(entry(5))).encode();
+    ByteBuffer encoded = new Checkpoint(1, 9, true, List.of(entry(5))).encode();
     byte[] bytes = new byte[encoded.remaining()];
     encoded.get(bytes);
     assertEquals(
@@ -165,8 +165,8 @@ class CheckpointFileTest {
   @Test
   void aCrashBetweenTheRenamesLosesNothing() throws IOException {
     writeTwo(false);
-    byte[] newest = new Checkpoint(3, true, List.of(entry(30))).encode().array();
-    int bytes = new Checkpoint(3, true, List.of(entry(30))).encode().remaining();
+    byte[] newest = new Checkpoint(1, 3, true, List.of(entry(30))).encode().array();
+    int bytes = new Checkpoint(1, 3, true, List.of(entry(30))).encode().remaining();
     Files.write(LogFiles.temporary(LogFiles.checkpoint(data)), Arrays.copyOf(newest, bytes));
     Files.move(
         LogFiles.checkpoint(data),
@@ -192,7 +192,7 @@ class CheckpointFileTest {
     ByteBuffer newer = ByteBuffer.allocate(24).order(ByteOrder.LITTLE_ENDIAN);
     newer
         .put(new byte[] {'M', 'K', 'C', '1'})
-        .putShort((short) 2)
+        .putShort((short) 7)
         .putShort((short) 0)
         .putLong(1)
         .putInt(0);
@@ -201,7 +201,7 @@ class CheckpointFileTest {
     Files.write(LogFiles.checkpoint(data), newer.array());
     IOException refused =
         assertThrows(IOException.class, () -> new CheckpointFile(disk, data).load());
-    assertTrue(String.valueOf(refused.getMessage()).contains("version 2"), refused.getMessage());
+    assertTrue(String.valueOf(refused.getMessage()).contains("version 7"), refused.getMessage());
 
     newer.putInt(0, 0x12345678).putInt(20, Crc32c.of(newer, 0, 20));
     assertEquals(

@@ -37,7 +37,8 @@ class LocalMetaTest {
         disk,
         data.resolve("meta"),
         new Reserve(disk, LogFiles.reserve(data)),
-        (what, cause) -> unforced.add(what));
+        (what, cause) -> unforced.add(what),
+        version -> {});
   }
 
   /** A disk without room for as long as the reserve is there. */

@@ -1,0 +1,113 @@
+package io.minikafka.kafkabatch;
+
+import com.github.luben.zstd.ZstdException;
+import io.minikafka.kafkabatch.InvalidBatchException.Reason;
+import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.util.concurrent.locks.ReentrantLock;
+import net.jpountz.lz4.LZ4Exception;
+import org.jspecify.annotations.Nullable;
+import org.xerial.snappy.SnappyError;
+
+/**
+ * Decompresses the records of one batch in chunks. Its memory is off the heap and is freed by
+ * {@link #close}. One thread.
+ *
+ * <p>A raw snappy block or a zstd window can be as large as the output. So only one batch in the
+ * process at a time may go beyond {@link #LARGE_BYTES}; other large ones wait for it.
+ */
+@SuppressWarnings("MustBeClosedChecker") // The arenas are closed by close().
+abstract class Decompressor implements AutoCloseable {
+  static final int CHUNK_BYTES = 32 << 10;
+
+  private static final int LARGE_BYTES = 4 << 20;
+  private static final ReentrantLock LARGE = new ReentrantLock(true);
+
+  /** The compressed bytes: direct, and big-endian at first. */
+  final ByteBuffer in;
+
+  private final Arena inputMemory = Arena.ofConfined();
+  private Arena outputMemory = Arena.ofConfined();
+  private @Nullable ByteBuffer output;
+  private long totalBytes;
+  private boolean large;
+
+  Decompressor(ByteBuffer records) {
+    in =
+        records.isDirect()
+            ? records
+            : inputMemory.allocate(records.limit()).asByteBuffer().put(records).flip();
+  }
+
+  /** The next chunk from index 0 to its limit, possibly empty; null at the end. */
+  abstract @Nullable ByteBuffer read() throws IOException;
+
+  /** The next chunk that is not empty, valid until the next call; null at the end. */
+  final @Nullable ByteBuffer next() throws InvalidBatchException {
+    try {
+      for (ByteBuffer chunk = read(); chunk != null; chunk = read()) {
+        if (chunk.limit() > 0) {
+          totalBytes += chunk.limit();
+          admit(totalBytes);
+          return chunk;
+        }
+      }
+      return null;
+    } catch (InvalidBatchException e) {
+      throw e;
+    } catch (BufferUnderflowException e) {
+      throw new InvalidBatchException("The compressed data is truncated");
+    } catch (IOException | ZstdException | LZ4Exception e) {
+      throw new InvalidBatchException("Cannot decompress the batch: " + e.getMessage());
+    } catch (LinkageError | SnappyError e) {
+      throw new InvalidBatchException(
+          Reason.UNSUPPORTED_COMPRESSION_TYPE,
+          "The broker cannot load the compression library: " + e);
+    }
+  }
+
+  /** An empty buffer of at least this size, which replaces the previous one. */
+  final ByteBuffer output(long bytes) throws InvalidBatchException {
+    if (output == null || output.capacity() < bytes) {
+      admit(bytes);
+      outputMemory.close();
+      outputMemory = Arena.ofConfined();
+      output = outputMemory.allocate(Math.max(bytes, 1)).asByteBuffer();
+    }
+    return output.clear();
+  }
+
+  /** Consumes the next bytes of the input. */
+  final ByteBuffer take(int bytes) {
+    if (bytes < 0 || bytes > in.remaining()) {
+      throw new BufferUnderflowException();
+    }
+    ByteBuffer taken = in.slice(in.position(), bytes);
+    in.position(in.position() + bytes);
+    return taken;
+  }
+
+  private void admit(long bytes) throws InvalidBatchException {
+    if (bytes > KafkaBatch.MAX_DECOMPRESSED_BYTES) {
+      throw new InvalidBatchException(
+          Reason.MESSAGE_TOO_LARGE,
+          "The batch exceeds the limit of %d bytes after decompression"
+              .formatted(KafkaBatch.MAX_DECOMPRESSED_BYTES));
+    }
+    if (bytes > LARGE_BYTES && !large) {
+      large = true;
+      LARGE.lock();
+    }
+  }
+
+  @Override
+  public void close() {
+    inputMemory.close();
+    outputMemory.close();
+    if (large) {
+      LARGE.unlock();
+    }
+  }
+}

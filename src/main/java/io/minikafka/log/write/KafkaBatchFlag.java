@@ -1,0 +1,60 @@
+package io.minikafka.log.write;
+
+import io.minikafka.kafkabatch.KafkaBatch;
+import io.minikafka.log.file.LogFiles;
+import io.minikafka.log.state.OpenLog;
+import io.minikafka.partition.FormatVersion;
+import io.minikafka.partition.MetaStore;
+import io.minikafka.partition.StampedBatch;
+import io.minikafka.record.BatchMarker;
+import io.minikafka.storage.Disk;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+
+/**
+ * An empty file that marks a log as having held Kafka batches. Native fetches from other logs need
+ * no conversion, so they can use sendfile. Set by the appender; read by any thread.
+ */
+public final class KafkaBatchFlag {
+  private final OpenLog log;
+  private final MetaStore meta;
+  private volatile boolean set;
+
+  public KafkaBatchFlag(OpenLog log, MetaStore meta) {
+    this.log = log;
+    this.meta = meta;
+    try {
+      set =
+          meta.formatVersion() >= FormatVersion.KAFKA
+              && log.disk().exists(LogFiles.kafkaBatches(log.directory()));
+    } catch (IOException e) {
+      log.goOffline("cannot read the partition directory: " + e.getMessage());
+    }
+  }
+
+  public boolean isSet() {
+    return set;
+  }
+
+  /** Makes the format version and the flag durable before the first Kafka batch is written. */
+  void prepare(List<StampedBatch> batches) throws IOException {
+    for (int i = 0; i < batches.size() && !set; i++) {
+      StampedBatch batch = batches.get(i);
+      if (KafkaBatch.isEntry(batch.buffer(), batch.markerAt() + BatchMarker.BYTES)) {
+        meta.requireFormat(FormatVersion.KAFKA);
+        create();
+        set = true;
+      }
+    }
+  }
+
+  private void create() throws IOException {
+    Path file = LogFiles.kafkaBatches(log.directory());
+    log.context().createDirectories(log.directory(), log.id().toString());
+    if (!log.disk().exists(file)) {
+      log.disk().open(file, Disk.Mode.CREATE).close();
+    }
+    log.context().forceDirectory(log.directory(), log.id().toString());
+  }
+}

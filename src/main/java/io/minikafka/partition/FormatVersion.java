@@ -1,0 +1,18 @@
+package io.minikafka.partition;
+
+/**
+ * The format versions of a data directory. A build refuses a directory above its {@link #LATEST}.
+ * To add a feature that older builds would misread, add a version here and call {@link
+ * MetaStore#requireFormat} before its first write.
+ */
+public final class FormatVersion {
+  /** Native batches and groups. Every directory starts here. */
+  public static final int INITIAL = 1;
+
+  /** Kafka batches, producer state, classic groups, and Kafka's topic configs and names. */
+  public static final int KAFKA = 2;
+
+  public static final int LATEST = KAFKA;
+
+  private FormatVersion() {}
+}
