@@ -30,6 +30,7 @@ final class Ladder {
     "bench", "bench.model", "bench.output", "bench.process", "bench.load"
   };
   private static final String[] CLI_SHARED = {"cli.output", "cli.option", "cli.command"};
+  private static final String[] BELOW_LOG = {ROOT, "codec", "record", "storage", "partition"};
   private static final String[] GRPC = {"io.grpc.", "com.google.protobuf.", "com.google.common."};
   private static final String[] CDI = {"jakarta.", "io.quarkus.", "org.eclipse.microprofile."};
 
@@ -43,7 +44,20 @@ final class Ladder {
           rung("protocol").on(WORDS),
           rung("storage").on(WORDS),
           rung("partition").on(WORDS).on("record"),
-          rung("log").on(WORDS).on("record", "storage", "partition"),
+          rung("log.file").on(BELOW_LOG),
+          rung("log.segment").on(BELOW_LOG).on("log.file"),
+          rung("log.recovery").on(BELOW_LOG).on("log.file", "log.segment"),
+          rung("log.state").on(BELOW_LOG).on("log.file", "log.segment", "log.recovery"),
+          rung("log.read").on(BELOW_LOG).on("log.file", "log.segment", "log.state"),
+          rung("log.write").on(BELOW_LOG).on("log.file", "log.segment", "log.state"),
+          rung("log.compact").on(BELOW_LOG).on("log.file", "log.segment", "log.state"),
+          rung("log.repair")
+              .on(BELOW_LOG)
+              .on("log.file", "log.segment", "log.state", "log.write", "log.compact"),
+          rung("log")
+              .on(BELOW_LOG)
+              .on("log.file", "log.segment", "log.recovery", "log.state")
+              .on("log.read", "log.write", "log.compact", "log.repair"),
           rung("group").on(WORDS),
           rung("topic").on(STORE).on("partition"),
           // These two know partitions by offset only: no file, path or position, no local store.
@@ -206,7 +220,9 @@ final class Ladder {
       return other.isPresent()
           && (other.get().equals(rung)
               || rung.imports.contains(other.get().name)
-              || rung.imports.contains(other.get().parent()));
+              // The sub-packages of log are public only for each other.
+              || (rung.imports.contains(other.get().parent())
+                  && !other.get().parent().equals("log")));
     }
     if (ENGINE.contains(rung.parent())) {
       boolean file = FILES.contains(to.getName());
