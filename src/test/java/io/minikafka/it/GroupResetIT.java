@@ -58,7 +58,8 @@ class GroupResetIT {
 
       assertEquals(1, refused.exitCode());
       String id = member.groupMember().orElseThrow().member();
-      assertTrue(refused.err().contains("group g has 1 member: " + id + "; --force"), refused::err);
+      assertTrue(
+          refused.err().contains("group g has 1 member: " + id + "; use --force"), refused::err);
       assertEquals(100, committed());
       Launcher.Result delete = rig.run("group", "delete", "g", "--yes");
       assertEquals(1, delete.exitCode());
