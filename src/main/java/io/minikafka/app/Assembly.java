@@ -14,6 +14,7 @@ import io.minikafka.broker.api.GroupClients;
 import io.minikafka.broker.api.StopSignal;
 import io.minikafka.broker.data.DataPlane;
 import io.minikafka.broker.data.ParkedFetches;
+import io.minikafka.broker.data.ProducerIds;
 import io.minikafka.broker.groups.GroupInspection;
 import io.minikafka.broker.groups.GroupTopics;
 import io.minikafka.broker.logs.LogAdministration;
@@ -341,6 +342,7 @@ final class Assembly {
    * @param port the data port, asked for whenever a client asks where the broker is
    */
   DataServer makeServer(
+      LogDirectory logs,
       Topics topics,
       TopicAdministration administration,
       Coordinator coordinator,
@@ -349,6 +351,7 @@ final class Assembly {
         new DataPlane(
             topics,
             coordinator,
+            new ProducerIds(logs.meta(), InstantSource.system(), threads.worker()),
             parkedFetches,
             EngineSettings.limits(settings),
             threads.timers(),

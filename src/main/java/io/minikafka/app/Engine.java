@@ -187,7 +187,8 @@ final class Engine {
     TopicAdministration madeAdministration = assembly.makeAdministration(made);
     Coordinator madeCoordinator = coordinator.orElseThrow();
     DataServer madeServer =
-        assembly.makeServer(made, madeAdministration, madeCoordinator, () -> port);
+        assembly.makeServer(
+            logs.orElseThrow(), made, madeAdministration, madeCoordinator, () -> port);
     try {
       port = madeServer.start().get();
     } catch (ExecutionException e) {

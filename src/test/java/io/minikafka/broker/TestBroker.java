@@ -10,6 +10,7 @@ import io.minikafka.broker.api.BufferPool;
 import io.minikafka.broker.api.GroupClients;
 import io.minikafka.broker.data.DataPlane;
 import io.minikafka.broker.data.ParkedFetches;
+import io.minikafka.broker.data.ProducerIds;
 import io.minikafka.broker.groups.GroupTopics;
 import io.minikafka.broker.topics.TopicAdministration;
 import io.minikafka.broker.wire.RequestDispatcher;
@@ -114,7 +115,16 @@ public final class TestBroker implements AutoCloseable {
     groups = Optional.of(coordinator);
     data =
         new DataPlane(
-            topics, coordinator, parkedFetches, limits, timers, worker, pool, clients, observer);
+            topics,
+            coordinator,
+            new ProducerIds(stores.meta(), InstantSource.system(), worker),
+            parkedFetches,
+            limits,
+            timers,
+            worker,
+            pool,
+            clients,
+            observer);
     dispatcher =
         new RequestDispatcher(
             data,

@@ -245,7 +245,7 @@ class Version1Test extends DataPortHarness {
   }
 
   @Test
-  void producersWithAnIdAreUnknown() throws Exception {
+  void acceptsABatchWithAProducerId() throws Exception {
     Topic topic = create("t", 1);
     byte[] batch = Wire.batch(RECORD);
     ByteBuffer in = ByteBuffer.wrap(batch).order(ByteOrder.LITTLE_ENDIAN);
@@ -253,10 +253,8 @@ class Version1Test extends DataPortHarness {
     java.util.zip.CRC32C crc = new java.util.zip.CRC32C();
     crc.update(batch, 16, 80);
     in.putInt(12, (int) crc.getValue());
-    assertFails(
-        connect().ask(produce(topic.id(), 0, 0, 0, batch)),
-        ErrorCode.UNKNOWN_PRODUCER,
-        "producerId 17");
+    connect().ask(produce(topic.id(), 0, 0, 0, batch));
+    assertEquals(1, topic.partition(0).orElseThrow().snapshot().end());
   }
 
   @Test

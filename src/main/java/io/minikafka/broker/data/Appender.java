@@ -40,10 +40,7 @@ public final class Appender {
         switch (check.get()) {
           case BatchCheck.Refused(String reason) ->
               done.accept(Reply.failure(ErrorCode.CORRUPT_MESSAGE, reason));
-          case CheckedBatch batch when batch.producerId() != -1 ->
-              done.accept(
-                  Reply.failure(
-                      ErrorCode.UNKNOWN_PRODUCER, "Unknown producerId " + batch.producerId()));
+
           case CheckedBatch batch -> {
             session.burst().offer(partition, batch, durability, r -> done.accept(reply(r)));
             Pressure pressure = partition.pressure();

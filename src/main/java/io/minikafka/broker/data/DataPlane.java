@@ -19,6 +19,7 @@ import java.util.concurrent.Executor;
 public record DataPlane(
     Topics topics,
     Coordinator coordinator,
+    ProducerIds producerIds,
     ParkedFetches parkedFetches,
     BrokerLimits limits,
     Timers timers,

@@ -2,6 +2,7 @@ package io.minikafka.kafka.data;
 
 import io.minikafka.kafka.ApiTable;
 import io.minikafka.kafka.KafkaBroker;
+import org.apache.kafka.common.message.InitProducerIdRequestData;
 import org.apache.kafka.common.message.MetadataRequestData;
 
 /** Registers the APIs that producers and consumers use to find, write and read records. */
@@ -10,5 +11,10 @@ public final class DataApis {
 
   public static void register(ApiTable table, KafkaBroker broker) {
     table.add(MetadataRequestData::new, 0, 13, new MetadataHandler(broker));
+    table.add(
+        InitProducerIdRequestData::new,
+        0,
+        5,
+        new InitProducerIdHandler(broker.data().producerIds()));
   }
 }
