@@ -26,6 +26,9 @@ public interface EngineObserver {
   /** A fetch is answered with entries of so many offsets. */
   default void onFetched(long records, long bytes) {}
 
+  /** A Kafka fetch passed offsets that a repair removed. The protocol cannot tell the consumer. */
+  default void onLostOffsetsSkipped(long offsets) {}
+
   default void onRoll(PartitionId partition, long newBaseOffset) {}
 
   /** Retention or DeleteRecords moved the log start; {@code bytes} were given up. */

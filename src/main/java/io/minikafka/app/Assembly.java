@@ -377,7 +377,13 @@ final class Assembly {
     Function<ControlPlane, ApiTable> load =
         control ->
             KafkaApis.table(
-                new KafkaBroker(data, control, identity, (_, _) -> identity.node().get(), options));
+                new KafkaBroker(
+                    data,
+                    control,
+                    identity,
+                    (_, _) -> identity.node().get(),
+                    InstantSource.system(),
+                    options));
     return new KafkaProtocol(() -> controls.thenApplyAsync(load, threads.worker()));
   }
 

@@ -6,6 +6,8 @@ import java.nio.ByteBuffer;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongPredicate;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads a request while reserving heap for the objects that it becomes. A few bytes on the wire can
@@ -106,5 +108,16 @@ final class BoundedReader extends ByteBufferAccessor {
   public ByteBuffer readByteBuffer(int length) {
     charge(4 * ARRAY_BYTES);
     return super.readByteBuffer(length);
+  }
+
+  /** Returns a view of the whole frame, so that Produce can use the bytes before the records. */
+  @Override
+  public @Nullable MemoryRecords readRecords(int length) {
+    if (length < 0) {
+      return null;
+    }
+    ByteBuffer view = buffer().duplicate();
+    readByteBuffer(length);
+    return MemoryRecords.readableRecords(view.limit(buffer().position()));
   }
 }

@@ -6,6 +6,7 @@ import io.minikafka.broker.data.DataPlane;
 import io.minikafka.protocol.Metadata;
 import io.minikafka.topic.Topic;
 import java.net.InetSocketAddress;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -22,6 +23,7 @@ public record KafkaBroker(
     ControlPlane controls,
     BrokerIdentity identity,
     BiFunction<InetSocketAddress, InetSocketAddress, Metadata.Node> advertised,
+    InstantSource clock,
     KafkaOptions options) {
 
   /** The topics that Kafka clients see. Internal ones are hidden: their format is not Kafka's. */

@@ -125,6 +125,11 @@ public final class KafkaCall {
       return;
     }
     noteError(failure);
+    if (api.key() == KafkaApi.PRODUCE) {
+      // Its frame has been overwritten, and its outcome is unknown.
+      close(CloseReason.FAILED, "Produce failed with " + failure);
+      return;
+    }
     try {
       var parsed =
           AbstractRequest.parseRequest(
@@ -144,6 +149,20 @@ public final class KafkaCall {
   public void close(CloseReason reason, String why) {
     connection.logClose(why);
     complete(Response.close(reason));
+  }
+
+  /**
+   * Runs work on the worker, then continues on the event loop. Later Produce requests of the
+   * connection wait for both. Call it on the event loop.
+   */
+  public void offload(Runnable work, Runnable then) {
+    connection.offload(
+        () -> guard(work),
+        () -> {
+          if (!completed.get()) {
+            guard(then);
+          }
+        });
   }
 
   /** Runs a step of a handler, and fails the call if the step throws. */

@@ -6,9 +6,13 @@ import io.minikafka.net.Request;
 import io.minikafka.net.Response;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Objects;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import org.apache.kafka.common.message.RequestHeaderData;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -29,6 +33,13 @@ final class KafkaConnection implements Consumer<Request> {
   final Session session;
   final InetSocketAddress local;
   final InetSocketAddress remote;
+
+  /**
+   * Produce requests that wait while an earlier one is on the worker, so appends keep their order.
+   */
+  private final Queue<Runnable> produces = new ArrayDeque<>();
+
+  private int offloaded;
 
   /** Why the connection is closing. Requests after a rejected one must have no effect. */
   private @Nullable CloseReason rejected;
@@ -52,9 +63,9 @@ final class KafkaConnection implements Consumer<Request> {
 
   @Override
   public void accept(Request request) {
-    ByteBuffer frame = request.frame().slice();
-    short key = frame.getShort(0);
-    short version = frame.getShort(2);
+    ByteBuffer frame = request.frame().order(ByteOrder.BIG_ENDIAN);
+    short key = frame.getShort(frame.position());
+    short version = frame.getShort(frame.position() + 2);
     request.begin(version, true, false);
     if (rejected != null || table.isCompletedExceptionally()) {
       request.respond(Response.close(Objects.requireNonNullElse(rejected, CloseReason.FAILED)));
@@ -67,7 +78,7 @@ final class KafkaConnection implements Consumer<Request> {
       dispatch(api, version, request, frame);
     } else if (key == KafkaApi.API_VERSIONS) {
       var body = ApiVersionsHandler.response(Errors.UNSUPPORTED_VERSION, List.of(api));
-      request.respond(KafkaResponse.of(api, (short) 0, frame.getInt(4), body));
+      request.respond(KafkaResponse.of(api, (short) 0, frame.getInt(frame.position() + 4), body));
     } else {
       reject(
           request,
@@ -103,10 +114,45 @@ final class KafkaConnection implements Consumer<Request> {
     }
     Runnable start = () -> call.guard(() -> api.handler().handle(body, call));
     if (api.key() == KafkaApi.PRODUCE) {
-      start.run();
+      produces.add(start);
+      startProduces();
     } else {
       session.endOfBurst();
       request.startInTurn(start);
+    }
+  }
+
+  private void startProduces() {
+    while (offloaded == 0 && !produces.isEmpty()) {
+      produces.remove().run();
+    }
+  }
+
+  void offload(Runnable work, Runnable then) {
+    offloaded++;
+    Runnable task =
+        () -> {
+          try {
+            work.run();
+          } finally {
+            session.peer().execute(() -> resume(then));
+          }
+        };
+    try {
+      broker().data().worker().execute(task);
+    } catch (RejectedExecutionException stopping) {
+      // The request must still complete, to release its frame.
+      task.run();
+    }
+  }
+
+  private void resume(Runnable then) {
+    offloaded--;
+    try {
+      then.run();
+      startProduces();
+    } finally {
+      session.endOfBurst();
     }
   }
 

@@ -39,6 +39,7 @@ public final class KafkaBatch {
   static final int RECORDS = 61;
 
   static final int CODEC_MASK = 0x07;
+  private static final int ZSTD = 4;
   static final int LOG_APPEND_TIME = 0x08;
   static final int TRANSACTIONAL = 0x10;
   static final int CONTROL = 0x20;
@@ -48,6 +49,11 @@ public final class KafkaBatch {
   /** Whether the batch at {@code at} names a codec. Safe on bytes that were not validated. */
   public static boolean isCompressed(ByteBuffer in, int at, int length) {
     return length >= RECORDS && (in.get(at + ATTRIBUTES + 1) & CODEC_MASK) != 0;
+  }
+
+  /** Whether the batch at {@code at} names zstd. Safe on bytes that were not validated. */
+  public static boolean isZstd(ByteBuffer in, int at, int length) {
+    return length >= RECORDS && (in.get(at + ATTRIBUTES + 1) & CODEC_MASK) == ZSTD;
   }
 
   /** Whether the log entry at {@code entryAt} holds a Kafka batch. */

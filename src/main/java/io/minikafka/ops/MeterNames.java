@@ -40,6 +40,11 @@ public enum MeterNames {
 
   FETCHED_RECORDS("fetched.records", Kind.COUNTER, "", "Records returned by fetches."),
   FETCHED_BYTES("fetched", Kind.COUNTER, "bytes", "Log bytes returned by fetches."),
+  FETCH_LOST_OFFSETS(
+      "fetch.lost.offsets",
+      Kind.COUNTER,
+      "",
+      "Offsets lost to a repair that Kafka fetches skipped."),
   PARKED_FETCHES("parked.fetches", Kind.GAUGE, "", "Fetches waiting for records."),
   PINNED_BYTES(
       "pinned", Kind.GAUGE, "bytes", "Segment bytes held for responses that are being sent."),

@@ -32,6 +32,7 @@ public class MetricsObserver implements EngineObserver {
   private final Timer acknowledgedFlushed;
   private final Counter fetchedRecords;
   private final Counter fetchedBytes;
+  private final Counter skippedOffsets;
   private final RequestMeters requests;
   private final GroupMeters groups;
   private final Counter connectionsOpened;
@@ -75,6 +76,7 @@ public class MetricsObserver implements EngineObserver {
     acknowledgedFlushed = meters.timer(MeterNames.ACKNOWLEDGEMENT, "flushed");
     fetchedRecords = meters.counter(MeterNames.FETCHED_RECORDS);
     fetchedBytes = meters.counter(MeterNames.FETCHED_BYTES);
+    skippedOffsets = meters.counter(MeterNames.FETCH_LOST_OFFSETS);
     requests = new RequestMeters(meters);
     groups = new GroupMeters(meters);
     connectionsOpened = meters.counter(MeterNames.CONNECTIONS_OPENED);
@@ -130,6 +132,11 @@ public class MetricsObserver implements EngineObserver {
   public void onFetched(long records, long bytes) {
     fetchedRecords.increment(records);
     fetchedBytes.increment(bytes);
+  }
+
+  @Override
+  public void onLostOffsetsSkipped(long offsets) {
+    skippedOffsets.increment((double) offsets);
   }
 
   @Override

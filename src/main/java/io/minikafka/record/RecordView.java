@@ -82,6 +82,13 @@ public record RecordView(ByteBuffer buffer, int at) {
     return headers;
   }
 
+  /** The headers as stored: a count, then each key and value after its length. Empty for none. */
+  public Bytes encodedHeaders() {
+    return headersLength() == 0
+        ? Bytes.EMPTY
+        : slice(keyAt() + Math.max(keyLength(), 0), headersLength());
+  }
+
   private boolean isAttributed() {
     return Entry.kind(Entry.kword(buffer, at)) == Entry.KIND_ATTRIBUTED;
   }

@@ -81,6 +81,10 @@ public final class EmbeddedBroker implements AutoCloseable {
     return bench.registry;
   }
 
+  public void awaitGauge(String name, long value) throws Exception {
+    EngineBench.await(() -> (long) metrics().get(name).gauge().value() == value);
+  }
+
   /** Configs are pairs of a name and a value. Returns the topic id. */
   public UUID createTopic(String name, int partitions, String... configs) {
     List<SettingChange> changes = new ArrayList<>();

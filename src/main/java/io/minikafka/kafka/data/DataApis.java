@@ -2,8 +2,11 @@ package io.minikafka.kafka.data;
 
 import io.minikafka.kafka.ApiTable;
 import io.minikafka.kafka.KafkaBroker;
+import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.InitProducerIdRequestData;
+import org.apache.kafka.common.message.ListOffsetsRequestData;
 import org.apache.kafka.common.message.MetadataRequestData;
+import org.apache.kafka.common.message.ProduceRequestData;
 
 /** Registers the APIs that producers and consumers use to find, write and read records. */
 public final class DataApis {
@@ -11,6 +14,13 @@ public final class DataApis {
 
   public static void register(ApiTable table, KafkaBroker broker) {
     table.add(MetadataRequestData::new, 0, 13, new MetadataHandler(broker));
+    table.add(
+        ProduceRequestData::new,
+        3,
+        13,
+        (request, call) -> ProduceOperation.start(broker, request, call));
+    table.add(FetchRequestData::new, 4, 18, new FetchHandler(broker));
+    table.add(ListOffsetsRequestData::new, 1, 11, new ListOffsetsHandler(broker));
     table.add(
         InitProducerIdRequestData::new,
         0,

@@ -1,0 +1,133 @@
+package io.minikafka.broker.data;
+
+import io.minikafka.record.BatchMarker;
+import io.minikafka.record.CorruptEntryException;
+import io.minikafka.record.Crc32c;
+import io.minikafka.record.EntriesHash;
+import io.minikafka.record.Entry;
+import io.minikafka.record.RecordCursor;
+import java.nio.ByteBuffer;
+
+/** Verifies the checksums and offsets of fetched entries for clients that cannot. One thread. */
+public final class EntryVerifier {
+  private final Crc32c checksum = new Crc32c();
+  private final ByteBuffer bytes;
+  private final int limit;
+  private final long partitionHash;
+  private final long fromOffset;
+
+  /** Where the next entry begins; -1 before the first. */
+  private long nextOffset = -1;
+
+  /** Offsets may skip: in a compacted batch, and as long as no marker says which kind it is. */
+  private boolean maySkip = true;
+
+  public EntryVerifier(ByteBuffer bytes, long partitionHash, long fromOffset) {
+    this.bytes = bytes;
+    this.limit = bytes.limit();
+    this.partitionHash = partitionHash;
+    this.fromOffset = fromOffset;
+  }
+
+  /**
+   * Advances the cursor; false at the end.
+   *
+   * @throws CorruptEntryException with the cursor on the corrupt entry
+   */
+  public boolean next(RecordCursor cursor) {
+    boolean found = cursor.next();
+    if (!found && cursor.problem() == Entry.Problem.NONE) {
+      return false;
+    }
+    String problem = found ? problem(cursor.position()) : cursor.problem().text();
+    if (!problem.isEmpty()) {
+      throw new CorruptEntryException(Math.max(nextOffset, fromOffset), problem);
+    }
+    return true;
+  }
+
+  /**
+   * Returns the index up to which the entries from {@code start} can be served.
+   *
+   * @throws CorruptEntryException if no requested record comes before a corrupt entry
+   */
+  public int verifiedEnd(int start) {
+    RecordCursor cursor = new RecordCursor(bytes, start, limit);
+    boolean hasRecords = false;
+    long expected = fromOffset;
+    long batchEnd = -1;
+    int end = start;
+    try {
+      while (next(cursor)) {
+        RecordCursor.EntryType type = cursor.type();
+        // No checksum covers an offset, so the next entry or the batch hash must confirm a jump.
+        // The log has confirmed the first record.
+        boolean confirmed = !hasRecords || cursor.offset() <= expected || cursor.end() == batchEnd;
+        end = confirmed ? cursor.end() : cursor.position();
+        expected = nextOffset;
+        if (type == RecordCursor.EntryType.BATCH_HEADER) {
+          batchEnd =
+              (long) cursor.end() + bytes.getInt(cursor.position() + BatchMarker.ENTRIES_BYTES);
+        } else if (type != RecordCursor.EntryType.GAP) {
+          hasRecords |= nextOffset > fromOffset;
+        }
+      }
+    } catch (CorruptEntryException e) {
+      if (!hasRecords) {
+        throw e;
+      }
+    }
+    return end;
+  }
+
+  /** What is wrong with the entry. If nothing, returns an empty string and moves past it. */
+  private String problem(int at) {
+    long offset = Entry.offset(bytes, at);
+    int span = Entry.span(bytes, at);
+    if (offset < 0 || offset + span < 0) {
+      return "invalid offset " + offset;
+    }
+    if (nextOffset >= 0 && (maySkip ? offset < nextOffset : offset != nextOffset)) {
+      return "unexpected entry offset " + offset;
+    }
+    // A record that was not requested must not block those after it.
+    if (offset + span <= fromOffset && span > 0) {
+      nextOffset = offset + span;
+      return "";
+    }
+    if (!Entry.checksumHolds(bytes, at, checksum)) {
+      return "checksum mismatch";
+    }
+    if (span == 0) {
+      String ofMarker = headerProblem(at);
+      if (!ofMarker.isEmpty()) {
+        return ofMarker;
+      }
+    }
+    nextOffset = offset + span;
+    return "";
+  }
+
+  private String headerProblem(int at) {
+    switch (BatchMarker.check(bytes, at, limit)) {
+      case BAD -> {
+        return "batch header has an invalid magic number";
+      }
+      case UNKNOWN_VERSION -> maySkip = true;
+      case GOOD -> {
+        BatchMarker marker = BatchMarker.read(bytes, at);
+        if (marker.partitionHash() != partitionHash) {
+          return "the batch belongs to another partition";
+        }
+        if (marker.baseOffset() != marker.offset()) {
+          return "unexpected batch base offset " + marker.baseOffset();
+        }
+        if (!EntriesHash.holesHold(bytes, at, limit)) {
+          return "batch offsets do not match the batch hash";
+        }
+        maySkip = marker.isCompacted();
+      }
+    }
+    return "";
+  }
+}

@@ -1,0 +1,100 @@
+package io.minikafka.kafka.data;
+
+import io.minikafka.broker.data.DataPlane;
+import io.minikafka.broker.data.EntryVerifier;
+import io.minikafka.broker.data.FetchEncoder;
+import io.minikafka.codec.Blob;
+import io.minikafka.codec.Bytes;
+import io.minikafka.codec.Chain;
+import io.minikafka.kafkabatch.KafkaBatch;
+import io.minikafka.partition.Partition;
+import io.minikafka.partition.ReadResult;
+import io.minikafka.record.CorruptEntryException;
+import io.minikafka.record.RecordCursor;
+import io.minikafka.record.RecordView;
+import java.io.IOException;
+import java.lang.System.Logger.Level;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Turns log entries into Kafka batches, in the one pooled buffer that they are read into. It
+ * verifies them first: native records get a new checksum, and Kafka clients never report corruption
+ * to the broker. Any thread.
+ */
+final class BatchEncoder implements FetchEncoder {
+  private static final System.Logger LOG = System.getLogger(BatchEncoder.class.getName());
+
+  private final DataPlane data;
+  private final Set<Partition> checking = ConcurrentHashMap.newKeySet();
+
+  BatchEncoder(DataPlane data) {
+    this.data = data;
+  }
+
+  @Override
+  public Blob encode(Blob entries, Partition partition, long fromOffset) throws IOException {
+    int start = BatchWriter.headroom(entries.length());
+    try {
+      return data.pool()
+          .copy(
+              Chain.of(List.of(Bytes.of(new byte[start]), entries)),
+              buffer -> {
+                int end =
+                    new EntryVerifier(buffer, partition.hash(), fromOffset).verifiedEnd(start);
+                return convert(buffer, start, end, fromOffset);
+              });
+    } catch (CorruptEntryException e) {
+      recordCorruption(partition, e.offset());
+      throw e;
+    }
+  }
+
+  private int convert(ByteBuffer buffer, int start, int end, long fromOffset) {
+    BatchWriter out = new BatchWriter(buffer.slice());
+    RecordCursor cursor = new RecordCursor(buffer, start, end);
+    while (cursor.nextTrusted()) {
+      if (cursor.nextOffset() <= fromOffset) {
+        continue;
+      }
+      switch (cursor.type()) {
+        case BATCH_HEADER -> out.endBatch();
+        case RECORD -> out.append(new RecordView(buffer, cursor.position()));
+        case KAFKA_BATCH ->
+            out.moveBatch(
+                cursor.offset(), cursor.position() + KafkaBatch.ENTRY_HEADER_BYTES, cursor.end());
+        case GAP -> {
+          if (cursor.isLostGap()) {
+            data.observer()
+                .onLostOffsetsSkipped(cursor.nextOffset() - Math.max(cursor.offset(), fromOffset));
+          }
+        }
+      }
+    }
+    return out.endBatch();
+  }
+
+  /** A one-byte read makes the log verify the entry and record the range, so it can be repaired. */
+  private void recordCorruption(Partition partition, long offset) {
+    if (!checking.add(partition)) {
+      return;
+    }
+    data.worker()
+        .execute(
+            () -> {
+              try {
+                if (partition.read(offset, 1, true)
+                    instanceof ReadResult.Entries(Blob intact, long _)) {
+                  intact.release();
+                }
+              } catch (IOException e) {
+                LOG.log(
+                    Level.DEBUG, "Cannot verify a corrupt entry; the next fetch tries again", e);
+              } finally {
+                checking.remove(partition);
+              }
+            });
+  }
+}

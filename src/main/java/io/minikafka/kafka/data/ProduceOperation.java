@@ -1,0 +1,274 @@
+package io.minikafka.kafka.data;
+
+import io.minikafka.Timers;
+import io.minikafka.broker.api.BufferPool;
+import io.minikafka.broker.api.Reply;
+import io.minikafka.broker.data.Appender;
+import io.minikafka.broker.data.Locator.Target;
+import io.minikafka.codec.Blob;
+import io.minikafka.codec.Bytes;
+import io.minikafka.kafka.KafkaBroker;
+import io.minikafka.kafka.KafkaCall;
+import io.minikafka.kafkabatch.BatchValidator;
+import io.minikafka.kafkabatch.InvalidBatchException;
+import io.minikafka.kafkabatch.KafkaBatch;
+import io.minikafka.kafkabatch.TimestampPolicy;
+import io.minikafka.net.CloseReason;
+import io.minikafka.partition.AppendResult.Appended;
+import io.minikafka.partition.Durability;
+import io.minikafka.protocol.ErrorCode;
+import io.minikafka.record.CheckedBatch;
+import io.minikafka.topic.Result;
+import io.minikafka.topic.Topic;
+import java.lang.System.Logger.Level;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
+import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
+import org.apache.kafka.common.message.ProduceResponseData;
+import org.apache.kafka.common.message.ProduceResponseData.BatchIndexAndErrorMessage;
+import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceResponse;
+import org.apache.kafka.common.message.ProduceResponseData.TopicProduceResponse;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One Produce request: validates its batches, appends them, and responds when all are as durable as
+ * requested. One thread at a time until the appends, which complete on any thread.
+ */
+final class ProduceOperation {
+  private static final int STORAGE_ERROR_SINCE = 4;
+  private static final int ZSTD_SINCE = 7;
+  private static final int TOPIC_IDS_SINCE = 13;
+
+  /** Larger requests, and compressed ones, are validated on the worker. */
+  private static final int MAX_INLINE_BYTES = 2 << 20;
+
+  /**
+   * After this long a request yields the worker, because a small one can decompress to gigabytes.
+   */
+  private static final long SLICE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
+  private final KafkaBroker broker;
+  private final KafkaCall call;
+  private final short acks;
+  private final ProduceResponseData response = new ProduceResponseData();
+  private final List<Batch> batches = new ArrayList<>();
+
+  /** The appends in flight, plus one until all have started. */
+  private final AtomicInteger pending = new AtomicInteger(1);
+
+  private volatile Errors lastError = Errors.NONE;
+  private long bytes;
+  private boolean compressed;
+  private int validated;
+  private int appended;
+
+  /** The end of the last batch that stays in the frame. The bytes after it may be overwritten. */
+  private int frameUsedTo;
+
+  private ProduceOperation(KafkaBroker broker, KafkaCall call, short acks) {
+    this.broker = broker;
+    this.call = call;
+    this.acks = acks;
+  }
+
+  static void start(KafkaBroker broker, ProduceRequestData request, KafkaCall call) {
+    var operation = new ProduceOperation(broker, call, request.acks());
+    request.topicData().forEach(operation::add);
+    operation.proceed();
+  }
+
+  private void add(TopicProduceData data) {
+    boolean byId = call.version() >= TOPIC_IDS_SINCE;
+    Optional<Topic> topic = byId ? broker.topic(data.topicId()) : broker.topic(data.name());
+    var results = new TopicProduceResponse().setName(data.name()).setTopicId(data.topicId());
+    response.responses().add(results);
+    for (PartitionProduceData one : data.partitionData()) {
+      var result = new PartitionProduceResponse().setIndex(one.index()).setBaseOffset(-1);
+      results.partitionResponses().add(result);
+      if (!(Partitions.locate(topic, one.index()) instanceof Result.Done<Target>(Target target))) {
+        fail(
+            result,
+            byId && topic.isEmpty() ? Errors.UNKNOWN_TOPIC_ID : Errors.UNKNOWN_TOPIC_OR_PARTITION,
+            null);
+      } else if (acks < -1 || acks > 1) {
+        fail(result, Errors.INVALID_REQUIRED_ACKS, "acks must be -1, 0 or 1");
+      } else if (one.records() instanceof MemoryRecords records) {
+        add(target, records.buffer(), result);
+      } else {
+        fail(result, Errors.INVALID_RECORD, "The request has no record batch");
+      }
+    }
+  }
+
+  private void add(Target target, ByteBuffer records, PartitionProduceResponse result) {
+    int length = records.remaining();
+    int maxBytes = target.partition().settings().maxMessageBytes();
+    if (length > maxBytes) {
+      fail(
+          result,
+          Errors.MESSAGE_TOO_LARGE,
+          "The batch has %d bytes; max.message.bytes is %d".formatted(length, maxBytes));
+    } else if (call.version() < ZSTD_SINCE
+        && KafkaBatch.isZstd(records, records.position(), length)) {
+      fail(result, Errors.UNSUPPORTED_COMPRESSION_TYPE, null);
+    } else {
+      batches.add(new Batch(target, records, result));
+      bytes += length;
+      compressed |= KafkaBatch.isCompressed(records, records.position(), length);
+    }
+  }
+
+  /** On the event loop: appends what is validated, then validates more. */
+  private void proceed() {
+    while (appended < batches.size()) {
+      if (appended < validated) {
+        batches.get(appended++).append();
+      } else if (compressed || bytes > MAX_INLINE_BYTES) {
+        call.offload(this::validateSlice, this::proceed);
+        return;
+      } else {
+        batches.get(validated++).validate();
+      }
+    }
+    completeOne();
+  }
+
+  private void validateSlice() {
+    Timers timers = broker.data().timers();
+    long began = timers.nanoTime();
+    do {
+      batches.get(validated++).validate();
+    } while (validated < batches.size() && timers.nanoTime() - began < SLICE_NANOS);
+  }
+
+  private void fail(PartitionProduceResponse result, Errors error, @Nullable String message) {
+    result.setErrorCode(call.noteError(error)).setErrorMessage(message);
+    lastError = error;
+  }
+
+  private void completeOne() {
+    if (pending.decrementAndGet() > 0) {
+      return;
+    }
+    if (acks != 0) {
+      call.respond(response);
+    } else if (lastError == Errors.NONE) {
+      call.abandon();
+    } else {
+      // Closing is the only signal that such a producer gets. It then refreshes its metadata.
+      call.close(CloseReason.PRODUCE_FAILED, "Produce with acks=0 failed with " + lastError);
+    }
+  }
+
+  /** The batch for one partition. */
+  private final class Batch {
+    private static final System.Logger LOG = System.getLogger(ProduceOperation.class.getName());
+
+    private final Target target;
+    private final ByteBuffer records;
+    private final PartitionProduceResponse result;
+    private final TimestampPolicy timestamps;
+    private Blob copy = Bytes.EMPTY;
+    private @Nullable CheckedBatch checked;
+
+    /** The records are a view of the whole frame, with the batch between position and limit. */
+    Batch(Target target, ByteBuffer records, PartitionProduceResponse result) {
+      this.target = target;
+      this.records = records;
+      this.result = result;
+      this.timestamps = TimestampPolicy.ANY;
+    }
+
+    void validate() {
+      try {
+        ByteBuffer in = withPrefix().order(ByteOrder.LITTLE_ENDIAN);
+        checked =
+            BatchValidator.validate(
+                in, in.position(), in.remaining(), timestamps, broker.clock().millis());
+      } catch (InvalidBatchException e) {
+        fail(result, Errors.valueOf(e.reason().name()), e.getMessage());
+        blame(e.recordIndex());
+      } catch (RuntimeException | LinkageError e) {
+        // Failing the whole call would free the frame while other batches are appended from it.
+        LOG.log(Level.ERROR, "Cannot validate a batch for " + target.text(), e);
+        fail(result, Errors.UNKNOWN_SERVER_ERROR, "Internal error; see the broker log");
+      }
+    }
+
+    /**
+     * The stored form needs space before the batch. The frame has it before the first batch and
+     * after one that was copied, so at most every second batch is copied.
+     */
+    private ByteBuffer withPrefix() {
+      if (records.position() - frameUsedTo >= KafkaBatch.PREFIX_BYTES) {
+        frameUsedTo = records.limit();
+        return records;
+      }
+      BufferPool.Loan loan =
+          broker.data().pool().take(KafkaBatch.PREFIX_BYTES + records.remaining());
+      copy = loan;
+      return loan.buffer()
+          .put(KafkaBatch.PREFIX_BYTES, records, records.position(), records.remaining())
+          .position(KafkaBatch.PREFIX_BYTES);
+    }
+
+    void append() {
+      CheckedBatch batch = checked;
+      if (batch == null) {
+        copy.release();
+        return;
+      }
+      pending.incrementAndGet();
+      // acks=all follows the topic's flush.policy, which is an fsync by default.
+      Durability durability = acks == -1 ? Durability.TOPIC : Durability.WRITTEN;
+      Appender.append(
+          call.session(),
+          Result.done(target),
+          0,
+          records.remaining(),
+          () -> batch,
+          durability,
+          reply -> complete(batch, reply));
+    }
+
+    private void complete(CheckedBatch batch, Reply<Appended> reply) {
+      copy.release();
+      result.setLogStartOffset(target.partition().snapshot().start());
+      if (reply instanceof Reply.Answer<Appended>(Appended done)) {
+        result
+            .setBaseOffset(done.baseOffset())
+            .setLogAppendTimeMs(timestamps.logAppendTime() ? batch.maxTimestamp() : -1);
+      } else if (reply instanceof Reply.Failure<Appended>(ErrorCode code, String message)) {
+        boolean keyless = code == ErrorCode.INVALID_REQUEST;
+        fail(
+            result,
+            keyless
+                ? Errors.INVALID_RECORD
+                : Partitions.error(code, call.version() >= STORAGE_ERROR_SINCE),
+            message);
+        blame(keyless ? batch.firstKeyless() : -1);
+      }
+      completeOne();
+    }
+
+    private void blame(int recordIndex) {
+      if (recordIndex >= 0) {
+        result
+            .recordErrors()
+            .add(
+                new BatchIndexAndErrorMessage()
+                    .setBatchIndex(recordIndex)
+                    .setBatchIndexErrorMessage(result.errorMessage()));
+      }
+    }
+  }
+}
