@@ -2,12 +2,15 @@ package io.minikafka.log;
 
 import io.minikafka.EngineObserver;
 import io.minikafka.PartitionId;
+import io.minikafka.kafkabatch.Compression;
+import io.minikafka.kafkabatch.KafkaRecords;
 import io.minikafka.log.file.DamageRange;
 import io.minikafka.log.file.LogFiles;
 import io.minikafka.log.file.OffsetRange;
 import io.minikafka.log.file.PartitionListing;
 import io.minikafka.log.file.UnrecognizedFiles;
 import io.minikafka.log.recovery.Leftovers;
+import io.minikafka.log.segment.EntryCursor;
 import io.minikafka.log.segment.Found;
 import io.minikafka.log.segment.LogRules;
 import io.minikafka.log.segment.SegmentScan;
@@ -44,8 +47,14 @@ public final class OfflineLog {
 
     int bytes();
 
-    /** A whole batch. */
-    record Batch(long segmentBase, int position, int bytes, BatchMarker marker) implements Step {}
+    /** A whole batch. Only a Kafka batch has a {@code compression}. */
+    record Batch(
+        long segmentBase,
+        int position,
+        int bytes,
+        BatchMarker marker,
+        Optional<Compression> compression)
+        implements Step {}
 
     /**
      * Offsets without records.
@@ -118,7 +127,7 @@ public final class OfflineLog {
       try (DiskFile file = disk.open(segment.getValue(), Disk.Mode.READ)) {
         window.open(file, Math.toIntExact(Math.min(file.size(), Integer.MAX_VALUE)));
         SegmentScan scan = new SegmentScan(window, rules, base, limit, epoch, Integer.MAX_VALUE);
-        walk(scan, base, visitor);
+        walk(scan, window, base, visitor);
         epoch = scan.lastEpoch();
       }
     }
@@ -139,12 +148,15 @@ public final class OfflineLog {
     return segments;
   }
 
-  private static void walk(SegmentScan scan, long base, Consumer<Step> visitor) throws IOException {
+  private static void walk(SegmentScan scan, Window window, long base, Consumer<Step> visitor)
+      throws IOException {
     int reported = 0;
     while (!scan.isDone()) {
       Found found = scan.step();
       if (found instanceof Found.Batch batch) {
-        visitor.accept(new Step.Batch(base, batch.position(), batch.bytes(), batch.marker()));
+        visitor.accept(
+            new Step.Batch(
+                base, batch.position(), batch.bytes(), batch.marker(), compression(window, batch)));
       } else if (found instanceof Found.Gap gap) {
         visitor.accept(
             new Step.Gap(base, gap.position(), gap.bytes(), gap.offset(), gap.span(), gap.lost()));
@@ -153,6 +165,19 @@ public final class OfflineLog {
         visitor.accept(
             new Step.Bad(base, bad.fromPosition(), bad.bytes(), bad.from(), bad.to(), bad.what()));
       }
+    }
+  }
+
+  private static Optional<Compression> compression(Window window, Found.Batch batch)
+      throws IOException {
+    EntryCursor first =
+        new EntryCursor(
+            window, batch.position() + BatchMarker.BYTES, batch.position() + batch.bytes());
+    if (!first.nextVerified() || !first.isKafkaBatch()) {
+      return Optional.empty();
+    }
+    try (KafkaRecords records = KafkaRecords.ofEntry(first.buffer(), first.index())) {
+      return Optional.of(records.compression());
     }
   }
 }

@@ -25,12 +25,16 @@ final class Ladder {
   private static final String ANYTHING = "";
   private static final String[] WORDS = {ROOT, "codec"};
   private static final String[] FORMATS = {ROOT, "codec", "record", "protocol"};
-  private static final String[] STORE = {ROOT, "codec", "text", "record", "protocol", "storage"};
+  private static final String[] STORE = {
+    ROOT, "codec", "text", "record", "kafkabatch", "protocol", "storage"
+  };
   private static final String[] BENCH = {
     "bench", "bench.model", "bench.output", "bench.process", "bench.load"
   };
   private static final String[] CLI_SHARED = {"cli.output", "cli.option", "cli.command"};
-  private static final String[] BELOW_LOG = {ROOT, "codec", "record", "storage", "partition"};
+  private static final String[] BELOW_LOG = {
+    ROOT, "codec", "record", "kafkabatch", "storage", "partition"
+  };
   private static final String[] GRPC = {"io.grpc.", "com.google.protobuf.", "com.google.common."};
   private static final String[] CDI = {"jakarta.", "io.quarkus.", "org.eclipse.microprofile."};
 
@@ -43,7 +47,11 @@ final class Ladder {
           rung("record").on(WORDS),
           rung("protocol").on(WORDS),
           rung("storage").on(WORDS),
-          rung("partition").on(WORDS).on("record"),
+          rung("kafkabatch")
+              .on(WORDS)
+              .on("record")
+              .using("com.github.luben.zstd.", "net.jpountz.", "org.xerial.snappy."),
+          rung("partition").on(WORDS).on("record", "kafkabatch"),
           rung("log.file").on(BELOW_LOG),
           rung("log.segment").on(BELOW_LOG).on("log.file"),
           rung("log.recovery").on(BELOW_LOG).on("log.file", "log.segment"),
@@ -133,7 +141,7 @@ final class Ladder {
           cli("cli.command").on("cli.output", "cli.option"),
           cli("cli.topic").on(CLI_SHARED),
           cli("cli.group").on(CLI_SHARED),
-          cli("cli.log").on(CLI_SHARED).on("log", "storage"),
+          cli("cli.log").on(CLI_SHARED).on("log", "storage", "kafkabatch"),
           cli("cli.produce").on(CLI_SHARED),
           cli("cli.consume").on(CLI_SHARED),
           cli("cli.broker").on(CLI_SHARED),
@@ -151,6 +159,7 @@ final class Ladder {
           ROOT,
           "codec",
           "record",
+          "kafkabatch",
           "protocol",
           "storage",
           "partition",
@@ -256,7 +265,7 @@ final class Ladder {
   }
 
   private static Rung broker(String name) {
-    return rung(name).on(FORMATS).on("partition", "group", "topic", "coordinator");
+    return rung(name).on(FORMATS).on("kafkabatch", "partition", "group", "topic", "coordinator");
   }
 
   private static Rung cli(String name) {

@@ -1,11 +1,14 @@
 package io.minikafka.sim;
 
+import io.minikafka.kafkabatch.KafkaBatch;
+import io.minikafka.kafkabatch.KafkaBatches;
 import io.minikafka.partition.PartitionStore.Snapshot;
 import io.minikafka.partition.ReadResult.Entries;
 import io.minikafka.record.BatchMarker;
 import io.minikafka.record.EntriesHash;
 import io.minikafka.record.Entry;
 import io.minikafka.record.PartitionHash;
+import io.minikafka.record.RecordReader;
 import io.minikafka.record.RecordView;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -45,12 +48,16 @@ final class Answers {
     int lastKind = Entry.PLAIN;
     Optional<BatchMarker> marker = Optional.empty();
     boolean maySkip = model.isCompacted();
+    boolean startsWithKafka =
+        BatchMarker.isMarker(in, 0)
+            && size > KafkaBatch.PREFIX_BYTES
+            && KafkaBatch.isEntry(in, BatchMarker.BYTES);
     for (int at = 0; at < size; at += Entry.bytes(in, at)) {
       Entry.Problem problem = Entry.problem(in, at, size);
       if (problem != Entry.Problem.NONE || !Entry.checksumHolds(in, at)) {
         throw new Violation("%s: broken at byte %d of %d: %s", asked, at, size, problem.text());
       }
-      boolean first = at == 0 && maySkip;
+      boolean first = (at == 0 && maySkip) || (startsWithKafka && at <= BatchMarker.BYTES);
       boolean follows = maySkip ? Entry.offset(in, at) >= next : Entry.offset(in, at) == next;
       // A gap, or the marker of a batch whose first records are gone, may begin before.
       if (!follows && !(first && begins(in, at, next))) {
@@ -65,7 +72,7 @@ final class Answers {
       } else if (lastKind == Entry.KIND_GAP && model.isCompacted()) {
         records++;
       } else {
-        model.observe(new RecordView(in, at), marker);
+        observe(in, at, offset, marker);
         records++;
         if (!oddMarker.isEmpty()) {
           throw new Violation("%s", oddMarker);
@@ -86,11 +93,25 @@ final class Answers {
       throw new Violation("%s: %d bytes, %d records", asked, size, records);
     }
     boolean marked = Entry.kind(Entry.kword(in, 0)) == Entry.KIND_MARKER;
-    if (model.placed.isBaseOffset(offset) != marked && !model.isCompacted()) {
+    if ((startsWithKafka || model.placed.isBaseOffset(offset)) != marked && !model.isCompacted()) {
       throw new Violation("%s: %s marker in front", asked, marked ? "a" : "no");
     }
     // Readers go by either.
     return size % 2 == 0 ? next : answer.nextOffset();
+  }
+
+  private void observe(ByteBuffer in, int at, long from, Optional<BatchMarker> marker)
+      throws IOException {
+    if (!KafkaBatch.isEntry(in, at)) {
+      model.observe(new RecordView(in, at), marker);
+      return;
+    }
+    ByteBuffer batch =
+        in.slice(at - BatchMarker.BYTES, BatchMarker.BYTES + Entry.bytes(in, at)).order(in.order());
+    RecordReader reader = new RecordReader(KafkaBatches.expand(batch, from, Integer.MAX_VALUE), 0);
+    for (RecordView record = reader.next(); record != null; record = reader.next()) {
+      model.observe(record, marker);
+    }
   }
 
   private static boolean begins(ByteBuffer in, int at, long next) {

@@ -45,6 +45,9 @@ final class SentBatch {
 
   boolean answered;
 
+  /** Whether it is stored as one Kafka batch entry. */
+  boolean kafka;
+
   /** −1 until it was acknowledged or seen. */
   long baseOffset = -1;
 
@@ -65,6 +68,9 @@ final class SentBatch {
 
   /** Bytes of one record's entry, and of the marker if it stands directly before it. */
   int bytesWithMarker(int index) {
+    if (kafka) {
+      return bytes;
+    }
     Sent record = records.get(index);
     long entry =
         BatchBuilder.entryBytes(

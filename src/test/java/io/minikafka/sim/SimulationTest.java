@@ -18,4 +18,10 @@ class SimulationTest {
   void plainStoresKeepEveryPromise() {
     Seeds.each(200, seed -> new World(seed, Stack.plain()).run(Seeds.steps(STEPS)));
   }
+
+  @Test
+  void localLogWithKafkaBatchesMatchesTheModel() {
+    Seeds.each(
+        150, seed -> new World(seed, Stack.local()).withKafkaBatches().run(Seeds.steps(STEPS)));
+  }
 }

@@ -1,6 +1,8 @@
 package io.minikafka.sim;
 
 import io.minikafka.codec.Bytes;
+import io.minikafka.kafkabatch.Compression;
+import io.minikafka.kafkabatch.KafkaBatches;
 import io.minikafka.partition.Durability;
 import io.minikafka.record.BatchBuilder;
 import io.minikafka.record.BatchCheck;
@@ -14,6 +16,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import org.apache.kafka.common.header.internals.RecordHeader;
+import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,6 +40,9 @@ final class Workload {
   private final boolean uniform;
 
   private long nextRecord = 1;
+
+  /** Whether two thirds of the batches are Kafka batches. */
+  boolean kafkaBatches;
 
   /** A batch ready to be offered, and what it holds. */
   record Offer(SentBatch sent, CheckedBatch checked) {}
@@ -73,8 +80,7 @@ final class Workload {
       builder.append(sent.timestamp(), key, array(sent.value()), sent.headers());
       records.add(sent);
     }
-    CheckedBatch checked = check(builder, version0, count);
-    return new Offer(new SentBatch(number, first, records, checked.bytes(), wanted), checked);
+    return offer(number, first, records, wanted, check(builder, version0, count));
   }
 
   Offer next(int number, Durability wanted) {
@@ -92,8 +98,31 @@ final class Workload {
       builder.append(sent.timestamp(), array(sent.key()), array(sent.value()), sent.headers());
       records.add(sent);
     }
-    CheckedBatch checked = check(builder, version0, count);
-    return new Offer(new SentBatch(number, first, records, checked.bytes(), wanted), checked);
+    return offer(number, first, records, wanted, check(builder, version0, count));
+  }
+
+  private Offer offer(
+      int number, long first, List<Sent> records, Durability wanted, CheckedBatch asNative) {
+    boolean kafka = kafkaBatches && random.nextInt(3) > 0;
+    CheckedBatch checked = kafka ? asKafka(records) : asNative;
+    SentBatch sent = new SentBatch(number, first, records, checked.bytes(), wanted);
+    sent.kafka = kafka;
+    return new Offer(sent, checked);
+  }
+
+  private CheckedBatch asKafka(List<Sent> records) {
+    Compression[] codecs = Compression.values();
+    Compression codec = codecs[random.nextInt(codecs.length)];
+    return KafkaBatches.checked(
+        codec, records.stream().map(Workload::asKafka).toArray(SimpleRecord[]::new));
+  }
+
+  private static SimpleRecord asKafka(Sent sent) {
+    RecordHeader[] headers =
+        sent.headers().stream()
+            .map(header -> new RecordHeader(header.key(), array(header.value())))
+            .toArray(RecordHeader[]::new);
+    return new SimpleRecord(sent.timestamp(), array(sent.key()), array(sent.value()), headers);
   }
 
   private Sent record(int keyBytes, int valueBytes) {

@@ -392,4 +392,10 @@ final class World {
       partition.walk(how, random);
     }
   }
+
+  /** Mixes Kafka batches of every codec into the workload. */
+  World withKafkaBatches() {
+    workload.kafkaBatches = true;
+    return this;
+  }
 }

@@ -1,9 +1,12 @@
 package io.minikafka.broker.data;
 
+import io.minikafka.broker.api.BufferPool;
 import io.minikafka.broker.api.Reply;
 import io.minikafka.broker.data.Locator.Target;
 import io.minikafka.codec.Blob;
 import io.minikafka.codec.Bytes;
+import io.minikafka.kafkabatch.BatchExpansion;
+import io.minikafka.kafkabatch.OutputBuffer;
 import io.minikafka.partition.Partition;
 import io.minikafka.partition.PartitionStore;
 import io.minikafka.partition.ReadResult;
@@ -42,9 +45,21 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
    *
    * @param overheadBytes the size of the response without records
    * @param firstEntryOfEach every partition may exceed its limit by one entry, not only the first
+   * @param expandKafkaBatches Kafka batches become native records before they reach the encoder
    */
   public record Limits(
-      int maxWaitMs, int minBytes, int maxBytes, long overheadBytes, boolean firstEntryOfEach) {}
+      int maxWaitMs,
+      int minBytes,
+      int maxBytes,
+      long overheadBytes,
+      boolean firstEntryOfEach,
+      boolean expandKafkaBatches) {
+    /** For a client that reads Kafka batches. */
+    public Limits(
+        int maxWaitMs, int minBytes, int maxBytes, long overheadBytes, boolean firstEntryOfEach) {
+      this(maxWaitMs, minBytes, maxBytes, overheadBytes, firstEntryOfEach, false);
+    }
+  }
 
   /**
    * The result for one partition. The receiver sends or releases the records.
@@ -88,6 +103,7 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
   private final FetchEncoder encoder;
   private final boolean converts;
   private final boolean firstEntryOfEach;
+  private final boolean expandKafkaBatches;
   private final int rotation;
   private final int budget;
   private final long minBytes;
@@ -122,6 +138,7 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
     this.encoder = encoder;
     this.converts = !encoder.equals(FetchEncoder.STORED);
     this.firstEntryOfEach = limits.firstEntryOfEach;
+    this.expandKafkaBatches = limits.expandKafkaBatches;
     this.rotation = session.nextRotation();
     long asked = Math.min(Integer.toUnsignedLong(limits.maxBytes), data.limits().maxFetchBytes());
     this.budget = (int) Math.clamp(data.limits().maxFrameBytes() - limits.overheadBytes, 0, asked);
@@ -147,7 +164,10 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
       Position at = positions.get(i);
       if (at.partition != null && at.offset < at.partition.highWatermark()) {
         copied += converts ? at.maxBytes(budget) : 0;
-        onWorker = copied > MANY_BYTES || at.partition.readMayBlock(at.offset, at.maxBytes(budget));
+        onWorker =
+            copied > MANY_BYTES
+                || expands(at.partition)
+                || at.partition.readMayBlock(at.offset, at.maxBytes(budget));
       }
     }
     return onWorker;
@@ -241,7 +261,8 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
 
   private PartitionData readRecords(Position at, Partition partition) throws IOException {
     int maxBytes = at.maxBytes(left);
-    boolean cold = onWorker && !converts && partition.readMayBlock(at.offset, maxBytes);
+    boolean cold =
+        onWorker && !converts && !expands(partition) && partition.readMayBlock(at.offset, maxBytes);
     while (left > 0 || !firstEntryOfEach) {
       switch (readLog(partition, at.offset, maxBytes)) {
         case ReadResult.Entries(Blob stored, long next) -> {
@@ -279,12 +300,39 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
 
   private ReadResult readLog(Partition partition, long offset, int maxBytes) throws IOException {
     boolean firstWhole = firstEntryOfEach || bytes == 0;
-    if (onWorker) {
-      return partition.read(offset, maxBytes, firstWhole);
+    Optional<ReadResult> read =
+        onWorker
+            ? Optional.of(partition.read(offset, maxBytes, firstWhole))
+            : partition.readHere(offset, maxBytes, firstWhole);
+    // Checked after the read, which may have found the log's first Kafka batch.
+    if (expands(partition)
+        && read.orElse(null) instanceof ReadResult.Entries(Blob stored, long _)
+        && stored.length() > 0) {
+      if (onWorker) {
+        return expand(stored, offset, maxBytes, firstWhole);
+      }
+      stored.release();
+      read = Optional.empty();
     }
-    Optional<ReadResult> here = partition.readHere(offset, maxBytes, firstWhole);
-    needsWorker |= here.isEmpty();
-    return here.orElseGet(() -> new ReadResult.Entries(Bytes.EMPTY, offset));
+    needsWorker |= read.isEmpty();
+    return read.orElseGet(() -> new ReadResult.Entries(Bytes.EMPTY, offset));
+  }
+
+  private boolean expands(Partition partition) {
+    return expandKafkaBatches && partition.hasKafkaBatches();
+  }
+
+  private ReadResult expand(Blob stored, long offset, int maxBytes, boolean firstWhole)
+      throws IOException {
+    BufferPool.Loan in = data.pool().copy(stored, ByteBuffer::limit);
+    try (OutputBuffer out = new OutputBuffer(in.length())) {
+      long next = BatchExpansion.expand(in.buffer(), offset, maxBytes, firstWhole, out);
+      Blob expanded = Bytes.of(out.buffer().slice(0, out.size()));
+      return new ReadResult.Entries(
+          out.size() == 0 ? Bytes.EMPTY : data.pool().copy(expanded, ByteBuffer::limit), next);
+    } finally {
+      in.release();
+    }
   }
 
   private static PartitionData failed(Partition partition, ErrorCode error) {

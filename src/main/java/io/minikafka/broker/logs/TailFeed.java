@@ -5,6 +5,8 @@ import io.minikafka.Timers;
 import io.minikafka.broker.api.Feed;
 import io.minikafka.broker.data.Locator.Target;
 import io.minikafka.codec.Blob;
+import io.minikafka.kafkabatch.BatchExpansion;
+import io.minikafka.kafkabatch.OutputBuffer;
 import io.minikafka.partition.DamagedRange;
 import io.minikafka.partition.Partition;
 import io.minikafka.partition.PartitionStore;
@@ -145,7 +147,14 @@ final class TailFeed implements Feed<TailItem> {
       switch (target.partition().read(next, READ_BYTES, true)) {
         case ReadResult.Entries entries -> {
           ByteBuffer copy = copy(entries.blob());
-          walk(copy, entries.nextOffset());
+          if (target.partition().hasKafkaBatches()) {
+            try (OutputBuffer out = new OutputBuffer(READ_BYTES)) {
+              long end = BatchExpansion.expand(copy, next, READ_BYTES, true, out);
+              walk(out.toHeap(), end);
+            }
+          } else {
+            walk(copy, entries.nextOffset());
+          }
         }
         case ReadResult.Damaged damaged -> trouble = damage(damaged);
         case ReadResult.OutOfRange range ->
@@ -205,7 +214,7 @@ final class TailFeed implements Feed<TailItem> {
             items.add(
                 new TailItem.Gap(
                     Math.max(next, cursor.offset()), cursor.nextOffset(), cursor.isLostGap()));
-        case KAFKA_BATCH -> throw new CorruptEntryException(next, "unconverted Kafka batch");
+        case KAFKA_BATCH -> throw new CorruptEntryException(next, "corrupt Kafka batch");
         case RECORD -> {
           if (cursor.offset() >= next) {
             items.add(item(new RecordView(in, cursor.position())));

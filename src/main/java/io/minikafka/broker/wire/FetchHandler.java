@@ -53,7 +53,13 @@ final class FetchHandler {
     Fetcher.fetch(
         session,
         positions,
-        new Limits(request.maxWaitMs(), request.minBytes(), request.maxBytes(), overhead, false),
+        new Limits(
+            request.maxWaitMs(),
+            request.minBytes(),
+            request.maxBytes(),
+            overhead,
+            false,
+            (request.kinds() & (1 << Entry.KIND_KAFKA_BATCH)) == 0),
         (request.kinds() & 1 << Entry.KIND_GAP) != 0
             ? FetchEncoder.STORED
             : (entries, partition, from) -> GapRemoval.copy(entries, data.pool()),
@@ -79,7 +85,7 @@ final class FetchHandler {
     Fetcher.fetch(
         session,
         positions,
-        new Limits(request.maxWaitMs(), 1, Integer.MAX_VALUE, overhead, true),
+        new Limits(request.maxWaitMs(), 1, Integer.MAX_VALUE, overhead, true, true),
         (entries, log, from) -> V0Conversion.convert(entries, log.hash(), from, data.pool()),
         reply ->
             done.accept(

@@ -43,6 +43,8 @@ final class GapRemoval {
         // A new checksum would make a marker good that is not.
         if (isGood && at < batchEnd) {
           fit(in, markerAt, out);
+          // A batch header without entries would not move the client forward.
+          out = out == markerAt + BatchMarker.BYTES ? markerAt : out;
         }
       } else {
         if (BatchMarker.isMarker(in, at)) {

@@ -2,6 +2,7 @@ package io.minikafka.broker.wire;
 
 import io.minikafka.broker.api.BufferPool;
 import io.minikafka.codec.Blob;
+import io.minikafka.kafkabatch.KafkaBatch;
 import io.minikafka.record.BatchMarker;
 import io.minikafka.record.CorruptEntryException;
 import io.minikafka.record.Crc32c;
@@ -100,6 +101,10 @@ final class V0Conversion {
     }
     if (nextOffset >= 0 && (maySkip ? offset < nextOffset : offset != nextOffset)) {
       return "unexpected entry offset " + offset;
+    }
+    if (KafkaBatch.isEntry(bytes, at)) {
+      // An intact one has been expanded by now.
+      return "corrupt Kafka batch";
     }
     // One that nobody gets must not be in the way of those behind it.
     if (offset + span <= fromOffset && span > 0) {

@@ -15,6 +15,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -91,6 +93,8 @@ abstract class OfflineLogCommand extends BaseCommand {
     switch (step) {
       case Step.Batch batch -> {
         BatchMarker header = batch.marker();
+        Optional<String> codec =
+            batch.compression().map(type -> type.name().toLowerCase(Locale.ROOT));
         String appended = Instant.ofEpochMilli(header.appendTime()).toString();
         print(
             id,
@@ -101,9 +105,15 @@ abstract class OfflineLogCommand extends BaseCommand {
             new JsonObject()
                 .put("appendTime", appended)
                 .put("logEpoch", header.logEpoch())
+                .put("batchFormat", codec.isPresent() ? "kafka" : "native")
+                .put("compression", codec.orElse("none"))
                 .put("compacted", header.isCompacted()),
-            "appended %s, epoch %d%s"
-                .formatted(appended, header.logEpoch(), header.isCompacted() ? ", compacted" : ""));
+            "appended %s, epoch %d%s%s"
+                .formatted(
+                    appended,
+                    header.logEpoch(),
+                    codec.map(name -> ", Kafka format, compression " + name).orElse(""),
+                    header.isCompacted() ? ", compacted" : ""));
       }
       case Step.Gap gap -> {
         String cause = gap.lost() ? "repair" : "compaction";

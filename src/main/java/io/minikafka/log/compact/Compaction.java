@@ -1,5 +1,6 @@
 package io.minikafka.log.compact;
 
+import io.minikafka.kafkabatch.KafkaRecords;
 import io.minikafka.log.file.CompactionFile;
 import io.minikafka.log.file.CompactionHistory;
 import io.minikafka.log.file.DamageRange;
@@ -212,17 +213,29 @@ final class Compaction {
       return true;
     }
     EntryCursor cursor = new EntryCursor(buffers.in(), position, position + bytes);
-    while (cursor.nextVerified()) {
-      if (cursor.isRecord()
+    while (!full && cursor.nextVerified()) {
+      if (cursor.isKafkaBatch()) {
+        try (KafkaRecords records = KafkaRecords.ofEntry(cursor.buffer(), cursor.index())) {
+          while (!full && records.next()) {
+            if (records.offset() >= from && digest.take(records)) {
+              mapKey(records.offset());
+            }
+          }
+        }
+      } else if (cursor.isRecord()
           && cursor.offset() >= from
-          && digest.take(new RecordView(cursor.buffer(), cursor.index()))
-          && !newest.note(digest, cursor.offset())) {
-        mappedTo = cursor.offset();
-        full = true;
-        return false;
+          && digest.take(new RecordView(cursor.buffer(), cursor.index()))) {
+        mapKey(cursor.offset());
       }
     }
-    return true;
+    return !full;
+  }
+
+  private void mapKey(long offset) {
+    if (!newest.note(digest, offset)) {
+      mappedTo = offset;
+      full = true;
+    }
   }
 
   // Rewriting.

@@ -1,5 +1,8 @@
 package io.minikafka.log.compact;
 
+import io.minikafka.kafkabatch.BatchFilter;
+import io.minikafka.kafkabatch.KafkaRecords;
+import io.minikafka.kafkabatch.OutputBuffer;
 import io.minikafka.log.file.DamageRange;
 import io.minikafka.log.file.SegmentSwap;
 import io.minikafka.log.segment.EntryCursor;
@@ -50,6 +53,7 @@ public final class GroupCleaning implements SegmentPass.Visitor {
 
   // Of the batch at hand.
   private final BitSet kept = new BitSet();
+  private boolean isKafkaBatch;
   private int keptBytes;
   private int keptCount;
   private int removedCount;
@@ -191,6 +195,10 @@ public final class GroupCleaning implements SegmentPass.Visitor {
       return true;
     }
     flushGap();
+    if (isKafkaBatch && keptCount > 0) {
+      rewriteKafkaBatch(marker, from);
+      return true;
+    }
     long end = marker.baseOffset() + marker.span();
     // Behind a marker stands an entry, whatever the batch has lost.
     boolean closes = keptNext < end && (end == nextOffset || keptCount == 0);
@@ -210,6 +218,7 @@ public final class GroupCleaning implements SegmentPass.Visitor {
   /** Decides which entries of a batch stay. */
   private void choose(BatchMarker marker, int from, int to) throws IOException {
     kept.clear();
+    isKafkaBatch = false;
     keptBytes = 0;
     keptCount = 0;
     removedCount = 0;
@@ -218,6 +227,10 @@ public final class GroupCleaning implements SegmentPass.Visitor {
     keptNext = marker.baseOffset();
     EntryCursor cursor = new EntryCursor(window, from, to);
     for (int ordinal = 0; cursor.nextVerified(); ordinal++) {
+      if (cursor.isKafkaBatch()) {
+        chooseKafkaRecords(cursor);
+        return;
+      }
       if (!cursor.isRecord()) {
         continue;
       }
@@ -232,6 +245,31 @@ public final class GroupCleaning implements SegmentPass.Visitor {
       } else {
         removedCount++;
       }
+    }
+  }
+
+  /** A Kafka batch is the only entry after its header, so {@link #kept} indexes its records. */
+  private void chooseKafkaRecords(EntryCursor cursor) throws IOException {
+    isKafkaBatch = true;
+    try (KafkaRecords records = KafkaRecords.ofEntry(cursor.buffer(), cursor.index())) {
+      for (int index = 0; records.next(); index++) {
+        kept.set(index, survivors.keeps(records));
+      }
+      keptCount = kept.cardinality();
+      removedCount = records.count() - keptCount;
+    }
+  }
+
+  /** The entry keeps its span, so it needs no closing gap. */
+  private void rewriteKafkaBatch(BatchMarker marker, int position) throws IOException {
+    int at = window.index(position, marker.bytes());
+    try (OutputBuffer entry = new OutputBuffer(marker.bytes())) {
+      BatchFilter.retain(window.buffer(), at, kept, entry);
+      keptBytes = entry.size();
+      keptMaxTimestamp = Entry.timestamp(entry.buffer(), 0);
+      keptHash = EntriesHash.add(keptHash, entry.buffer().getLong(Entry.LENGTH));
+      out.marker(compacted(marker));
+      out.entry(entry.buffer(), 0, entry.size(), marker.baseOffset());
     }
   }
 

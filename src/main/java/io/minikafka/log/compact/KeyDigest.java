@@ -1,6 +1,8 @@
 package io.minikafka.log.compact;
 
+import io.minikafka.kafkabatch.KafkaRecords;
 import io.minikafka.record.RecordView;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.security.DigestException;
 import java.security.MessageDigest;
@@ -11,7 +13,7 @@ import java.security.NoSuchAlgorithmException;
  * a hash is taken for the key itself: nobody can make two keys that share it, and by chance a log
  * would need 2⁶⁴ keys. One thread.
  */
-final class KeyDigest {
+final class KeyDigest implements KafkaRecords.ByteSink {
   private static final int SHA_256_BYTES = 32;
 
   private final MessageDigest sha256;
@@ -42,12 +44,32 @@ final class KeyDigest {
     }
     view.copyKey(key);
     sha256.update(key, 0, bytes);
+    finish();
+    return true;
+  }
+
+  /** Reads the key of the current record of a Kafka batch; false if it is null. */
+  boolean take(KafkaRecords records) throws IOException {
+    boolean keyed = records.readField(this) >= 0;
+    finish();
+    return keyed;
+  }
+
+  @Override
+  public void write(ByteBuffer from, int at, int length) {
+    for (int done = 0; done < length; done += key.length) {
+      int part = Math.min(length - done, key.length);
+      from.get(at + done, key, 0, part);
+      sha256.update(key, 0, part);
+    }
+  }
+
+  private void finish() {
     try {
       sha256.digest(digest, 0, SHA_256_BYTES);
     } catch (DigestException e) {
       throw new AssertionError("the buffer fits the digest", e);
     }
-    return true;
   }
 
   long high() {

@@ -1,8 +1,10 @@
 package io.minikafka.log.compact;
 
+import io.minikafka.kafkabatch.KafkaRecords;
 import io.minikafka.log.file.CompactionHistory;
 import io.minikafka.record.BatchMarker;
 import io.minikafka.record.RecordView;
+import java.io.IOException;
 
 /**
  * What compaction keeps; the one place that says so. Of each key the newest record; of tombstones
@@ -55,17 +57,25 @@ final class Survivors {
 
   /** Whether a record stays. */
   boolean keeps(RecordView view) {
-    long offset = view.offset();
+    return keeps(view.offset(), digest.take(view), view.isTombstone());
+  }
+
+  /** Whether the current record of a Kafka batch stays. Consumes its key and value. */
+  boolean keeps(KafkaRecords records) throws IOException {
+    return keeps(records.offset(), digest.take(records), records.skipField() < 0);
+  }
+
+  private boolean keeps(long offset, boolean keyed, boolean tombstone) {
     if (offset < start) {
       return false;
     }
-    if (offset >= mappedTo || !digest.take(view)) {
+    if (offset >= mappedTo || !keyed) {
       return true;
     }
     if (newest.newest(digest) > offset) {
       return false;
     }
-    if (!view.isTombstone()) {
+    if (!tombstone) {
       return true;
     }
     if (offset >= intactTo) {

@@ -1,5 +1,6 @@
 package io.minikafka.log.read;
 
+import io.minikafka.kafkabatch.KafkaRecords;
 import io.minikafka.log.file.DamageRange;
 import io.minikafka.log.segment.BadEntryException;
 import io.minikafka.log.segment.EntriesCheck;
@@ -13,6 +14,7 @@ import io.minikafka.log.state.OpenLog;
 import io.minikafka.partition.AppendTimeLookup;
 import io.minikafka.partition.TimeLookup;
 import io.minikafka.record.BatchMarker;
+import io.minikafka.record.Entry;
 import io.minikafka.storage.DiskFile;
 import java.io.IOException;
 
@@ -65,6 +67,11 @@ final class TimeScan implements AutoCloseable {
             skipBatch(marker);
             continue;
           }
+        } else if (cursor.isKafkaBatch()) {
+          TimeLookup found = searchKafkaBatch(state.start(), timestamp, false);
+          if (found.offset() >= 0) {
+            return found;
+          }
         } else if (cursor.isRecord()
             && cursor.timestamp() >= timestamp
             && cursor.offset() >= state.start()) {
@@ -87,13 +94,23 @@ final class TimeScan implements AutoCloseable {
     try {
       begin();
       long appendTime = Long.MIN_VALUE;
+      boolean compacted = false;
       while (nextEntry() && cursor.offset() < limitOffset) {
         if (cursor.isMarker()) {
           BatchMarker marker = marker();
           appendTime = marker.appendTime();
+          compacted = marker.isCompacted();
           if (marker.baseOffset() + marker.span() <= offset) {
             skipBatch(marker);
             continue;
+          }
+        } else if (cursor.isKafkaBatch()) {
+          long found =
+              compacted
+                  ? searchKafkaBatch(offset, Long.MIN_VALUE, false).offset()
+                  : Math.max(offset, cursor.offset());
+          if (found >= 0) {
+            return new AppendTimeLookup.Found(found, appendTime);
           }
         } else if (cursor.isRecord() && cursor.offset() >= offset) {
           return new AppendTimeLookup.Found(cursor.offset(), appendTime);
@@ -171,6 +188,9 @@ final class TimeScan implements AutoCloseable {
             skipBatch(marker);
             continue;
           }
+        } else if (cursor.isKafkaBatch()) {
+          TimeLookup found = searchKafkaBatch(state.start(), largest, true);
+          largest = found.offset() < 0 ? largest : found.timestamp();
         } else if (cursor.isRecord() && cursor.offset() >= state.start()) {
           largest = Math.max(largest, cursor.timestamp());
         }
@@ -180,6 +200,37 @@ final class TimeScan implements AutoCloseable {
     } catch (BadEntryException e) {
       log.lookAgain(view);
       throw e;
+    }
+  }
+
+  /**
+   * Searches the Kafka batch at the cursor among the records with at least this offset and
+   * timestamp.
+   *
+   * @param latest whether to return the one with the largest timestamp instead of the first
+   */
+  private TimeLookup searchKafkaBatch(long minOffset, long minTimestamp, boolean latest)
+      throws IOException {
+    try (Window window = new Window()) {
+      window.open(file, cursor.endPosition());
+      int at = window.index(cursor.position(), cursor.bytes());
+      if (!Entry.checksumHolds(window.buffer(), at)) {
+        log.checkWhole(view, cursor.offset());
+        throw new BadEntryException(cursor.position(), "checksum mismatch");
+      }
+      TimeLookup found = TimeLookup.NONE;
+      try (KafkaRecords records = KafkaRecords.ofEntry(window.buffer(), at)) {
+        while ((latest || found.offset() < 0) && records.next()) {
+          boolean better =
+              found.offset() < 0
+                  ? records.timestamp() >= minTimestamp
+                  : records.timestamp() > found.timestamp();
+          if (better && records.offset() >= minOffset) {
+            found = new TimeLookup(records.offset(), records.timestamp());
+          }
+        }
+      }
+      return found;
     }
   }
 

@@ -220,6 +220,11 @@ public final class EntryCursor {
     return BatchMarker.isCompacted(buffer, at);
   }
 
+  /** Callers of {@link #isRecord} handle this kind first. */
+  public boolean isKafkaBatch() {
+    return kind() == Entry.KIND_KAFKA_BATCH;
+  }
+
   public boolean isGap() {
     return kind() == Entry.KIND_GAP;
   }
