@@ -1,13 +1,14 @@
 package io.minikafka.docs;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.base.CaseFormat;
 import com.google.protobuf.Any;
 import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.Descriptors.ServiceDescriptor;
 import com.google.protobuf.DynamicMessage;
-import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.util.JsonFormat;
+import com.google.rpc.ErrorInfo;
 import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
@@ -17,18 +18,19 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.ProtoUtils;
 import io.grpc.protobuf.StatusProto;
 import io.grpc.stub.ClientCalls;
+import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Answers a {@code grpcurl} line where neither it nor buf is to be had: the same request over a
- * real channel, with the messages as the build knows them, and the same JSON.
+ * Answers a {@code grpcurl} line when grpcurl is not installed: the same request over a real
+ * channel, with the messages as the build knows them, and the same JSON.
  */
 final class Grpcurl {
   private static final Pattern LINE =
@@ -70,7 +72,7 @@ final class Grpcurl {
     return Optional.of(new Request(seconds, json, parts.group(3), parts.group(4)));
   }
 
-  String answer(Request request) throws InvalidProtocolBufferException {
+  String answer(Request request) throws IOException {
     MethodDescriptor method = method(request);
     DynamicMessage.Builder message = DynamicMessage.newBuilder(method.getInputType());
     JsonFormat.parser().merge(request.json(), message);
@@ -134,29 +136,28 @@ final class Grpcurl {
         .replace("\\u0027", "'");
   }
 
-  /** As buf tells of it. */
-  private static String error(StatusRuntimeException failure) {
-    StringBuilder json =
+  /** Formats an error as grpcurl does, which sorts the fields of each detail. */
+  private static String error(StatusRuntimeException failure) throws IOException {
+    Status status = failure.getStatus();
+    String code = CaseFormat.UPPER_UNDERSCORE.to(CaseFormat.UPPER_CAMEL, status.getCode().name());
+    StringBuilder text =
         new StringBuilder(
-            "{ \"code\": \"%s\", \"message\": \"%s\""
-                .formatted(
-                    CaseFormat.UPPER_UNDERSCORE.to(
-                        CaseFormat.LOWER_UNDERSCORE, failure.getStatus().getCode().name()),
-                    String.valueOf(failure.getStatus().getDescription()).replace("\"", "\\\"")));
-    com.google.rpc.Status status = StatusProto.fromThrowable(failure);
-    if (status != null && status.getDetailsCount() > 0) {
-      List<String> details = new ArrayList<>();
-      for (Any detail : status.getDetailsList()) {
-        details.add(
-            "{ \"type\": \"%s\", \"value\": \"%s\" }"
-                .formatted(
-                    detail.getTypeUrl().replaceFirst(".*/", ""),
-                    Base64.getEncoder()
-                        .withoutPadding()
-                        .encodeToString(detail.getValue().toByteArray())));
-      }
-      json.append(", \"details\": [ ").append(String.join(", ", details)).append(" ]");
+            "ERROR:\n  Code: %s\n  Message: %s".formatted(code, status.getDescription()));
+    JsonFormat.Printer printer =
+        JsonFormat.printer()
+            .usingTypeRegistry(
+                JsonFormat.TypeRegistry.newBuilder().add(ErrorInfo.getDescriptor()).build());
+    ObjectMapper json = new ObjectMapper();
+    int number = 0;
+    for (Any detail :
+        StatusProto.fromStatusAndTrailers(status, failure.getTrailers()).getDetailsList()) {
+      text.append(number++ == 0 ? "\n  Details:" : "");
+      text.append(
+          "\n  %d) %s"
+              .formatted(
+                  number,
+                  json.writeValueAsString(json.readValue(printer.print(detail), TreeMap.class))));
     }
-    return json.append(" }").toString();
+    return text.toString();
   }
 }

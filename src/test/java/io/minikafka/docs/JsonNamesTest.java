@@ -74,12 +74,12 @@ class JsonNamesTest {
   /** The first column of the table of other names. */
   private static Set<String> documented() throws IOException {
     String text = Files.readString(Path.of("docs/CLI.md"));
-    String table = text.substring(text.indexOf("| name | is |"), text.indexOf("## Naming"));
+    String table = text.substring(text.indexOf("| JSON field |"));
     Set<String> names = new TreeSet<>();
     table
         .lines()
         .skip(2)
-        .filter(line -> line.startsWith("|"))
+        .takeWhile(line -> line.startsWith("|"))
         .flatMap(line -> Pattern.compile("`(\\w+)`").matcher(line.split("\\|")[1]).results())
         .forEach(name -> names.add(name.group(1)));
     return names;

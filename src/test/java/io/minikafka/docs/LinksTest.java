@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 /** Every relative link of README and the documents leads somewhere. */
 class LinksTest {
-  private static final Pattern LINK = Pattern.compile("\\]\\(([^)#\\s]+)[^)]*\\)");
+  private static final Pattern LINK = Pattern.compile("\\]\\(([^)#\\s]*)(?:#([^)\\s]+))?[^)]*\\)");
 
   @Test
   void everyRelativeLinkLeadsSomewhere() throws IOException {
@@ -28,8 +28,9 @@ class LinksTest {
           continue;
         }
         links++;
-        if (!Files.exists(document.resolveSibling(target))) {
-          dead.add(document + ": " + target);
+        Path file = target.isEmpty() ? document : document.resolveSibling(target);
+        if (!Files.exists(file) || (link.group(2) != null && !hasHeading(file, link.group(2)))) {
+          dead.add(document + ": " + link.group());
         }
       }
     }
@@ -37,9 +38,17 @@ class LinksTest {
     assertEquals(List.of(), dead);
   }
 
-  private static List<Path> documents() throws IOException {
+  private static boolean hasHeading(Path file, String anchor) throws IOException {
+    return Files.readAllLines(file).stream()
+        .filter(line -> line.startsWith("#"))
+        .map(line -> line.replaceAll("[^\\w -]", "").strip().replace(' ', '-'))
+        .anyMatch(anchor::equalsIgnoreCase);
+  }
+
+  static List<Path> documents() throws IOException {
     try (Stream<Path> files = Files.list(Path.of("docs"))) {
-      List<Path> documents = new ArrayList<>(files.filter(Files::isRegularFile).toList());
+      List<Path> documents =
+          new ArrayList<>(files.filter(file -> file.toString().endsWith(".md")).toList());
       documents.add(Path.of("README.md"));
       return documents;
     }

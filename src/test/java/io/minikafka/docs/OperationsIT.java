@@ -5,9 +5,9 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.common.base.CaseFormat;
 import com.google.protobuf.Descriptors.FileDescriptor;
 import grpc.health.v1.HealthOuterClass;
-import io.minikafka.admin.Buf;
 import io.minikafka.admin.v1.BrokerServiceProto;
 import io.minikafka.admin.v1.GroupServiceProto;
 import io.minikafka.admin.v1.LogServiceProto;
@@ -25,21 +25,24 @@ import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * What docs/OPERATIONS.md shows is what a broker does: each line of its transcripts is typed once
- * more, in order, on a broker of its own, and its answer compared. {@code grpcurl} lines are
- * answered by {@code buf curl}, by reflection alone, where there is one.
+ * Runs the {@code console} blocks of each manual page against a new broker and compares the output.
+ * {@link Grpcurl} stands in for grpcurl if that is not on the path.
  *
- * <p>With {@code -Dtranscripts=write} the answers in the document are replaced by those of today,
- * but for those that differ in nothing that counts.
+ * <p>{@code -Dtranscripts=write} replaces outdated output in the pages.
  */
 class OperationsIT {
-  private static final Path DOCUMENT = Path.of("docs/OPERATIONS.md");
+  private static final boolean HAS_GRPCURL =
+      Stream.of(System.getenv("PATH").split(":", -1))
+          .anyMatch(directory -> Files.isExecutable(Path.of(directory, "grpcurl")));
 
   /** All that a grpcurl line may ask for. */
   private static final List<FileDescriptor> FILES =
@@ -56,7 +59,6 @@ class OperationsIT {
   private static final long AGAIN_MS = 100;
 
   private final Likeness likeness = new Likeness();
-  private final Optional<Buf> buf = Buf.find();
   private final List<Process> inBackground = new ArrayList<>();
 
   @TempDir Path temp;
@@ -77,9 +79,21 @@ class OperationsIT {
     broker.close();
   }
 
-  @Test
-  void everyLineIsAnsweredAsTheDocumentSays() throws IOException, InterruptedException {
-    Transcript transcript = new Transcript(Files.readString(DOCUMENT));
+  static List<Path> pages() throws IOException {
+    List<Path> pages = new ArrayList<>();
+    for (Path page : LinksTest.documents()) {
+      if (Files.readString(page).contains("```console")) {
+        pages.add(page);
+      }
+    }
+    assertTrue(pages.contains(Path.of("docs/ADMIN.md")), pages::toString);
+    return pages;
+  }
+
+  @ParameterizedTest
+  @MethodSource("pages")
+  void commandsPrintWhatThePageShows(Path page) throws IOException, InterruptedException {
+    Transcript transcript = new Transcript(Files.readString(page));
     List<String> answers = new ArrayList<>();
     List<String> different = new ArrayList<>();
     for (Step step : transcript.steps()) {
@@ -91,9 +105,9 @@ class OperationsIT {
       }
       answers.add(alike ? step.answer() : answer);
     }
-    assertTrue(answers.size() > 5, "only " + answers.size() + " lines were found");
+    assertTrue(!answers.isEmpty(), "no commands found");
     if ("write".equals(System.getProperty("transcripts"))) {
-      Files.writeString(DOCUMENT, transcript.with(answers));
+      Files.writeString(page, transcript.with(answers));
     } else {
       assertEquals("", String.join("\n\n", different));
     }
@@ -103,7 +117,7 @@ class OperationsIT {
     String line = likeness.typed(step.line());
     long endNanos = System.nanoTime() + SECONDS.toNanos(PATIENCE_S);
     while (true) {
-      String answer = line.startsWith("grpcurl ") ? grpcurl(step, line) : shell(line);
+      String answer = line.startsWith("grpcurl ") ? snakeCase(grpcurl(step, line)) : shell(line);
       boolean known = !step.answer().isEmpty() && !step.answer().equals("?");
       boolean again = known && looksOnly(line) && System.nanoTime() < endNanos;
       if (!again || new Likeness().alike(step.answer(), answer)) {
@@ -113,6 +127,13 @@ class OperationsIT {
     }
   }
 
+  /** The case of field names depends on the version of grpcurl. */
+  private static String snakeCase(String json) {
+    return Pattern.compile("\"\\w+\":")
+        .matcher(json)
+        .replaceAll(name -> CaseFormat.LOWER_CAMEL.to(CaseFormat.LOWER_UNDERSCORE, name.group()));
+  }
+
   private static boolean looksOnly(String line) {
     return line.matches(
         "(?s)grpcurl .*/(Describe|List\\w*)|minikafka (\\w+ )?(describe|list|lag|info|offsets).*");
@@ -120,48 +141,17 @@ class OperationsIT {
 
   private String grpcurl(Step step, String line) throws IOException, InterruptedException {
     Optional<Request> request = Grpcurl.request(line);
+    if (HAS_GRPCURL) {
+      String command = line.replace("localhost:8080", "127.0.0.1:" + broker.httpPort());
+      // A stream that -max-time ends reports its deadline on standard error.
+      return shell(
+          request.filter(Request::isEndless).isPresent() ? command + " 2>/dev/null" : command);
+    }
     if (request.isPresent()) {
-      return buf.isPresent()
-          ? curl(buf.get(), request.get())
-          : new Grpcurl(FILES, broker.httpPort()).answer(request.get());
+      return new Grpcurl(FILES, broker.httpPort()).answer(request.get());
     }
-    // Another verb, which only somebody who reads by reflection can answer.
-    if (buf.isPresent() && line.endsWith(" list")) {
-      return buf.get()
-          .run(
-              temp,
-              "curl",
-              "--http2-prior-knowledge",
-              "--protocol",
-              "grpc",
-              "--list-services",
-              url(""))
-          .out();
-    }
-    System.out.println("skipped, as there is no buf: " + line);
+    System.out.println("skipped without grpcurl: " + line);
     return step.answer();
-  }
-
-  private String curl(Buf command, Request request) {
-    String[] arguments = {
-      "curl",
-      "--http2-prior-knowledge",
-      "--protocol",
-      "grpc",
-      "--data",
-      request.json(),
-      url("/" + request.path())
-    };
-    if (request.isEndless()) {
-      // What it says of having been ended is not of interest.
-      return command.runFor(request.maxSeconds(), temp, arguments).out().strip();
-    }
-    Buf.Run run = command.run(temp, arguments);
-    return (run.out() + run.err()).strip();
-  }
-
-  private String url(String path) {
-    return "http://127.0.0.1:" + broker.httpPort() + path;
   }
 
   private String shell(String line) throws IOException, InterruptedException {

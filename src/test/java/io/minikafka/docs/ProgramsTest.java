@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class ProgramsTest {
   private static final List<Path> DOCUMENTS =
-      List.of(Path.of("README.md"), Path.of("docs/CLIENT.md"));
+      List.of(Path.of("docs/GETTING-STARTED.md"), Path.of("docs/CLIENT.md"));
 
   /** One that begins with its imports. */
   private static final Pattern PROGRAM =
