@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import net.jpountz.lz4.LZ4Factory;
+import net.jpountz.lz4.LZ4SafeDecompressor;
 import net.jpountz.xxhash.XXHashFactory;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +19,7 @@ final class Lz4Decompressor extends Decompressor {
   private static final int CONTENT_SIZE = 0x08;
   private static final int CONTENT_CHECKSUM = 0x04;
   private static final long MAX_RATIO = 255;
+  private static final LZ4SafeDecompressor BLOCKS = factory().safeDecompressor();
 
   private int flags;
   private int maxBlockBytes;
@@ -51,10 +53,7 @@ final class Lz4Decompressor extends Decompressor {
       return block; // Stored without compression.
     }
     ByteBuffer out = output(Math.min(maxBlockBytes, MAX_RATIO * bytes));
-    return out.limit(
-        LZ4Factory.fastestInstance()
-            .safeDecompressor()
-            .decompress(block, 0, bytes, out, 0, out.limit()));
+    return out.limit(BLOCKS.decompress(block, 0, bytes, out, 0, out.limit()));
   }
 
   private void readHeader() throws IOException {
@@ -70,6 +69,15 @@ final class Lz4Decompressor extends Decompressor {
     take((flags & CONTENT_SIZE) == 0 ? 0 : Long.BYTES);
     int checksum = hash(in.slice(Integer.BYTES, in.position() - Integer.BYTES));
     require(in.get() == (byte) (checksum >> 8), "header checksum");
+  }
+
+  /** LZ4Factory.fastestInstance never tries native code under the Quarkus class loader. */
+  private static LZ4Factory factory() {
+    try {
+      return LZ4Factory.nativeInstance();
+    } catch (LinkageError | AssertionError unavailable) {
+      return LZ4Factory.safeInstance();
+    }
   }
 
   private static int hash(ByteBuffer bytes) {

@@ -200,6 +200,9 @@ final class LivePartition {
 
   private void checkOutOfRange(
       long offset, PartitionStore.Snapshot now, long highWatermark, ReadResult result) {
+    if (now.isOffline() && result instanceof ReadResult.Offline) {
+      return;
+    }
     if (!(result instanceof ReadResult.OutOfRange range)
         || range.start() != now.start()
         || range.end() != highWatermark) {
