@@ -28,6 +28,14 @@ spec:
             - serve
             - --data-dir=/var/lib/minikafka/data
           env:
+            - name: POD_NAMESPACE
+              valueFrom:
+                fieldRef:
+                  fieldPath: metadata.namespace
+            # Kafka clients reconnect to this name, which resolves in every namespace.
+            # Change it if an overlay renames the Service.
+            - name: MINIKAFKA_ADVERTISED_HOST
+              value: minikafka.$(POD_NAMESPACE).svc
             # Time for endpoints to forget the pod before its ports close.
             - name: MINIKAFKA_SHUTDOWN_DELAY_MS
               value: "5000"

@@ -1,17 +1,23 @@
 package io.minikafka;
 
 import java.util.Optional;
+import java.util.Set;
 
 /** The rules for topic names and partition counts. Stateless; any thread. */
 public final class Names {
   /** Longest topic name, in characters (all legal ones are ASCII). */
-  public static final int MAX_TOPIC_NAME_LENGTH = 200;
+  public static final int MAX_TOPIC_NAME_LENGTH = 249;
 
   /** Most partitions a topic can have. */
   public static final int MAX_PARTITIONS = 10_000;
 
-  /** Topics whose names start so belong to the broker; clients cannot create or write them. */
+  /** The prefix of internal topic names. Only those of {@link #isInternal} are reserved. */
   public static final String INTERNAL_PREFIX = "__";
+
+  /** Kafka clients treat these names specially. */
+  private static final Set<String> KAFKA_INTERNAL =
+      Set.of(
+          "__consumer_offsets", "__transaction_state", "__share_group_state", "__cluster_metadata");
 
   private Names() {}
 
@@ -35,8 +41,8 @@ public final class Names {
     if (name.equals(".") || name.equals("..")) {
       return Optional.of("topic name must not be '.' or '..'");
     }
-    if (name.startsWith(INTERNAL_PREFIX)) {
-      return Optional.of("topic names starting with '__' are reserved for the broker");
+    if (isInternal(name)) {
+      return Optional.of("topic name '%s' is reserved for the broker".formatted(name));
     }
     return Optional.empty();
   }
@@ -51,7 +57,8 @@ public final class Names {
   }
 
   public static boolean isInternal(String topic) {
-    return topic.startsWith(INTERNAL_PREFIX);
+    return topic.startsWith(INTERNAL_PREFIX)
+        && (KAFKA_INTERNAL.contains(topic) || topic.startsWith("__minikafka"));
   }
 
   private static boolean isLegal(char c) {

@@ -12,7 +12,9 @@ import org.junit.jupiter.api.Test;
 class NamesTest {
   @Test
   void ordinaryNamesAreLegal() {
-    for (String name : List.of("a", "A-Z_0.9", "...", "a..b", "_a", "-", "x".repeat(200))) {
+    for (String name :
+        List.of(
+            "a", "A-Z_0.9", "...", "a..b", "_a", "-", "x".repeat(249), "__debezium-heartbeat.db")) {
       assertEquals(Optional.empty(), Names.topicNameError(name), name);
     }
   }
@@ -20,10 +22,10 @@ class NamesTest {
   @Test
   void anIllegalNameIsToldWhatIsWrong() {
     assertError("topic name is empty", "");
-    assertError("topic name has 201 characters; the limit is 200", "x".repeat(201));
+    assertError("topic name has 250 characters; the limit is 249", "x".repeat(250));
     assertError("topic name must not be '.' or '..'", ".");
     assertError("topic name must not be '.' or '..'", "..");
-    assertError("topic names starting with '__' are reserved for the broker", "__offsets");
+    assertError("topic name '__consumer_offsets' is reserved for the broker", "__consumer_offsets");
   }
 
   @Test

@@ -381,9 +381,10 @@ final class Assembly {
                     data,
                     control,
                     identity,
-                    (_, _) -> identity.node().get(),
+                    new AdvertisedAddress(settings)::forConnection,
                     InstantSource.system(),
-                    options));
+                    options),
+                settings);
     return new KafkaProtocol(() -> controls.thenApplyAsync(load, threads.worker()));
   }
 

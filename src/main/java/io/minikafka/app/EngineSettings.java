@@ -26,8 +26,7 @@ import java.util.function.IntSupplier;
  * setting leaves it open. Stateless; any thread.
  */
 final class EngineSettings {
-  private static final Set<String> EVERY_ADDRESS =
-      Set.of("0.0.0.0", "::", "[::]", "0:0:0:0:0:0:0:0");
+  static final Set<String> EVERY_ADDRESS = Set.of("0.0.0.0", "::", "[::]", "0:0:0:0:0:0:0:0");
 
   private static final long LEAST_HOT_BYTES = 64 << 20;
 

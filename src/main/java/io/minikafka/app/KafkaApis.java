@@ -1,15 +1,18 @@
 package io.minikafka.app;
 
+import io.minikafka.app.settings.BrokerSettings;
 import io.minikafka.kafka.ApiTable;
 import io.minikafka.kafka.KafkaBroker;
+import io.minikafka.kafka.admin.AdminApis;
 import io.minikafka.kafka.data.DataApis;
 
 /** Collects the handlers of the Kafka protocol. Loaded when the first Kafka client connects. */
 final class KafkaApis {
   private KafkaApis() {}
 
-  static ApiTable table(KafkaBroker broker) {
+  static ApiTable table(KafkaBroker broker, BrokerSettings settings) {
     ApiTable table = new ApiTable(broker);
+    AdminApis.register(table, broker, KafkaConfigs.of(settings));
     DataApis.register(table, broker);
     return table;
   }

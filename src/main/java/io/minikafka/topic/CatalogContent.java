@@ -1,5 +1,7 @@
 package io.minikafka.topic;
 
+import io.minikafka.Names;
+import io.minikafka.partition.FormatVersion;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashSet;
@@ -15,8 +17,11 @@ import java.util.UUID;
  * @param topics by name
  * @param deleting ids of topics that are gone and of which bytes may be left
  */
-record CatalogContent(Map<String, TopicEntry> topics, Set<UUID> deleting) {
-  static final CatalogContent EMPTY = new CatalogContent(Map.of(), Set.of());
+record CatalogContent(
+    Map<String, TopicEntry> topics, Set<UUID> deleting, DynamicDefaults defaults) {
+  private static final int INITIAL_MAX_NAME_LENGTH = 200;
+
+  static final CatalogContent EMPTY = new CatalogContent(Map.of(), Set.of(), DynamicDefaults.NONE);
 
   CatalogContent {
     topics = Collections.unmodifiableMap(new TreeMap<>(topics));
@@ -27,7 +32,7 @@ record CatalogContent(Map<String, TopicEntry> topics, Set<UUID> deleting) {
   CatalogContent with(TopicEntry entry) {
     Map<String, TopicEntry> changed = new TreeMap<>(topics);
     changed.put(entry.name(), entry);
-    return new CatalogContent(changed, deleting);
+    return new CatalogContent(changed, deleting, defaults);
   }
 
   /** Without a topic; its id is kept until its bytes are gone. */
@@ -36,13 +41,13 @@ record CatalogContent(Map<String, TopicEntry> topics, Set<UUID> deleting) {
     changed.remove(entry.name());
     Set<UUID> gone = new LinkedHashSet<>(deleting);
     gone.add(entry.id());
-    return new CatalogContent(changed, gone);
+    return new CatalogContent(changed, gone, defaults);
   }
 
   CatalogContent forgetting(Collection<UUID> ids) {
     Set<UUID> left = new LinkedHashSet<>(deleting);
     left.removeAll(ids);
-    return new CatalogContent(topics, left);
+    return new CatalogContent(topics, left, defaults);
   }
 
   /** Every id that owns bytes. */
@@ -50,5 +55,25 @@ record CatalogContent(Map<String, TopicEntry> topics, Set<UUID> deleting) {
     Set<UUID> ids = new LinkedHashSet<>(deleting);
     topics.values().forEach(entry -> ids.add(entry.id()));
     return ids;
+  }
+
+  CatalogContent withDefaults(DynamicDefaults changed) {
+    return new CatalogContent(topics, deleting, changed);
+  }
+
+  /** The lowest {@link FormatVersion} whose builds read this content correctly. */
+  int requiredFormat() {
+    return defaults.isEmpty()
+            && topics.values().stream().allMatch(CatalogContent::fitsInitialFormat)
+        ? FormatVersion.INITIAL
+        : FormatVersion.KAFKA;
+  }
+
+  private static boolean fitsInitialFormat(TopicEntry topic) {
+    // Older builds treat every name with the prefix as internal, and would compact the topic.
+    return topic.name().length() <= INITIAL_MAX_NAME_LENGTH
+        && (topic.isInternal() || !topic.name().startsWith(Names.INTERNAL_PREFIX))
+        && topic.own().own().entrySet().stream()
+            .allMatch(own -> own.getKey().fitsInitialFormat(own.getValue()));
   }
 }

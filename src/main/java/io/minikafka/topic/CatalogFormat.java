@@ -6,6 +6,7 @@ import io.minikafka.Names;
 import io.minikafka.codec.BufferSink;
 import io.minikafka.codec.Codec;
 import io.minikafka.codec.Codecs;
+import io.minikafka.codec.Field;
 import io.minikafka.codec.MalformedException;
 import io.minikafka.codec.Messages;
 import io.minikafka.record.Crc32c;
@@ -23,25 +24,34 @@ import java.util.UUID;
  *
  * <pre>
  *  0  u32 magic     "MKT1"
- *  4  u16 version   1
+ *  4  u16 version   1, or 2 if there are dynamic defaults
  *  6  u16 flags     0
  *  8  u32 crc32c    of all that follows
  * 12  list(str name, id, u32 partitions, list(str key, str value))   topics
  *     list(id)                                                      deleting
+ *     list(str key, str value), twice       version 2: cluster and node defaults
  * </pre>
  *
  * <p>Stateless; any thread.
  */
 final class CatalogFormat {
   static final int MAGIC = 'M' | 'K' << 8 | 'T' << 16 | '1' << 24;
-  static final int VERSION = 1;
+  static final int VERSION = 2;
   private static final int HEADER_BYTES = 12;
 
   private record Setting(String key, String value) {}
 
   private record Row(String name, UUID id, int partitions, List<Setting> settings) {}
 
-  private record Rows(List<Row> topics, List<UUID> deleting) {}
+  private record Rows(
+      List<Row> topics, List<UUID> deleting, List<Setting> cluster, List<Setting> node) {}
+
+  private static final Codec<List<Setting>> SETTINGS =
+      Codecs.list(
+          Messages.of(
+              Setting::new,
+              field("key", Codecs.STR, Setting::key),
+              field("value", Codecs.STR, Setting::value)));
 
   private static final Codec<Row> ROW =
       Messages.of(
@@ -49,20 +59,23 @@ final class CatalogFormat {
           field("name", Codecs.STR, Row::name),
           field("id", Codecs.ID, Row::id),
           field("partitions", Codecs.U32, Row::partitions),
-          field(
-              "settings",
-              Codecs.list(
-                  Messages.of(
-                      Setting::new,
-                      field("key", Codecs.STR, Setting::key),
-                      field("value", Codecs.STR, Setting::value))),
-              Row::settings));
+          field("settings", SETTINGS, Row::settings));
 
-  private static final Codec<Rows> ROWS =
+  private static final Field<Rows, List<Row>> TOPICS =
+      field("topics", Codecs.list(ROW), Rows::topics);
+  private static final Field<Rows, List<UUID>> DELETING =
+      field("deleting", Codecs.list(Codecs.ID), Rows::deleting);
+
+  private static final Codec<Rows> V1 =
+      Messages.of(
+          (topics, deleting) -> new Rows(topics, deleting, List.of(), List.of()), TOPICS, DELETING);
+  private static final Codec<Rows> V2 =
       Messages.of(
           Rows::new,
-          field("topics", Codecs.list(ROW), Rows::topics),
-          field("deleting", Codecs.list(Codecs.ID), Rows::deleting));
+          TOPICS,
+          DELETING,
+          field("cluster", SETTINGS, Rows::cluster),
+          field("node", SETTINGS, Rows::node));
 
   private CatalogFormat() {}
 
@@ -70,12 +83,15 @@ final class CatalogFormat {
     Rows rows =
         new Rows(
             content.topics().values().stream().map(CatalogFormat::row).toList(),
-            List.copyOf(content.deleting()));
-    ByteBuffer body = BufferSink.encode(ROWS, rows);
+            List.copyOf(content.deleting()),
+            stored(content.defaults().cluster()),
+            stored(content.defaults().node()));
+    int version = content.defaults().isEmpty() ? 1 : VERSION;
+    ByteBuffer body = BufferSink.encode(version == 1 ? V1 : V2, rows);
     return ByteBuffer.allocate(HEADER_BYTES + body.remaining())
         .order(ByteOrder.LITTLE_ENDIAN)
         .putInt(MAGIC)
-        .putShort((short) VERSION)
+        .putShort((short) version)
         .putShort((short) 0)
         .putInt(Crc32c.of(body, body.position(), body.remaining()))
         .put(body)
@@ -94,9 +110,10 @@ final class CatalogFormat {
       throw new MalformedException("it does not begin with 'MKT1'");
     }
     int version = in.getShort() & 0xffff;
-    if (version != VERSION) {
+    if (version < 1 || version > VERSION) {
       throw new MalformedException(
-          "it has version %d, but this build supports only version %d".formatted(version, VERSION));
+          "it has version %d, but this build supports only versions 1 to %d"
+              .formatted(version, VERSION));
     }
     int flags = in.getShort() & 0xffff;
     if (flags != 0) {
@@ -105,17 +122,17 @@ final class CatalogFormat {
     if (in.getInt() != Crc32c.of(in, in.position(), in.remaining())) {
       throw new MalformedException("its checksum is wrong");
     }
-    return content(ROWS.readAll(in));
+    return content((version == 1 ? V1 : V2).readAll(in));
   }
 
   private static Row row(TopicEntry entry) {
-    return new Row(
-        entry.name(),
-        entry.id(),
-        entry.partitions(),
-        entry.own().own().entrySet().stream()
-            .map(own -> new Setting(own.getKey().key(), own.getValue()))
-            .toList());
+    return new Row(entry.name(), entry.id(), entry.partitions(), stored(entry.own()));
+  }
+
+  private static List<Setting> stored(TopicSettings settings) {
+    return settings.own().entrySet().stream()
+        .map(own -> new Setting(own.getKey().key(), own.getValue()))
+        .toList();
   }
 
   /** The checksum was right, so what is wrong here was written so: by another version. */
@@ -130,23 +147,27 @@ final class CatalogFormat {
       if (!ids.add(row.id)) {
         refuse("duplicate topic id %s".formatted(row.id));
       }
-      TopicEntry entry = new TopicEntry(row.name, row.id, row.partitions, settings(row));
+      TopicEntry entry =
+          new TopicEntry(
+              row.name, row.id, row.partitions, settings("topic '" + row.name + "'", row.settings));
       if (topics.put(row.name, entry) != null) {
         refuse("duplicate topic '%s'".formatted(row.name));
       }
     }
-    return new CatalogContent(topics, Set.copyOf(rows.deleting));
+    return new CatalogContent(
+        topics,
+        Set.copyOf(rows.deleting),
+        new DynamicDefaults(
+            settings("cluster defaults", rows.cluster), settings("node defaults", rows.node)));
   }
 
-  private static TopicSettings settings(Row row) {
+  private static TopicSettings settings(String owner, List<Setting> stored) {
     List<SettingChange> changes =
-        row.settings.stream()
-            .map(setting -> SettingChange.set(setting.key, setting.value))
-            .toList();
+        stored.stream().map(setting -> SettingChange.set(setting.key, setting.value)).toList();
     return switch (TopicSettings.NONE.with(changes)) {
       case Result.Done<TopicSettings>(TopicSettings settings) -> settings;
       case Result.Refused<TopicSettings>(Refusal error) ->
-          throw new MalformedException("topic '%s': %s".formatted(row.name, error.message()));
+          throw new MalformedException(owner + ": " + error.message());
     };
   }
 

@@ -1,8 +1,10 @@
 package io.minikafka.topic;
 
 import io.minikafka.text.Units;
+import java.util.LinkedHashSet;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * One setting as somebody asked for it, not yet checked.
@@ -10,7 +12,18 @@ import java.util.Optional;
  * @param key a name; see {@link SettingKey}
  * @param value empty means: no own value any more, follow the broker's default again
  */
-public record SettingChange(String key, Optional<String> value) {
+public record SettingChange(String key, Optional<String> value, Operation operation) {
+  /** How the value combines with the current one. APPEND and SUBTRACT apply only to lists. */
+  public enum Operation {
+    SET,
+    APPEND,
+    SUBTRACT
+  }
+
+  public SettingChange(String key, Optional<String> value) {
+    this(key, value, Operation.SET);
+  }
+
   /** Normalizes letter case, spaces and units here, so that every API accepts the same forms. */
   public SettingChange {
     String name = key.strip().toLowerCase(Locale.ROOT);
@@ -29,5 +42,19 @@ public record SettingChange(String key, Optional<String> value) {
 
   public static SettingChange reset(String key) {
     return new SettingChange(key, Optional.empty());
+  }
+
+  String applyTo(String current) {
+    String given = value.orElseThrow();
+    if (operation == Operation.SET) {
+      return given;
+    }
+    Set<String> items = new LinkedHashSet<>(SettingKey.items(current));
+    if (operation == Operation.APPEND) {
+      items.addAll(SettingKey.items(given));
+    } else {
+      SettingKey.items(given).forEach(items::remove);
+    }
+    return String.join(",", items);
   }
 }

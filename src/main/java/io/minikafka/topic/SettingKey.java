@@ -4,6 +4,7 @@ import io.minikafka.partition.CleanupPolicy;
 import io.minikafka.partition.FlushPolicy;
 import io.minikafka.partition.PartitionSettings;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Function;
@@ -41,7 +42,7 @@ public enum SettingKey {
   RETENTION_BYTES(
       "retention.bytes",
       Unit.BYTES,
-      1,
+      0,
       Long.MAX_VALUE,
       defaults -> String.valueOf(defaults.store().retentionBytes()),
       "Size limit per partition; -1 for no limit. Only whole segments are deleted, so up "
@@ -49,7 +50,7 @@ public enum SettingKey {
   RETENTION_MS(
       "retention.ms",
       Unit.MS,
-      1,
+      0,
       Long.MAX_VALUE,
       defaults -> String.valueOf(defaults.store().retentionMs()),
       "Minimum time to keep a record; -1 for no limit."),
@@ -73,7 +74,7 @@ public enum SettingKey {
   MAX_MESSAGE_BYTES(
       "max.message.bytes",
       Unit.BYTES,
-      1 << 10,
+      1,
       60 << 20,
       defaults -> String.valueOf(defaults.maxMessageBytes()),
       "Maximum size of a produced batch, including its header."),
@@ -116,12 +117,85 @@ public enum SettingKey {
       Long.MAX_VALUE,
       defaults -> String.valueOf(defaults.store().cleanup().maxLagMs()),
       "Age at which an uncompacted record triggers a segment roll and a compaction, regardless of"
-          + " min.cleanable.dirty.ratio. Must be at least min.compaction.lag.ms.");
+          + " min.cleanable.dirty.ratio. Must be at least min.compaction.lag.ms."),
+  MESSAGE_TIMESTAMP_TYPE(
+      "message.timestamp.type",
+      Unit.CHOICE,
+      0,
+      0,
+      defaults -> defaults.timestamps().logAppendTime() ? "LogAppendTime" : "CreateTime",
+      "Whether records from Kafka producers keep their timestamp or get the broker's time."),
+  MESSAGE_TIMESTAMP_BEFORE_MAX_MS(
+      "message.timestamp.before.max.ms",
+      Unit.MS,
+      0,
+      Long.MAX_VALUE,
+      defaults -> String.valueOf(defaults.timestamps().beforeMaxMs()),
+      "How far in the past a Kafka producer's timestamp may be under CreateTime."),
+  MESSAGE_TIMESTAMP_AFTER_MAX_MS(
+      "message.timestamp.after.max.ms",
+      Unit.MS,
+      0,
+      Long.MAX_VALUE,
+      defaults -> String.valueOf(defaults.timestamps().afterMaxMs()),
+      "How far in the future a Kafka producer's timestamp may be under CreateTime."),
+
+  // The rest are validated and stored so that topic definitions written for Kafka work unchanged.
+  COMPRESSION_TYPE(
+      "compression.type",
+      Unit.CHOICE,
+      0,
+      0,
+      "producer",
+      "No effect: batches keep the producer's compression."),
+  MIN_INSYNC_REPLICAS(
+      "min.insync.replicas",
+      Unit.COUNT,
+      1,
+      Integer.MAX_VALUE,
+      "1",
+      "No effect: there is one replica."),
+  UNCLEAN_LEADER_ELECTION_ENABLE(
+      "unclean.leader.election.enable",
+      Unit.CHOICE,
+      0,
+      0,
+      "false",
+      "No effect: there is one replica."),
+  LEADER_REPLICATION_THROTTLED_REPLICAS(
+      "leader.replication.throttled.replicas",
+      Unit.REPLICAS,
+      0,
+      0,
+      "",
+      "No effect: there is one replica."),
+  FOLLOWER_REPLICATION_THROTTLED_REPLICAS(
+      "follower.replication.throttled.replicas",
+      Unit.REPLICAS,
+      0,
+      0,
+      "",
+      "No effect: there is one replica."),
+  SEGMENT_INDEX_BYTES(
+      "segment.index.bytes",
+      Unit.BYTES,
+      4,
+      Integer.MAX_VALUE,
+      "10485760",
+      "No effect: indexes grow as needed."),
+  SEGMENT_JITTER_MS("segment.jitter.ms", Unit.MS, 0, Long.MAX_VALUE, "0", "No effect."),
+  PREALLOCATE("preallocate", Unit.CHOICE, 0, 0, "false", "No effect."),
+  FILE_DELETE_DELAY_MS("file.delete.delay.ms", Unit.MS, 0, Long.MAX_VALUE, "60000", "No effect."),
+  REMOTE_STORAGE_ENABLE(
+      "remote.storage.enable", Unit.CHOICE, 0, 0, "false", "Tiered storage is not supported.");
 
   /** What the value of a setting is. */
   public enum Unit {
     BYTES("bytes"),
     MS("ms"),
+    COUNT(""),
+    /** A list of partition:broker pairs. */
+    REPLICAS(""),
     /** A decimal number. */
     RATIO(""),
     /** One of a few words. */
@@ -138,8 +212,14 @@ public enum SettingKey {
     }
   }
 
-  /** No exponent, no infinity, nothing but digits and a point. */
-  private static final Pattern RATIO_TEXT = Pattern.compile("-?[0-9]{1,9}([.][0-9]{0,20})?");
+  /** Allows an exponent, because ratios below 0.001 are stored with one. */
+  private static final Pattern RATIO_TEXT =
+      Pattern.compile("-?([0-9]{1,9}([.][0-9]{0,20})?|[.][0-9]{1,20})([eE]-?[0-9]{1,3})?");
+
+  private static final Pattern REPLICA = Pattern.compile("[0-9]+:[0-9]+");
+
+  /** Keeps a topic within its share of the heap. */
+  private static final int MAX_LIST_LENGTH = 1024;
 
   /** A computer's digits only: others look alike and are found by no search. */
   private static final Pattern WHOLE_NUMBER = Pattern.compile("-?[0-9]+");
@@ -166,13 +246,25 @@ public enum SettingKey {
     this.doc = doc;
   }
 
+  SettingKey(String key, Unit unit, long min, long max, String byDefault, String doc) {
+    this(key, unit, min, max, _ -> byDefault, doc);
+  }
+
   public static Optional<SettingKey> of(String key) {
     return Arrays.stream(values()).filter(known -> known.key.equals(key)).findFirst();
   }
 
   /** What to say to an unknown name. */
   public static String unknownError(String key) {
-    String known = Arrays.stream(values()).map(SettingKey::key).collect(Collectors.joining(", "));
+    if (key.equals("flush.ms") || key.equals("flush.messages")) {
+      return key
+          + " is not supported; use flush.policy (commit, interval or none) and flush.interval.ms";
+    }
+    String known =
+        Arrays.stream(values())
+            .filter(SettingKey::hasEffect)
+            .map(SettingKey::key)
+            .collect(Collectors.joining(", "));
     return "unknown topic config '%s'; valid configs: %s".formatted(Echo.of(key), known);
   }
 
@@ -188,6 +280,49 @@ public enum SettingKey {
   /** Smallest value; 0 for a choice. */
   public long min() {
     return min;
+  }
+
+  /** Smallest value in the broker's startup settings, and in the initial data format. */
+  public long staticMin() {
+    return switch (this) {
+      case RETENTION_BYTES, RETENTION_MS -> 1;
+      case MAX_MESSAGE_BYTES -> 1 << 10;
+      default -> min;
+    };
+  }
+
+  /** False for the settings that are only stored. */
+  public boolean hasEffect() {
+    return compareTo(COMPRESSION_TYPE) < 0;
+  }
+
+  /** Whether the value is a comma-separated list. */
+  public boolean isList() {
+    return this == CLEANUP_POLICY || unit == Unit.REPLICAS;
+  }
+
+  /** Whether a build that knows only the initial data format accepts this stored value. */
+  boolean fitsInitialFormat(String value) {
+    return compareTo(MAX_COMPACTION_LAG_MS) < 0
+        && switch (unit) {
+          case BYTES, MS -> value.equals("-1") || Long.parseLong(value) >= staticMin();
+          case RATIO -> !value.contains("E");
+          default -> true;
+        };
+  }
+
+  /** The valid values of a choice; empty for other units. */
+  public List<String> choices() {
+    return switch (this) {
+      case CLEANUP_POLICY ->
+          Arrays.stream(CleanupPolicy.values()).map(CleanupPolicy::text).toList();
+      case FLUSH_POLICY -> Arrays.stream(FlushPolicy.values()).map(FlushPolicy::text).toList();
+      case MESSAGE_TIMESTAMP_TYPE -> List.of("CreateTime", "LogAppendTime");
+      case COMPRESSION_TYPE -> List.of("producer", "uncompressed", "gzip", "snappy", "lz4", "zstd");
+      case UNCLEAN_LEADER_ELECTION_ENABLE, PREALLOCATE -> List.of("false", "true");
+      case REMOTE_STORAGE_ENABLE -> List.of("false");
+      default -> List.of();
+    };
   }
 
   /** Largest value; 0 for a choice. */
@@ -216,15 +351,12 @@ public enum SettingKey {
   public String bounds() {
     if (unit == Unit.CHOICE) {
       // A policy may hold a comma.
-      return this == CLEANUP_POLICY
-          ? Arrays.stream(CleanupPolicy.values())
-              .map(CleanupPolicy::text)
-              .collect(Collectors.joining(" or "))
-          : Arrays.stream(FlushPolicy.values())
-              .map(FlushPolicy::text)
-              .collect(Collectors.joining(", "));
+      return String.join(isList() ? " or " : ", ", choices());
     }
-    if (unit == Unit.RATIO) {
+    if (unit == Unit.REPLICAS) {
+      return "* or a list of partition:broker, up to " + MAX_LIST_LENGTH + " characters";
+    }
+    if (unit == Unit.RATIO || unit == Unit.COUNT) {
       return min + " to " + max;
     }
     String range = max == Long.MAX_VALUE ? "at least " + min : min + " to " + max;
@@ -237,25 +369,46 @@ public enum SettingKey {
     return switch (unit) {
       case CHOICE -> choiceError(value);
       case RATIO -> ratioError(value);
-      case BYTES, MS -> numberError(value);
+      case REPLICAS -> replicasError(value);
+      case BYTES, MS, COUNT -> numberError(value);
     };
   }
 
   /** The same value is always the same text: no leading zeros, words in order. */
   String canonical(String legal) {
     return switch (unit) {
-      case CHOICE -> CleanupPolicy.of(legal).map(CleanupPolicy::text).orElse(legal);
+      case CHOICE -> choice(legal).orElseThrow();
       case RATIO -> String.valueOf(Double.parseDouble(legal));
-      case BYTES, MS -> String.valueOf(Long.parseLong(legal));
+      case REPLICAS -> String.join(",", items(legal));
+      case BYTES, MS, COUNT -> String.valueOf(Long.parseLong(legal));
     };
   }
 
+  static List<String> items(String list) {
+    return Arrays.stream(list.split(","))
+        .map(String::strip)
+        .filter(item -> !item.isEmpty())
+        .toList();
+  }
+
+  private Optional<String> replicasError(String value) {
+    boolean valid =
+        value.equals("*")
+            || (value.length() <= MAX_LIST_LENGTH
+                && items(value).stream().allMatch(REPLICA.asMatchPredicate()));
+    return valid
+        ? Optional.empty()
+        : Optional.of("%s is '%s', must be %s".formatted(key, Echo.of(value), bounds()));
+  }
+
+  private Optional<String> choice(String value) {
+    return this == CLEANUP_POLICY
+        ? CleanupPolicy.of(value).map(CleanupPolicy::text)
+        : choices().stream().filter(value::equalsIgnoreCase).findFirst();
+  }
+
   private Optional<String> choiceError(String value) {
-    boolean known =
-        this == CLEANUP_POLICY
-            ? CleanupPolicy.of(value).isPresent()
-            : FlushPolicy.of(value).isPresent();
-    return known
+    return choice(value).isPresent()
         ? Optional.empty()
         : Optional.of("%s is '%s', must be one of %s".formatted(key, Echo.of(value), bounds()));
   }

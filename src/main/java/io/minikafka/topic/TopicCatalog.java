@@ -95,6 +95,7 @@ final class TopicCatalog {
       return Optional.of(unsure);
     }
     try {
+      meta.requireFormat(next.requiredFormat());
       if (!way.replace(VALUE, CatalogFormat.encode(next), version)) {
         return fail("it was modified concurrently");
       }

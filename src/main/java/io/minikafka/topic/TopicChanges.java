@@ -44,6 +44,9 @@ final class TopicChanges {
     /** The partitions have the new settings when the answer completes. */
     CompletableFuture<Void> changed(Topic before, Topic after);
 
+    /** All partitions have the new settings when the result completes. */
+    CompletableFuture<Void> defaultsChanged(DynamicDefaults changed);
+
     /** Takes the topic away; its partitions refuse appends when this returns. */
     CompletableFuture<Void> deleted(Topic topic);
   }
@@ -140,6 +143,17 @@ final class TopicChanges {
           Topic after = new Topic(entry, before.settings(), all);
           return published.changed(before, after).thenApply(done -> Result.done(entry));
         });
+  }
+
+  CompletableFuture<Result<DynamicDefaults>> replaceDefaults(
+      DynamicDefaults changed, boolean validateOnly) {
+    Optional<Refusal> error =
+        validateOnly
+            ? catalog.unsure()
+            : catalog.replaceFromReserve(catalog.content().withDefaults(changed));
+    return error.isPresent() || validateOnly
+        ? now(answer(error, changed))
+        : published.defaultsChanged(changed).thenApply(_ -> Result.done(changed));
   }
 
   /** What a deletion leaves to be done outside of the queue. */

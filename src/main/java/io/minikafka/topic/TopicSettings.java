@@ -1,5 +1,6 @@
 package io.minikafka.topic;
 
+import io.minikafka.kafkabatch.TimestampPolicy;
 import io.minikafka.partition.Cleanup;
 import io.minikafka.partition.CleanupPolicy;
 import io.minikafka.partition.FlushPolicy;
@@ -62,8 +63,15 @@ public final class TopicSettings {
         errors.add(new FieldError(field, change.key() + " is given twice"));
       } else if (change.value().isEmpty()) {
         changed.remove(key.get());
+      } else if (change.operation() != SettingChange.Operation.SET && !key.get().isList()) {
+        errors.add(
+            new FieldError(
+                field, "cannot %s: %s is not a list".formatted(change.operation(), change.key())));
       } else {
-        String value = change.value().get();
+        // As in Kafka, a list that is not set starts from the built-in default.
+        String unset =
+            key.get() == SettingKey.CLEANUP_POLICY ? Cleanup.DEFAULT.policy().text() : "";
+        String value = change.applyTo(values.getOrDefault(key.get(), unset));
         key.get()
             .valueError(value)
             .ifPresentOrElse(
@@ -90,9 +98,10 @@ public final class TopicSettings {
     return values;
   }
 
-  /** All settings as they are in force, in the order of the table. */
+  /** The effective settings in table order. Those without effect are listed only if set. */
   public List<InForce> inForce(PartitionSettings defaults) {
     return Arrays.stream(SettingKey.values())
+        .filter(key -> key.hasEffect() || values.containsKey(key))
         .map(
             key ->
                 values.containsKey(key)
@@ -120,7 +129,12 @@ public final class TopicSettings {
                 number(SettingKey.MAX_COMPACTION_LAG_MS, defaults)),
             defaults.store().internal());
     return new PartitionSettings(
-        store, Math.toIntExact(number(SettingKey.MAX_MESSAGE_BYTES, defaults)));
+        store,
+        Math.toIntExact(number(SettingKey.MAX_MESSAGE_BYTES, defaults)),
+        new TimestampPolicy(
+            value(SettingKey.MESSAGE_TIMESTAMP_TYPE, defaults).equals("LogAppendTime"),
+            number(SettingKey.MESSAGE_TIMESTAMP_BEFORE_MAX_MS, defaults),
+            number(SettingKey.MESSAGE_TIMESTAMP_AFTER_MAX_MS, defaults)));
   }
 
   private long number(SettingKey key, PartitionSettings defaults) {

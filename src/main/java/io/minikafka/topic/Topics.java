@@ -67,6 +67,7 @@ public final class Topics {
   // Written only by the change of the moment.
   private volatile Registry registry = Registry.EMPTY;
   private volatile Map<UUID, String> recovering = Map.of();
+  private volatile DynamicDefaults dynamicDefaults = DynamicDefaults.NONE;
   private volatile int total;
 
   /** Present from start to close. */
@@ -139,6 +140,12 @@ public final class Topics {
   private CompletableFuture<Void> open(TopicCatalog catalog) throws IOException {
     if (catalog.isMissing()) {
       new MissingCatalog(stores, catalog).begin(acceptMissingCatalog);
+    }
+    dynamicDefaults = catalog.content().defaults();
+    if (!dynamicDefaults.isEmpty()) {
+      LOG.log(
+          System.Logger.Level.INFO,
+          "Dynamic topic defaults override the startup settings: " + dynamicDefaults);
     }
     List<TopicEntry> entries = List.copyOf(catalog.content().topics().values());
     List<PartitionOpener.Wanted> wanted = entries.stream().flatMap(this::partitionsOf).toList();
@@ -215,7 +222,7 @@ public final class Topics {
    */
   public PartitionSettings defaultsOf(TopicEntry entry) {
     if (!entry.isInternal()) {
-      return defaults;
+      return dynamicDefaults.over(defaults);
     }
     StoreSettings store = defaults.store();
     return new PartitionSettings(
@@ -230,6 +237,25 @@ public final class Topics {
             NEWEST_OF_EACH_KEY,
             true),
         defaults.maxMessageBytes());
+  }
+
+  /** The topic defaults that the broker was started with. */
+  public PartitionSettings startupDefaults() {
+    return defaults;
+  }
+
+  public DynamicDefaults dynamicDefaults() {
+    return dynamicDefaults;
+  }
+
+  /** Changes dynamic defaults, all or none, and applies them to the existing topics. */
+  public CompletableFuture<Result<DynamicDefaults>> alterDefaults(
+      DynamicDefaults.Scope scope, List<SettingChange> settings, boolean validateOnly) {
+    return change(
+        running ->
+            dynamicDefaults
+                .with(scope, settings)
+                .compose(changed -> running.replaceDefaults(changed, validateOnly)));
   }
 
   private PartitionSettings settings(TopicEntry entry) {
@@ -294,8 +320,26 @@ public final class Topics {
    * deleted at the next start; the topic is gone all the same.
    */
   public CompletableFuture<Result<TopicEntry>> delete(String name, boolean validateOnly) {
-    CompletableFuture<Result<TopicChanges.Deleted>> gone =
-        change(running -> running.delete(name, validateOnly));
+    return finishDeletion(change(running -> running.delete(name, validateOnly)), validateOnly);
+  }
+
+  /** Deletes the client topic with this id, and never a later topic of the same name. */
+  public CompletableFuture<Result<TopicEntry>> delete(UUID id) {
+    return finishDeletion(
+        change(
+            running ->
+                topic(id)
+                    .filter(topic -> !topic.isInternal())
+                    .map(topic -> running.delete(topic.name(), false))
+                    .orElseGet(
+                        () ->
+                            CompletableFuture.completedFuture(
+                                Result.refused(ErrorCode.UNKNOWN_TOPIC, "no topic has this id")))),
+        false);
+  }
+
+  private CompletableFuture<Result<TopicEntry>> finishDeletion(
+      CompletableFuture<Result<TopicChanges.Deleted>> gone, boolean validateOnly) {
     CompletableFuture<Result<TopicEntry>> answer = new CompletableFuture<>();
     answer.whenComplete(
         (outcome, failure) -> {
@@ -388,6 +432,25 @@ public final class Topics {
     @Override
     public CompletableFuture<Void> changed(Topic before, Topic after) {
       registry = registry.with(after);
+      return reconfigure(before, after);
+    }
+
+    @Override
+    public CompletableFuture<Void> defaultsChanged(DynamicDefaults changed) {
+      dynamicDefaults = changed;
+      List<Topic> before = registry.topics();
+      List<Topic> after =
+          before.stream()
+              .map(topic -> new Topic(topic.entry(), settings(topic.entry()), topic.partitions()))
+              .toList();
+      registry = Registry.of(after);
+      return CompletableFuture.allOf(
+          IntStream.range(0, before.size())
+              .mapToObj(i -> reconfigure(before.get(i), after.get(i)))
+              .toArray(CompletableFuture<?>[]::new));
+    }
+
+    private CompletableFuture<Void> reconfigure(Topic before, Topic after) {
       listener.onChanged(before, after);
       if (after.settings().equals(before.settings())) {
         return CompletableFuture.completedFuture(null);

@@ -21,6 +21,7 @@ import io.minikafka.admin.v1.TopicServiceUpdateConfigRequest;
 import io.minikafka.topic.SettingKey;
 import io.quarkus.test.junit.QuarkusTest;
 import io.quarkus.test.junit.TestProfile;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -45,7 +46,9 @@ class TopicServiceTest extends TopicServiceBench {
         Topic.newBuilder().setName("t").setId(id).setPartitionCount(2).build(), told.getTopic());
     assertEquals(broker.topic("t").orElseThrow().id(), UUID.fromString(id));
     assertEquals(Map.of("retention.ms", "5"), own(told.getSettingsList()));
-    assertEquals(SettingKey.values().length, told.getSettingsCount());
+    assertEquals(
+        Arrays.stream(SettingKey.values()).filter(SettingKey::hasEffect).count(),
+        told.getSettingsCount());
     assertEquals(
         Setting.newBuilder()
             .setKey("segment.bytes")
@@ -123,7 +126,7 @@ class TopicServiceTest extends TopicServiceBench {
 
   @Test
   void brokersOwnTopicsAreListedOnlyWhenAskedForAndCannotBeChanged() {
-    broker.topics().ensureInternal("__x", 1, List.of()).join();
+    broker.topics().ensureInternal("__minikafka_x", 1, List.of()).join();
     assertEquals(
         0, client.topics.list(TopicServiceListRequest.getDefaultInstance()).getTopicsCount());
     Topic listed =
@@ -132,36 +135,39 @@ class TopicServiceTest extends TopicServiceBench {
             .list(TopicServiceListRequest.newBuilder().setIncludeInternal(true).build())
             .getTopics(0);
     assertTrue(listed.getInternal());
-    assertTrue(describe("__x").getTopic().getInternal());
+    assertTrue(describe("__minikafka_x").getTopic().getInternal());
     Refusal forbidden =
         new Refusal(
             Status.Code.PERMISSION_DENIED,
             "FORBIDDEN",
-            "topic '__x' is internal and cannot be changed",
+            "topic '__minikafka_x' is internal and cannot be changed",
             Map.of());
     assertEquals(
         forbidden,
         refused(
             () ->
                 client.topics.delete(
-                    TopicServiceDeleteRequest.newBuilder().setName("__x").build())));
+                    TopicServiceDeleteRequest.newBuilder().setName("__minikafka_x").build())));
     assertEquals(
         forbidden,
         refused(
             () ->
                 client.topics.updateConfig(
-                    TopicServiceUpdateConfigRequest.newBuilder().setName("__x").build())));
+                    TopicServiceUpdateConfigRequest.newBuilder()
+                        .setName("__minikafka_x")
+                        .build())));
     assertEquals(
         forbidden,
         refused(
             () ->
                 client.topics.addPartitions(
                     TopicServiceAddPartitionsRequest.newBuilder()
-                        .setName("__x")
+                        .setName("__minikafka_x")
                         .setPartitionCount(2)
                         .build())));
     assertEquals(
-        forbidden, refused(() -> client.topics.deleteRecords(deletion("__x", 0, 0).build())));
+        forbidden,
+        refused(() -> client.topics.deleteRecords(deletion("__minikafka_x", 0, 0).build())));
   }
 
   @Test

@@ -231,14 +231,14 @@ class Version1Test extends DataPortHarness {
 
   @Test
   void clientsDoNotWriteInternalTopics() throws Exception {
-    broker.topics.ensureInternal("__own", 1, java.util.List.of()).get();
-    Topic topic = broker.topics.topic("__own").orElseThrow();
+    broker.topics.ensureInternal("__minikafka_own", 1, java.util.List.of()).get();
+    Topic topic = broker.topics.topic("__minikafka_own").orElseThrow();
     WireClient client = connect();
     assertFails(
         client.ask(produce(topic.id(), 0, 0, 0, Wire.batch(RECORD))),
         ErrorCode.FORBIDDEN,
-        "internal topic '__own'");
-    byte[] version0 = Wire.body().str("__own").u32(0).u32(1).blob(RECORD).frame(3, 0, 9);
+        "internal topic '__minikafka_own'");
+    byte[] version0 = Wire.body().str("__minikafka_own").u32(0).u32(1).blob(RECORD).frame(3, 0, 9);
     assertEquals(ErrorCode.INVALID_REQUEST.code(), client.ask(version0).error());
     assertTrue(client.isClosed());
     assertEquals(0, topic.partition(0).orElseThrow().snapshot().end());

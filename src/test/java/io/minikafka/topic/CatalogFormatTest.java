@@ -109,8 +109,8 @@ class CatalogFormatTest {
 
   @Test
   void newerVersionIsNotTakenForDamage() {
-    ByteBuffer bytes = CatalogFormat.encode(SMALL).putShort(4, (short) 2);
-    assertEquals("it has version 2, but this build supports only version 1", refusal(bytes));
+    ByteBuffer bytes = CatalogFormat.encode(SMALL).putShort(4, (short) 3);
+    assertEquals("it has version 3, but this build supports only versions 1 to 2", refusal(bytes));
   }
 
   @ParameterizedTest

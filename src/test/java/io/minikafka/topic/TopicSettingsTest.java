@@ -6,6 +6,7 @@ import static io.minikafka.topic.Fixtures.refused;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.minikafka.kafkabatch.TimestampPolicy;
 import io.minikafka.partition.Cleanup;
 import io.minikafka.partition.CleanupPolicy;
 import io.minikafka.partition.FlushPolicy;
@@ -31,10 +32,10 @@ class TopicSettingsTest {
     "segment.bytes, 1024, 1073741824",
     "segment.ms, 1, 9223372036854775807",
     "index.interval.bytes, 1, 1073741824",
-    "retention.bytes, 1, 9223372036854775807",
-    "retention.ms, 1, 9223372036854775807",
+    "retention.bytes, 0, 9223372036854775807",
+    "retention.ms, 0, 9223372036854775807",
     "flush.interval.ms, 1, 86400000",
-    "max.message.bytes, 1024, 62914560"
+    "max.message.bytes, 1, 62914560"
   })
   void numbersAreLegalFromTheirLowerToTheirUpperBound(String key, long min, long max) {
     assertEquals(Map.of(key(key), "" + min), own(SettingChange.set(key, "" + min)));
@@ -49,13 +50,12 @@ class TopicSettingsTest {
     "segment.ms, 0, at least 1 ms",
     "index.interval.bytes, 0, 1 to 1073741824 bytes",
     "index.interval.bytes, 1073741825, 1 to 1073741824 bytes",
-    "retention.bytes, 0, -1 or at least 1 bytes",
-    "retention.bytes, -2, -1 or at least 1 bytes",
-    "retention.ms, 0, -1 or at least 1 ms",
+    "retention.bytes, -2, -1 or at least 0 bytes",
+    "retention.ms, -2, -1 or at least 0 ms",
     "flush.interval.ms, 0, 1 to 86400000 ms",
     "flush.interval.ms, 86400001, 1 to 86400000 ms",
-    "max.message.bytes, 1023, 1024 to 62914560 bytes",
-    "max.message.bytes, 62914561, 1024 to 62914560 bytes"
+    "max.message.bytes, 0, 1 to 62914560 bytes",
+    "max.message.bytes, 62914561, 1 to 62914560 bytes"
   })
   void numberBeyondItsBoundIsRefusedWithBoth(String key, long value, String bounds) {
     Refusal error = refused(TopicSettings.NONE.with(List.of(SettingChange.set(key, "" + value))));
@@ -109,7 +109,9 @@ class TopicSettingsTest {
         "unknown topic config 'retention.hours'; valid configs: segment.bytes, segment.ms, "
             + "index.interval.bytes, retention.bytes, retention.ms, flush.policy, "
             + "flush.interval.ms, max.message.bytes, cleanup.policy, delete.retention.ms, "
-            + "min.cleanable.dirty.ratio, min.compaction.lag.ms, max.compaction.lag.ms",
+            + "min.cleanable.dirty.ratio, min.compaction.lag.ms, max.compaction.lag.ms, "
+            + "message.timestamp.type, message.timestamp.before.max.ms, "
+            + "message.timestamp.after.max.ms",
         error.message());
   }
 
@@ -120,7 +122,7 @@ class TopicSettingsTest {
             TopicSettings.NONE.with(
                 List.of(SettingChange.set("a\n\u001b" + "b".repeat(5000), ""))));
     assertTrue(error.message().startsWith("unknown topic config 'a??bbb"), error.message());
-    assertTrue(error.message().length() < 400, error.message());
+    assertTrue(error.message().length() < 500, error.message());
   }
 
   @Test
@@ -166,7 +168,7 @@ class TopicSettingsTest {
         "min.cleanable.dirty.ratio | 1.01 | must be 0 to 1",
         "min.cleanable.dirty.ratio | -0.1 | must be 0 to 1",
         "min.cleanable.dirty.ratio | NaN | must be a decimal number, 0 to 1",
-        "min.cleanable.dirty.ratio | 1e-1 | must be a decimal number, 0 to 1",
+        "min.cleanable.dirty.ratio | 0x1p-1 | must be a decimal number, 0 to 1",
         "delete.retention.ms | -1 | must be at least 0 ms",
         "min.compaction.lag.ms | 1.5 | must be a whole number (or have a unit, as in 30s or 7d), at least 0 ms"
       })
@@ -203,11 +205,16 @@ class TopicSettingsTest {
                     SettingChange.set("delete.retention.ms", "12"),
                     SettingChange.set("min.cleanable.dirty.ratio", "0.25"),
                     SettingChange.set("min.compaction.lag.ms", "13"),
-                    SettingChange.set("max.compaction.lag.ms", "14"))));
+                    SettingChange.set("max.compaction.lag.ms", "14"),
+                    SettingChange.set("message.timestamp.type", "logappendtime"),
+                    SettingChange.set("message.timestamp.before.max.ms", "15"),
+                    SettingChange.set("message.timestamp.after.max.ms", "16"))));
     Cleanup cleanup = new Cleanup(CleanupPolicy.COMPACT_DELETE, 12, 0.25, 13, 14);
     assertEquals(
         new PartitionSettings(
-            new StoreSettings(2048, 7, 8, 9, 10, FlushPolicy.INTERVAL, 11, cleanup), 4096),
+            new StoreSettings(2048, 7, 8, 9, 10, FlushPolicy.INTERVAL, 11, cleanup),
+            4096,
+            new TimestampPolicy(true, 15, 16)),
         own.over(DEFAULTS));
     assertTrue(own.inForce(DEFAULTS).stream().allMatch(line -> line.source() == Source.TOPIC));
   }

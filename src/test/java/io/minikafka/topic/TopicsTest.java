@@ -102,8 +102,8 @@ class TopicsTest {
 
   @Test
   void clientsCannotCreateTheBrokersTopics() {
-    Refusal error = refused(topics.create("__x", 1, List.of(), false));
-    assertEquals("topic names starting with '__' are reserved for the broker", error.message());
+    Refusal error = refused(topics.create("__minikafka_x", 1, List.of(), false));
+    assertEquals("topic name '__minikafka_x' is reserved for the broker", error.message());
   }
 
   @Test
@@ -151,10 +151,10 @@ class TopicsTest {
 
   @Test
   void brokersOwnTopicIsMadeOnceAndKeepsEverythingSafely() {
-    TopicEntry made = done(topics.ensureInternal("__offsets", 1, List.of()));
-    TopicEntry again = done(topics.ensureInternal("__offsets", 1, List.of()));
+    TopicEntry made = done(topics.ensureInternal("__consumer_offsets", 1, List.of()));
+    TopicEntry again = done(topics.ensureInternal("__consumer_offsets", 1, List.of()));
     assertEquals(made, again);
-    var settings = topics.topic("__offsets").orElseThrow().settings().store();
+    var settings = topics.topic("__consumer_offsets").orElseThrow().settings().store();
     assertEquals(-1, settings.retentionBytes());
     assertEquals(-1, settings.retentionMs());
     assertEquals(FlushPolicy.COMMIT, settings.flushPolicy());

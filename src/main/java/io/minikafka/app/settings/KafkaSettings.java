@@ -18,4 +18,13 @@ public interface KafkaSettings {
   /** Partitions of a topic that a Kafka client creates without giving a count. */
   @WithDefault("1")
   int defaultPartitions();
+
+  /** Highest replication factor accepted; one copy is stored. Kafka Connect requests 3. */
+  @WithDefault("3")
+  int maxReplicationFactor();
+
+  /** Whether loopback connections are given the loopback address instead of advertised-host. */
+  @WithDefault("true")
+  @WithConverter(TrueOrFalse.class)
+  boolean advertiseLoopback();
 }

@@ -139,6 +139,11 @@ public final class SettingBounds {
               1,
               Names.MAX_PARTITIONS,
               s -> s.kafka().defaultPartitions()),
+          row(
+              "kafka.max-replication-factor",
+              1,
+              Short.MAX_VALUE,
+              s -> s.kafka().maxReplicationFactor()),
           row("metrics.max-partitions", 0, 1_000_000, s -> s.metrics().maxPartitions()),
           row("metrics.max-group-partitions", 0, 1_000_000, s -> s.metrics().maxGroupPartitions()));
 
@@ -198,10 +203,9 @@ public final class SettingBounds {
     return new Row("minikafka." + name, unit, OptionalLong.empty(), min, max, value);
   }
 
-  /** A default of topics may be what a topic may say itself. */
   private static Row topicRow(SettingKey key, ToLongFunction<BrokerSettings> value) {
     String name = "minikafka.log." + key.key().replace('.', '-');
-    return new Row(name, key.unit().text(), key.off(), key.min(), key.max(), value);
+    return new Row(name, key.unit().text(), key.off(), key.staticMin(), key.max(), value);
   }
 
   /**

@@ -6,6 +6,7 @@ import io.minikafka.broker.api.BrokerLimits;
 import io.minikafka.broker.api.Paging;
 import io.minikafka.broker.data.Locator;
 import io.minikafka.protocol.ErrorCode;
+import io.minikafka.topic.DynamicDefaults;
 import io.minikafka.topic.Refusal;
 import io.minikafka.topic.Result;
 import io.minikafka.topic.SettingChange;
@@ -15,6 +16,7 @@ import io.minikafka.topic.TopicEntry;
 import io.minikafka.topic.Topics;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
@@ -104,6 +106,30 @@ public final class TopicAdministration {
       Caller caller, String name, boolean validateOnly) {
     return unlessInternal(
         name, () -> audited(caller, "deleted", validateOnly, topics.delete(name, validateOnly)));
+  }
+
+  /** Deletes a topic by id. Internal topics are reported as unknown. */
+  public CompletableFuture<Result<TopicDescription>> delete(Caller caller, UUID id) {
+    return audited(caller, "deleted", false, topics.delete(id));
+  }
+
+  /** Changes the defaults of existing and future topics, all or none. */
+  public CompletableFuture<Result<DynamicDefaults>> updateDefaults(
+      Caller caller,
+      DynamicDefaults.Scope scope,
+      List<SettingChange> changes,
+      boolean validateOnly) {
+    return unlessNoFrameCarries(changes, () -> topics.alterDefaults(scope, changes, validateOnly))
+        .thenApply(
+            result -> {
+              if (!validateOnly && result instanceof Result.Done<DynamicDefaults>(var defaults)) {
+                LOG.log(
+                    System.Logger.Level.INFO,
+                    "Dynamic topic defaults were set to %s by %s at %s"
+                        .formatted(defaults, caller.principal(), caller.host()));
+              }
+              return result;
+            });
   }
 
   /**

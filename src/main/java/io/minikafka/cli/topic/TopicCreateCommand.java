@@ -28,7 +28,7 @@ import picocli.CommandLine.Parameters;
 final class TopicCreateCommand extends ChangeCommand {
   @Parameters(
       paramLabel = "TOPIC",
-      description = "Topic name: 1 to 200 characters from A-Z a-z 0-9 . _ -")
+      description = "Topic name: 1 to 249 characters from A-Z a-z 0-9 . _ -")
   String topic = "";
 
   @Option(

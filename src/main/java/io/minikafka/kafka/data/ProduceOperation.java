@@ -185,7 +185,7 @@ final class ProduceOperation {
       this.target = target;
       this.records = records;
       this.result = result;
-      this.timestamps = TimestampPolicy.ANY;
+      this.timestamps = target.topic().settings().timestamps();
     }
 
     void validate() {

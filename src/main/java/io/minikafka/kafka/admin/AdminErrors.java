@@ -1,0 +1,79 @@
+package io.minikafka.kafka.admin;
+
+import io.minikafka.Names;
+import io.minikafka.kafka.KafkaBroker;
+import io.minikafka.kafka.KafkaErrors;
+import io.minikafka.protocol.ErrorCode;
+import io.minikafka.topic.Echo;
+import io.minikafka.topic.Refusal;
+import io.minikafka.topic.Result;
+import java.util.List;
+import java.util.stream.Stream;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.ApiError;
+
+/** Error translation and checks shared by the admin handlers. */
+final class AdminErrors {
+  private AdminErrors() {}
+
+  static ApiError of(Result<?> result) {
+    return result instanceof Result.Refused<?>(Refusal refusal)
+        ? new ApiError(
+            code(refusal),
+            refusal.fields().isEmpty() ? refusal.message() : refusal.fields().getFirst().message())
+        : ApiError.NONE;
+  }
+
+  private static Errors code(Refusal refusal) {
+    if (refusal.fields().isEmpty()) {
+      // Admin clients retry on NOT_CONTROLLER, so a change survives a restart of the broker.
+      return refusal.code() == ErrorCode.SHUTTING_DOWN
+          ? Errors.NOT_CONTROLLER
+          : KafkaErrors.of(refusal.code());
+    }
+    return switch (refusal.fields().getFirst().field()) {
+      case "name" -> Errors.INVALID_TOPIC_EXCEPTION;
+      case "partitions" -> Errors.INVALID_PARTITIONS;
+      default -> Errors.INVALID_CONFIG;
+    };
+  }
+
+  static ApiError invalidRequest(String message) {
+    return new ApiError(Errors.INVALID_REQUEST, message);
+  }
+
+  static ApiError unknownTopic(String name) {
+    return of(Result.refused(Refusal.unknownTopic(name)));
+  }
+
+  /** Checks a manual assignment, which has one list of brokers per partition. */
+  static ApiError checkReplicas(Stream<List<Integer>> assignment, int node) {
+    return assignment.allMatch(List.of(node)::equals)
+        ? ApiError.NONE
+        : new ApiError(
+            Errors.INVALID_REPLICA_ASSIGNMENT,
+            "Every partition must be assigned to exactly broker %d, the only broker"
+                .formatted(node));
+  }
+
+  /** Checks that a config resource exists. The empty broker name means the cluster defaults. */
+  static ApiError checkResource(KafkaBroker broker, byte type, String name) {
+    int node = broker.identity().node().get().node();
+    return switch (ConfigResource.Type.forId(type)) {
+      case TOPIC ->
+          broker.topic(name).isPresent()
+              ? ApiError.NONE
+              : Names.topicNameError(name)
+                  .filter(_ -> !Names.isInternal(name))
+                  .map(error -> new ApiError(Errors.INVALID_TOPIC_EXCEPTION, error))
+                  .orElseGet(() -> unknownTopic(name));
+      case BROKER ->
+          name.isEmpty() || name.equals(String.valueOf(node))
+              ? ApiError.NONE
+              : invalidRequest(
+                  "Broker id is '%s', must be %d or empty".formatted(Echo.of(name), node));
+      default -> invalidRequest("Only topic and broker configs are supported");
+    };
+  }
+}

@@ -1,0 +1,73 @@
+package io.minikafka.kafka.admin;
+
+import io.minikafka.kafka.KafkaBroker;
+import io.minikafka.kafka.KafkaCall;
+import io.minikafka.kafka.KafkaHandler;
+import io.minikafka.topic.Topic;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.DeleteTopicsRequestData;
+import org.apache.kafka.common.message.DeleteTopicsRequestData.DeleteTopicState;
+import org.apache.kafka.common.message.DeleteTopicsResponseData;
+import org.apache.kafka.common.message.DeleteTopicsResponseData.DeletableTopicResult;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.ApiError;
+
+/** DeleteTopics, by name or by id. */
+record DeleteTopicsHandler(KafkaBroker broker) implements KafkaHandler<DeleteTopicsRequestData> {
+  @Override
+  public void handle(DeleteTopicsRequestData request, KafkaCall call) {
+    List<DeleteTopicState> topics = new ArrayList<>(request.topics());
+    request.topicNames().forEach(name -> topics.add(new DeleteTopicState().setName(name)));
+    call.respond(
+        RequestItems.eachOnce(
+                topics,
+                topic -> topic,
+                topic -> delete(topic, call),
+                (topic, error) -> result(topic, error, call))
+            .thenApply(
+                results -> {
+                  var response = new DeleteTopicsResponseData();
+                  response.responses().addAll(results);
+                  return response;
+                }));
+  }
+
+  private CompletableFuture<DeletableTopicResult> delete(DeleteTopicState topic, KafkaCall call) {
+    Uuid id = topic.topicId();
+    boolean byId = !id.equals(Uuid.ZERO_UUID);
+    if (byId == (topic.name() != null)) {
+      return CompletableFuture.completedFuture(
+          result(
+              topic, AdminErrors.invalidRequest("Give either a topic name or a topic id"), call));
+    }
+    ApiError unknown =
+        byId ? new ApiError(Errors.UNKNOWN_TOPIC_ID) : AdminErrors.unknownTopic(topic.name());
+    Optional<Topic> found = byId ? broker.topic(id) : broker.topic(topic.name());
+    if (found.isEmpty()) {
+      return CompletableFuture.completedFuture(result(topic, unknown, call));
+    }
+    return broker
+        .controls()
+        .topics()
+        .delete(call.caller(), found.get().id())
+        .thenApply(AdminErrors::of)
+        .thenApply(
+            error ->
+                result(topic, error.is(Errors.UNKNOWN_TOPIC_OR_PARTITION) ? unknown : error, call)
+                    .setName(found.get().name())
+                    .setTopicId(KafkaBroker.uuid(found.get().id())));
+  }
+
+  private static DeletableTopicResult result(
+      DeleteTopicState topic, ApiError error, KafkaCall call) {
+    return new DeletableTopicResult()
+        .setName(topic.name())
+        .setTopicId(topic.topicId())
+        .setErrorCode(call.noteError(error.error()))
+        .setErrorMessage(error.message());
+  }
+}
