@@ -7,6 +7,7 @@ import io.minikafka.broker.ControlPlane;
 import io.minikafka.broker.topics.TopicDescription;
 import io.minikafka.topic.Result;
 import io.minikafka.topic.SettingChange;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -61,6 +62,16 @@ public final class EmbeddedBroker implements AutoCloseable {
     stop();
     settings.addAll(List.of(changedSettings));
     engine = bench.started(TestSettings.of(directory, settings.toArray(String[]::new)));
+  }
+
+  /** From now on, opening this file fails with an I/O error. */
+  public void failToOpen(Path file) {
+    bench.disk.beforeOpen =
+        opened -> {
+          if (opened.equals(file)) {
+            throw new IOException("Input/output error");
+          }
+        };
   }
 
   public int port() {

@@ -38,13 +38,15 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
   /** More than this is converted on the worker. */
   private static final int MANY_BYTES = 256 << 10;
 
+  /** A reader this close to the end probably gets few bytes, whatever its limit is. */
+  private static final int TAIL_OFFSETS = 256;
+
   private static final System.Logger LOG = System.getLogger(Fetcher.class.getName());
 
   /**
    * The limits of a fetch. The ints are unsigned.
    *
    * @param overheadBytes the size of the response without records
-   * @param firstEntryOfEach every partition may exceed its limit by one entry, not only the first
    * @param expandKafkaBatches Kafka batches become native records before they reach the encoder
    */
   public record Limits(
@@ -52,13 +54,17 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
       int minBytes,
       int maxBytes,
       long overheadBytes,
-      boolean firstEntryOfEach,
-      boolean expandKafkaBatches) {
-    /** For a client that reads Kafka batches. */
-    public Limits(
-        int maxWaitMs, int minBytes, int maxBytes, long overheadBytes, boolean firstEntryOfEach) {
-      this(maxWaitMs, minBytes, maxBytes, overheadBytes, firstEntryOfEach, false);
-    }
+      Sharing sharing,
+      boolean expandKafkaBatches) {}
+
+  /** How the partitions of a fetch share its bytes. */
+  public enum Sharing {
+    /** Each fetch starts at another partition. */
+    ROTATING,
+    /** The same, and every partition may exceed its limit by one entry, not only the first. */
+    FIRST_ENTRY_OF_EACH,
+    /** In request order, as Kafka specifies. Rotates when the broker grants less than requested. */
+    IN_ORDER
   }
 
   /**
@@ -103,7 +109,7 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
   private final FetchEncoder encoder;
   private final boolean converts;
   private final boolean firstEntryOfEach;
-  private final boolean expandKafkaBatches;
+  private final Limits limits;
   private final int rotation;
   private final int budget;
   private final long minBytes;
@@ -112,6 +118,7 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
   private boolean onWorker;
   private boolean needsWorker;
   private boolean complete;
+  private boolean full;
   private int left;
   private long records;
   private long bytes;
@@ -137,8 +144,8 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
     this.positions = positions;
     this.encoder = encoder;
     this.converts = !encoder.equals(FetchEncoder.STORED);
-    this.firstEntryOfEach = limits.firstEntryOfEach;
-    this.expandKafkaBatches = limits.expandKafkaBatches;
+    this.firstEntryOfEach = limits.sharing == Sharing.FIRST_ENTRY_OF_EACH;
+    this.limits = limits;
     this.rotation = session.nextRotation();
     long asked = Math.min(Integer.toUnsignedLong(limits.maxBytes), data.limits().maxFetchBytes());
     this.budget = (int) Math.clamp(data.limits().maxFrameBytes() - limits.overheadBytes, 0, asked);
@@ -163,7 +170,8 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
     for (int i = 0; i < positions.size() && !onWorker; i++) {
       Position at = positions.get(i);
       if (at.partition != null && at.offset < at.partition.highWatermark()) {
-        copied += converts ? at.maxBytes(budget) : 0;
+        boolean tailing = at.partition.highWatermark() - at.offset <= TAIL_OFFSETS;
+        copied += converts && !tailing ? at.maxBytes(budget) : 0;
         onWorker =
             copied > MANY_BYTES
                 || expands(at.partition)
@@ -218,10 +226,12 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
     complete = false;
     records = 0;
     bytes = 0;
+    long first = limits.sharing == Sharing.IN_ORDER && left >= limits.maxBytes ? 0 : rotation;
+    full = false;
     PartitionData[] results = new PartitionData[positions.size()];
     try {
       for (int i = 0; i < results.length; i++) {
-        int index = (int) ((rotation + (long) i) % results.length);
+        int index = (int) ((first + i) % results.length);
         results[index] = readPartition(positions.get(index));
         int length = results[index].records.length();
         positions.get(index).availableBytes = length;
@@ -247,6 +257,10 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
     if (now.readable() && Integer.compareUnsigned(at.lastEpoch, now.epoch()) > 0) {
       return result(partition, ErrorCode.LOG_TRUNCATED, now.epoch(), now.end(), Bytes.EMPTY);
     }
+    if (full && now.readable() && at.offset >= now.start() && at.offset < at.seenHighWatermark) {
+      // Saves an index lookup and a file read for each of the remaining partitions.
+      return result(partition, ErrorCode.NONE, 0, at.offset, Bytes.EMPTY);
+    }
     try {
       return at.offset < 0
           ? failed(partition, ErrorCode.OFFSET_OUT_OF_RANGE)
@@ -266,6 +280,11 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
     while (left > 0 || !firstEntryOfEach) {
       switch (readLog(partition, at.offset, maxBytes)) {
         case ReadResult.Entries(Blob stored, long next) -> {
+          if (converts && !onWorker && bytes + stored.length() > MANY_BYTES) {
+            stored.release();
+            needsWorker = true;
+            return result(partition, ErrorCode.NONE, 0, at.offset, Bytes.EMPTY);
+          }
           Blob out = stored;
           if (stored.length() > 0) {
             // Cold data is copied here, or sendfile would block the event loop on the disk.
@@ -281,6 +300,11 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
           }
           // What does not fit now will not fit later: no reason to wait.
           complete |= next < at.seenHighWatermark;
+          full |=
+              limits.sharing == Sharing.IN_ORDER
+                  && out.length() > 0
+                  && next < at.seenHighWatermark
+                  && maxBytes == left;
           records += next - at.offset;
           return result(partition, ErrorCode.NONE, 0, next, out);
         }
@@ -319,7 +343,7 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
   }
 
   private boolean expands(Partition partition) {
-    return expandKafkaBatches && partition.hasKafkaBatches();
+    return limits.expandKafkaBatches && partition.hasKafkaBatches();
   }
 
   private ReadResult expand(Blob stored, long offset, int maxBytes, boolean firstWhole)

@@ -58,7 +58,7 @@ final class FetchHandler {
             request.minBytes(),
             request.maxBytes(),
             overhead,
-            false,
+            Fetcher.Sharing.ROTATING,
             (request.kinds() & (1 << Entry.KIND_KAFKA_BATCH)) == 0),
         (request.kinds() & 1 << Entry.KIND_GAP) != 0
             ? FetchEncoder.STORED
@@ -85,7 +85,13 @@ final class FetchHandler {
     Fetcher.fetch(
         session,
         positions,
-        new Limits(request.maxWaitMs(), 1, Integer.MAX_VALUE, overhead, true, true),
+        new Limits(
+            request.maxWaitMs(),
+            1,
+            Integer.MAX_VALUE,
+            overhead,
+            Fetcher.Sharing.FIRST_ENTRY_OF_EACH,
+            true),
         (entries, log, from) -> V0Conversion.convert(entries, log.hash(), from, data.pool()),
         reply ->
             done.accept(

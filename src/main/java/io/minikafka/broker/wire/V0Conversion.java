@@ -1,12 +1,10 @@
 package io.minikafka.broker.wire;
 
 import io.minikafka.broker.api.BufferPool;
+import io.minikafka.broker.data.EntryVerifier;
 import io.minikafka.codec.Blob;
 import io.minikafka.kafkabatch.KafkaBatch;
-import io.minikafka.record.BatchMarker;
 import io.minikafka.record.CorruptEntryException;
-import io.minikafka.record.Crc32c;
-import io.minikafka.record.EntriesHash;
 import io.minikafka.record.Entry;
 import io.minikafka.record.RecordCursor;
 import io.minikafka.record.RecordView;
@@ -25,17 +23,10 @@ import java.nio.ByteOrder;
 final class V0Conversion {
   private static final ByteBuffer NO_SCRATCH = ByteBuffer.allocate(0);
 
-  private final Crc32c checksum = new Crc32c();
   private final ByteBuffer bytes;
   private final int limit;
-  private final long partitionHash;
+  private final EntryVerifier verifier;
   private final long fromOffset;
-
-  /** Where the next entry begins; -1 before the first. */
-  private long nextOffset = -1;
-
-  /** Offsets may skip: in a compacted batch, and as long as no marker says which kind it is. */
-  private boolean maySkip = true;
 
   /** A copy of the one entry that is being converted, which may overlap with where it goes. */
   private ByteBuffer scratch = NO_SCRATCH;
@@ -43,7 +34,7 @@ final class V0Conversion {
   private V0Conversion(ByteBuffer bytes, int limit, long partitionHash, long fromOffset) {
     this.bytes = bytes;
     this.limit = limit;
-    this.partitionHash = partitionHash;
+    this.verifier = new EntryVerifier(bytes, partitionHash, fromOffset);
     this.fromOffset = fromOffset;
   }
 
@@ -66,21 +57,20 @@ final class V0Conversion {
     int runAt = 0;
     RecordCursor cursor = new RecordCursor(bytes, 0, limit);
     try {
-      while (cursor.next()) {
+      while (verifier.next(cursor)) {
         int at = cursor.position();
-        String objection = objection(at);
-        if (!objection.isEmpty()) {
-          throw new CorruptEntryException(Math.max(nextOffset, fromOffset), objection);
+        if (KafkaBatch.isEntry(bytes, at)) {
+          // An intact one has been expanded by now.
+          throw new CorruptEntryException(
+              Math.max(cursor.offset(), fromOffset), "corrupt Kafka batch");
         }
-        boolean wanted = nextOffset > fromOffset && cursor.type() == RecordCursor.EntryType.RECORD;
+        boolean wanted =
+            cursor.nextOffset() > fromOffset && cursor.type() == RecordCursor.EntryType.RECORD;
         if (!wanted || Entry.kword(bytes, at) < 0) {
           out = move(runAt, at, out);
           runAt = cursor.end();
           out = wanted ? convertOne(at, runAt, out) : out;
         }
-      }
-      if (cursor.problem() != Entry.Problem.NONE) {
-        throw new CorruptEntryException(Math.max(nextOffset, fromOffset), cursor.problem().text());
       }
     } catch (CorruptEntryException e) {
       // The records before it are served; the next fetch starts at the entry and fails.
@@ -89,62 +79,6 @@ final class V0Conversion {
       }
     }
     return move(runAt, cursor.position(), out);
-  }
-
-  /** What speaks against the entry; empty if nothing does. Moves on over it. */
-  private String objection(int at) {
-
-    long offset = Entry.offset(bytes, at);
-    int span = Entry.span(bytes, at);
-    if (offset < 0 || offset + span < 0) {
-      return "invalid offset " + offset;
-    }
-    if (nextOffset >= 0 && (maySkip ? offset < nextOffset : offset != nextOffset)) {
-      return "unexpected entry offset " + offset;
-    }
-    if (KafkaBatch.isEntry(bytes, at)) {
-      // An intact one has been expanded by now.
-      return "corrupt Kafka batch";
-    }
-    // One that nobody gets must not be in the way of those behind it.
-    if (offset + span <= fromOffset && span > 0) {
-      nextOffset = offset + span;
-      return "";
-    }
-    if (!Entry.checksumHolds(bytes, at, checksum)) {
-      return "checksum mismatch";
-    }
-    if (span == 0) {
-      String ofMarker = objectionToMarker(at);
-      if (!ofMarker.isEmpty()) {
-        return ofMarker;
-      }
-    }
-    nextOffset = offset + span;
-    return "";
-  }
-
-  private String objectionToMarker(int at) {
-    switch (BatchMarker.check(bytes, at, limit)) {
-      case BAD -> {
-        return "batch header has an invalid magic number";
-      }
-      case UNKNOWN_VERSION -> maySkip = true;
-      case GOOD -> {
-        BatchMarker marker = BatchMarker.read(bytes, at);
-        if (marker.partitionHash() != partitionHash) {
-          return "the batch belongs to another partition";
-        }
-        if (marker.baseOffset() != marker.offset()) {
-          return "unexpected batch base offset " + marker.baseOffset();
-        }
-        if (!EntriesHash.holesHold(bytes, at, limit)) {
-          return "batch offsets do not match the batch hash";
-        }
-        maySkip = marker.isCompacted();
-      }
-    }
-    return "";
   }
 
   private int move(int from, int to, int out) {

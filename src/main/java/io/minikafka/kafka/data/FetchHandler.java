@@ -71,6 +71,7 @@ final class FetchHandler implements KafkaHandler<FetchRequestData> {
             Math.max(0, request.minBytes()),
             Math.max(0, request.maxBytes()),
             overhead,
+            Fetcher.Sharing.IN_ORDER,
             false);
     Fetcher.fetch(
         call.session(),
