@@ -245,7 +245,7 @@ final class Assembly {
     return observers.tally().end(topics.size(), partitions, EngineGauges.offline(topics), nanos);
   }
 
-  Coordinator makeCoordinator(Topics topics) {
+  Coordinator makeCoordinator(Topics topics, LogDirectory logs) {
     Coordinator made =
         new Coordinator(
             EngineSettings.groups(settings, budget),
@@ -254,7 +254,8 @@ final class Assembly {
                 threads.timers(),
                 threads.groups(),
                 new GroupTopics(topics, EngineSettings.offsetsLog(settings)),
-                observers));
+                observers,
+                logs.meta()::requireFormat));
     coordinator = Optional.of(made);
     return made;
   }

@@ -167,7 +167,7 @@ final class Engine {
 
   /** Groups that cannot be read now are read later; everything else is served meanwhile. */
   private boolean readGroups(Topics made) {
-    Coordinator madeCoordinator = assembly.makeCoordinator(made);
+    Coordinator madeCoordinator = assembly.makeCoordinator(made, logs.orElseThrow());
     coordinator = Optional.of(madeCoordinator);
     if (phase != Phase.RECOVERING) {
       // The stop has not seen it.

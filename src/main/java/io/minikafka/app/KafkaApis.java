@@ -5,6 +5,7 @@ import io.minikafka.kafka.ApiTable;
 import io.minikafka.kafka.KafkaBroker;
 import io.minikafka.kafka.admin.AdminApis;
 import io.minikafka.kafka.data.DataApis;
+import io.minikafka.kafka.group.GroupApis;
 
 /** Collects the handlers of the Kafka protocol. Loaded when the first Kafka client connects. */
 final class KafkaApis {
@@ -14,6 +15,7 @@ final class KafkaApis {
     ApiTable table = new ApiTable(broker);
     AdminApis.register(table, broker, KafkaConfigs.of(settings));
     DataApis.register(table, broker);
+    GroupApis.register(table, broker);
     return table;
   }
 }

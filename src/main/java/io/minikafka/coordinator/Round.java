@@ -23,6 +23,9 @@ final class Round {
   /** Offsets in the responses that wait for the end of the burst. */
   int fetchedOffsets;
 
+  /** Whether the data directory must be marked as the Kafka format before the append. */
+  boolean needsKafkaFormat;
+
   /** Whether the rules were asked anything. */
   boolean stepped;
 

@@ -11,6 +11,8 @@ import io.minikafka.group.GroupRecordCodec;
 import io.minikafka.group.GroupResult;
 import io.minikafka.group.Groups;
 import io.minikafka.group.Step;
+import io.minikafka.partition.AppendResult;
+import io.minikafka.partition.FormatVersion;
 import io.minikafka.partition.Partition;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
@@ -20,6 +22,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -229,6 +232,7 @@ final class Runner implements Mailbox.Handler<Mail> {
               GroupRecordCodec.key(record),
               GroupRecordCodec.value(record).orElse(null),
               isOfOffset && !isAllOrNothing);
+      round.needsKafkaFormat |= record.needsKafkaFormat();
       if (record instanceof GroupRecord.Commit) {
         round.commits++;
       }
@@ -263,7 +267,8 @@ final class Runner implements Mailbox.Handler<Mail> {
       }
       return;
     }
-    log.append(
+    append(
+        round,
         outcome -> {
           try {
             switch (outcome) {
@@ -274,6 +279,22 @@ final class Runner implements Mailbox.Handler<Mail> {
             ended.run();
           }
         });
+  }
+
+  private void append(Round round, Consumer<OffsetsLog.Outcome> done) {
+    if (round.needsKafkaFormat) {
+      try {
+        around.format().require(FormatVersion.KAFKA);
+      } catch (IOException e) {
+        // Handled like a full disk, its usual cause: nothing was appended, and writes back off.
+        done.accept(
+            new NotDurable(
+                AppendResult.Reason.DISK_FULL,
+                "cannot upgrade the data format: " + e.getMessage()));
+        return;
+      }
+    }
+    openLog().append(done);
   }
 
   private void letOut(Round round) {

@@ -5,6 +5,7 @@ import io.minikafka.PartitionId;
 import io.minikafka.Timers;
 import io.minikafka.group.TopicsView;
 import io.minikafka.partition.Partition;
+import java.io.IOException;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
@@ -23,7 +24,24 @@ public record Surroundings(
     Timers timers,
     Executor worker,
     Topics topics,
-    EngineObserver observer) {
+    EngineObserver observer,
+    FormatGate format) {
+
+  /** For storage that has no format version. */
+  public Surroundings(
+      InstantSource wallClock,
+      Timers timers,
+      Executor worker,
+      Topics topics,
+      EngineObserver observer) {
+    this(wallClock, timers, worker, topics, observer, _ -> {});
+  }
+
+  /** Durably raises the format version of the data directory. May block. */
+  @FunctionalInterface
+  public interface FormatGate {
+    void require(int version) throws IOException;
+  }
 
   /** The topics, as far as groups are concerned. Any thread. */
   public interface Topics {

@@ -96,7 +96,7 @@ final class Balance {
     group.windowEndsAtMs = Long.MAX_VALUE;
     turn.table.deadlines.forget(group);
     turn.table.gathering.remove(group);
-    String assignor = group.saved.assignor();
+    String assignor = group.assignor().title();
     if (group.seated() == 0) {
       assignor =
           joining.stream()
@@ -110,7 +110,7 @@ final class Balance {
     turn.write(
         new GroupRecord.Group(
             group.saved.key(),
-            group.saved.kind(),
+            GroupRecord.Group.NATIVE,
             group.generation() + 1,
             assignor,
             empty ? emptySinceMs : -1));

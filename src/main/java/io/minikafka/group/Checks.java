@@ -43,6 +43,13 @@ final class Checks {
     return Optional.empty();
   }
 
+  /** Kafka clients may create groups with any id, and operators must be able to manage those. */
+  static Optional<Refused> groupName(GroupTable table, String group) {
+    return !group.isEmpty() && table.groups.containsKey(group)
+        ? Optional.empty()
+        : name("group", group, false, table.limits);
+  }
+
   static Optional<Refused> duration(String field, long ms, GroupLimits limits) {
     if (ms < limits.minSessionMs() || ms > limits.maxSessionMs()) {
       return invalid(

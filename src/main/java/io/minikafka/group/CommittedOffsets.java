@@ -30,15 +30,26 @@ final class CommittedOffsets {
 
   /** Applies a commit or its tombstone and returns the change in memory use. */
   long apply(CommitKey key, GroupRecord record) {
-    return record instanceof GroupRecord.Commit commit
-        ? Footprint.of(commit.value()) - Footprint.of(commits.put(key.partition(), commit.value()))
-        : -Footprint.of(commits.remove(key.partition()));
+    int before = commits.size();
+    long growth =
+        record instanceof GroupRecord.Commit commit
+            ? Footprint.of(commit.value())
+                - Footprint.of(commits.put(key.partition(), commit.value()))
+            : -Footprint.of(commits.remove(key.partition()));
+    return growth + (commits.size() - before) * Footprint.ofOffsetKey(group);
   }
 
   long apply(ResetKey key, GroupRecord record) {
     return record instanceof GroupRecord.Reset reset
         ? Footprint.of(reset.value()) - Footprint.of(resets.put(key.partition(), reset.value()))
         : -Footprint.of(resets.remove(key.partition()));
+  }
+
+  /** The change in memory use that a commit with this metadata would cause. */
+  long growth(PartitionId partition, String metadata) {
+    CommittedOffset old = commits.get(partition);
+    return Footprint.ofCommit(metadata)
+        + (old == null ? Footprint.ofOffsetKey(group) : -Footprint.of(old));
   }
 
   Optional<CommittedOffset> get(PartitionId partition) {
@@ -54,7 +65,10 @@ final class CommittedOffsets {
   }
 
   void commit(Turn turn, PartitionId partition, long offset, int epoch, String metadata) {
-    CommittedOffset value = new CommittedOffset(offset, epoch, turn.wallMs, metadata);
+    commit(turn, partition, new CommittedOffset(offset, epoch, turn.wallMs, metadata));
+  }
+
+  void commit(Turn turn, PartitionId partition, CommittedOffset value) {
     turn.write(new GroupRecord.Commit(new CommitKey(group, partition), value));
   }
 

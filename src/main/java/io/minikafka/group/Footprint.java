@@ -14,11 +14,25 @@ final class Footprint {
   private static final int COMMIT_BYTES = 160;
   private static final int STRING_BYTES = 60;
   private static final int REBALANCE_BYTES = 120;
+  private static final int USUAL_NAME_CHARS = 255;
 
   private Footprint() {}
 
   static long ofGroup(String name) {
     return GROUP_BYTES + of(name);
+  }
+
+  static long ofGroup(GroupRecord.Group group) {
+    return ofGroup(group.key().group())
+        + (group.classic().isPresent() ? group.classic().get().heapBytes() : 0);
+  }
+
+  /**
+   * The surcharge per offset for a very long Kafka group id. Every offset's key repeats the id, and
+   * deleting the group encodes all keys at once.
+   */
+  static long ofOffsetKey(String group) {
+    return 3L * Math.max(0, group.length() - USUAL_NAME_CHARS);
   }
 
   static long of(GroupRecord.Member member) {

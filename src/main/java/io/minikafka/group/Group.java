@@ -10,7 +10,7 @@ import java.util.Set;
  * What every kind of group has: a record, committed offsets and a rebalance history. Each subclass
  * is one membership protocol. Offset, reset and admin rules use only this class.
  */
-abstract sealed class Group extends Timed permits NativeGroup {
+abstract sealed class Group extends Timed permits NativeGroup, ClassicGroup {
   final String name;
   final CommittedOffsets offsets;
   final History history;
@@ -31,19 +31,29 @@ abstract sealed class Group extends Timed permits NativeGroup {
     this.history = new History(maxRebalances);
   }
 
+  /** Takes over from an empty group of another kind. */
+  Group(Group previous) {
+    this.name = previous.name;
+    this.saved = previous.saved;
+    this.offsets = previous.offsets;
+    this.history = previous.history;
+    this.isSaved = previous.isSaved;
+    this.reservedBytes = previous.reservedBytes;
+  }
+
   long generation() {
     return saved.generation();
   }
 
   /** Applies the group record or its tombstone and returns the change in memory use. */
   long apply(GroupRecord record) {
-    long before = isSaved ? Footprint.ofGroup(name) : 0;
+    long before = isSaved ? Footprint.ofGroup(saved) : 0;
     isSaved = false;
     if (record instanceof GroupRecord.Group group) {
       saved = group;
       isSaved = true;
     }
-    return (isSaved ? Footprint.ofGroup(name) : 0) - before;
+    return (isSaved ? Footprint.ofGroup(saved) : 0) - before;
   }
 
   /** Whether a member is in the group, is joining, or has left but still owns partitions. */

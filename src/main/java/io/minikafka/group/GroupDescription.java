@@ -23,6 +23,8 @@ public record GroupDescription(
    * @param sessionLeftMs until its session is over
    * @param connection the one it was last heard on; 0 if it was not since the groups were read
    * @param pending partitions that are meant for it and still with others
+   * @param clientId empty for a native member, whose client is known from its connection
+   * @param host empty for a native member
    */
   public record MemberView(
       String member,
@@ -36,7 +38,9 @@ public record GroupDescription(
       long connection,
       List<String> topics,
       List<OwnedView> owned,
-      List<PartitionId> pending) {}
+      List<PartitionId> pending,
+      String clientId,
+      String host) {}
 
   /**
    * A partition that a member owns.

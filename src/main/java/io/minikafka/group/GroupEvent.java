@@ -1,6 +1,7 @@
 package io.minikafka.group;
 
 import io.minikafka.PartitionId;
+import io.minikafka.group.classic.ClassicRequest;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -132,6 +133,9 @@ public sealed interface GroupEvent {
   /** OffsetFetch of version 0. */
   record FetchOffset0(long ticket, String group, String topic, int partition)
       implements GroupEvent {}
+
+  /** A request of a Kafka client. */
+  record Classic(long ticket, String group, ClassicRequest request) implements GroupEvent {}
 
   /** A connection is gone; what it had parked is forgotten. */
   record Disconnected(long connection) implements GroupEvent {}
@@ -279,6 +283,12 @@ public sealed interface GroupEvent {
   default Effect effect() {
     return switch (this) {
       case FetchOffsets _, FetchOffset0 _ -> Effect.READ;
+      case Classic e ->
+          switch (e.request) {
+            case ClassicRequest.Heartbeat _ -> Effect.MAY_WRITE;
+            case ClassicRequest.Commit _ -> Effect.ATOMIC_WRITE;
+            default -> Effect.WRITE;
+          };
       case Join _, Leave _ -> Effect.WRITE;
       case Commit _, Commit0 _ -> Effect.ATOMIC_WRITE;
       case SetOffsets e -> e.validateOnly ? Effect.MAY_WRITE : Effect.ATOMIC_WRITE;

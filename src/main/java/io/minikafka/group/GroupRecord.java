@@ -1,7 +1,9 @@
 package io.minikafka.group;
 
 import io.minikafka.PartitionId;
+import io.minikafka.group.classic.GroupMetadata;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -12,6 +14,12 @@ public sealed interface GroupRecord {
 
   /** Of which key it is the newest state. */
   Key key();
+
+  /** Whether only builds that support Kafka clients can read this record. */
+  default boolean needsKafkaFormat() {
+    return (this instanceof Group group && group.classic.isPresent())
+        || (this instanceof Commit commit && commit.value.leaderEpoch() >= 0);
+  }
 
   /** What a record is about. */
   sealed interface Key {
@@ -50,12 +58,32 @@ public sealed interface GroupRecord {
   /**
    * A group.
    *
-   * @param kind 0 for groups of this protocol
+   * @param kind {@link #NATIVE} or {@link #CLASSIC}
    * @param generation rises with every rebalance and never falls
    * @param emptySinceMs wall clock: since when it has no members; −1 while it has some
+   * @param classic the membership of a classic group; native members have their own records
    */
-  record Group(GroupKey key, int kind, long generation, String assignor, long emptySinceMs)
-      implements GroupRecord {}
+  record Group(
+      GroupKey key,
+      int kind,
+      long generation,
+      String assignor,
+      long emptySinceMs,
+      Optional<GroupMetadata> classic)
+      implements GroupRecord {
+    static final int NATIVE = 0;
+    static final int CLASSIC = 1;
+
+    public Group(GroupKey key, int kind, long generation, String assignor, long emptySinceMs) {
+      this(key, kind, generation, assignor, emptySinceMs, Optional.empty());
+    }
+
+    static Group ofClassic(
+        String name, long generation, String protocol, long emptySinceMs, GroupMetadata metadata) {
+      return new Group(
+          new GroupKey(name), CLASSIC, generation, protocol, emptySinceMs, Optional.of(metadata));
+    }
+  }
 
   /**
    * A member.

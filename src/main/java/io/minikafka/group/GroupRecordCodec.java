@@ -22,6 +22,8 @@ import io.minikafka.group.GroupRecord.MemberKey;
 import io.minikafka.group.GroupRecord.OpeningKey;
 import io.minikafka.group.GroupRecord.Owned;
 import io.minikafka.group.GroupRecord.ResetKey;
+import io.minikafka.group.classic.GroupMetadata;
+import io.minikafka.group.classic.GroupMetadataCodec;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.List;
@@ -38,8 +40,8 @@ import java.util.Optional;
  *   4 opening  –
  *   5 reset    str group, id topic, u32 partition
  * value  of
- *   1 commit   u64 offset, u32 epoch, i64 commitTime, str metadata
- *   2 group    u8 kind, u64 generation, str assignor, i64 emptySince
+ *   1 commit   u64 offset, u32 epoch, i64 commitTime, str metadata, optional u32 leaderEpoch
+ *   2 group    u8 kind, u64 generation, str assignor, i64 emptySince; kind 1: GroupMetadataCodec
  *   3 member   u8 state, str instance, u32 sessionMs, u32 rebalanceMs, u8 protocolVersion,
  *              list(str) topics, list(id topic, u32 partition, u64 grant) owned
  *   4 opening  u64 number
@@ -163,14 +165,23 @@ public final class GroupRecordCodec {
   /** The value's bytes, ready to be read; empty for a tombstone. */
   public static Optional<ByteBuffer> value(GroupRecord record) {
     return switch (record) {
-      case GroupRecord.Commit commit ->
-          Optional.of(BufferSink.encode(COMMIT_VALUE, commit.value()));
-      case GroupRecord.Group group ->
-          Optional.of(
-              BufferSink.encode(
-                  GROUP_VALUE,
-                  new GroupValue(
-                      group.kind(), group.generation(), group.assignor(), group.emptySinceMs())));
+      case GroupRecord.Commit commit -> {
+        BufferSink out = new BufferSink(64);
+        COMMIT_VALUE.write(commit.value(), out);
+        if (commit.value().leaderEpoch() >= 0) {
+          out.u32(commit.value().leaderEpoch());
+        }
+        yield Optional.of(out.toBuffer());
+      }
+      case GroupRecord.Group group -> {
+        BufferSink out = new BufferSink(64);
+        GROUP_VALUE.write(
+            new GroupValue(
+                group.kind(), group.generation(), group.assignor(), group.emptySinceMs()),
+            out);
+        group.classic().ifPresent(classic -> GroupMetadataCodec.CODEC.write(classic, out));
+        yield Optional.of(out.toBuffer());
+      }
       case GroupRecord.Member member ->
           Optional.of(
               BufferSink.encode(
@@ -227,14 +238,29 @@ public final class GroupRecordCodec {
   private static GroupRecord readValue(Key key, ByteBuffer in) {
     return switch (key) {
       case CommitKey commit -> {
-        CommittedOffset value = COMMIT_VALUE.readAll(in);
+        CommittedOffset value = COMMIT_VALUE.read(in);
+        if (in.hasRemaining()) {
+          value = value.withLeaderEpoch(U32.readAll(in));
+          check(value, value.leaderEpoch() >= 0, "leaderEpoch");
+        }
         yield new GroupRecord.Commit(commit, check(value, value.offset() >= 0, "offset"));
       }
       case GroupKey group -> {
-        GroupValue value = GROUP_VALUE.readAll(in);
+        GroupValue value = GROUP_VALUE.read(in);
+        check(value, value.kind() <= GroupRecord.Group.CLASSIC, "kind");
+        Optional<GroupMetadata> classic =
+            value.kind() == GroupRecord.Group.CLASSIC
+                ? Optional.of(GroupMetadataCodec.CODEC.read(in))
+                : Optional.empty();
+        check(value, !in.hasRemaining(), "length");
         check(value, value.generation() >= 0, "generation");
         yield new GroupRecord.Group(
-            group, value.kind(), value.generation(), value.assignor(), value.emptySinceMs());
+            group,
+            value.kind(),
+            value.generation(),
+            value.assignor(),
+            value.emptySinceMs(),
+            classic);
       }
       case MemberKey member -> {
         MemberValue value = MEMBER_VALUE.readAll(in);

@@ -1,6 +1,7 @@
 package io.minikafka.group;
 
 import io.minikafka.PartitionId;
+import io.minikafka.group.classic.ClassicResponse;
 import java.util.List;
 import java.util.Optional;
 
@@ -85,4 +86,7 @@ public sealed interface GroupResult {
    * @param now what is committed now; empty: nothing
    */
   record UndoneOffset(PartitionId partition, long reset, Optional<CommittedOffset> now) {}
+
+  /** The response to {@link GroupEvent.Classic}, unless a limit refused it. */
+  record Classic(ClassicResponse response) implements GroupResult {}
 }

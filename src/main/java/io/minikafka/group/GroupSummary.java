@@ -5,9 +5,29 @@ package io.minikafka.group;
  *
  * @param members live ones and kept seats
  * @param commits partitions that have a committed offset
+ * @param protocolType what the members of a classic group are, such as "consumer"; otherwise empty
  */
 public record GroupSummary(
-    String group, State state, long generation, String assignor, int members, int commits) {
+    String group,
+    State state,
+    long generation,
+    String assignor,
+    int members,
+    int commits,
+    Kind kind,
+    String protocolType) {
+
+  /** A native group. */
+  public GroupSummary(
+      String group, State state, long generation, String assignor, int members, int commits) {
+    this(group, state, generation, assignor, members, commits, Kind.NATIVE, "");
+  }
+
+  /** The membership protocol. */
+  public enum Kind {
+    NATIVE,
+    CLASSIC
+  }
 
   /** How a group is. */
   public enum State {

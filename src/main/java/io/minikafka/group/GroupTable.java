@@ -59,11 +59,18 @@ final class GroupTable {
     switch (record.key()) {
       case GroupRecord.OpeningKey key ->
           opening = record instanceof GroupRecord.Opening made ? made.number() : 0;
-      case GroupRecord.GroupKey key -> bytes += obtain(name).apply(record);
+      case GroupRecord.GroupKey key -> {
+        Group group = record instanceof GroupRecord.Group saved ? obtainFor(saved) : obtain(name);
+        bytes += group.apply(record);
+      }
       case GroupRecord.CommitKey key -> bytes += obtain(name).offsets.apply(key, record);
       case GroupRecord.ResetKey key -> bytes += obtain(name).offsets.apply(key, record);
-      case GroupRecord.MemberKey key ->
+      case GroupRecord.MemberKey key -> {
+        // A tombstone never changes the kind of a group.
+        if (record instanceof GroupRecord.Member || nativeGroup(name).isPresent()) {
           bytes += obtainNative(name).applyMember(key.member(), record);
+        }
+      }
     }
     if (record instanceof GroupRecord.Tombstone) {
       group(name).ifPresent(this::dropIfBare);
@@ -157,7 +164,24 @@ final class GroupTable {
   NativeGroup obtainNative(String name) {
     return switch (obtain(name)) {
       case NativeGroup group -> group;
+      case ClassicGroup group -> replace(group, new NativeGroup(group));
     };
+  }
+
+  /** The group of this record, converted to the record's kind. */
+  private Group obtainFor(GroupRecord.Group record) {
+    if (record.classic().isEmpty()) {
+      return obtainNative(record.key().group());
+    }
+    Group group = obtain(record.key().group());
+    return group instanceof ClassicGroup ? group : replace(group, new ClassicGroup(group, this));
+  }
+
+  private <G extends Group> G replace(Group old, G group) {
+    deadlines.forget(old);
+    gathering.remove(old);
+    groups.put(group.name, group);
+    return group;
   }
 
   /** The offsets of a group; empty ones if it does not exist. */

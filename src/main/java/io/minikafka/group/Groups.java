@@ -1,5 +1,6 @@
 package io.minikafka.group;
 
+import io.minikafka.group.classic.GroupMetadata;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -91,6 +92,8 @@ public final class Groups {
     }
     Turn turn = new Turn(table, nowMs, wallMs);
     switch (event) {
+      case GroupEvent.Classic classic ->
+          new ClassicRules(turn, classic.ticket(), classic.group()).on(classic.request());
       case GroupEvent.Join join -> new Joins(turn).on(join);
       case GroupEvent.Heartbeat beat -> new Heartbeats(turn).on(beat);
       case GroupEvent.Heartbeat0 beat -> new Version0(turn).on(beat);
@@ -188,9 +191,16 @@ public final class Groups {
     return table.group(group).map(found -> description(found, nowMs));
   }
 
+  /** The current membership; empty unless there is a classic group of that name. */
+  public Optional<GroupMetadata> classic(String group) {
+    return table.groups.get(group) instanceof ClassicGroup found
+        ? Optional.of(found.membership.metadata())
+        : Optional.empty();
+  }
+
   /** Why no group can be called that; empty if one can. */
   public Optional<String> nameError(String group) {
-    return Checks.name("group", group, false, table.limits).map(GroupResult.Refused::message);
+    return Checks.groupName(table, group).map(GroupResult.Refused::message);
   }
 
   /** Where a group is; empty if there is none of that name. */

@@ -25,7 +25,8 @@ final class Joins {
             .or(() -> Checks.name("member", join.member(), join.version() == 0, limits))
             .or(() -> Checks.name("instance", join.instance(), true, limits))
             .or(() -> Checks.topics(join.topics(), limits))
-            .or(() -> Checks.assignor(join.assignor()));
+            .or(() -> Checks.assignor(join.assignor()))
+            .or(() -> checkKind(join.group()));
     if (join.version() != 0) {
       refusal =
           refusal
@@ -53,6 +54,13 @@ final class Joins {
     } else {
       fromNew(join);
     }
+  }
+
+  private Optional<Refused> checkKind(String name) {
+    return turn.table.groups.get(name) instanceof ClassicGroup group && group.isInUse()
+        ? GroupError.INVALID_REQUEST.refuse(
+            "group %s has Kafka members; stop them or use another group".formatted(name))
+        : Optional.empty();
   }
 
   /** The memory for the partitions that the join adds to its group. */

@@ -175,7 +175,9 @@ final class Member extends Timed {
         connection,
         saved.topics(),
         views,
-        pending);
+        pending,
+        "",
+        "");
   }
 
   @Override

@@ -71,6 +71,10 @@ final class NativeGroup extends Group {
         maxRebalances);
   }
 
+  NativeGroup(Group previous) {
+    super(previous);
+  }
+
   /** The low 32 bits, all that version 0 has. */
   int generation0() {
     return (int) saved.generation();

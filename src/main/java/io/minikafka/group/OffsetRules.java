@@ -5,10 +5,10 @@ import io.minikafka.group.GroupEvent.CommitPart;
 import io.minikafka.group.GroupEvent.LogEnds;
 import io.minikafka.group.GroupResult.PartOutcome;
 import io.minikafka.group.GroupResult.Refused;
+import io.minikafka.group.classic.GroupMetadata;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -62,14 +62,14 @@ final class OffsetRules {
   }
 
   private Optional<Refused> checkSize(String group, List<CommitPart> parts) {
-    Map<PartitionId, CommittedOffset> current = turn.table.offsets(group).commits;
+    CommittedOffsets current = turn.table.offsets(group);
     Set<PartitionId> seen = new HashSet<>();
     long written = 0;
     long growth = 0;
     for (CommitPart part : parts.reversed()) {
       written += Checks.written(group, part.metadata());
       if (seen.add(part.partition())) {
-        growth += Footprint.ofCommit(part.metadata()) - Footprint.of(current.get(part.partition()));
+        growth += current.growth(part.partition(), part.metadata());
       }
     }
     Optional<Refused> refusal = Checks.oneBatch("a commit", written);
@@ -127,7 +127,8 @@ final class OffsetRules {
               group.saved.kind(),
               group.generation(),
               group.saved.assignor(),
-              turn.wallMs));
+              turn.wallMs,
+              group.saved.classic().map(_ -> GroupMetadata.EMPTY)));
     }
     return group;
   }

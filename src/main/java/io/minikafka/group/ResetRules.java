@@ -61,7 +61,11 @@ final class ResetRules {
     group.offsets.deleteResetsIf(turn, partition -> !changed.contains(partition));
     for (OffsetChange change : changes) {
       PartitionId partition = change.partition();
-      ResetOffset undo = new ResetOffset(turn.wallMs, change.offset(), change.expected());
+      ResetOffset undo =
+          new ResetOffset(
+              turn.wallMs,
+              change.offset(),
+              change.expected().map(old -> old.withLeaderEpoch(CommittedOffset.NO_LEADER_EPOCH)));
       group.offsets.saveReset(turn, partition, undo);
       group.offsets.commit(turn, partition, change.offset(), change.epoch(), change.metadata());
     }
@@ -83,7 +87,7 @@ final class ResetRules {
               .formatted(set.changes().size(), GroupEvent.SetOffsets.MAX_CHANGES));
     }
     Optional<Refused> refusal =
-        Checks.name("group", set.group(), false, limits)
+        Checks.groupName(turn.table, set.group())
             .or(() -> Checks.room(turn.table, set.group()))
             .or(() -> set.force() ? Optional.empty() : found.flatMap(Checks::unused));
     if (refusal.isPresent()) {
@@ -122,7 +126,10 @@ final class ResetRules {
       String old = current.get(change.partition()).map(CommittedOffset::metadata).orElse("");
       written += Checks.written(set.group(), change.metadata()) + Checks.written(set.group(), old);
       if (isChange(change)) {
-        growth += Footprint.ofCommit(change.metadata()) + Footprint.ofCommit("");
+        growth +=
+            Footprint.ofCommit(change.metadata())
+                + Footprint.ofCommit("")
+                + Footprint.ofOffsetKey(set.group());
       }
     }
     Optional<Refused> refusal = Checks.memory(turn.table, set.group(), growth);

@@ -20,6 +20,14 @@ public final class AuthorizedOperations {
   public static final int CLUSTER =
       COMMON | bits(AclOperation.CLUSTER_ACTION, AclOperation.IDEMPOTENT_WRITE);
 
+  public static final int GROUP =
+      bits(
+          AclOperation.READ,
+          AclOperation.DELETE,
+          AclOperation.DESCRIBE,
+          AclOperation.DESCRIBE_CONFIGS,
+          AclOperation.ALTER_CONFIGS);
+
   private AuthorizedOperations() {}
 
   private static int bits(AclOperation... operations) {

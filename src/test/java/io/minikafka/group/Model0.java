@@ -151,6 +151,7 @@ final class Model0 extends ModelMember {
       case GroupResult.Offsets offsets -> {}
       case GroupResult.OffsetsSet set -> {}
       case GroupResult.Undone undone -> {}
+      case GroupResult.Classic classic -> throw new AssertionError(classic);
     }
   }
 

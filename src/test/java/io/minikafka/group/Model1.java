@@ -193,6 +193,7 @@ final class Model1 extends ModelMember {
       case GroupResult.Offsets offsets -> {}
       case GroupResult.OffsetsSet set -> {}
       case GroupResult.Undone undone -> {}
+      case GroupResult.Classic classic -> throw new AssertionError(classic);
     }
   }
 

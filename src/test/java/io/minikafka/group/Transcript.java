@@ -107,6 +107,7 @@ final class Transcript {
   String result(GroupResult result) {
     return switch (result) {
       case GroupResult.Refused refused -> refused.error() + ", " + named(refused.message());
+      case GroupResult.Classic classic -> classic.response().toString();
       case GroupResult.Done done -> "done";
       case GroupResult.Joined joined ->
           "joined as %s, generation %d, answer %s, %s%s, waits up to %d ms"

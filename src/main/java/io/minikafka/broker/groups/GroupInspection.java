@@ -142,8 +142,8 @@ public final class GroupInspection {
     Optional<Caller> client = clients.on(view.connection());
     return new MemberDescription(
         view,
-        client.map(Caller::clientName).orElse(""),
-        client.map(Caller::host).orElse(""),
+        client.map(Caller::clientName).orElse(view.clientId()),
+        client.map(Caller::host).orElse(view.host()),
         view.owned().stream()
             .flatMap(
                 owned ->

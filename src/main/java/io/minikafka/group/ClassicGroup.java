@@ -1,0 +1,270 @@
+package io.minikafka.group;
+
+import io.minikafka.PartitionId;
+import io.minikafka.group.GroupDescription.MemberView;
+import io.minikafka.group.GroupDescription.OwnedView;
+import io.minikafka.group.GroupResult.Refused;
+import io.minikafka.group.classic.ClassicContext;
+import io.minikafka.group.classic.ClassicResponse;
+import io.minikafka.group.classic.ConsumerPayloads;
+import io.minikafka.group.classic.GroupMetadata;
+import io.minikafka.group.classic.MemberMetadata;
+import io.minikafka.group.classic.Membership;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/** A Kafka classic group (kind 1): connects its {@link Membership} to the log, limits and views. */
+final class ClassicGroup extends Group {
+  /** All members are stored in one record, which must fit in a batch. */
+  private static final long MAX_MEMBERSHIP_BYTES = 16 << 20;
+
+  private final GroupTable table;
+
+  /** Replaced by {@link #open}. It runs ahead of the saved record during a rebalance. */
+  Membership membership;
+
+  private long savedBytes;
+
+  ClassicGroup(Group previous, GroupTable table) {
+    super(previous);
+    this.table = table;
+    this.membership = new Membership((int) generation(), "", GroupMetadata.EMPTY, 0);
+  }
+
+  @Override
+  long apply(GroupRecord record) {
+    long growth = super.apply(record);
+    savedBytes = saved.classic().orElseThrow().heapBytes();
+    return growth;
+  }
+
+  @Override
+  void open(Turn turn) {
+    if (isSaved) {
+      membership =
+          new Membership(
+              (int) generation(), saved.assignor(), saved.classic().orElseThrow(), turn.nowMs);
+      table.deadlines.watch(this);
+    }
+  }
+
+  /** Runs a change of the membership, which may bring its next deadline forward. */
+  void change(Turn turn, Consumer<ClassicContext> change) {
+    turn.begin(this);
+    change.accept(new Context(turn));
+    table.deadlines.watch(this);
+  }
+
+  @Override
+  long wakeAtMs() {
+    return membership.nextDeadlineMs();
+  }
+
+  @Override
+  void expire(Turn turn) {
+    change(turn, membership::expire);
+  }
+
+  @Override
+  void extendSessions(long byMs) {
+    membership.extendSessions(byMs);
+  }
+
+  /** A rebalance is not enough: cooperative consumers would keep their positions through it. */
+  @Override
+  void fence(Turn turn, Set<PartitionId> partitions, String reason) {
+    if (isInUse()) {
+      change(turn, context -> membership.evictAll(context, reason));
+    }
+  }
+
+  /** The leader watches the topics and rejoins when they change. */
+  @Override
+  void topicsChanged(Turn turn, Map<String, String> changes) {}
+
+  @Override
+  void finish(Turn turn) {}
+
+  @Override
+  boolean isInUse() {
+    return membership.size() > 0 || !membership.pendingIds().isEmpty();
+  }
+
+  @Override
+  long pendingBytes() {
+    return Math.max(0, membership.heapBytes() - savedBytes);
+  }
+
+  @Override
+  List<String> memberIds() {
+    return Stream.concat(
+            membership.members().stream().map(MemberMetadata::id), membership.pendingIds().stream())
+        .sorted()
+        .toList();
+  }
+
+  @Override
+  List<GroupRecord> memberRecords() {
+    return List.of();
+  }
+
+  @Override
+  GroupSummary summary() {
+    GroupSummary.State state =
+        switch (membership.state()) {
+          case EMPTY -> GroupSummary.State.EMPTY;
+          case PREPARING_REBALANCE, COMPLETING_REBALANCE -> GroupSummary.State.REBALANCING;
+          case STABLE -> GroupSummary.State.STABLE;
+        };
+    return new GroupSummary(
+        name,
+        state,
+        generation(),
+        membership.protocol(),
+        membership.size(),
+        offsets.commits.size(),
+        GroupSummary.Kind.CLASSIC,
+        membership.protocolType());
+  }
+
+  @Override
+  List<MemberView> describeMembers(long nowMs) {
+    return membership.members().stream()
+        .sorted(Comparator.comparing(MemberMetadata::id))
+        .map(member -> describe(member, nowMs))
+        .toList();
+  }
+
+  private MemberView describe(MemberMetadata member, long nowMs) {
+    long ageMs = Math.max(0, nowMs - membership.heardAtMs(member.id()));
+    List<String> topics =
+        hasConsumers()
+            ? ConsumerPayloads.topics(member.protocols().getFirst().metadata())
+            : List.of();
+    List<OwnedView> owned =
+        assigned(member).stream()
+            .map(id -> new OwnedView(id, generation(), OptionalLong.empty()))
+            .toList();
+    return new MemberView(
+        member.id(),
+        member.instance(),
+        MemberState.LIVE,
+        0,
+        member.sessionMs(),
+        member.rebalanceMs(),
+        ageMs,
+        Math.max(0, member.sessionMs() - ageMs),
+        0,
+        topics,
+        owned,
+        List.of(),
+        member.clientId(),
+        member.host());
+  }
+
+  boolean hasConsumers() {
+    return membership.protocolType().equals(ConsumerPayloads.PROTOCOL_TYPE);
+  }
+
+  private Set<PartitionId> assigned(MemberMetadata member) {
+    return hasConsumers()
+        ? ConsumerPayloads.partitions(
+            member.assignment(), named -> table.topics.partition(named.topic(), named.partition()))
+        : Set.of();
+  }
+
+  /** Counts the partitions whose current owner did not have them in the saved record. */
+  private int movedPartitions() {
+    Map<PartitionId, String> before = new HashMap<>();
+    for (MemberMetadata member : saved.classic().orElseThrow().members()) {
+      assigned(member).forEach(id -> before.put(id, member.id()));
+    }
+    return (int)
+        membership.members().stream()
+            .flatMap(
+                member ->
+                    assigned(member).stream().filter(id -> !member.id().equals(before.get(id))))
+            .count();
+  }
+
+  private Optional<Refused> checkGrowth(int moreMembers, long moreBytes) {
+    if (moreMembers > 0 && membership.size() + moreMembers > table.limits.maxMembers()) {
+      return GroupError.LIMIT_REACHED.refuse(
+          "too many members; minikafka.group.max-members is " + table.limits.maxMembers());
+    }
+    long bytes = membership.heapBytes() + moreBytes;
+    if (bytes > MAX_MEMBERSHIP_BYTES) {
+      return GroupError.LIMIT_REACHED.refuse(
+          "the members need %d bytes; the limit for one group is %d"
+              .formatted(bytes, MAX_MEMBERSHIP_BYTES));
+    }
+    return Checks.memory(table, name, bytes - savedBytes - reservedBytes);
+  }
+
+  private final class Context implements ClassicContext {
+    private final Turn event;
+
+    Context(Turn event) {
+      this.event = event;
+    }
+
+    @Override
+    public long nowMs() {
+      return event.nowMs;
+    }
+
+    @Override
+    public int joinWindowMs() {
+      return table.limits.joinWindowMs();
+    }
+
+    @Override
+    public UUID uniqueId() {
+      return new UUID(event.wallMs, table.nextNumber());
+    }
+
+    @Override
+    public boolean admit(long ticket, int moreMembers, long moreBytes) {
+      return !Checks.refused(event, ticket, checkGrowth(moreMembers, moreBytes));
+    }
+
+    @Override
+    public void respond(long ticket, ClassicResponse response) {
+      event.answer(ticket, new GroupResult.Classic(response));
+    }
+
+    @Override
+    public void save() {
+      long emptySinceMs = membership.size() == 0 ? event.wallMs : -1;
+      event.write(
+          GroupRecord.Group.ofClassic(
+              name,
+              membership.generation(),
+              membership.protocol(),
+              emptySinceMs,
+              membership.metadata()));
+    }
+
+    @Override
+    public void rebalanced(List<String> reasons, long startedAtMs) {
+      long startedWallMs = event.wallMs - (event.nowMs - startedAtMs);
+      history.begin(
+          membership.generation(),
+          reasons,
+          membership.size(),
+          movedPartitions(),
+          startedAtMs,
+          startedWallMs);
+      event.tell(new GroupNews.Rebalanced(name, history.settle(event.nowMs).orElseThrow()));
+      table.historyChanged(history);
+    }
+  }
+}

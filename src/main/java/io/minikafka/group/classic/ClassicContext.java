@@ -1,0 +1,31 @@
+package io.minikafka.group.classic;
+
+import java.util.List;
+import java.util.UUID;
+
+/** The inputs and effects of one event. Responses are sent only after its writes are durable. */
+public interface ClassicContext {
+  /** Monotonic time. */
+  long nowMs();
+
+  /** How long the first rebalance of an empty group waits for another member. */
+  int joinWindowMs();
+
+  /** A value that no earlier call returned, even before a restart. */
+  UUID uniqueId();
+
+  /** Whether the group may grow by this much. If not, the request has been refused. */
+  boolean admit(long ticket, int moreMembers, long moreBytes);
+
+  void respond(long ticket, ClassicResponse response);
+
+  default void respond(long ticket, ClassicError error) {
+    respond(ticket, new ClassicResponse.Status(error));
+  }
+
+  /** Writes the current membership to the offsets log. */
+  void save();
+
+  /** Reports a completed rebalance, before its result is saved. */
+  void rebalanced(List<String> reasons, long startedAtMs);
+}

@@ -1,0 +1,117 @@
+package io.minikafka.kafka.group;
+
+import io.minikafka.broker.api.Reply;
+import io.minikafka.group.GroupEvent;
+import io.minikafka.group.GroupResult;
+import io.minikafka.group.classic.ClassicError;
+import io.minikafka.group.classic.ClassicRequest;
+import io.minikafka.group.classic.ClassicResponse;
+import io.minikafka.kafka.KafkaBroker;
+import io.minikafka.kafka.KafkaCall;
+import io.minikafka.protocol.ErrorCode;
+import io.minikafka.topic.Echo;
+import java.lang.System.Logger.Level;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
+
+/** Sends classic requests to the coordinator and translates its failures. */
+final class CoordinatorCalls {
+  private static final System.Logger LOG = System.getLogger(CoordinatorCalls.class.getName());
+  private static final long LOG_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+  private final KafkaBroker broker;
+  private long nextWarningNanos;
+
+  CoordinatorCalls(KafkaBroker broker) {
+    this.broker = broker;
+    this.nextWarningNanos = broker.data().timers().nanoTime();
+  }
+
+  /**
+   * Responds with {@code onStatus} if the outcome is only an error code, else with {@code
+   * onResult}.
+   */
+  void send(
+      KafkaCall call,
+      String group,
+      ClassicRequest request,
+      Function<Errors, ApiMessage> onStatus,
+      Function<ClassicResponse, ApiMessage> onResult) {
+    Consumer<Reply<ClassicResponse>> respond =
+        reply -> {
+          switch (reply) {
+            case Reply.Answer(ClassicResponse.Status(var error)) ->
+                call.respond(onStatus.apply(error(error)));
+            case Reply.Answer(var result) -> call.respond(onResult.apply(result));
+            case Reply.Failure(var code, var message) ->
+                call.respond(
+                    onStatus.apply(
+                        code == ErrorCode.LIMIT_REACHED
+                            ? limitError(group, request, message)
+                            : error(code)));
+            case Reply.Abandoned() -> call.abandon();
+          }
+        };
+    call.session()
+        .<ClassicResponse>ask(
+            ticket -> new GroupEvent.Classic(ticket, group, request),
+            reply -> call.guard(() -> respond.accept(reply)),
+            result -> Reply.answer(((GroupResult.Classic) result).response()));
+  }
+
+  /** These responses carry no message, so only the log can name the limit. */
+  private synchronized Errors limitError(String group, ClassicRequest request, String message) {
+    long now = broker.data().timers().nanoTime();
+    if (now - nextWarningNanos >= 0) {
+      nextWarningNanos = now + LOG_INTERVAL_NANOS;
+      LOG.log(
+          Level.WARNING,
+          "Rejected a Kafka request for group '%s': %s".formatted(Echo.of(group), message));
+    }
+    return switch (request) {
+      case ClassicRequest.Join _ -> Errors.GROUP_MAX_SIZE_REACHED;
+      case ClassicRequest.Commit _ -> Errors.INVALID_COMMIT_OFFSET_SIZE;
+      default -> Errors.UNKNOWN_SERVER_ERROR;
+    };
+  }
+
+  static Errors error(ClassicError error) {
+    return Errors.valueOf(error.name());
+  }
+
+  /** Translates a failure of the coordinator itself. Clients retry all of these. */
+  static Errors error(ErrorCode code) {
+    return switch (code) {
+      case NOT_LEADER -> Errors.COORDINATOR_LOAD_IN_PROGRESS;
+      case SHUTTING_DOWN -> Errors.NOT_COORDINATOR;
+      default -> Errors.COORDINATOR_NOT_AVAILABLE;
+    };
+  }
+
+  /** The outcome for each member or partition of a request. */
+  static Iterator<Errors> errors(ClassicResponse response) {
+    return ((ClassicResponse.Statuses) response)
+        .errors().stream().map(CoordinatorCalls::error).iterator();
+  }
+
+  static ClassicRequest.Identity identity(String member, @Nullable String instance) {
+    return new ClassicRequest.Identity(member, Objects.requireNonNullElse(instance, ""));
+  }
+
+  static @Nullable String instanceId(String instance) {
+    return instance.isEmpty() ? null : instance;
+  }
+
+  static <T> CompletableFuture<List<T>> all(List<CompletableFuture<T>> futures) {
+    return CompletableFuture.allOf(futures.toArray(CompletableFuture<?>[]::new))
+        .thenApply(_ -> futures.stream().map(CompletableFuture::resultNow).toList());
+  }
+}
