@@ -398,6 +398,30 @@
               <outputDirectory>${project.build.directory}/report</outputDirectory>
             </configuration>
           </execution>
+          <!-- The native code of the compression libraries, as native/ARCH/libNAME.so for the launcher. -->
+          <execution>
+            <id>native</id>
+            <phase>package</phase>
+            <goals>
+              <goal>unpack-dependencies</goal>
+            </goals>
+            <configuration>
+              <includeArtifactIds>zstd-jni,lz4-java,snappy-java</includeArtifactIds>
+              <includes>**/linux/amd64/*.so,**/Linux/x86_64/*.so,**/?inux/aarch64/*.so</includes>
+              <fileMappers>
+                <fileMapper implementation="org.codehaus.plexus.components.io.filemappers.RegExpFileMapper">
+                  <pattern>^.*inux/(.+?)(-[0-9.-]+)?\.so$</pattern>
+                  <replacement>$1.so</replacement>
+                </fileMapper>
+                <fileMapper implementation="org.codehaus.plexus.components.io.filemappers.RegExpFileMapper">
+                  <pattern>^amd64</pattern>
+                  <replacement>x86_64</replacement>
+                </fileMapper>
+              </fileMappers>
+              <outputDirectory>${project.build.directory}/quarkus-app/native</outputDirectory>
+              <overWriteReleases>true</overWriteReleases>
+            </configuration>
+          </execution>
         </executions>
       </plugin>
 
