@@ -74,7 +74,7 @@ final class EngineSettings {
             "storage.compaction-memory-bytes",
             storage.compactionMemoryBytes()),
         storage.compactionBytesPerSecond(),
-        storage.reservedDiskBytes());
+        storage.reservedDiskBytes(), budget.bytes(Share.PRODUCERS), storage.producerIdExpirationMs());
   }
 
   static BrokerLimits limits(BrokerSettings settings) {

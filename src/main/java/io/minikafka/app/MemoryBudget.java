@@ -31,7 +31,7 @@ record MemoryBudget(long heapBytes) {
     INDEX_CACHE(3),
     /** Unsent gRPC responses, reset plans and lag caches. */
     ADMIN(4),
-    /** Reserved for the state of idempotent and transactional producers. */
+    /** The state of idempotent producers. */
     PRODUCERS(3);
 
     private final int percent;

@@ -32,11 +32,11 @@ public final class KafkaBatch {
   static final int LAST_OFFSET_DELTA = 23;
   static final int BASE_TIMESTAMP = 27;
   static final int MAX_TIMESTAMP = 35;
-  static final int PRODUCER_ID = 43;
-  static final int PRODUCER_EPOCH = 51;
-  static final int BASE_SEQUENCE = 53;
-  static final int COUNT = 57;
-  static final int RECORDS = 61;
+  public static final int PRODUCER_ID = 43;
+  public static final int PRODUCER_EPOCH = 51;
+  public static final int BASE_SEQUENCE = 53;
+  public static final int COUNT = 57;
+  public static final int RECORDS = 61;
 
   static final int CODEC_MASK = 0x07;
   private static final int ZSTD = 4;

@@ -1,5 +1,9 @@
 package io.minikafka.log;
 
+import io.minikafka.partition.FlushPolicy;
+import io.minikafka.log.read.ProducerReplay;
+import io.minikafka.log.file.ProducerSnapshotFile;
+import io.minikafka.log.state.ProducerRegistry;
 import io.minikafka.EngineObserver;
 import io.minikafka.PartitionId;
 import io.minikafka.Timers;
@@ -121,7 +125,8 @@ public final class LogDirectory implements PartitionStores {
         around.observer().onStranger(data.toString(), problem);
       }
       LogDirectory directory = new LogDirectory(data, settings, around, lock, file, loaded);
-      directory.meta.adoptFormat(metaFormat, file.formatVersion());
+      directory.context.producers().load();
+directory.meta.adoptFormat(metaFormat, file.formatVersion());
       directory.checkpointer.begin(loaded.clean());
       directory.housekeeper.start();
       opened = true;
@@ -217,7 +222,7 @@ public final class LogDirectory implements PartitionStores {
             new Unflushed(settings.unflushedBytes()),
             new ByteClock(settings.hotBytes()),
             new Pins(),
-            quarantine);
+            quarantine, new ProducerRegistry(new ProducerSnapshotFile(disk, data), settings, around.timers(), around.worker(), committer));
     this.housekeeper = new Housekeeper(context, logs::values);
   }
 
@@ -237,6 +242,12 @@ public final class LogDirectory implements PartitionStores {
       RecoveredLog recovered =
           recoverer.recover(id, known, cleanEnd.holdsFor(id), storeSettings.indexIntervalBytes());
       OpenLog open = new OpenLog(LogFiles.partition(data, id), recovered, storeSettings, context);
+      ProducerReplay.run(open);
+      if (!cleanEnd.holdsFor(id) && storeSettings.flushPolicy() != FlushPolicy.COMMIT) {
+        // A power failure may have lost acknowledged batches, which producers cannot resend.
+        open.producers().allowGaps();
+        context.producers().changed();
+      }
       PartitionLog log = new PartitionLog(open, meta, cleaner, () -> onClosed(open));
       logs.put(id, log);
       if (context.committer().hasFailed()) {
@@ -299,6 +310,7 @@ public final class LogDirectory implements PartitionStores {
       throw new IllegalStateException("topic " + topicId + " has open logs");
     }
     checkpointer.forgetTopic(topicId);
+context.producers().forgetTopics(topicId::equals);
     Path directory = LogFiles.topic(data, topicId);
     if (disk.exists(directory)) {
       deleteAll(directory);
@@ -329,6 +341,7 @@ public final class LogDirectory implements PartitionStores {
   @Override
   public void setAsideUnknown(Set<UUID> known) {
     strangers.lookThrough(known);
+context.producers().forgetTopics(topic -> !known.contains(topic));
   }
 
   /** The directory as it stands. */
@@ -363,6 +376,7 @@ public final class LogDirectory implements PartitionStores {
     housekeeper.end();
     cleaner.end();
     try {
+context.producers().close();
       if (context.committer().hasFailed()) {
         return;
       }

@@ -1,5 +1,10 @@
 package io.minikafka.log;
 
+import io.minikafka.record.BatchMarker;
+import io.minikafka.partition.NoRoomException;
+import io.minikafka.partition.ProducerStates;
+import io.minikafka.log.read.ProducerReplay;
+import io.minikafka.log.state.ProducerRegistry;
 import io.minikafka.Pressure;
 import io.minikafka.log.compact.LogCleaner;
 import io.minikafka.log.compact.LogCompactor;
@@ -78,7 +83,7 @@ public final class PartitionLog implements PartitionStore {
     this.writer = new LogWriter(log, kafkaBatches);
     this.flusher = new LogFlusher(log, this::onSealedForced);
     this.compactor = new LogCompactor(log);
-    this.repair = new LogRepair(log, writer, flusher, compactor);
+    this.repair = new LogRepair(log, writer, flusher, compactor, () -> ProducerReplay.run(log));
     this.reader = new LogReader(log);
     this.times = new LogTimes(log);
     this.trimmer = new LogTrimmer(log);
@@ -101,8 +106,18 @@ public final class PartitionLog implements PartitionStore {
   }
 
   @Override
+  public Optional<ProducerStates> producers() {
+    return Optional.of(log.producers());
+  }
+
+  @Override
+  public boolean idempotentAppendMayBlock() {
+    return !log.context().producers().hasSnapshot();
+  }
+
+  @Override
   public boolean appendMayBlock(int bytes) {
-    return writer.mayBlock(bytes) || trimmer.isOverdue();
+    return writer.mayBlock(bytes) || trimmer.isOverdue() || log.context().producers().mustSaveBeforeAppend(log.producers(), false);
   }
 
   @Override
@@ -121,7 +136,7 @@ public final class PartitionLog implements PartitionStore {
     if (!settings.internal() && !log.state().isOffline()) {
       log.context().freeSpace().claim(bytes);
     }
-    List<SealedSegment> sealed = writer.append(batches);
+    List<SealedSegment> sealed = write(batches);
     log.accountActiveIndexes();
     flusher.written(bytes);
     for (SealedSegment segment : sealed) {
@@ -135,6 +150,28 @@ public final class PartitionLog implements PartitionStore {
       flusher.request(1);
     }
     retainIfDue();
+  }
+
+  /** Appends and keeps the producer state in step. */
+  private List<SealedSegment> write(List<StampedBatch> batches) throws IOException {
+    ProducerRegistry registry = log.context().producers();
+    boolean idempotent = false;
+    for (StampedBatch batch : batches) {
+      idempotent |= batch.buffer().getLong(batch.markerAt() + BatchMarker.PRODUCER_ID) >= 0;
+    }
+    try {
+      if (!log.state().isOffline()) {
+        registry.saveBeforeAppend(log.producers(), idempotent);
+      }
+    } catch (DiskFullException | OpenFileLimitException e) {
+      throw new NoRoomException(String.valueOf(e.getMessage()), e);
+    }
+    List<SealedSegment> sealed = writer.append(batches);
+    for (StampedBatch batch : batches) {
+      log.producers().apply(BatchMarker.read(batch.buffer(), batch.markerAt()));
+    }
+    registry.changed();
+    return sealed;
   }
 
   private void onSealedForced() {

@@ -33,6 +33,9 @@ final class Acknowledgements {
   /** Guarded by {@link #waiting}: why nothing will become durable any more. */
   private @Nullable String failed;
 
+  /** Where a batch is in the log. */
+  record Position(long baseOffset, long nextOffset, long appendTime, int epoch, boolean duplicate) {}
+
   private record Waiting(long upTo, Consumer<@Nullable String> done) {}
 
   /**
@@ -48,21 +51,21 @@ final class Acknowledgements {
   }
 
   /** Answers an append at once: written is enough. */
-  void written(StampedBatch batch, int epoch, long offeredNanos, Consumer<AppendResult> done) {
-    AppendResult result = appended(batch, epoch, Durability.WRITTEN);
+  void written(Position batch, long offeredNanos, Consumer<AppendResult> done) {
+    AppendResult result = appended(batch, Durability.WRITTEN);
     Outside.run(id, () -> done.accept(result));
     observer.onAcknowledged(id, false, nanoTime.getAsLong() - offeredNanos);
   }
 
   /**
-   * Answers an append when it is durable. Called in offset order; flush and complete come after.
+   * Answers an append when it is durable. Called in offset order, except for duplicates; flush and complete come after.
    */
-  void durable(StampedBatch batch, int epoch, long offeredNanos, Consumer<AppendResult> done) {
+  void durable(Position batch, long offeredNanos, Consumer<AppendResult> done) {
     add(
         batch.nextOffset(),
         failure -> {
           if (failure == null) {
-            done.accept(appended(batch, epoch, Durability.FLUSHED));
+            done.accept(appended(batch, Durability.FLUSHED));
             observer.onAcknowledged(id, true, nanoTime.getAsLong() - offeredNanos);
           } else {
             done.accept(new Refused(Reason.STORAGE_FAILED, failure));
@@ -144,9 +147,9 @@ final class Acknowledgements {
     complete();
   }
 
-  private AppendResult appended(StampedBatch batch, int epoch, Durability reached) {
+  private AppendResult appended(Position batch, Durability reached) {
     PartitionStore.Snapshot now = store.snapshot();
     return new Appended(
-        batch.baseOffset(), now.durable(), now.start(), batch.appendTime(), epoch, reached);
+        batch.baseOffset(), now.durable(), now.start(), batch.appendTime(), batch.epoch(), reached, batch.duplicate());
   }
 }

@@ -1,5 +1,7 @@
 package io.minikafka.partition;
 
+import io.minikafka.partition.Acknowledgements.Position;
+import io.minikafka.partition.ProducerStates.Check;
 import io.minikafka.EngineObserver;
 import io.minikafka.PartitionId;
 import io.minikafka.kafkabatch.KafkaBatch;
@@ -207,10 +209,12 @@ final class AppendQueue {
           Outside.run(id, end.work);
         }
         case Batch first -> {
-          long sum = takeBurst(first, mustNotBlock, batches, bytes);
+          Check check = check(first.batch);
+          // A batch that is not written is a burst of its own.
+          long sum = takeBurst(first, mustNotBlock, check instanceof Check.Accepted ? batches : 1, bytes);
           taken = burst.size();
           bytes -= sum;
-          writeBurst(sum, mustNotBlock);
+          writeBurst(check, sum, mustNotBlock);
         }
       }
       batches -= taken;
@@ -235,7 +239,7 @@ final class AppendQueue {
 
   private boolean appendMayBlock(CheckedBatch batch, int precedingBytes) {
     try {
-      return store.appendMayBlock(precedingBytes + batch.bytes())
+      return store.appendMayBlock(precedingBytes + batch.bytes()) || (batch.producerId() >= 0 && store.idempotentAppendMayBlock())
           || (KafkaBatch.isEntry(batch.buffer(), batch.entriesAt()) && !store.hasKafkaBatches());
     } catch (RuntimeException | Error bug) {
       endFor(bug);
@@ -256,7 +260,7 @@ final class AppendQueue {
     long bytes = first.batch.bytes();
     while (burst.size() < mostBatches
         && items.peek() instanceof Batch next
-        && bytes + next.batch.bytes() <= mostBytes
+        && bytes + next.batch.bytes() <= mostBytes && isInSequence(next.batch)
         && !(mustNotBlock && (next.isLarge() || appendMayBlock(next.batch, (int) bytes)))) {
       items.remove();
       burst.add(next);
@@ -265,10 +269,40 @@ final class AppendQueue {
     return bytes;
   }
 
-  private void writeBurst(long bytes, boolean mustNotBlock) {
+  private Check check(CheckedBatch batch) {
+    if (batch.producerId() < 0 || store.snapshot().isOffline()) {
+      return ProducerStates.ACCEPTED;
+    }
+    return store.producers().map(states -> states.check(ProducerSequence.of(batch))).orElse(ProducerStates.ACCEPTED);
+  }
+
+  /** Producer state does not include the burst yet, because its write may fail. */
+  private boolean isInSequence(CheckedBatch batch) {
+    if (batch.producerId() >= 0) {
+      for (Batch earlier : burst.reversed()) {
+        if (earlier.batch.producerId() == batch.producerId()) {
+          return ProducerSequence.of(batch).follows(ProducerSequence.of(earlier.batch));
+        }
+      }
+    }
+    return check(batch) instanceof Check.Accepted;
+  }
+
+  /** By the writer only; see {@link ProducerStates#failed}. */
+  void failed(ProducerSequence batch) {
+    if (batch.producerId() >= 0 && ended.isEmpty()) {
+      store.producers().ifPresent(states -> states.failed(batch, around.wallClock().millis()));
+    }
+  }
+
+  private void writeBurst(Check check, long bytes, boolean mustNotBlock) {
     try {
       if (ended.isEmpty()) {
-        write(bytes, mustNotBlock);
+        switch (check) {
+          case Check.Accepted() -> write(bytes, mustNotBlock);
+          case Check.Duplicate(ProducerState.Batch original) -> acknowledgeDuplicate(original);
+          case Check.Rejected(Refused refusal) -> refuseRest(refusal);
+        }
       }
     } catch (RuntimeException | Error bug) {
       endFor(bug);
@@ -337,35 +371,57 @@ final class AppendQueue {
   }
 
   private void acknowledge(int epoch) {
-    boolean commit = settings.get().store().flushPolicy() == FlushPolicy.COMMIT;
     int waiting = 0;
     for (StampedBatch batch : stamped) {
-      Batch offered = burst.get(handedOn++);
-      boolean waits =
-          switch (offered.wanted) {
-            case TOPIC -> commit;
-            case WRITTEN -> false;
-            case FLUSHED -> true;
-          };
-      if (waits) {
+      if (acknowledgeNext(new Position(batch.baseOffset(), batch.nextOffset(), batch.appendTime(), epoch, false))) {
         waiting++;
-        acknowledgements.durable(batch, epoch, offered.offeredNanos, offered.done);
-      } else {
-        acknowledgements.written(batch, epoch, offered.offeredNanos, offered.done);
       }
     }
-    if (commit || waiting > 0) {
-      store.flush(waiting);
-      // A force that was already under way may have covered these before they were waiting.
-      acknowledgements.complete();
+    if (commits() || waiting > 0) {
+      flush(waiting);
     }
+  }
+
+  private void acknowledgeDuplicate(ProducerState.Batch batch) {
+    int epoch = store.snapshot().epoch();
+    if (acknowledgeNext(new Position(batch.baseOffset(), batch.nextOffset(), batch.appendTime(), epoch, true))) {
+      flush(1);
+    }
+  }
+
+  /** Returns whether the acknowledgement waits for an fsync. */
+  private boolean acknowledgeNext(Position position) {
+    Batch offered = burst.get(handedOn++);
+    boolean waits =
+        switch (offered.wanted) {
+          case TOPIC -> commits();
+          case WRITTEN -> false;
+          case FLUSHED -> true;
+        };
+    if (waits) {
+      acknowledgements.durable(position, offered.offeredNanos, offered.done);
+    } else {
+      acknowledgements.written(position, offered.offeredNanos, offered.done);
+    }
+    return waits;
+  }
+
+  private boolean commits() {
+    return settings.get().store().flushPolicy() == FlushPolicy.COMMIT;
+  }
+
+  private void flush(int waiting) {
+    store.flush(waiting);
+    // An fsync that was already running may have covered these before they were waiting.
+    acknowledgements.complete();
   }
 
   /** Refuses the batches of the burst that nobody has answered yet. */
   private void refuseRest(Refused refused) {
     while (handedOn < burst.size()) {
-      Consumer<AppendResult> done = burst.get(handedOn++).done;
-      Outside.run(id, () -> done.accept(refused));
+      Batch offered = burst.get(handedOn++);
+failed(ProducerSequence.of(offered.batch));
+Outside.run(id, () -> offered.done.accept(refused));
     }
   }
 

@@ -11,9 +11,10 @@ public sealed interface AppendResult {
    * @param appendTime the broker's clock at the append, ms
    * @param epoch the log epoch the batch was written in
    * @param reached {@link Durability#WRITTEN} or {@link Durability#FLUSHED}: what is true of it now
+   * @param duplicate the batch is a retry and was not written again
    */
   record Appended(
-      long baseOffset, long durable, long logStart, long appendTime, int epoch, Durability reached)
+      long baseOffset, long durable, long logStart, long appendTime, int epoch, Durability reached, boolean duplicate)
       implements AppendResult {}
 
   /**
@@ -29,6 +30,10 @@ public sealed interface AppendResult {
     TOO_LARGE,
     /** A record without a key, where compaction goes by keys; nothing was written. */
     KEYLESS,
+    /** The batch does not follow the producer's previous one; nothing was written. */
+    OUT_OF_ORDER_SEQUENCE,
+    /** The producer has written with a later epoch; nothing was written. */
+    FENCED_PRODUCER,
     /** No room on the disk; nothing was written. */
     DISK_FULL,
     /**

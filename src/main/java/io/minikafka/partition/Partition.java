@@ -128,10 +128,25 @@ public final class Partition {
   public boolean offer(CheckedBatch batch, Durability wanted, Consumer<AppendResult> done) {
     Optional<Refused> refused = objection(batch);
     if (refused.isPresent()) {
+rejected(ProducerSequence.of(batch));
       Outside.run(id, () -> done.accept(refused.get()));
       return false;
     }
     return queue.offer(batch, wanted, done);
+  }
+
+  /**
+   * Notes a batch that was rejected without being queued. Its producer may split or resend it, so
+   * the producer's later batches must not overtake it.
+   */
+  public void rejected(ProducerSequence batch) {
+    if (batch.producerId() >= 0 && batch.first() >= 0) {
+      queue.barrier(() -> queue.failed(batch));
+    }
+  }
+
+  public List<ProducerState> producers() {
+    return store.producers().map(states -> states.snapshot().producers()).orElse(List.of());
   }
 
   /** Why a batch would be refused without being written; empty if it would be tried. */

@@ -30,6 +30,16 @@ public interface PartitionStore extends Closeable {
    */
   boolean appendMayBlock(int bytes);
 
+  /** The producer state after all appended batches; empty if the store keeps none. */
+  default Optional<ProducerStates> producers() {
+    return Optional.empty();
+  }
+
+  /** Whether a batch with a producer id may block although {@link #appendMayBlock} is false. */
+  default boolean idempotentAppendMayBlock() {
+    return false;
+  }
+
   /** Whether a Kafka batch was ever appended. Appending the first one may block. Any thread. */
   default boolean hasKafkaBatches() {
     return false;

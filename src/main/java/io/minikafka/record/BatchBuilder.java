@@ -104,6 +104,16 @@ public final class BatchBuilder {
     return view(0);
   }
 
+  /** {@link #version1()} for an idempotent producer. */
+  public ByteBuffer version1(long producerId, short producerEpoch, int baseSequence) {
+    ByteBuffer batch = version1();
+    buffer.putLong(BatchMarker.PRODUCER_ID, producerId);
+    buffer.putShort(BatchMarker.PRODUCER_EPOCH, producerEpoch);
+    buffer.putInt(BatchMarker.BASE_SEQUENCE, baseSequence);
+    Entry.stampChecksum(buffer, 0);
+    return batch;
+  }
+
   /**
    * The blob of a version 0 produce: entries only. A view, valid until the next change. Records
    * that version 0 cannot carry (null key, headers, null value) will be refused by the broker.

@@ -19,6 +19,8 @@ package io.minikafka.storage;
  * @param compactionBytesPerSecond read and written by compaction; 0 for no bound
  * @param reservedDiskBytes free space that only internal logs and maintenance may use; 0 for none,
  *     -1 to derive it from the size of the volume
+ * @param producerStateBytes memory for the state of idempotent producers
+ * @param producerExpirationMs idle time after which a partition forgets a producer
  */
 public record DirectorySettings(
     long unflushedBytes,
@@ -34,8 +36,8 @@ public record DirectorySettings(
     long quarantineBytes,
     long compactionMemoryBytes,
     long compactionBytesPerSecond,
-    long reservedDiskBytes) {
-  /** Without a free-space reserve. */
+    long reservedDiskBytes, long producerStateBytes, long producerExpirationMs) {
+  /** Without a free-space reserve, and with 1 MiB of producer state that is kept for a day. */
   public DirectorySettings(
       long unflushedBytes,
       int forcers,
@@ -63,7 +65,6 @@ public record DirectorySettings(
         reservedDescriptors,
         quarantineBytes,
         compactionMemoryBytes,
-        compactionBytesPerSecond,
-        0);
+        compactionBytesPerSecond, 0, 1 << 20, 86_400_000);
   }
 }

@@ -97,6 +97,11 @@ public final class SettingBounds {
               10,
               DAY_MS,
               s -> s.storage().retentionCheckIntervalMs()),
+row(
+              "storage.producer-id-expiration-ms",
+              10,
+              30L * DAY_MS,
+              s -> s.storage().producerIdExpirationMs()),
           row(
               "storage.checkpoint-interval-ms",
               10,

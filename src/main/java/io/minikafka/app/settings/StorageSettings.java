@@ -34,6 +34,10 @@ public interface StorageSettings {
   @WithDefault("30000")
   long retentionCheckIntervalMs();
 
+  /** Idle time after which a partition forgets an idempotent producer. */
+  @WithDefault("86400000")
+  long producerIdExpirationMs();
+
   /**
    * Milliseconds after a partition went idle within which its checkpoint is written. More: fewer
    * small writes. Less: shorter recovery.

@@ -1,5 +1,9 @@
 package io.minikafka.broker.wire;
 
+import io.minikafka.topic.Refusal;
+import io.minikafka.topic.Result;
+import io.minikafka.broker.data.ProducerIds;
+import io.minikafka.protocol.InitProducer;
 import io.minikafka.broker.api.Reply;
 import io.minikafka.broker.data.Appender;
 import io.minikafka.broker.data.Locator;
@@ -15,16 +19,27 @@ import io.minikafka.topic.Topics;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** API 3: translates every version to and from {@link Appender}. */
+/** APIs 3 and 12: translates every version to and from {@link Appender}. */
 final class ProduceHandler {
   /** By their number on the wire. */
   private static final List<Durability> DURABILITIES =
       List.of(Durability.TOPIC, Durability.WRITTEN, Durability.FLUSHED);
 
   private final Locator locator;
+  private final ProducerIds ids;
 
-  ProduceHandler(Topics topics) {
+  ProduceHandler(Topics topics, ProducerIds ids) {
     this.locator = new Locator(topics);
+    this.ids = ids;
+  }
+
+  void initProducer(Consumer<Reply<InitProducer.Response>> done) {
+    var _ = ids.allocate().whenComplete((result, _) -> done.accept(
+        switch (result) {
+          case Result.Done<Long>(Long id) -> Reply.answer(new InitProducer.Response(id));
+          case Result.Refused<Long>(Refusal refusal) -> Reply.failure(refusal);
+          case null -> Reply.internalError();
+        }));
   }
 
   void produce(Produce.Request request, Session session, Consumer<Reply<Produce.Response>> done) {
@@ -79,7 +94,6 @@ final class ProduceHandler {
         done.logStart(),
         done.appendTime(),
         done.epoch(),
-        DURABILITIES.indexOf(done.reached()),
-        false);
+        DURABILITIES.indexOf(done.reached()), done.duplicate());
   }
 }

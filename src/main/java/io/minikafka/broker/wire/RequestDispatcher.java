@@ -1,5 +1,6 @@
 package io.minikafka.broker.wire;
 
+import io.minikafka.protocol.InitProducer;
 import io.minikafka.broker.api.BrokerIdentity;
 import io.minikafka.broker.api.BrokerLimits;
 import io.minikafka.broker.api.Reply;
@@ -45,7 +46,7 @@ public final class RequestDispatcher {
       DataPlane data, TopicAdministration administration, BrokerIdentity identity) {
     this.data = data;
     BrokerLimits limits = data.limits();
-    ProduceHandler produce = new ProduceHandler(data.topics());
+    ProduceHandler produce = new ProduceHandler(data.topics(), data.producerIds());
     FetchHandler fetch = new FetchHandler(data);
     MetadataHandler metadata = new MetadataHandler(data.topics(), identity, limits);
     OffsetsHandler offsets = new OffsetsHandler(data);
@@ -75,6 +76,7 @@ public final class RequestDispatcher {
     on(LeaveGroup.V0, membership::leaveVersion0);
     on(LeaveGroup.V1, membership::leave);
     on(Hello.V1, hello::hello);
+on(InitProducer.V1, (_, _, done) -> produce.initProducer(done));
   }
 
   /** Starts a request on the connection's thread. Its bytes must stay valid until the reply. */

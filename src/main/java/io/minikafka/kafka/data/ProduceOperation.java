@@ -1,5 +1,6 @@
 package io.minikafka.kafka.data;
 
+import io.minikafka.partition.ProducerSequence;
 import io.minikafka.Timers;
 import io.minikafka.broker.api.BufferPool;
 import io.minikafka.broker.api.Reply;
@@ -113,6 +114,7 @@ final class ProduceOperation {
     int length = records.remaining();
     int maxBytes = target.partition().settings().maxMessageBytes();
     if (length > maxBytes) {
+rejected(target, records);
       fail(
           result,
           Errors.MESSAGE_TOO_LARGE,
@@ -124,6 +126,13 @@ final class ProduceOperation {
       batches.add(new Batch(target, records, result));
       bytes += length;
       compressed |= KafkaBatch.isCompressed(records, records.position(), length);
+    }
+  }
+
+  private static void rejected(Target target, ByteBuffer records) {
+    ByteBuffer batch = records.slice();
+    if (batch.remaining() >= KafkaBatch.RECORDS) {
+      target.partition().rejected(new ProducerSequence(batch.getLong(KafkaBatch.PRODUCER_ID), batch.getShort(KafkaBatch.PRODUCER_EPOCH), batch.getInt(KafkaBatch.BASE_SEQUENCE), batch.getInt(KafkaBatch.COUNT)));
     }
   }
 
@@ -224,6 +233,7 @@ final class ProduceOperation {
     void append() {
       CheckedBatch batch = checked;
       if (batch == null) {
+rejected(target, records);
         copy.release();
         return;
       }
@@ -246,7 +256,7 @@ final class ProduceOperation {
       if (reply instanceof Reply.Answer<Appended>(Appended done)) {
         result
             .setBaseOffset(done.baseOffset())
-            .setLogAppendTimeMs(timestamps.logAppendTime() ? batch.maxTimestamp() : -1);
+            .setLogAppendTimeMs(timestamps.logAppendTime() ? (done.duplicate() ? done.appendTime() : batch.maxTimestamp()) : -1);
       } else if (reply instanceof Reply.Failure<Appended>(ErrorCode code, String message)) {
         boolean keyless = code == ErrorCode.INVALID_REQUEST;
         fail(

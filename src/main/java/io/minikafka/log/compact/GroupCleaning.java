@@ -182,7 +182,7 @@ public final class GroupCleaning implements SegmentPass.Visitor {
     int from = position + BatchMarker.BYTES;
     int to = position + bytes;
     choose(marker, from, to);
-    if (removedCount == 0 && (keptCount > 0 || Survivors.keepsEmpty(marker))) {
+    if (removedCount == 0 && (keptCount > 0 || log.producers().needs(marker))) {
       flushGap();
       out.marker(marker);
       copy(from, to, false);
@@ -190,7 +190,7 @@ public final class GroupCleaning implements SegmentPass.Visitor {
     }
     change();
     removedRecords += removedCount;
-    if (keptCount == 0 && !Survivors.keepsEmpty(marker)) {
+    if (keptCount == 0 && !log.producers().needs(marker)) {
       addGap(marker.baseOffset(), marker.span());
       return true;
     }

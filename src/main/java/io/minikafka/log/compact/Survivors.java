@@ -88,13 +88,7 @@ final class Survivors {
     return true;
   }
 
-  /**
-   * Whether the marker of a batch without records stays, because it tells what a producer with a
-   * sequence has sent last. There are no such producers yet, so nobody would miss it.
-   */
-  static boolean keepsEmpty(BatchMarker marker) {
-    return marker.producerId() != -1;
-  }
+  
 
   /** See {@link CompactionHistory#after}. */
   long[] tombstones() {

@@ -40,7 +40,7 @@ public final class LogFiles {
   /** A compacted segment that is complete, and takes the place of those in its range. */
   public static final String SWAP = ".swap";
 
-  /** State of idempotent producers at a segment's base offset. */
+  /** Reserved and never written; see {@link ProducerSnapshotFile}. */
   static final String PRODUCERS = ".producers";
 
   private static final String KAFKA_BATCHES = "kafka-batches";

@@ -1,5 +1,6 @@
 package io.minikafka.log.read;
 
+import java.util.function.Consumer;
 import io.minikafka.kafkabatch.KafkaRecords;
 import io.minikafka.log.file.DamageRange;
 import io.minikafka.log.segment.BadEntryException;
@@ -231,6 +232,20 @@ final class TimeScan implements AutoCloseable {
         }
       }
       return found;
+    }
+  }
+
+  /** Visits the header of each batch up to the end of the segment, skipping known corruption. */
+  void forEachBatch(Consumer<BatchMarker> visitor) throws IOException {
+    begin();
+    while (nextEntry()) {
+      if (cursor.isMarker()) {
+        BatchMarker marker = marker();
+        visitor.accept(marker);
+        skipBatch(marker);
+      } else {
+        cursor.advance();
+      }
     }
   }
 

@@ -55,7 +55,11 @@ public final class LogRepair {
   private final LogFlusher flusher;
   private final LogCompactor compactor;
 
-  public LogRepair(OpenLog log, LogWriter writer, LogFlusher flusher, LogCompactor compactor) {
+/** Runs after the end of the log has changed, before the next append. */
+private final Runnable onNewEnd;
+
+  public LogRepair(OpenLog log, LogWriter writer, LogFlusher flusher, LogCompactor compactor, Runnable onNewEnd) {
+this.onNewEnd = onNewEnd;
     this.log = log;
     this.writer = writer;
     this.flusher = flusher;
@@ -213,6 +217,7 @@ public final class LogRepair {
                   log.segmentsLock().unlock();
                 }
               });
+onNewEnd.run();
     } catch (DiskFullException | OpenFileLimitException e) {
       return noRoom(e);
     } finally {

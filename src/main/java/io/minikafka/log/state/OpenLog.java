@@ -1,5 +1,6 @@
 package io.minikafka.log.state;
 
+import io.minikafka.partition.ProducerStates;
 import io.minikafka.PartitionId;
 import io.minikafka.log.file.CheckpointEntry;
 import io.minikafka.log.file.LogFiles;
@@ -55,6 +56,7 @@ public final class OpenLog {
   private final PartitionId id;
   private final Path directory;
   private final LogContext context;
+private final ProducerStates producers;
   private final IndexFiles indexFiles;
   private final KnownDamage damage;
 
@@ -97,6 +99,7 @@ public final class OpenLog {
     this.id = recovered.id();
     this.directory = directory;
     this.context = context;
+this.producers = context.producers().of(id);
     this.settings = settings;
     this.damage = new KnownDamage(this);
     this.indexFiles =
@@ -160,7 +163,11 @@ public final class OpenLog {
     return context;
   }
 
-  public Disk disk() {
+  public ProducerStates producers() {
+return producers;
+}
+
+public Disk disk() {
     return context.disk();
   }
 

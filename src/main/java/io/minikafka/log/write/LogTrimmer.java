@@ -99,6 +99,9 @@ public final class LogTrimmer {
    *     its end
    */
   private boolean announceStart(LogState seen, long start) {
+    if (start > seen.start() && log.producers().hasUnsavedBelow(start)) {
+      log.context().producers().saveIfPossible();
+    }
     log.segmentsLock().lock();
     try {
       if (log.state().epoch().number() != seen.epoch().number()) {

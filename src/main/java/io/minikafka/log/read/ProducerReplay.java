@@ -1,0 +1,53 @@
+package io.minikafka.log.read;
+
+import io.minikafka.log.segment.SealedSegment;
+import io.minikafka.log.segment.TimeIndex;
+import io.minikafka.log.state.LogState;
+import io.minikafka.log.state.OpenLog;
+import java.io.IOException;
+
+/** Brings producer state from its snapshot to the end of the log. Reads only batch headers. */
+public final class ProducerReplay {
+  private ProducerReplay() {}
+
+  /** Blocks. No append may run meanwhile. */
+  public static void run(OpenLog log) {
+    LogState state = log.state();
+    long from = log.producers().snapshot().end();
+    if (!state.readable() || from == state.end()) {
+      return;
+    }
+    if (log.context().producers().hasSnapshot()) {
+      state
+          .views()
+          .filter(view -> view.nextOffset() > from && view.bytes() > 0)
+          .forEach(view -> replay(log, state, view, from));
+    }
+    log.producers().moveTo(state.end());
+    log.context().producers().changed();
+  }
+
+  private static void replay(OpenLog log, LogState state, LogState.View view, long from) {
+    long expiredMs =
+        log.context().wallClock().millis() - log.context().settings().producerExpirationMs();
+    try {
+      log.used(view.segment());
+      if (view.segment() instanceof SealedSegment sealed && sealed.lastAppendTime() < expiredMs) {
+        return;
+      }
+      TimeIndex times = view.segment().indexes().times();
+      try (TimeScan scan = new TimeScan(log, state, view, times, times.floorByOffset(from))) {
+        scan.forEachBatch(
+            header -> {
+              log.producers().apply(header);
+              log.context().producers().evictIfFull();
+            });
+      }
+    } catch (IOException e) {
+      // An unreadable segment must not take the partition offline; its offsets count as a gap.
+      log.context()
+          .observer()
+          .onUpkeepFailed(log.id(), "producer state recovery", String.valueOf(e.getMessage()));
+    }
+  }
+}
