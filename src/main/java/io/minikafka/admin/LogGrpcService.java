@@ -20,6 +20,7 @@ import io.minikafka.broker.logs.AppendedRecord;
 import io.minikafka.broker.logs.LogAdministration;
 import io.minikafka.broker.logs.SegmentPage;
 import io.minikafka.partition.Durability;
+import io.minikafka.record.Partitioner;
 import io.minikafka.topic.Refusal;
 import io.minikafka.topic.Result;
 import io.quarkus.grpc.GrpcService;
@@ -89,6 +90,17 @@ public class LogGrpcService implements LogService {
               "durability",
               "durability is %d, must be 0 to 2".formatted(request.getDurabilityValue())));
     }
+    Partitioner partitioner;
+    switch (request.getPartitioner()) {
+      case PARTITIONER_UNSPECIFIED, PARTITIONER_FNV1A -> partitioner = Partitioner.FNV1A;
+      case PARTITIONER_MURMUR2 -> partitioner = Partitioner.MURMUR2;
+      default -> {
+        return refused(
+            Refusal.invalid(
+                "partitioner",
+                "partitioner is %d, must be 0 to 2".formatted(request.getPartitionerValue())));
+      }
+    }
     for (AppendRecord appended : request.getRecordsList()) {
       if (appended.hasTimestamp() && !Timestamps.isValid(appended.getTimestamp())) {
         return refused(
@@ -103,6 +115,7 @@ public class LogGrpcService implements LogService {
         caller,
         request.getTopic(),
         request.hasPartition() ? OptionalInt.of(request.getPartition()) : OptionalInt.empty(),
+        partitioner,
         request.getRecordsList().stream().map(LogMessages::added).toList(),
         wanted.get(),
         request.getValidateOnly());

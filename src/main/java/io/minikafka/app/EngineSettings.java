@@ -74,7 +74,9 @@ final class EngineSettings {
             "storage.compaction-memory-bytes",
             storage.compactionMemoryBytes()),
         storage.compactionBytesPerSecond(),
-        storage.reservedDiskBytes(), budget.bytes(Share.PRODUCERS), storage.producerIdExpirationMs());
+        storage.reservedDiskBytes(),
+        budget.bytes(Share.PRODUCERS),
+        storage.producerIdExpirationMs());
   }
 
   static BrokerLimits limits(BrokerSettings settings) {

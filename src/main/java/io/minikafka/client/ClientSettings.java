@@ -10,8 +10,8 @@ import io.minikafka.protocol.Frames;
  * @param clientName what the server shows for this client; default {@code minikafka-java}
  * @param connectTimeoutMs for one attempt to connect and to greet; default 10,000. Less notices a
  *     dead host sooner, and gives up on a slow one
- * @param requestTimeoutMs from sending a request to its answer; default 30,000. A produce without
- *     an answer by then has an unknown outcome
+ * @param requestTimeoutMs from sending a request to its answer; default 30,000. A produce without a
+ *     response by then is treated like a lost connection
  * @param outageMs how long attempts to connect are repeated before what waits for a connection
  *     fails; default 30,000. 0: one attempt
  * @param backoffMs pause after the first failed attempt to connect, doubled after each further one;

@@ -31,6 +31,15 @@ sealed interface Dialect permits Version0, Version1 {
     return false;
   }
 
+  /** Whether the broker serves {@link #initProducer} and recognizes retried batches. */
+  default boolean hasIdempotence() {
+    return false;
+  }
+
+  default CompletableFuture<Long> initProducer() {
+    throw new UnsupportedOperationException();
+  }
+
   Sent<ProduceReceipt> produce(ProducerBatch batch, Durability durability, int timeoutMs);
 
   /** Answers in the order of the question. */

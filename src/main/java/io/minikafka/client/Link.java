@@ -348,7 +348,11 @@ final class Link implements AutoCloseable {
       return Attempt.made(
           new Session(
               connection,
-              new Version1(connection, settings.requestTimeoutMs(), hasProduceV2(answer)),
+              new Version1(
+                  connection,
+                  settings.requestTimeoutMs(),
+                  serves(answer, Api.PRODUCE, 2),
+                  serves(answer, Api.INIT_PRODUCER, 1)),
               new ServerDescription(
                   1, answer.clusterId(), answer.serverVersion(), answer.maxFrame())));
     } catch (ServerException e) {
@@ -375,8 +379,9 @@ final class Link implements AutoCloseable {
     }
   }
 
-  private static boolean hasProduceV2(Hello.Response hello) {
-    return hello.apis().stream().anyMatch(api -> api.api() == Api.PRODUCE.code() && api.max() >= 2);
+  private static boolean serves(Hello.Response hello, Api wanted, int version) {
+    return hello.apis().stream()
+        .anyMatch(api -> api.api() == wanted.code() && api.max() >= version);
   }
 
   private static String version() {

@@ -19,10 +19,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A batch is filled ({@link #append}), sealed, sent ({@link #pump}) and settled ({@link
  * #answered}); callbacks run in batch order without the lock, one thread at a time ({@link
- * #deliver}). What may be sent twice never is: only a batch of which no byte can have left goes
- * back to the sealed ones when a connection ends, and only if none before it has an unknown
- * outcome; else it and all behind it fail. A batch rejected as too large was not written, so it
- * goes back too and is split.
+ * #deliver}). A batch with a sequence number is resent until {@code outageMs} has passed. Without
+ * one, only a batch of which no byte can have left goes back to the sealed ones when a connection
+ * ends, and only if none before it has an unknown outcome; else it and all behind it fail. A batch
+ * rejected as too large was not written, so it goes back too and is split.
  *
  * <p>Any thread. Nothing blocks but callbacks.
  */
@@ -35,7 +35,12 @@ final class PartitionQueue {
 
     Optional<Session> session();
 
-    /** There is something to send and no session: {@link #pump} is to be called when there is. */
+    Sequencer newSequencer();
+
+    /**
+     * There is something to send and no session or producer id: {@link #pump} is to be called when
+     * there is.
+     */
     void wantSession();
 
     /**
@@ -80,12 +85,15 @@ final class PartitionQueue {
   private final ArrayDeque<ProducerBatch> sealed = new ArrayDeque<>();
 
   private final UnderWay underWay = new UnderWay();
+  private final Sequencer sequencer;
+  private boolean backingOff;
   private boolean delivering;
   private @Nullable ProducerBatch newest;
 
   PartitionQueue(Owner owner, TopicPartition partition, BatchLimit limit) {
     this.limit = limit;
     this.owner = owner;
+    this.sequencer = owner.newSequencer();
     this.partition = partition;
   }
 
@@ -129,7 +137,7 @@ final class PartitionQueue {
           || hasNothingToWaitFor()) {
         seal();
       }
-      sendNow = !sealed.isEmpty() && underWay.unanswered() < owner.settings().maxInFlight();
+      sendNow = !sealed.isEmpty() && underWay.unanswered() < owner.settings().inFlightLimit();
     } finally {
       lock.unlock();
     }
@@ -173,11 +181,13 @@ final class PartitionQueue {
       Sent<ProduceReceipt> sent;
       lock.lock();
       try {
-        if (sealed.isEmpty() || underWay.unanswered() >= owner.settings().maxInFlight()) {
+        if (sealed.isEmpty()
+            || backingOff
+            || underWay.unanswered() >= owner.settings().inFlightLimit()) {
           return;
         }
         Session session = owner.session().orElse(null);
-        if (session == null) {
+        if (session == null || (isIdempotent(session) && !sequencer.acquireId())) {
           break;
         }
         if (!underWay.maySendOn(session.connection()) || !prepareFirst(session.dialect())) {
@@ -187,8 +197,12 @@ final class PartitionQueue {
         if (!batch.isSettled()) {
           settleIfItCannotBeSaid(batch, session.dialect());
         }
+        if (!batch.isSettled()) {
+          assignSequence(batch, session);
+        }
         if (batch.isSettled()) {
           underWay.addSettled(batch);
+          batch.unknownOutcome().ifPresent(this::failBehind);
           sent = null;
         } else {
           sent = send(batch, session);
@@ -217,6 +231,22 @@ final class PartitionQueue {
       failWaiting(closed());
     } else {
       owner.wantSession();
+    }
+  }
+
+  private boolean isIdempotent(Session session) {
+    return owner.settings().idempotence() && session.dialect().hasIdempotence();
+  }
+
+  private void assignSequence(ProducerBatch batch, Session session) {
+    if (isIdempotent(session)) {
+      if (!batch.hasSequence()) {
+        batch.sequence(sequencer.take(batch.count()));
+      }
+    } else if (batch.hasUnansweredAttempt()) {
+      batch.settle(new ConnectionException("the broker no longer supports idempotence", null));
+    } else {
+      batch.clearSequence();
     }
   }
 
@@ -351,15 +381,26 @@ final class PartitionQueue {
         }
         if (refusal.error() == ErrorCode.MESSAGE_TOO_LARGE && batch.retriableBytes() > 0) {
           limit.rejected(batch.retriableBytes());
-          underWay.tooLarge(batch, refusal);
+          underWay.retry(batch, refusal);
+        } else if (batch.hasSequence()
+            && (refusal.isTransient() || refusal.error() == ErrorCode.OUT_OF_ORDER_SEQUENCE)) {
+          underWay.retry(batch, refusal);
         } else {
           underWay.refused(batch, refusal).ifPresent(this::failBehind);
         }
       } else {
-        connectionEnded(
-            thrown == null ? new ConnectionException("no response", null) : Failures.of(thrown));
+        MinikafkaException why =
+            thrown == null ? new ConnectionException("no response", null) : Failures.of(thrown);
+        if (batch.hasSequence()) {
+          if (question.exchange().mayHaveBeenSent()) {
+            batch.unanswered(why);
+          }
+          underWay.retry(batch, why);
+        } else {
+          requeue(underWay.connectionEnded(why));
+        }
       }
-      underWay.takeRetries().reversed().forEach(sealed::addFirst);
+      retryFailed();
       if (hasNothingToWaitFor()) {
         seal();
       }
@@ -370,8 +411,59 @@ final class PartitionQueue {
     deliver();
   }
 
-  private void connectionEnded(MinikafkaException why) {
-    UnderWay.Rest rest = underWay.connectionEnded(why);
+  private void retryFailed() {
+    UnderWay.Rest rest = underWay.takeRetries(this::mayRetry);
+    requeue(rest);
+    if (rest.back().isEmpty() || rest.unknown().isPresent()) {
+      return;
+    }
+    ProducerBatch first = rest.back().getFirst();
+    if (first.isOutOfSequence()
+        && rest.back().stream()
+            .allMatch(
+                batch -> batch.isSettled() || batch.retryCause() instanceof ServerException)) {
+      resequence();
+    } else if (first.retryCause() instanceof ServerException refusal && refusal.isTransient()) {
+      backingOff = true;
+      owner.timers().after(owner.settings().client().backoffMs() * 1_000_000L, this::endBackoff);
+    }
+  }
+
+  private boolean mayRetry(ProducerBatch batch) {
+    if (owner.hasEnded()) {
+      return false;
+    }
+    return (batch.retryCause() instanceof ServerException refusal && !refusal.isTransient())
+        || batch.failingForNanos(owner.timers().nanoTime())
+            < owner.settings().client().outageMs() * 1_000_000L;
+  }
+
+  /**
+   * The broker misses a batch that will not be resent. It recognized none of the later ones as a
+   * duplicate, so they can be renumbered.
+   */
+  private void resequence() {
+    if (sealed.element().wasSplitAfterUnansweredAttempt()) {
+      failUnsent(
+          NOT_SENT_BEHIND.formatted(partition),
+          new UnknownOutcomeException("a split batch was rejected", null));
+    } else {
+      sequencer.restart();
+      sealed.forEach(ProducerBatch::clearSequence);
+    }
+  }
+
+  private void endBackoff() {
+    lock.lock();
+    try {
+      backingOff = false;
+    } finally {
+      lock.unlock();
+    }
+    pump();
+  }
+
+  private void requeue(UnderWay.Rest rest) {
     rest.back().reversed().forEach(sealed::addFirst);
     rest.unknown().ifPresent(this::failBehind);
   }
@@ -382,6 +474,8 @@ final class PartitionQueue {
   }
 
   private void failUnsent(String message, MinikafkaException cause) {
+    // The new epoch also fences abandoned attempts that are still on their way.
+    sequencer.restart();
     seal();
     while (!sealed.isEmpty()) {
       ProducerBatch batch = sealed.remove();

@@ -16,6 +16,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,10 +25,10 @@ import org.jspecify.annotations.Nullable;
  * <p>Any thread; the records of one partition go in the order their {@code send} calls began to
  * return. A producer owns one connection and three daemon threads until it is closed.
  *
- * <p><b>Partition.</b> The one the record names; else by its key, FNV-1a 32-bit (unsigned) modulo
- * the partition count; else as {@link ProducerSettings.Keyless} says. Partitions that are added are
- * noticed within {@code metadataMaxAgeMs} and one record, or when one is named; from then on a key
- * may go to another partition than before.
+ * <p><b>Partition.</b> The one the record names; else by its key, with {@link
+ * ProducerSettings#partitioner}; else as {@link ProducerSettings.Keyless} says. Partitions that are
+ * added are noticed within {@code metadataMaxAgeMs} and one record, or when one is named; from then
+ * on a key may go to another partition than before.
  *
  * <p><b>What an acknowledgement means.</b> The record is in the log, at that offset, as durable as
  * the {@link Ack} says.
@@ -35,13 +36,14 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Failures.</b> Nothing is ever written twice. A batch over the topic's {@code
  * max.message.bytes} is split and resent in order, and later batches are built smaller. Any other
  * batch the server refuses fails alone with a {@link ServerException}; batches behind it may have
- * been written, so the order is that of the records that were acknowledged. When a batch was sent
- * and its outcome is unknown (connection lost, time run out) it fails with {@link
- * UnknownOutcomeException}, and so does every later batch of that partition that was sent; those
- * not yet sent fail with {@link NotSentException}. All of them fail in order, so an application
- * that wants to send them again can do so in order. While nothing of a partition is in flight a
- * lost connection costs it nothing: what waits is sent after reconnecting, for at most {@code
- * outageMs}.
+ * been written, so the order is that of the records that were acknowledged. After a lost connection
+ * or a broker restart, an idempotent producer resends its batches for up to {@code outageMs}. After
+ * that, or at once without idempotence or on a broker that lacks it, a batch that got no response
+ * fails with {@link UnknownOutcomeException}, and so does every later batch of that partition that
+ * was sent; those not yet sent fail with {@link NotSentException}. All of them fail in order, so an
+ * application that wants to send them again can do so in order. While nothing of a partition is in
+ * flight a lost connection costs it nothing: what waits is sent after reconnecting, for at most
+ * {@code outageMs}.
  *
  * <p><b>Bounds.</b> {@code maxBufferedBytes} of records; {@code maxInFlight} batches a partition.
  */
@@ -64,6 +66,7 @@ public final class Producer implements AutoCloseable {
   private final Map<String, TopicQueues> queues = new ConcurrentHashMap<>();
   private final ArrayBlockingQueue<BatchBuilder> spare = new ArrayBlockingQueue<>(SPARE_BUILDERS);
   private final AtomicBoolean connecting = new AtomicBoolean();
+  private final AtomicLong producerId = new AtomicLong(Sequencer.NO_ID);
 
   /** Whether this thread is telling callbacks, and what it could wait for may need it. */
   private final ThreadLocal<Boolean> telling = ThreadLocal.withInitial(() -> false);
@@ -298,20 +301,27 @@ public final class Producer implements AutoCloseable {
     runtime.close();
   }
 
+  @SuppressWarnings("FutureReturnValueIgnored") // The callback handles both outcomes.
   private void connect() {
     if (!ended && connecting.compareAndSet(false, true)) {
-      link.session()
+      link.retrying(this::requestId)
           .whenComplete(
-              (session, thrown) -> {
+              (ready, thrown) -> {
                 connecting.set(false);
-                if (session != null) {
+                if (thrown == null) {
                   allQueues().forEach(PartitionQueue::pump);
-                } else if (thrown != null) {
+                } else {
                   MinikafkaException why = Failures.of(thrown);
                   allQueues().forEach(queue -> queue.failWaiting(why));
                 }
               });
     }
+  }
+
+  private CompletableFuture<Void> requestId(Dialect dialect) {
+    return settings.idempotence() && dialect.hasIdempotence() && producerId.get() == Sequencer.NO_ID
+        ? dialect.initProducer().thenAccept(producerId::set)
+        : CompletableFuture.completedFuture(null);
   }
 
   /** What the queues see of their producer. */
@@ -329,6 +339,11 @@ public final class Producer implements AutoCloseable {
     @Override
     public Optional<Session> session() {
       return link.current();
+    }
+
+    @Override
+    public Sequencer newSequencer() {
+      return new Sequencer(producerId);
     }
 
     @Override

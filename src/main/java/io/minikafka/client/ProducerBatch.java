@@ -1,6 +1,7 @@
 package io.minikafka.client;
 
 import io.minikafka.TopicPartition;
+import io.minikafka.protocol.ErrorCode;
 import io.minikafka.record.BatchBuilder;
 import io.minikafka.record.BatchMarker;
 import io.minikafka.record.Entry;
@@ -10,6 +11,8 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -35,7 +38,14 @@ final class ProducerBatch {
   private BatchBuilder builder;
   private long bytes;
   private int precedingBytes;
-  private @Nullable ServerException tooLarge;
+  private @Nullable MinikafkaException retryCause;
+  private Sequencer.@Nullable Sequence sequence;
+  private OptionalLong failingSinceNanos = OptionalLong.empty();
+
+  /** Why an earlier attempt got no response, so that it may be in the log; null if none did. */
+  private @Nullable MinikafkaException unanswered;
+
+  private boolean splitAfterUnanswered;
   private boolean needsVersion1;
   private @Nullable Sent<ProduceReceipt> sent;
   private @Nullable UnknownOutcomeException behind;
@@ -90,13 +100,52 @@ final class ProducerBatch {
     return count() > 1 || precedingBytes > wireBytes() ? Math.max(precedingBytes, wireBytes()) : 0;
   }
 
-  /** The rejection after which this batch awaits a retry; null if it does not. */
-  @Nullable ServerException tooLarge() {
-    return tooLarge;
+  /** The failure after which this batch awaits a retry; null if it does not. */
+  @Nullable MinikafkaException retryCause() {
+    return retryCause;
   }
 
-  void tooLarge(@Nullable ServerException rejection) {
-    tooLarge = rejection;
+  void retryCause(@Nullable MinikafkaException cause) {
+    retryCause = cause;
+  }
+
+  boolean isOutOfSequence() {
+    return retryCause instanceof ServerException refusal
+        && refusal.error() == ErrorCode.OUT_OF_ORDER_SEQUENCE;
+  }
+
+  boolean hasSequence() {
+    return sequence != null;
+  }
+
+  void sequence(Sequencer.Sequence assigned) {
+    sequence = assigned;
+  }
+
+  /** Only for a batch that is known not to be in the log. */
+  void clearSequence() {
+    sequence = null;
+    unanswered = null;
+    splitAfterUnanswered = false;
+  }
+
+  void unanswered(MinikafkaException why) {
+    unanswered = why;
+  }
+
+  boolean hasUnansweredAttempt() {
+    return unanswered != null;
+  }
+
+  /** If so, the broker would not recognize it as a duplicate of that attempt. */
+  boolean wasSplitAfterUnansweredAttempt() {
+    return splitAfterUnanswered;
+  }
+
+  /** The time since the first call. */
+  long failingForNanos(long nowNanos) {
+    failingSinceNanos = OptionalLong.of(failingSinceNanos.orElse(nowNanos));
+    return nowNanos - failingSinceNanos.getAsLong();
   }
 
   /**
@@ -119,12 +168,17 @@ final class ProducerBatch {
       part.callbacks = Arrays.copyOfRange(callbacks, first, first + part.count());
       part.bytes = part.entriesBytes();
       part.needsVersion1 = needsVersion1;
+      part.sequence = sequence == null ? null : sequence.plus(first);
+      part.unanswered = unanswered;
+      part.splitAfterUnanswered = unanswered != null;
       first += part.count();
     }
     ProducerBatch last = parts.set(parts.size() - 1, this);
     builder = last.builder;
     callbacks = last.callbacks;
     bytes = last.bytes;
+    sequence = last.sequence;
+    splitAfterUnanswered = last.splitAfterUnanswered;
     return parts;
   }
 
@@ -142,7 +196,9 @@ final class ProducerBatch {
   }
 
   ByteBuffer version1() {
-    return builder.version1();
+    return sequence == null
+        ? builder.version1()
+        : builder.version1(sequence.producerId(), sequence.epoch(), sequence.first());
   }
 
   /**
@@ -196,8 +252,29 @@ final class ProducerBatch {
     receipt = answer;
   }
 
+  /** Fails the batch. After an unanswered attempt the outcome is unknown, whatever failed last. */
   void settle(MinikafkaException why) {
-    failure = why;
+    if (unanswered == null) {
+      failure = why;
+    } else {
+      Throwable cause = why instanceof NotSentException ? why.getCause() : why;
+      boolean explains = cause instanceof ConnectionException || cause instanceof ServerException;
+      settleUnknown("was sent but got no response", cause != null && explains ? cause : unanswered);
+    }
+  }
+
+  void settleUnknown(String what, Throwable why) {
+    failure =
+        new UnknownOutcomeException(
+            "%s: a batch of %d records %s; it may be in the log: %s"
+                .formatted(partition, count(), what, why.getMessage()),
+            why);
+  }
+
+  Optional<UnknownOutcomeException> unknownOutcome() {
+    return failure instanceof UnknownOutcomeException unknown
+        ? Optional.of(unknown)
+        : Optional.empty();
   }
 
   /** Completes when all its callbacks were told, whatever they were told. */

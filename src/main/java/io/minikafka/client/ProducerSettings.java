@@ -1,6 +1,9 @@
 package io.minikafka.client;
 
+import io.minikafka.protocol.InitProducer;
 import io.minikafka.record.Entry;
+import io.minikafka.record.Partitioner;
+import org.jspecify.annotations.Nullable;
 
 /**
  * How a producer batches, how much it holds and what it asks for. Immutable.
@@ -26,6 +29,10 @@ import io.minikafka.record.Entry;
  * @param metadataMaxAgeMs after which what is known of a topic is asked for again with the next
  *     record, so that added partitions get records too; default 300,000. It is also asked for again
  *     when the server says that it is wrong
+ * @param idempotence whether batches carry sequence numbers, so that they can be resent after a
+ *     lost connection without being written twice. Limits {@code maxInFlight} to 5; default true
+ *     unless {@code maxInFlight} is higher
+ * @param partitioner how keys are mapped to partitions; default {@link Partitioner#FNV1A}
  */
 public record ProducerSettings(
     ClientSettings client,
@@ -38,7 +45,9 @@ public record ProducerSettings(
     int maxBlockMs,
     Durability durability,
     Keyless keyless,
-    int metadataMaxAgeMs) {
+    int metadataMaxAgeMs,
+    boolean idempotence,
+    Partitioner partitioner) {
   /** Most that {@code batchRecords} may be. */
   public static final int MAX_BATCH_RECORDS = 1_000_000;
 
@@ -55,6 +64,39 @@ public record ProducerSettings(
     Bounds.within("maxBufferedBytes", maxBufferedBytes, 1, Integer.MAX_VALUE);
     Bounds.within("maxBlockMs", maxBlockMs, 0, MAX_MS);
     Bounds.within("metadataMaxAgeMs", metadataMaxAgeMs, 1, MAX_MS);
+  }
+
+  /** With the default idempotence and partitioner. */
+  public ProducerSettings(
+      ClientSettings client,
+      int batchRecords,
+      int batchBytes,
+      int lingerMs,
+      int maxInFlight,
+      int maxBufferedBytes,
+      WhenFull whenFull,
+      int maxBlockMs,
+      Durability durability,
+      Keyless keyless,
+      int metadataMaxAgeMs) {
+    this(
+        client,
+        batchRecords,
+        batchBytes,
+        lingerMs,
+        maxInFlight,
+        maxBufferedBytes,
+        whenFull,
+        maxBlockMs,
+        durability,
+        keyless,
+        metadataMaxAgeMs,
+        maxInFlight <= InitProducer.MAX_IN_FLIGHT,
+        Partitioner.FNV1A);
+  }
+
+  int inFlightLimit() {
+    return idempotence ? Math.min(maxInFlight, InitProducer.MAX_IN_FLIGHT) : maxInFlight;
   }
 
   /** What a producer does when it holds as much as it may. */
@@ -98,6 +140,8 @@ public record ProducerSettings(
     private Durability durability = Durability.TOPIC_POLICY;
     private Keyless keyless = Keyless.STICKY;
     private int metadataMaxAgeMs = 5 * 60 * 1000;
+    private @Nullable Boolean idempotence;
+    private Partitioner partitioner = Partitioner.FNV1A;
 
     private Builder(ClientSettings client) {
       this.client = client;
@@ -153,6 +197,16 @@ public record ProducerSettings(
       return this;
     }
 
+    public Builder idempotence(boolean value) {
+      idempotence = value;
+      return this;
+    }
+
+    public Builder partitioner(Partitioner value) {
+      partitioner = value;
+      return this;
+    }
+
     /**
      * @throws IllegalArgumentException naming the setting that is out of bounds, and the bounds
      */
@@ -168,7 +222,9 @@ public record ProducerSettings(
           maxBlockMs,
           durability,
           keyless,
-          metadataMaxAgeMs);
+          metadataMaxAgeMs,
+          idempotence != null ? idempotence : maxInFlight <= InitProducer.MAX_IN_FLIGHT,
+          partitioner);
     }
   }
 }

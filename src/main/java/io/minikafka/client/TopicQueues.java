@@ -1,7 +1,6 @@
 package io.minikafka.client;
 
 import io.minikafka.TopicPartition;
-import io.minikafka.record.KeyHash;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
@@ -91,7 +90,7 @@ final class TopicQueues {
   int choose(ProducerRecord record, int partitions) {
     byte[] key = record.rawKey();
     if (key != null) {
-      return KeyHash.partition(key, partitions);
+      return owner.settings().partitioner().partition(key, partitions);
     }
     int now =
         switch (keyless) {

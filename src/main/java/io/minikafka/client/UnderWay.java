@@ -4,6 +4,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,14 +22,14 @@ final class UnderWay {
   /** The largest {@link ProducerBatch#retriableBytes} sent since nothing was last in flight. */
   private int retriableBytes;
 
-  /** Whether a batch was rejected as too large and waits for the responses to later ones. */
+  /** Whether a batch is to be retried and waits for the responses to later ones. */
   private boolean retrying;
 
   /**
-   * What the end of a connection leaves.
+   * What a failure leaves.
    *
-   * @param back batches of which no byte left, and those behind them, which are settled; in order,
-   *     and not here any more
+   * @param back batches to send again, and those behind them, which are settled; in order, and not
+   *     here any more
    * @param unknown the first whose outcome is unknown; what is behind it must not be sent
    */
   record Rest(List<ProducerBatch> back, Optional<UnknownOutcomeException> unknown) {}
@@ -46,40 +47,50 @@ final class UnderWay {
     return unanswered == 0 ? 0 : retriableBytes;
   }
 
-  /** The broker rejected a batch that can be retried; see {@link #takeRetries}. */
-  void tooLarge(ProducerBatch batch, ServerException rejection) {
+  /** A batch failed and can be retried; see {@link #takeRetries}. */
+  void retry(ProducerBatch batch, MinikafkaException cause) {
     unanswered--;
     batch.sent(null);
-    batch.tooLarge(rejection);
+    batch.retryCause(cause);
     retrying = true;
   }
 
   /**
    * Once nothing is in flight, removes and returns the batches from the first one to retry on, in
-   * order. A rejected batch fails instead if a later one may be in the log.
+   * order. A batch fails instead if a later one may be in the log.
    */
-  List<ProducerBatch> takeRetries() {
+  Rest takeRetries(Predicate<ProducerBatch> mayRetry) {
     if (!retrying || unanswered > 0) {
-      return List.of();
+      return new Rest(List.of(), Optional.empty());
     }
     retrying = false;
     boolean overtaken = false;
+    Optional<UnknownOutcomeException> unknown = Optional.empty();
     for (ProducerBatch batch : batches.reversed()) {
-      ServerException rejection = batch.tooLarge();
-      if (rejection != null && (overtaken || batch.behind() != null)) {
-        settle(batch, rejection);
+      MinikafkaException cause = batch.retryCause();
+      if (cause != null
+          && !batch.isSettled()
+          && (overtaken || batch.behind() != null || !mayRetry.test(batch))) {
+        if (cause instanceof ServerException refusal && !batch.isOutOfSequence()) {
+          settle(batch, refusal);
+        } else {
+          batch.settle(
+              new NotSentException(
+                  "%s: not written: %s".formatted(batch.partition(), cause.getMessage()), cause));
+        }
+        unknown = batch.mayBeWritten() ? batch.unknownOutcome() : unknown;
       }
-      batch.tooLarge(null);
       overtaken |= batch.mayBeWritten();
     }
     List<ProducerBatch> back = batches.stream().dropWhile(ProducerBatch::isSettled).toList();
     back.forEach(batch -> batches.removeLast());
-    return back;
+    return new Rest(back, unknown);
   }
 
   void addSent(ProducerBatch batch, Sent<ProduceReceipt> question, Connection on) {
     retriableBytes = Math.max(retriableBytes(), batch.retriableBytes());
     batch.sent(question);
+    batch.retryCause(null);
     batches.add(batch);
     unanswered++;
     connection = on;
@@ -110,8 +121,8 @@ final class UnderWay {
         Optional<UnknownOutcomeException> outcome = settle(batch, question, why);
         unknown = unknown.isPresent() ? unknown : outcome;
       }
-      if (!batch.isSettled() && (batch.tooLarge() == null || !back.isEmpty())) {
-        batch.tooLarge(null);
+      if (!batch.isSettled() && (batch.retryCause() == null || !back.isEmpty())) {
+        batch.retryCause(null);
         batch.sent(null);
         back.add(batch);
       } else if (!back.isEmpty()) {
@@ -135,13 +146,13 @@ final class UnderWay {
         && Failures.of(question.answer().exceptionNow()) instanceof ServerException refusal) {
       return settle(batch, refusal);
     } else if (question.exchange().mayHaveBeenSent()) {
-      return Optional.of(settleUnknown(batch, "was sent but got no response", why));
+      batch.settleUnknown("was sent but got no response", why);
     } else if (batch.behind() instanceof UnknownOutcomeException earlier) {
       batch.settle(
           new NotSentException(
               PartitionQueue.NOT_SENT_BEHIND.formatted(batch.partition()), earlier));
     }
-    return Optional.empty();
+    return batch.unknownOutcome();
   }
 
   /**
@@ -166,25 +177,13 @@ final class UnderWay {
       ProducerBatch batch, ServerException refusal) {
     switch (refusal.error()) {
       // The bytes may have been written before that happened.
-      case INTERNAL_ERROR, STORAGE_FAILED -> {
-        return Optional.of(settleUnknown(batch, "failed with a server error", refusal));
-      }
+      case INTERNAL_ERROR, STORAGE_FAILED ->
+          batch.settleUnknown("failed with a server error", refusal);
       default ->
           batch.settle(
               new ServerException(
                   refusal.error(), batch.partition() + ": " + refusal.getMessage()));
     }
-    return Optional.empty();
-  }
-
-  private static UnknownOutcomeException settleUnknown(
-      ProducerBatch batch, String what, MinikafkaException why) {
-    UnknownOutcomeException unknown =
-        new UnknownOutcomeException(
-            "%s: a batch of %d records %s; it may be in the log: %s"
-                .formatted(batch.partition(), batch.count(), what, why.getMessage()),
-            why);
-    batch.settle(unknown);
-    return unknown;
+    return batch.unknownOutcome();
   }
 }

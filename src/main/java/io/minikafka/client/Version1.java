@@ -4,6 +4,7 @@ import io.minikafka.codec.Bytes;
 import io.minikafka.protocol.CreateTopic;
 import io.minikafka.protocol.ErrorCode;
 import io.minikafka.protocol.Fetch;
+import io.minikafka.protocol.InitProducer;
 import io.minikafka.protocol.ListOffsets;
 import io.minikafka.protocol.Metadata;
 import io.minikafka.protocol.Produce;
@@ -14,7 +15,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** Version 1: topics by id, receipts, times, headers. */
-record Version1(Connection connection, int requestTimeoutMs, boolean hasProduceV2)
+record Version1(
+    Connection connection, int requestTimeoutMs, boolean hasProduceV2, boolean hasIdempotence)
     implements Dialect {
   /** Plain records (no kind), markers, attributed records, gaps: what the reader understands. */
   private static final int KINDS_READ =
@@ -81,6 +83,14 @@ record Version1(Connection connection, int requestTimeoutMs, boolean hasProduceV
             requestTimeoutMs)
         .answer()
         .thenApply(created -> new TopicInfo(name, created.id(), created.partitions(), false, 1));
+  }
+
+  @Override
+  public CompletableFuture<Long> initProducer() {
+    return connection
+        .call(InitProducer.V1, new InitProducer.Request(), requestTimeoutMs)
+        .answer()
+        .thenApply(InitProducer.Response::producerId);
   }
 
   @Override

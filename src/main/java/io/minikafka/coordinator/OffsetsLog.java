@@ -135,7 +135,8 @@ final class OffsetsLog {
       return switch (reason) {
         case DISK_FULL -> GroupReply.Cause.DISK_FULL;
         case SHUTTING_DOWN -> GroupReply.Cause.SHUTTING_DOWN;
-        case STORAGE_FAILED, DELETED, TOO_LARGE, KEYLESS, OUT_OF_ORDER_SEQUENCE, FENCED_PRODUCER -> GroupReply.Cause.STORAGE_FAILED;
+        case STORAGE_FAILED, DELETED, TOO_LARGE, KEYLESS, OUT_OF_ORDER_SEQUENCE, FENCED_PRODUCER ->
+            GroupReply.Cause.STORAGE_FAILED;
       };
     }
   }

@@ -68,7 +68,7 @@ final class Housekeeper {
   }
 
   private void round() {
-context.producers().expire(context.wallClock().millis());
+    context.producers().expire(context.wallClock().millis());
     List<PartitionLog> due = new ArrayList<>();
     for (PartitionLog log : logs.get()) {
       if (hasEnded()) {

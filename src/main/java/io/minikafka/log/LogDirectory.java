@@ -1,9 +1,5 @@
 package io.minikafka.log;
 
-import io.minikafka.partition.FlushPolicy;
-import io.minikafka.log.read.ProducerReplay;
-import io.minikafka.log.file.ProducerSnapshotFile;
-import io.minikafka.log.state.ProducerRegistry;
 import io.minikafka.EngineObserver;
 import io.minikafka.PartitionId;
 import io.minikafka.Timers;
@@ -14,9 +10,11 @@ import io.minikafka.log.file.CleanEnd;
 import io.minikafka.log.file.FreeSpace;
 import io.minikafka.log.file.LocalMeta;
 import io.minikafka.log.file.LogFiles;
+import io.minikafka.log.file.ProducerSnapshotFile;
 import io.minikafka.log.file.Quarantine;
 import io.minikafka.log.file.Reserve;
 import io.minikafka.log.file.UnrecognizedFiles;
+import io.minikafka.log.read.ProducerReplay;
 import io.minikafka.log.recovery.LogRecovery;
 import io.minikafka.log.recovery.RecoveredLog;
 import io.minikafka.log.segment.ActiveIndexes;
@@ -27,7 +25,9 @@ import io.minikafka.log.state.BatchWriter;
 import io.minikafka.log.state.GroupCommitter;
 import io.minikafka.log.state.LogContext;
 import io.minikafka.log.state.OpenLog;
+import io.minikafka.log.state.ProducerRegistry;
 import io.minikafka.log.state.Unflushed;
+import io.minikafka.partition.FlushPolicy;
 import io.minikafka.partition.MetaStore;
 import io.minikafka.partition.PartitionStore;
 import io.minikafka.partition.PartitionStores;
@@ -126,7 +126,7 @@ public final class LogDirectory implements PartitionStores {
       }
       LogDirectory directory = new LogDirectory(data, settings, around, lock, file, loaded);
       directory.context.producers().load();
-directory.meta.adoptFormat(metaFormat, file.formatVersion());
+      directory.meta.adoptFormat(metaFormat, file.formatVersion());
       directory.checkpointer.begin(loaded.clean());
       directory.housekeeper.start();
       opened = true;
@@ -222,7 +222,13 @@ directory.meta.adoptFormat(metaFormat, file.formatVersion());
             new Unflushed(settings.unflushedBytes()),
             new ByteClock(settings.hotBytes()),
             new Pins(),
-            quarantine, new ProducerRegistry(new ProducerSnapshotFile(disk, data), settings, around.timers(), around.worker(), committer));
+            quarantine,
+            new ProducerRegistry(
+                new ProducerSnapshotFile(disk, data),
+                settings,
+                around.timers(),
+                around.worker(),
+                committer));
     this.housekeeper = new Housekeeper(context, logs::values);
   }
 
@@ -310,7 +316,7 @@ directory.meta.adoptFormat(metaFormat, file.formatVersion());
       throw new IllegalStateException("topic " + topicId + " has open logs");
     }
     checkpointer.forgetTopic(topicId);
-context.producers().forgetTopics(topicId::equals);
+    context.producers().forgetTopics(topicId::equals);
     Path directory = LogFiles.topic(data, topicId);
     if (disk.exists(directory)) {
       deleteAll(directory);
@@ -341,7 +347,7 @@ context.producers().forgetTopics(topicId::equals);
   @Override
   public void setAsideUnknown(Set<UUID> known) {
     strangers.lookThrough(known);
-context.producers().forgetTopics(topic -> !known.contains(topic));
+    context.producers().forgetTopics(topic -> !known.contains(topic));
   }
 
   /** The directory as it stands. */
@@ -376,7 +382,7 @@ context.producers().forgetTopics(topic -> !known.contains(topic));
     housekeeper.end();
     cleaner.end();
     try {
-context.producers().close();
+      context.producers().close();
       if (context.committer().hasFailed()) {
         return;
       }

@@ -1,16 +1,12 @@
 package io.minikafka.log;
 
-import io.minikafka.record.BatchMarker;
-import io.minikafka.partition.NoRoomException;
-import io.minikafka.partition.ProducerStates;
-import io.minikafka.log.read.ProducerReplay;
-import io.minikafka.log.state.ProducerRegistry;
 import io.minikafka.Pressure;
 import io.minikafka.log.compact.LogCleaner;
 import io.minikafka.log.compact.LogCompactor;
 import io.minikafka.log.file.DamageRange;
 import io.minikafka.log.read.LogReader;
 import io.minikafka.log.read.LogTimes;
+import io.minikafka.log.read.ProducerReplay;
 import io.minikafka.log.read.SegmentListing;
 import io.minikafka.log.repair.LogRepair;
 import io.minikafka.log.repair.LogScrub;
@@ -18,6 +14,7 @@ import io.minikafka.log.segment.ActiveSegment;
 import io.minikafka.log.segment.SealedSegment;
 import io.minikafka.log.state.LogState;
 import io.minikafka.log.state.OpenLog;
+import io.minikafka.log.state.ProducerRegistry;
 import io.minikafka.log.write.KafkaBatchFlag;
 import io.minikafka.log.write.LogFlusher;
 import io.minikafka.log.write.LogTrimmer;
@@ -29,7 +26,9 @@ import io.minikafka.partition.FlushPolicy;
 import io.minikafka.partition.LogCheck;
 import io.minikafka.partition.LogStats;
 import io.minikafka.partition.MetaStore;
+import io.minikafka.partition.NoRoomException;
 import io.minikafka.partition.PartitionStore;
+import io.minikafka.partition.ProducerStates;
 import io.minikafka.partition.ReadResult;
 import io.minikafka.partition.RepairAction;
 import io.minikafka.partition.RepairResult;
@@ -37,6 +36,7 @@ import io.minikafka.partition.SegmentDescription;
 import io.minikafka.partition.StampedBatch;
 import io.minikafka.partition.StoreSettings;
 import io.minikafka.partition.TimeLookup;
+import io.minikafka.record.BatchMarker;
 import io.minikafka.storage.DiskFullException;
 import io.minikafka.storage.OpenFileLimitException;
 import java.io.IOException;
@@ -117,7 +117,9 @@ public final class PartitionLog implements PartitionStore {
 
   @Override
   public boolean appendMayBlock(int bytes) {
-    return writer.mayBlock(bytes) || trimmer.isOverdue() || log.context().producers().mustSaveBeforeAppend(log.producers(), false);
+    return writer.mayBlock(bytes)
+        || trimmer.isOverdue()
+        || log.context().producers().mustSaveBeforeAppend(log.producers(), false);
   }
 
   @Override

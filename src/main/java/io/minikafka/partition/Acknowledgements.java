@@ -34,7 +34,8 @@ final class Acknowledgements {
   private @Nullable String failed;
 
   /** Where a batch is in the log. */
-  record Position(long baseOffset, long nextOffset, long appendTime, int epoch, boolean duplicate) {}
+  record Position(
+      long baseOffset, long nextOffset, long appendTime, int epoch, boolean duplicate) {}
 
   private record Waiting(long upTo, Consumer<@Nullable String> done) {}
 
@@ -58,7 +59,8 @@ final class Acknowledgements {
   }
 
   /**
-   * Answers an append when it is durable. Called in offset order, except for duplicates; flush and complete come after.
+   * Answers an append when it is durable. Called in offset order, except for duplicates; flush and
+   * complete come after.
    */
   void durable(Position batch, long offeredNanos, Consumer<AppendResult> done) {
     add(
@@ -150,6 +152,12 @@ final class Acknowledgements {
   private AppendResult appended(Position batch, Durability reached) {
     PartitionStore.Snapshot now = store.snapshot();
     return new Appended(
-        batch.baseOffset(), now.durable(), now.start(), batch.appendTime(), batch.epoch(), reached, batch.duplicate());
+        batch.baseOffset(),
+        now.durable(),
+        now.start(),
+        batch.appendTime(),
+        batch.epoch(),
+        reached,
+        batch.duplicate());
   }
 }

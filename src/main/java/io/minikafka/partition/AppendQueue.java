@@ -1,12 +1,12 @@
 package io.minikafka.partition;
 
-import io.minikafka.partition.Acknowledgements.Position;
-import io.minikafka.partition.ProducerStates.Check;
 import io.minikafka.EngineObserver;
 import io.minikafka.PartitionId;
 import io.minikafka.kafkabatch.KafkaBatch;
+import io.minikafka.partition.Acknowledgements.Position;
 import io.minikafka.partition.AppendResult.Reason;
 import io.minikafka.partition.AppendResult.Refused;
+import io.minikafka.partition.ProducerStates.Check;
 import io.minikafka.record.BatchMarker;
 import io.minikafka.record.CheckedBatch;
 import io.minikafka.record.Entry;
@@ -211,7 +211,8 @@ final class AppendQueue {
         case Batch first -> {
           Check check = check(first.batch);
           // A batch that is not written is a burst of its own.
-          long sum = takeBurst(first, mustNotBlock, check instanceof Check.Accepted ? batches : 1, bytes);
+          long sum =
+              takeBurst(first, mustNotBlock, check instanceof Check.Accepted ? batches : 1, bytes);
           taken = burst.size();
           bytes -= sum;
           writeBurst(check, sum, mustNotBlock);
@@ -239,7 +240,8 @@ final class AppendQueue {
 
   private boolean appendMayBlock(CheckedBatch batch, int precedingBytes) {
     try {
-      return store.appendMayBlock(precedingBytes + batch.bytes()) || (batch.producerId() >= 0 && store.idempotentAppendMayBlock())
+      return store.appendMayBlock(precedingBytes + batch.bytes())
+          || (batch.producerId() >= 0 && store.idempotentAppendMayBlock())
           || (KafkaBatch.isEntry(batch.buffer(), batch.entriesAt()) && !store.hasKafkaBatches());
     } catch (RuntimeException | Error bug) {
       endFor(bug);
@@ -260,7 +262,8 @@ final class AppendQueue {
     long bytes = first.batch.bytes();
     while (burst.size() < mostBatches
         && items.peek() instanceof Batch next
-        && bytes + next.batch.bytes() <= mostBytes && isInSequence(next.batch)
+        && bytes + next.batch.bytes() <= mostBytes
+        && isInSequence(next.batch)
         && !(mustNotBlock && (next.isLarge() || appendMayBlock(next.batch, (int) bytes)))) {
       items.remove();
       burst.add(next);
@@ -273,7 +276,10 @@ final class AppendQueue {
     if (batch.producerId() < 0 || store.snapshot().isOffline()) {
       return ProducerStates.ACCEPTED;
     }
-    return store.producers().map(states -> states.check(ProducerSequence.of(batch))).orElse(ProducerStates.ACCEPTED);
+    return store
+        .producers()
+        .map(states -> states.check(ProducerSequence.of(batch)))
+        .orElse(ProducerStates.ACCEPTED);
   }
 
   /** Producer state does not include the burst yet, because its write may fail. */
@@ -373,7 +379,8 @@ final class AppendQueue {
   private void acknowledge(int epoch) {
     int waiting = 0;
     for (StampedBatch batch : stamped) {
-      if (acknowledgeNext(new Position(batch.baseOffset(), batch.nextOffset(), batch.appendTime(), epoch, false))) {
+      if (acknowledgeNext(
+          new Position(batch.baseOffset(), batch.nextOffset(), batch.appendTime(), epoch, false))) {
         waiting++;
       }
     }
@@ -384,7 +391,8 @@ final class AppendQueue {
 
   private void acknowledgeDuplicate(ProducerState.Batch batch) {
     int epoch = store.snapshot().epoch();
-    if (acknowledgeNext(new Position(batch.baseOffset(), batch.nextOffset(), batch.appendTime(), epoch, true))) {
+    if (acknowledgeNext(
+        new Position(batch.baseOffset(), batch.nextOffset(), batch.appendTime(), epoch, true))) {
       flush(1);
     }
   }
@@ -420,8 +428,8 @@ final class AppendQueue {
   private void refuseRest(Refused refused) {
     while (handedOn < burst.size()) {
       Batch offered = burst.get(handedOn++);
-failed(ProducerSequence.of(offered.batch));
-Outside.run(id, () -> offered.done.accept(refused));
+      failed(ProducerSequence.of(offered.batch));
+      Outside.run(id, () -> offered.done.accept(refused));
     }
   }
 

@@ -14,7 +14,13 @@ public sealed interface AppendResult {
    * @param duplicate the batch is a retry and was not written again
    */
   record Appended(
-      long baseOffset, long durable, long logStart, long appendTime, int epoch, Durability reached, boolean duplicate)
+      long baseOffset,
+      long durable,
+      long logStart,
+      long appendTime,
+      int epoch,
+      Durability reached,
+      boolean duplicate)
       implements AppendResult {}
 
   /**

@@ -128,7 +128,7 @@ public final class Partition {
   public boolean offer(CheckedBatch batch, Durability wanted, Consumer<AppendResult> done) {
     Optional<Refused> refused = objection(batch);
     if (refused.isPresent()) {
-rejected(ProducerSequence.of(batch));
+      rejected(ProducerSequence.of(batch));
       Outside.run(id, () -> done.accept(refused.get()));
       return false;
     }

@@ -114,11 +114,9 @@ public final class ProducerStates {
 
   /** Lets every producer continue although its latest acknowledged batches may be lost. */
   public synchronized void allowGaps() {
-    producers.replaceAll((_, state) ->  state.knownUpTo(end));
+    producers.replaceAll((_, state) -> state.knownUpTo(end));
     removeIf(state -> state.batches().isEmpty());
   }
-
-  
 
   public synchronized void removeIf(Predicate<ProducerState> condition) {
     int before = producers.size();

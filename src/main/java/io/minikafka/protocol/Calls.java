@@ -28,7 +28,8 @@ public final class Calls {
           Heartbeat.V1,
           LeaveGroup.V0,
           LeaveGroup.V1,
-          Hello.V1, InitProducer.V1);
+          Hello.V1,
+          InitProducer.V1);
 
   private static final Call<?, ?>[][] TABLE = new Call<?, ?>[256][3];
 

@@ -79,7 +79,8 @@ public sealed interface BatchCheck permits CheckedBatch, BatchCheck.Refused {
         && (marker.producerEpoch() != -1 || marker.baseSequence() != -1)) {
       return new Refused("the batch header has a producer epoch or sequence but no producer id");
     }
-    if (marker.producerId() != -1 && (marker.producerId() < 0 || marker.producerEpoch() < 0 || marker.baseSequence() < 0)) {
+    if (marker.producerId() != -1
+        && (marker.producerId() < 0 || marker.producerEpoch() < 0 || marker.baseSequence() < 0)) {
       return new Refused("the batch header has a negative producer id, epoch or sequence");
     }
     if (marker.bytes() != batch.length() - BatchMarker.BYTES) {

@@ -36,7 +36,9 @@ public record DirectorySettings(
     long quarantineBytes,
     long compactionMemoryBytes,
     long compactionBytesPerSecond,
-    long reservedDiskBytes, long producerStateBytes, long producerExpirationMs) {
+    long reservedDiskBytes,
+    long producerStateBytes,
+    long producerExpirationMs) {
   /** Without a free-space reserve, and with 1 MiB of producer state that is kept for a day. */
   public DirectorySettings(
       long unflushedBytes,
@@ -65,6 +67,9 @@ public record DirectorySettings(
         reservedDescriptors,
         quarantineBytes,
         compactionMemoryBytes,
-        compactionBytesPerSecond, 0, 1 << 20, 86_400_000);
+        compactionBytesPerSecond,
+        0,
+        1 << 20,
+        86_400_000);
   }
 }

@@ -21,6 +21,7 @@ import io.minikafka.admin.v1.LogServiceAppendRequest;
 import io.minikafka.admin.v1.LogServiceFlushRequest;
 import io.minikafka.admin.v1.LogServiceListSegmentsRequest;
 import io.minikafka.admin.v1.LogServiceListSegmentsResponse;
+import io.minikafka.admin.v1.Partitioner;
 import io.minikafka.admin.v1.Segment;
 import io.minikafka.admin.v1.TopicServiceCreateRequest;
 import io.minikafka.admin.v1.TopicServiceDeleteRequest;
@@ -34,6 +35,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
+import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -91,6 +93,17 @@ class LogServiceTest {
             .setPageSize(pageSize)
             .setPageToken(token)
             .build());
+  }
+
+  @Test
+  void appendCanPartitionKeysAsKafkaDoes() {
+    create(7);
+    for (String key : List.of("a", "user-1", "user-2")) {
+      var request =
+          appending().addRecords(keyed(key)).setPartitioner(Partitioner.PARTITIONER_MURMUR2);
+      int hash = Utils.murmur2(request.getRecords(0).getKey().toByteArray());
+      assertEquals(Utils.toPositive(hash) % 7, append(request).getFirst().getPartition());
+    }
   }
 
   @Test

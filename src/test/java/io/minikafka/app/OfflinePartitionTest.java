@@ -25,6 +25,7 @@ import io.minikafka.protocol.Frames;
 import io.minikafka.protocol.ListOffsets;
 import io.minikafka.protocol.Metadata;
 import io.minikafka.protocol.OffsetCommit;
+import io.minikafka.record.Partitioner;
 import io.minikafka.topic.Result;
 import java.io.IOException;
 import java.io.InputStream;
@@ -209,7 +210,14 @@ class OfflinePartitionTest {
         new NewRecord(Optional.empty(), Optional.of(new byte[8]), List.of(), OptionalLong.empty());
     return admin()
         .logs()
-        .append(BROKER, "t", OptionalInt.of(partition), List.of(record), Durability.FLUSHED, dryRun)
+        .append(
+            BROKER,
+            "t",
+            OptionalInt.of(partition),
+            Partitioner.FNV1A,
+            List.of(record),
+            Durability.FLUSHED,
+            dryRun)
         .get();
   }
 

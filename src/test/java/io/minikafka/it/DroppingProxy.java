@@ -13,6 +13,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** A loopback TCP proxy that can stop forwarding without closing, as a NAT that lost its table. */
@@ -21,6 +22,7 @@ final class DroppingProxy implements AutoCloseable {
   private final List<Socket> sockets = new CopyOnWriteArrayList<>();
   private final Set<Socket> dropped = ConcurrentHashMap.newKeySet();
   private volatile @Nullable Api trigger;
+  private volatile BooleanSupplier closes = () -> false;
 
   DroppingProxy(int brokerPort) throws IOException {
     background(
@@ -29,6 +31,8 @@ final class DroppingProxy implements AutoCloseable {
             Socket client = listener.accept();
             Socket broker = new Socket(InetAddress.getLoopbackAddress(), brokerPort);
             sockets.addAll(List.of(client, broker));
+            client.setTcpNoDelay(true);
+            broker.setTcpNoDelay(true);
             background(() -> forward(client, broker, true));
             background(() -> forward(broker, client, false));
           }
@@ -44,6 +48,11 @@ final class DroppingProxy implements AutoCloseable {
     trigger = api;
   }
 
+  /** Closes a connection instead of forwarding a response whenever the condition holds. */
+  void closeBeforeResponse(BooleanSupplier condition) {
+    closes = condition;
+  }
+
   boolean hasDropped() {
     return trigger == null;
   }
@@ -54,6 +63,10 @@ final class DroppingProxy implements AutoCloseable {
       int length = in.readInt();
       byte[] frame = new byte[Integer.reverseBytes(length)];
       in.readFully(frame);
+      if (!requests && closes.getAsBoolean()) {
+        from.close();
+        to.close();
+      }
       if (requests && Api.of(frame[0]).orElseThrow() == trigger) {
         dropped.addAll(sockets);
         trigger = null;

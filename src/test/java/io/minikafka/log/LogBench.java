@@ -185,7 +185,9 @@ public final class LogBench implements AutoCloseable {
             16L * MIB,
             compactionBytes,
             0,
-            reservedDiskBytes, MIB, 86_400_000);
+            reservedDiskBytes,
+            MIB,
+            86_400_000);
     directory = openDirectory();
     return this;
   }

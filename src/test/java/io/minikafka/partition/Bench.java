@@ -24,7 +24,14 @@ final class Bench {
     @Override
     public String toString() {
       return switch (result) {
-        case Appended(long base, long durable, long start, long time, int epoch, Durability how, _) ->
+        case Appended(
+                long base,
+                long durable,
+                long start,
+                long time,
+                int epoch,
+                Durability how,
+                _) ->
             "%s@%d %s".formatted(batch, base, how);
         case Refused(AppendResult.Reason reason, String message) -> batch + " " + reason;
       };

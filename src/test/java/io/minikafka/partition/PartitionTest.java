@@ -63,7 +63,8 @@ class PartitionTest {
     Bench bench = new Bench(FlushPolicy.NONE, new MemoryStore(opened(7, 3, 40, 40, 0)));
     bench.append("a", 3, Durability.TOPIC);
     assertEquals(
-        new Appended(40, 40, 3, 1000, 7, Durability.WRITTEN, false), bench.answers.getFirst().result());
+        new Appended(40, 40, 3, 1000, 7, Durability.WRITTEN, false),
+        bench.answers.getFirst().result());
   }
 
   // ---- acknowledgements

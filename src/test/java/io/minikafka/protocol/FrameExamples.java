@@ -154,8 +154,8 @@ final class FrameExamples {
                     new ListOffsets.Answer(ID, 1, 0, 990, 1002, 990, -1, 3),
                     new ListOffsets.Answer(ID, 1, 0, 990, 1002, 1000, TIME, 3)))),
         request(InitProducer.V1, 2, new InitProducer.Request()),
-response(InitProducer.V1, 2, new InitProducer.Response(1000)),
-request(Hello.V1, 1, new Hello.Request("minikafka-java", "0.1")),
+        response(InitProducer.V1, 2, new InitProducer.Response(1000)),
+        request(Hello.V1, 1, new Hello.Request("minikafka-java", "0.1")),
         response(
             Hello.V1,
             1,

@@ -46,7 +46,12 @@ class IdempotenceCrashTest {
       this.random = new Random(seed);
       this.losesState = losesState;
       this.context = "seed " + seed;
-      this.log = new ProducerFixture(seed, FlushPolicy.COMMIT, seed % 2 == 0 ? CleanupPolicy.COMPACT : CleanupPolicy.DELETE, 600);
+      this.log =
+          new ProducerFixture(
+              seed,
+              FlushPolicy.COMMIT,
+              seed % 2 == 0 ? CleanupPolicy.COMPACT : CleanupPolicy.DELETE,
+              600);
     }
 
     void verify() {
@@ -126,14 +131,18 @@ class IdempotenceCrashTest {
 
       void send(int sequence) {
         int sentOn = connection;
-        log.append(id, 0, sequence, result -> {
-          if (sentOn == connection && !log.disk.isOff()) {
-            results.add(result);
-            if (result instanceof Appended done && sequence == offsets.size()) {
-              offsets.add(done.baseOffset());
-            }
-          }
-        });
+        log.append(
+            id,
+            0,
+            sequence,
+            result -> {
+              if (sentOn == connection && !log.disk.isOff()) {
+                results.add(result);
+                if (result instanceof Appended done && sequence == offsets.size()) {
+                  offsets.add(done.baseOffset());
+                }
+              }
+            });
       }
     }
   }

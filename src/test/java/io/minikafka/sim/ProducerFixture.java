@@ -39,13 +39,29 @@ final class ProducerFixture {
     PowerOff.keepOutOfLogs();
     disk = new SimDisk(seed);
     process = new Process(disk, Path.of("/data"), clock, new EngineObserver() {}, new Random(seed));
-    settings = new StoreSettings(1024, Long.MAX_VALUE, 256, retentionBytes, -1, flush, 1000, new Cleanup(cleanup, 5_000, 0, 0), false);
+    settings =
+        new StoreSettings(
+            1024,
+            Long.MAX_VALUE,
+            256,
+            retentionBytes,
+            -1,
+            flush,
+            1000,
+            new Cleanup(cleanup, 5_000, 0, 0),
+            false);
   }
 
   void start() {
     try {
       stores = Stack.local().open(process);
-      partition = new Partition(ID, stores.open(ID, settings), new PartitionSettings(settings, 1024), process.surroundings(), _ -> {});
+      partition =
+          new Partition(
+              ID,
+              stores.open(ID, settings),
+              new PartitionSettings(settings, 1024),
+              process.surroundings(),
+              _ -> {});
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -97,7 +97,7 @@ public final class SettingBounds {
               10,
               DAY_MS,
               s -> s.storage().retentionCheckIntervalMs()),
-row(
+          row(
               "storage.producer-id-expiration-ms",
               10,
               30L * DAY_MS,

@@ -87,8 +87,8 @@ public final class Appender {
     return switch (reason) {
       case TOO_LARGE -> ErrorCode.MESSAGE_TOO_LARGE;
       case KEYLESS -> ErrorCode.INVALID_REQUEST;
-case OUT_OF_ORDER_SEQUENCE -> ErrorCode.OUT_OF_ORDER_SEQUENCE;
-case FENCED_PRODUCER -> ErrorCode.FENCED_PRODUCER;
+      case OUT_OF_ORDER_SEQUENCE -> ErrorCode.OUT_OF_ORDER_SEQUENCE;
+      case FENCED_PRODUCER -> ErrorCode.FENCED_PRODUCER;
       case DISK_FULL -> ErrorCode.DISK_FULL;
       case STORAGE_FAILED -> ErrorCode.STORAGE_FAILED;
       case DELETED -> ErrorCode.UNKNOWN_TOPIC;

@@ -15,6 +15,7 @@ import io.minikafka.partition.Repair;
 import io.minikafka.partition.RepairAction;
 import io.minikafka.partition.SegmentDescription;
 import io.minikafka.protocol.ErrorCode;
+import io.minikafka.record.Partitioner;
 import io.minikafka.topic.Refusal;
 import io.minikafka.topic.Result;
 import io.minikafka.topic.Topic;
@@ -216,6 +217,7 @@ public final class LogAdministration {
       Caller caller,
       String topic,
       OptionalInt partition,
+      Partitioner partitioner,
       List<NewRecord> records,
       Durability wanted,
       boolean validateOnly) {
@@ -234,7 +236,7 @@ public final class LogAdministration {
             return now(Result.refused(refusal));
           }
           CompletableFuture<Result<List<AppendedRecord>>> answer =
-              appends.append(found, partition, records, wanted, validateOnly);
+              appends.append(found, partition, partitioner, records, wanted, validateOnly);
           if (!validateOnly) {
             answer.thenAccept(result -> logAppend(caller, found, result));
           }

@@ -10,7 +10,7 @@ import io.minikafka.protocol.ErrorCode;
 import io.minikafka.record.BatchBuilder;
 import io.minikafka.record.BatchCheck;
 import io.minikafka.record.CheckedBatch;
-import io.minikafka.record.KeyHash;
+import io.minikafka.record.Partitioner;
 import io.minikafka.topic.Refusal;
 import io.minikafka.topic.Refusal.FieldError;
 import io.minikafka.topic.Result;
@@ -86,6 +86,7 @@ final class RecordAppends {
   CompletableFuture<Result<List<AppendedRecord>>> append(
       Topic topic,
       OptionalInt partition,
+      Partitioner partitioner,
       List<NewRecord> records,
       Durability wanted,
       boolean validateOnly) {
@@ -96,7 +97,7 @@ final class RecordAppends {
                   "records",
                   "record count is %d, must be 1 to %d".formatted(records.size(), MAX_RECORDS))));
     }
-    List<Lot> lots = lots(topic, partition, records);
+    List<Lot> lots = lots(topic, partition, partitioner, records);
     Map<Lot, CheckedBatch> batches = new LinkedHashMap<>();
     for (Lot lot : lots) {
       CheckedBatch batch = lot.batch();
@@ -133,7 +134,8 @@ final class RecordAppends {
             });
   }
 
-  private List<Lot> lots(Topic topic, OptionalInt partition, List<NewRecord> records) {
+  private List<Lot> lots(
+      Topic topic, OptionalInt partition, Partitioner partitioner, List<NewRecord> records) {
     int count = topic.partitions().size();
     int keyless = Integer.remainderUnsigned(turn.getAndIncrement(), count);
     Map<Integer, Lot> lots = new LinkedHashMap<>();
@@ -141,7 +143,7 @@ final class RecordAppends {
       NewRecord added = records.get(i);
       int number =
           partition.orElseGet(
-              () -> added.key().map(key -> KeyHash.partition(key, count)).orElse(keyless));
+              () -> added.key().map(key -> partitioner.partition(key, count)).orElse(keyless));
       lots.computeIfAbsent(number, n -> new Lot(topic.partitions().get(n))).add(i, added);
     }
     return List.copyOf(lots.values());

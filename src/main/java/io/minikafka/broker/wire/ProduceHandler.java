@@ -1,20 +1,20 @@
 package io.minikafka.broker.wire;
 
-import io.minikafka.topic.Refusal;
-import io.minikafka.topic.Result;
-import io.minikafka.broker.data.ProducerIds;
-import io.minikafka.protocol.InitProducer;
 import io.minikafka.broker.api.Reply;
 import io.minikafka.broker.data.Appender;
 import io.minikafka.broker.data.Locator;
+import io.minikafka.broker.data.ProducerIds;
 import io.minikafka.broker.data.Session;
 import io.minikafka.codec.Bytes;
 import io.minikafka.partition.AppendResult.Appended;
 import io.minikafka.partition.Durability;
 import io.minikafka.protocol.ErrorCode;
+import io.minikafka.protocol.InitProducer;
 import io.minikafka.protocol.Produce;
 import io.minikafka.record.BatchCheck;
 import io.minikafka.record.BatchMarker;
+import io.minikafka.topic.Refusal;
+import io.minikafka.topic.Result;
 import io.minikafka.topic.Topics;
 import java.util.List;
 import java.util.function.Consumer;
@@ -34,12 +34,17 @@ final class ProduceHandler {
   }
 
   void initProducer(Consumer<Reply<InitProducer.Response>> done) {
-    var _ = ids.allocate().whenComplete((result, _) -> done.accept(
-        switch (result) {
-          case Result.Done<Long>(Long id) -> Reply.answer(new InitProducer.Response(id));
-          case Result.Refused<Long>(Refusal refusal) -> Reply.failure(refusal);
-          case null -> Reply.internalError();
-        }));
+    var _ =
+        ids.allocate()
+            .whenComplete(
+                (result, _) ->
+                    done.accept(
+                        switch (result) {
+                          case Result.Done<Long>(Long id) ->
+                              Reply.answer(new InitProducer.Response(id));
+                          case Result.Refused<Long>(Refusal refusal) -> Reply.failure(refusal);
+                          case null -> Reply.internalError();
+                        }));
   }
 
   void produce(Produce.Request request, Session session, Consumer<Reply<Produce.Response>> done) {
@@ -94,6 +99,7 @@ final class ProduceHandler {
         done.logStart(),
         done.appendTime(),
         done.epoch(),
-        DURABILITIES.indexOf(done.reached()), done.duplicate());
+        DURABILITIES.indexOf(done.reached()),
+        done.duplicate());
   }
 }

@@ -1,6 +1,5 @@
 package io.minikafka.broker.wire;
 
-import io.minikafka.protocol.InitProducer;
 import io.minikafka.broker.api.BrokerIdentity;
 import io.minikafka.broker.api.BrokerLimits;
 import io.minikafka.broker.api.Reply;
@@ -13,6 +12,7 @@ import io.minikafka.protocol.CreateTopic;
 import io.minikafka.protocol.Fetch;
 import io.minikafka.protocol.Heartbeat;
 import io.minikafka.protocol.Hello;
+import io.minikafka.protocol.InitProducer;
 import io.minikafka.protocol.JoinGroup;
 import io.minikafka.protocol.LeaveGroup;
 import io.minikafka.protocol.ListOffsets;
@@ -76,7 +76,7 @@ public final class RequestDispatcher {
     on(LeaveGroup.V0, membership::leaveVersion0);
     on(LeaveGroup.V1, membership::leave);
     on(Hello.V1, hello::hello);
-on(InitProducer.V1, (_, _, done) -> produce.initProducer(done));
+    on(InitProducer.V1, (_, _, done) -> produce.initProducer(done));
   }
 
   /** Starts a request on the connection's thread. Its bytes must stay valid until the reply. */

@@ -5,9 +5,11 @@ import io.minikafka.admin.v1.AppendRecord;
 import io.minikafka.admin.v1.AppendedRecord;
 import io.minikafka.admin.v1.LogServiceAppendRequest;
 import io.minikafka.admin.v1.LogServiceAppendResponse;
+import io.minikafka.admin.v1.Partitioner;
 import io.minikafka.admin.v1.RecordHeader;
 import io.minikafka.cli.command.ChangeCommand;
 import io.minikafka.cli.option.KeyValues;
+import io.minikafka.cli.option.PartitionerOption;
 import io.minikafka.cli.option.WantedDurability;
 import io.minikafka.cli.option.WholeNumber;
 import io.minikafka.cli.output.Formats;
@@ -17,6 +19,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -72,6 +75,8 @@ final class LogAppendCommand extends ChangeCommand {
               + " cache) or flushed (after fsync). Default: topic.")
   WantedDurability durability = WantedDurability.TOPIC;
 
+  @Mixin PartitionerOption partitioner;
+
   @Override
   public Integer call() throws IOException {
     LogServiceAppendRequest.Builder request =
@@ -79,6 +84,11 @@ final class LogAppendCommand extends ChangeCommand {
             .setTopic(topic)
             .addRecords(appended())
             .setDurability(durability.overGrpc())
+            .setPartitioner(
+                switch (partitioner.value) {
+                  case FNV1A -> Partitioner.PARTITIONER_FNV1A;
+                  case MURMUR2 -> Partitioner.PARTITIONER_MURMUR2;
+                })
             .setValidateOnly(dryRun);
     if (partition != null) {
       request.setPartition(partition);

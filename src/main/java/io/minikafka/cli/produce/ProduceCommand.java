@@ -6,6 +6,7 @@ import io.minikafka.cli.command.Failures;
 import io.minikafka.cli.option.BrokerOption;
 import io.minikafka.cli.option.KeyValues;
 import io.minikafka.cli.option.OutputOption;
+import io.minikafka.cli.option.PartitionerOption;
 import io.minikafka.cli.option.WantedDurability;
 import io.minikafka.cli.option.WholeNumber;
 import io.minikafka.client.MinikafkaException;
@@ -35,6 +36,7 @@ import picocli.CommandLine.Parameters;
       "Records without a key fill a batch for one partition, then move to the next.",
       "A record is limited to 16777216 bytes (16 MiB), including its key, its headers"
           + " and at least 12 bytes of overhead.",
+      "If the broker restarts within --timeout, batches are resent without duplicates.",
       "Reading stops at the first failure or on interrupt. The summary shows how many"
           + " records were acknowledged.",
       "",
@@ -130,6 +132,13 @@ public final class ProduceCommand extends BaseCommand implements Change {
       description =
           "Keep every byte, including line endings and a byte-order mark, so that consume --raw reproduces the input.")
   boolean raw;
+
+  @Option(
+      names = "--no-idempotence",
+      description = "Fail instead of resending batches that got no response.")
+  boolean noIdempotence;
+
+  @Mixin PartitionerOption partitioner;
 
   @Mixin BrokerOption broker;
 
@@ -227,6 +236,8 @@ public final class ProduceCommand extends BaseCommand implements Change {
     return ProducerSettings.builder(broker.settings())
         .batchRecords(batch)
         .lingerMs(lingerMs)
+        .idempotence(!noIdempotence)
+        .partitioner(partitioner.value)
         .durability(durability.ofClient())
         .build();
   }

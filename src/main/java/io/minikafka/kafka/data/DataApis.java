@@ -1,8 +1,8 @@
 package io.minikafka.kafka.data;
 
-import org.apache.kafka.common.message.DescribeProducersRequestData;
 import io.minikafka.kafka.ApiTable;
 import io.minikafka.kafka.KafkaBroker;
+import org.apache.kafka.common.message.DescribeProducersRequestData;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.InitProducerIdRequestData;
 import org.apache.kafka.common.message.ListOffsetsRequestData;
@@ -27,6 +27,6 @@ public final class DataApis {
         0,
         5,
         new InitProducerIdHandler(broker.data().producerIds()));
-table.add(DescribeProducersRequestData::new, 0, 0, new DescribeProducersHandler(broker));
+    table.add(DescribeProducersRequestData::new, 0, 0, new DescribeProducersHandler(broker));
   }
 }

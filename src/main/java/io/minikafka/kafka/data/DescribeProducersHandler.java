@@ -17,13 +17,16 @@ import org.apache.kafka.common.message.DescribeProducersResponseData.TopicRespon
 import org.apache.kafka.common.protocol.Errors;
 
 /** DescribeProducers: the idempotent producers that partitions remember. */
-record DescribeProducersHandler(KafkaBroker broker) implements KafkaHandler<DescribeProducersRequestData> {
+record DescribeProducersHandler(KafkaBroker broker)
+    implements KafkaHandler<DescribeProducersRequestData> {
   @Override
   public void handle(DescribeProducersRequestData request, KafkaCall call) {
-    call.respond(CompletableFuture.supplyAsync(() -> response(request, call), broker.data().worker()));
+    call.respond(
+        CompletableFuture.supplyAsync(() -> response(request, call), broker.data().worker()));
   }
 
-  private DescribeProducersResponseData response(DescribeProducersRequestData request, KafkaCall call) {
+  private DescribeProducersResponseData response(
+      DescribeProducersRequestData request, KafkaCall call) {
     var response = new DescribeProducersResponseData();
     // Repeating a partition must not multiply the size of the response.
     Set<Map.Entry<String, Integer>> seen = new HashSet<>();

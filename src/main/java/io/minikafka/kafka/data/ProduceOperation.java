@@ -1,6 +1,5 @@
 package io.minikafka.kafka.data;
 
-import io.minikafka.partition.ProducerSequence;
 import io.minikafka.Timers;
 import io.minikafka.broker.api.BufferPool;
 import io.minikafka.broker.api.Reply;
@@ -17,6 +16,7 @@ import io.minikafka.kafkabatch.TimestampPolicy;
 import io.minikafka.net.CloseReason;
 import io.minikafka.partition.AppendResult.Appended;
 import io.minikafka.partition.Durability;
+import io.minikafka.partition.ProducerSequence;
 import io.minikafka.protocol.ErrorCode;
 import io.minikafka.record.CheckedBatch;
 import io.minikafka.topic.Result;
@@ -114,7 +114,7 @@ final class ProduceOperation {
     int length = records.remaining();
     int maxBytes = target.partition().settings().maxMessageBytes();
     if (length > maxBytes) {
-rejected(target, records);
+      rejected(target, records);
       fail(
           result,
           Errors.MESSAGE_TOO_LARGE,
@@ -132,7 +132,14 @@ rejected(target, records);
   private static void rejected(Target target, ByteBuffer records) {
     ByteBuffer batch = records.slice();
     if (batch.remaining() >= KafkaBatch.RECORDS) {
-      target.partition().rejected(new ProducerSequence(batch.getLong(KafkaBatch.PRODUCER_ID), batch.getShort(KafkaBatch.PRODUCER_EPOCH), batch.getInt(KafkaBatch.BASE_SEQUENCE), batch.getInt(KafkaBatch.COUNT)));
+      target
+          .partition()
+          .rejected(
+              new ProducerSequence(
+                  batch.getLong(KafkaBatch.PRODUCER_ID),
+                  batch.getShort(KafkaBatch.PRODUCER_EPOCH),
+                  batch.getInt(KafkaBatch.BASE_SEQUENCE),
+                  batch.getInt(KafkaBatch.COUNT)));
     }
   }
 
@@ -233,7 +240,7 @@ rejected(target, records);
     void append() {
       CheckedBatch batch = checked;
       if (batch == null) {
-rejected(target, records);
+        rejected(target, records);
         copy.release();
         return;
       }
@@ -256,7 +263,10 @@ rejected(target, records);
       if (reply instanceof Reply.Answer<Appended>(Appended done)) {
         result
             .setBaseOffset(done.baseOffset())
-            .setLogAppendTimeMs(timestamps.logAppendTime() ? (done.duplicate() ? done.appendTime() : batch.maxTimestamp()) : -1);
+            .setLogAppendTimeMs(
+                timestamps.logAppendTime()
+                    ? (done.duplicate() ? done.appendTime() : batch.maxTimestamp())
+                    : -1);
       } else if (reply instanceof Reply.Failure<Appended>(ErrorCode code, String message)) {
         boolean keyless = code == ErrorCode.INVALID_REQUEST;
         fail(

@@ -2,7 +2,6 @@ package io.minikafka.log.compact;
 
 import io.minikafka.kafkabatch.KafkaRecords;
 import io.minikafka.log.file.CompactionHistory;
-import io.minikafka.record.BatchMarker;
 import io.minikafka.record.RecordView;
 import java.io.IOException;
 
@@ -87,8 +86,6 @@ final class Survivors {
     tombstones[history.ordinalOf(offset)]++;
     return true;
   }
-
-  
 
   /** See {@link CompactionHistory#after}. */
   long[] tombstones() {

@@ -1,6 +1,5 @@
 package io.minikafka.log.read;
 
-import java.util.function.Consumer;
 import io.minikafka.kafkabatch.KafkaRecords;
 import io.minikafka.log.file.DamageRange;
 import io.minikafka.log.segment.BadEntryException;
@@ -18,6 +17,7 @@ import io.minikafka.record.BatchMarker;
 import io.minikafka.record.Entry;
 import io.minikafka.storage.DiskFile;
 import java.io.IOException;
+import java.util.function.Consumer;
 
 /**
  * Walks the batches of one segment from an entry of its time index on. Damaged ranges are passed

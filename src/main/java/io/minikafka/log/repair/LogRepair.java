@@ -55,11 +55,16 @@ public final class LogRepair {
   private final LogFlusher flusher;
   private final LogCompactor compactor;
 
-/** Runs after the end of the log has changed, before the next append. */
-private final Runnable onNewEnd;
+  /** Runs after the end of the log has changed, before the next append. */
+  private final Runnable onNewEnd;
 
-  public LogRepair(OpenLog log, LogWriter writer, LogFlusher flusher, LogCompactor compactor, Runnable onNewEnd) {
-this.onNewEnd = onNewEnd;
+  public LogRepair(
+      OpenLog log,
+      LogWriter writer,
+      LogFlusher flusher,
+      LogCompactor compactor,
+      Runnable onNewEnd) {
+    this.onNewEnd = onNewEnd;
     this.log = log;
     this.writer = writer;
     this.flusher = flusher;
@@ -217,7 +222,7 @@ this.onNewEnd = onNewEnd;
                   log.segmentsLock().unlock();
                 }
               });
-onNewEnd.run();
+      onNewEnd.run();
     } catch (DiskFullException | OpenFileLimitException e) {
       return noRoom(e);
     } finally {

@@ -44,7 +44,8 @@ public record LogContext(
     Unflushed unflushed,
     ByteClock byteClock,
     Pins pins,
-    Quarantine quarantine, ProducerRegistry producers) {
+    Quarantine quarantine,
+    ProducerRegistry producers) {
 
   /**
    * Makes names durable. A failure is final for the data directory, as of any force; the call may

@@ -1,6 +1,5 @@
 package io.minikafka.log.state;
 
-import io.minikafka.partition.ProducerStates;
 import io.minikafka.PartitionId;
 import io.minikafka.log.file.CheckpointEntry;
 import io.minikafka.log.file.LogFiles;
@@ -18,6 +17,7 @@ import io.minikafka.log.segment.SegmentIndexes;
 import io.minikafka.log.segment.SegmentScan;
 import io.minikafka.log.segment.Window;
 import io.minikafka.partition.PartitionStore;
+import io.minikafka.partition.ProducerStates;
 import io.minikafka.partition.StoreSettings;
 import io.minikafka.storage.Disk;
 import io.minikafka.storage.DiskFile;
@@ -56,7 +56,7 @@ public final class OpenLog {
   private final PartitionId id;
   private final Path directory;
   private final LogContext context;
-private final ProducerStates producers;
+  private final ProducerStates producers;
   private final IndexFiles indexFiles;
   private final KnownDamage damage;
 
@@ -99,7 +99,7 @@ private final ProducerStates producers;
     this.id = recovered.id();
     this.directory = directory;
     this.context = context;
-this.producers = context.producers().of(id);
+    this.producers = context.producers().of(id);
     this.settings = settings;
     this.damage = new KnownDamage(this);
     this.indexFiles =
@@ -164,10 +164,10 @@ this.producers = context.producers().of(id);
   }
 
   public ProducerStates producers() {
-return producers;
-}
+    return producers;
+  }
 
-public Disk disk() {
+  public Disk disk() {
     return context.disk();
   }
 

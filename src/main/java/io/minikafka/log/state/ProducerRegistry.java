@@ -202,7 +202,9 @@ public final class ProducerRegistry {
     changed();
   }
 
-  /** Evicts the least recently active entries, an eighth at a time to spread the cost of sorting. */
+  /**
+   * Evicts the least recently active entries, an eighth at a time to spread the cost of sorting.
+   */
   public void evictIfFull() {
     if (entries.get() <= maxEntries) {
       return;

@@ -21,6 +21,7 @@ import io.minikafka.partition.Durability;
 import io.minikafka.partition.RepairAction;
 import io.minikafka.record.Entry;
 import io.minikafka.record.Header;
+import io.minikafka.record.Partitioner;
 import io.minikafka.topic.Result;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -79,7 +80,14 @@ class FetchTest {
         broker
             .controls()
             .logs()
-            .append(Caller.BROKER, "t", OptionalInt.of(0), records, Durability.FLUSHED, false)
+            .append(
+                Caller.BROKER,
+                "t",
+                OptionalInt.of(0),
+                Partitioner.FNV1A,
+                records,
+                Durability.FLUSHED,
+                false)
             .join());
   }
 
