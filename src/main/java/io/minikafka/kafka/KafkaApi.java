@@ -18,8 +18,15 @@ public record KafkaApi<Q extends ApiMessage>(
     Supplier<Q> newRequest,
     KafkaHandler<Q> handler) {
   static final short PRODUCE = 0;
-  static final short FETCH = 1;
+  private static final short FETCH = 1;
+  private static final short JOIN_GROUP = 11;
+  private static final short SYNC_GROUP = 14;
   static final short API_VERSIONS = 18;
+
+  /** Whether a request can wait for other clients, and so hold its memory for long. */
+  boolean mayPark() {
+    return key == FETCH || key == JOIN_GROUP || key == SYNC_GROUP;
+  }
 
   boolean supports(short version) {
     return version >= minVersion && version <= maxVersion;

@@ -92,9 +92,7 @@ final class KafkaConnection implements Consumer<Request> {
       KafkaApi<Q> api, short version, Request request, ByteBuffer frame) {
     var in =
         new BoundedReader(
-            frame,
-            bytes -> request.reserveHeap(bytes, api.key() == KafkaApi.FETCH),
-            broker().data().timers());
+            frame, bytes -> request.reserveHeap(bytes, api.mayPark()), broker().data().timers());
     Q body = api.newRequest().get();
     KafkaCall call;
     try {

@@ -34,6 +34,12 @@ final class TrainCommand implements Callable<Integer> {
       description = "Also request this URL, as a health probe would.")
   List<URI> asked = List.of();
 
+  @Option(
+      names = "--kafka",
+      paramLabel = "HOST:PORT",
+      description = "Also send Kafka traffic to this broker.")
+  String kafka = "";
+
   @Spec CommandSpec spec = CommandSpec.create();
 
   @Override
@@ -43,6 +49,9 @@ final class TrainCommand implements Callable<Integer> {
       if (code != CommandLine.ExitCode.OK) {
         throw new IOException("exit code " + code + ": " + line);
       }
+    }
+    if (!kafka.isEmpty()) {
+      KafkaTraining.run(kafka);
     }
     for (URI each : asked) {
       try (InputStream answer = each.toURL().openStream()) {

@@ -2,6 +2,7 @@ package io.minikafka.kafka;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import com.code_intelligence.jazzer.api.BugDetectors;
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import io.minikafka.app.EmbeddedBroker;
 import java.io.IOException;
@@ -67,7 +68,12 @@ class RequestFuzzTest {
   @MethodSource("seeds")
   @FuzzTest(maxDuration = "60s")
   void fuzz(byte[] input) throws Exception {
-    sendAndCheck(input == null ? new byte[0] : input);
+    String loopback = InetAddress.getLoopbackAddress().getHostName();
+    try (var _ =
+        BugDetectors.allowNetworkConnections(
+            (host, port) -> host.equals(loopback) && port == broker.port())) {
+      sendAndCheck(input == null ? new byte[0] : input);
+    }
   }
 
   @Test
