@@ -374,7 +374,7 @@ public enum SettingKey {
     };
   }
 
-  /** The same value is always the same text: no leading zeros, words in order. */
+  /** The stored form. Lists keep their order, because declarative tools compare the text. */
   String canonical(String legal) {
     return switch (unit) {
       case CHOICE -> choice(legal).orElseThrow();
@@ -403,7 +403,7 @@ public enum SettingKey {
 
   private Optional<String> choice(String value) {
     return this == CLEANUP_POLICY
-        ? CleanupPolicy.of(value).map(CleanupPolicy::text)
+        ? CleanupPolicy.of(value).map(_ -> value)
         : choices().stream().filter(value::equalsIgnoreCase).findFirst();
   }
 

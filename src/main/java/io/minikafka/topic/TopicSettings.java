@@ -100,13 +100,15 @@ public final class TopicSettings {
 
   /** The effective settings in table order. Those without effect are listed only if set. */
   public List<InForce> inForce(PartitionSettings defaults) {
+    PartitionSettings effective = over(defaults);
     return Arrays.stream(SettingKey.values())
         .filter(key -> key.hasEffect() || values.containsKey(key))
         .map(
             key ->
-                values.containsKey(key)
-                    ? new InForce(key, value(key, defaults), Source.TOPIC)
-                    : new InForce(key, value(key, defaults), Source.BROKER_DEFAULT))
+                new InForce(
+                    key,
+                    key.hasEffect() ? key.defaultIn(effective) : value(key, defaults),
+                    values.containsKey(key) ? Source.TOPIC : Source.BROKER_DEFAULT))
         .toList();
   }
 

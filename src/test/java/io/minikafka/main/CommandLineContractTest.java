@@ -75,7 +75,7 @@ class CommandLineContractTest {
           "topic create t --partitions x",
           "topic create a+b",
           "topic create ..",
-          "topic create __t",
+          "topic create __consumer_offsets",
           "topic create t --config segment.bytes",
           "topic create t u",
           "topic alter t",

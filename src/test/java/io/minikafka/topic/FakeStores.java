@@ -4,6 +4,7 @@ import io.minikafka.PartitionId;
 import io.minikafka.Pressure;
 import io.minikafka.codec.Bytes;
 import io.minikafka.partition.DamagedRange;
+import io.minikafka.partition.FormatVersion;
 import io.minikafka.partition.MetaStore;
 import io.minikafka.partition.NoRoomException;
 import io.minikafka.partition.PartitionStore;
@@ -124,6 +125,7 @@ public final class FakeStores implements PartitionStores {
 
   /** The catalog's place. */
   public final class FakeMeta implements MetaStore {
+    private volatile int format = FormatVersion.INITIAL;
     private final Map<String, Versioned> values = new HashMap<>();
 
     public int replacements;
@@ -173,6 +175,16 @@ public final class FakeStores implements PartitionStores {
         throw new IOException("no luck with the directory");
       }
       return true;
+    }
+
+    @Override
+    public int formatVersion() {
+      return format;
+    }
+
+    @Override
+    public synchronized void requireFormat(int version) {
+      format = Math.max(format, version);
     }
 
     public synchronized void put(String name, ByteBuffer value, long version) {

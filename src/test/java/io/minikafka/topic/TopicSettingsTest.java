@@ -154,8 +154,12 @@ class TopicSettingsTest {
         own(SettingChange.set("min.cleanable.dirty.ratio", "0.5")),
         own(SettingChange.set("min.cleanable.dirty.ratio", "00.50")));
     assertEquals(
-        own(SettingChange.set("cleanup.policy", "compact,delete")),
-        own(SettingChange.set("cleanup.policy", "delete,compact")));
+        done(TopicSettings.NONE.with(
+                List.of(SettingChange.set("cleanup.policy", "compact,delete"))))
+            .inForce(DEFAULTS),
+        done(TopicSettings.NONE.with(
+                List.of(SettingChange.set("cleanup.policy", "delete,compact"))))
+            .inForce(DEFAULTS));
   }
 
   @ParameterizedTest
@@ -274,7 +278,7 @@ class TopicSettingsTest {
   @CsvSource({
     "Retention.MS, 7D, retention.ms, 604800000",
     "' segment.bytes ', '1 mib ', segment.bytes, 1048576",
-    "cleanup.policy, 'Delete, COMPACT', cleanup.policy, 'compact,delete'",
+    "cleanup.policy, 'Delete, COMPACT', cleanup.policy, 'delete,compact'",
     "flush.policy, None, flush.policy, none"
   })
   void acceptsUnitsAndAnyCase(String key, String value, String storedKey, String storedValue) {

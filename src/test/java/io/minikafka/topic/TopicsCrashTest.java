@@ -313,7 +313,7 @@ class TopicsCrashTest {
     long before = disk.operations();
     Refusal error =
         Fixtures.refused(broker.await(broker.topics.create("t", 10_000, List.of(), false)));
-    assertTrue(error.message().contains("4096 files open (ulimit -n)"), error.message());
+    assertTrue(error.message().contains("open file limit is 4096 (ulimit -n)"), error.message());
     assertEquals(before, disk.operations());
     broker.stop();
     assertEquals(List.of(), SimBroker.start(disk, 2, 4096).topics.topics());

@@ -25,6 +25,8 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Creations, lookups, and when changes are taken at all. */
 class TopicsTest {
@@ -218,5 +220,51 @@ class TopicsTest {
     topics.close().join();
     AppendResult late = append(partition);
     assertEquals(Reason.SHUTTING_DOWN, ((AppendResult.Refused) late).reason());
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "t, 200, retention.ms, -1, 1",
+    "t, 1, max.message.bytes, 1024, 1",
+    "t, 201, retention.ms, 1, 2",
+    "_, 3, retention.ms, 1, 2",
+    "t, 1, retention.ms, 0, 2",
+    "t, 1, max.message.bytes, 1000, 2",
+    "t, 1, max.compaction.lag.ms, 1, 2",
+    "t, 1, preallocate, true, 2",
+    "t, 1, min.cleanable.dirty.ratio, 0.0001, 2"
+  })
+  void raisesTheFormatOnlyForWhatOlderBuildsCannotRead(
+      String character, int length, String key, String value, int format) {
+    String name = character.repeat(length);
+    done(topics.ensureInternal("__consumer_offsets", 1, List.of()));
+    done(topics.create(name, 1, List.of(SettingChange.set(key, value)), true));
+    assertEquals(1, stores.meta().formatVersion());
+    TopicEntry entry = create(name, 1, SettingChange.set(key, value));
+    assertEquals(format, stores.meta().formatVersion());
+    restart();
+    assertEquals(entry, topics.topic(name).orElseThrow().entry());
+  }
+
+  @Test
+  void dynamicDefaultsReachPartitionsThatHaveNoOverride() {
+    done(topics.ensureInternal("__consumer_offsets", 1, List.of()));
+    create("existing", 1);
+    create("overriding", 1, SettingChange.set("max.message.bytes", "5000"));
+    done(
+        topics.alterDefaults(
+            DynamicDefaults.Scope.CLUSTER,
+            List.of(SettingChange.set("max.message.bytes", "2000")),
+            false));
+    create("later", 1);
+    assertEquals(2, stores.meta().formatVersion());
+    for (int start = 0; start < 2; start++) {
+      assertEquals(
+          List.of(32 << 20, 2000, 2000, 5000),
+          topics.topics().stream()
+              .map(topic -> topic.partitions().getFirst().settings().maxMessageBytes())
+              .toList());
+      restart();
+    }
   }
 }

@@ -77,7 +77,7 @@ class ConfigApisTest extends AdminFixture {
   void appendsToAndSubtractsFromLists() throws Exception {
     ConfigResource topic = topic("lists");
     assertEquals(Errors.NONE, alter(topic, OpType.APPEND, "cleanup.policy", "compact"));
-    assertEquals("compact,delete", describe(topic).get("cleanup.policy").value());
+    assertEquals("delete,compact", describe(topic).get("cleanup.policy").value());
     assertEquals(Errors.NONE, alter(topic, OpType.SUBTRACT, "cleanup.policy", "delete"));
     assertEquals("compact", describe(topic).get("cleanup.policy").value());
     assertEquals(Errors.INVALID_CONFIG, alter(topic, OpType.APPEND, "retention.ms", "1"));
