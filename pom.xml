@@ -712,6 +712,22 @@
         </plugins>
       </build>
     </profile>
+    <!-- Also runs the long tests that kill the broker under load. -->
+    <profile>
+      <id>chaos</id>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-failsafe-plugin</artifactId>
+            <configuration>
+              <systemPropertyVariables>
+                <chaos>true</chaos>
+              </systemPropertyVariables>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <!-- target/plain: the same program packaged as Quarkus does by default, without AOT caches. What bench
          start compares the start of target/minikafka with. -->
     <profile>
