@@ -7,7 +7,7 @@ import io.minikafka.kafkabatch.TimestampPolicy;
  *
  * @param store those that concern the store
  * @param maxMessageBytes largest batch taken, marker included
- * @param timestamps rules for the records of Kafka producers
+ * @param timestamps the timestamp type, and the limits for Kafka producers
  */
 public record PartitionSettings(
     StoreSettings store, int maxMessageBytes, TimestampPolicy timestamps) {
