@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Usage: write-fixtures.sh LAUNCHER OUTPUT_DIR
+# Usage: write-fixtures.sh LAUNCHER OUTPUT_DIR (needs kcat)
 # Writes the fixtures of a format version with the build that introduced it: a data directory after
 # SIGKILL, the same one after a clean shutdown, and what that build reads from them (expected.txt).
 # StoredFormatsIT opens every fixture. Never regenerate those of a released version.
@@ -8,7 +8,7 @@ m=$(realpath "$1")
 mkdir -p "$2"
 out=$(realpath "$2")
 work=$(mktemp -d)
-trap 'kill "$broker" 2>/dev/null || :; rm -rf "$work"' EXIT
+trap 'kill "$broker" ${member:-} 2>/dev/null || :; rm -rf "$work"' EXIT
 cd "$work"
 
 start() {
@@ -52,6 +52,25 @@ printf X | dd of="$(grep -rl batch-2- data)" bs=1 seek=300 conv=notrunc
 "$m" consume orders --group billing --max 3
 "$m" consume orders --group audit
 "$m" group reset audit --to-earliest --yes
+
+# Format version 2.
+create kafka --config message.timestamp.type=LogAppendTime
+create kafka-compacted --config cleanup.policy=compact --config min.cleanable.dirty.ratio=0.01
+send() { kcat -P -b "$MINIKAFKA_BROKER" -X enable.idempotence=true -X linger.ms=200 -K : "$@"; }
+for codec in gzip snappy lz4 zstd none; do
+  printf '%s:%0200d\ngone:\n' $codec 0 | send -t kafka -z $codec -Z -H codec=$codec
+  printf 'ada:%0200d\n%s:x\nbob:x\n' 0 $codec | send -t kafka-compacted -z $codec
+done
+printf 'roll:%01024d\n' 0 | send -t kafka-compacted
+until [ "$("$m" consume kafka-compacted | wc -l)" -le 8 ]; do sleep 1; done
+"$m" topic alter kafka-compacted --config min.compaction.lag.ms=36500d
+"$m" topic delete-records kafka 0 --before 1
+# The member is killed, so that its record stays in the offsets log.
+kcat -b "$MINIKAFKA_BROKER" -X auto.offset.reset=earliest -X auto.commit.interval.ms=100 -G classic kafka &
+member=$!
+until [[ $("$m" offsets kafka --group classic --output json) =~ committed[A-Za-z]*\":\ ?10 ]]; do sleep 1; done
+kill -KILL "$member"
+
 stop KILL killed
 start
 stop TERM clean
@@ -64,4 +83,7 @@ start
   expect consume repaired
   expect offsets orders --group billing
   expect offsets orders --group audit
+  expect consume kafka
+  expect consume kafka-compacted
+  expect offsets kafka --group classic
 } >"$out/expected.txt"

@@ -1,7 +1,5 @@
 package io.minikafka.partition;
 
-import io.minikafka.record.Crc32c;
-import io.minikafka.record.EntriesHash;
 import io.minikafka.EngineObserver;
 import io.minikafka.PartitionId;
 import io.minikafka.kafkabatch.KafkaBatch;
@@ -11,6 +9,8 @@ import io.minikafka.partition.AppendResult.Refused;
 import io.minikafka.partition.ProducerStates.Check;
 import io.minikafka.record.BatchMarker;
 import io.minikafka.record.CheckedBatch;
+import io.minikafka.record.Crc32c;
+import io.minikafka.record.EntriesHash;
 import io.minikafka.record.Entry;
 import io.minikafka.record.RecordCursor;
 import java.io.IOException;
@@ -356,7 +356,9 @@ final class AppendQueue {
   /** Gives each batch its offsets, in place, and its marker the broker's fields. */
   private void stamp(PartitionStore.Snapshot before) throws IOException {
     long now = Math.max(around.wallClock().millis(), before.lastAppendTime());
-    long base = before.end(); boolean logAppendTime = settings.get().timestamps().logAppendTime(); for (Batch next : burst) {
+    long base = before.end();
+    boolean logAppendTime = settings.get().timestamps().logAppendTime();
+    for (Batch next : burst) {
       CheckedBatch batch = next.batch;
       if (base > Long.MAX_VALUE - batch.span()) {
         throw new IOException("the partition has used up its 2^63-1 offsets");
@@ -369,10 +371,12 @@ final class AppendQueue {
         offset = cursor.nextOffset();
       }
       // A Kafka batch got the broker's time when it was validated.
-boolean overwrite = logAppendTime && !KafkaBatch.isEntry(out, batch.entriesAt());
-if (overwrite) { overwriteTimestamps(batch, now); }
-long maxTimestamp = overwrite ? now : batch.maxTimestamp();
-BatchMarker.stamp(
+      boolean overwrite = logAppendTime && !KafkaBatch.isEntry(out, batch.entriesAt());
+      if (overwrite) {
+        overwriteTimestamps(batch, now);
+      }
+      long maxTimestamp = overwrite ? now : batch.maxTimestamp();
+      BatchMarker.stamp(
           out, batch.markerAt(), base, before.epoch(), now, before.durable(), partitionHash);
       stamped.add(
           new StampedBatch(
@@ -382,19 +386,19 @@ BatchMarker.stamp(
   }
 
   private static void overwriteTimestamps(CheckedBatch batch, long timestamp) {
-ByteBuffer out = batch.buffer();
-Crc32c checksum = new Crc32c();
-RecordCursor cursor = new RecordCursor(out, batch.entriesAt(), batch.limit());
-while (cursor.nextTrusted()) {
-out.putLong(cursor.position() + Entry.TIMESTAMP, timestamp);
-Entry.stampChecksum(out, cursor.position(), checksum);
-}
-int at = batch.markerAt();
-out.putLong(at + BatchMarker.MAX_TIMESTAMP, timestamp);
-out.putInt(at + BatchMarker.ENTRIES_HASH, EntriesHash.of(out, at, batch.limit()));
-}
+    ByteBuffer out = batch.buffer();
+    Crc32c checksum = new Crc32c();
+    RecordCursor cursor = new RecordCursor(out, batch.entriesAt(), batch.limit());
+    while (cursor.nextTrusted()) {
+      out.putLong(cursor.position() + Entry.TIMESTAMP, timestamp);
+      Entry.stampChecksum(out, cursor.position(), checksum);
+    }
+    int at = batch.markerAt();
+    out.putLong(at + BatchMarker.MAX_TIMESTAMP, timestamp);
+    out.putInt(at + BatchMarker.ENTRIES_HASH, EntriesHash.of(out, at, batch.limit()));
+  }
 
-private void acknowledge(int epoch) {
+  private void acknowledge(int epoch) {
     int waiting = 0;
     for (StampedBatch batch : stamped) {
       if (acknowledgeNext(

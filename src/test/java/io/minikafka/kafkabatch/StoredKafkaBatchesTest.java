@@ -1,9 +1,5 @@
 package io.minikafka.kafkabatch;
 
-import io.minikafka.record.Entry;
-import io.minikafka.record.BatchBuilder;
-import io.minikafka.protocol.Produce;
-import io.minikafka.protocol.Call;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -26,8 +22,12 @@ import io.minikafka.kafka.KafkaWire;
 import io.minikafka.log.OfflineLog;
 import io.minikafka.log.file.LogFiles;
 import io.minikafka.partition.RepairAction;
+import io.minikafka.protocol.Call;
 import io.minikafka.protocol.Fetch;
 import io.minikafka.protocol.Frames;
+import io.minikafka.protocol.Produce;
+import io.minikafka.record.BatchBuilder;
+import io.minikafka.record.Entry;
 import io.minikafka.record.RecordReader;
 import io.minikafka.record.RecordView;
 import io.minikafka.storage.LocalDisk;
@@ -128,10 +128,12 @@ class StoredKafkaBatchesTest {
     assertReads(left, 0, 9);
     assertReads(left.subList(1, 4), 2, 9);
     assertReads(left.subList(2, 4), 5, 9);
-int withoutGaps = (1 << Entry.KIND_MARKER) | (1 << Entry.KIND_ATTRIBUTED);
-var request = new Fetch.Request(0, 1, MIB, withoutGaps, List.of(new Fetch.Partition(topicId, 0, 5, 0, 140)));
-Bytes entries = (Bytes) call(Fetch.V1, request).answers().getFirst().entries();
-assertEquals(7, new RecordReader(entries.buffer(), 5).next().offset());
+    int withoutGaps = (1 << Entry.KIND_MARKER) | (1 << Entry.KIND_ATTRIBUTED);
+    var request =
+        new Fetch.Request(
+            0, 1, MIB, withoutGaps, List.of(new Fetch.Partition(topicId, 0, 5, 0, 140)));
+    Bytes entries = (Bytes) call(Fetch.V1, request).answers().getFirst().entries();
+    assertEquals(7, new RecordReader(entries.buffer(), 5).next().offset());
     assertEquals(Optional.of(Compression.ZSTD), batches().getFirst().compression());
   }
 
@@ -187,18 +189,21 @@ assertEquals(7, new RecordReader(entries.buffer(), 5).next().offset());
     assertReads(List.of("2:c=3"), 0, 3);
   }
 
-  @Test void logAppendTimeAppliesToNativeProducersToo() throws Exception {
-topicId = broker.createTopic(topic, 1, "message.timestamp.type", "LogAppendTime");
-BatchBuilder batch = new BatchBuilder(64).append(5, new byte[] {'a'}, new byte[] {'1'}, List.of());
-call(Produce.V0, new Produce.RequestV0(topic, 0, 1, Bytes.of(batch.version0())));
-produce(Compression.LZ4, "b=2");
+  @Test
+  void logAppendTimeAppliesToNativeProducersToo() throws Exception {
+    topicId = broker.createTopic(topic, 1, "message.timestamp.type", "LogAppendTime");
+    BatchBuilder batch =
+        new BatchBuilder(64).append(5, new byte[] {'a'}, new byte[] {'1'}, List.of());
+    call(Produce.V0, new Produce.RequestV0(topic, 0, 1, Bytes.of(batch.version0())));
+    produce(Compression.LZ4, "b=2");
 
-assertReads(List.of("0:a=1", "1:b=2"), 0, 2); assertEquals(2, batches().size());
-long appendTime = batches().getFirst().marker().appendTime();
-assertEquals(List.of("0:a=1", "1:b=2"), tail(new TailStart.Since(appendTime)));
-}
+    assertReads(List.of("0:a=1", "1:b=2"), 0, 2);
+    assertEquals(2, batches().size());
+    long appendTime = batches().getFirst().marker().appendTime();
+    assertEquals(List.of("0:a=1", "1:b=2"), tail(new TailStart.Since(appendTime)));
+  }
 
-/** Records are written key=value; an empty value is a tombstone. */
+  /** Records are written key=value; an empty value is a tombstone. */
   private void produce(Compression codec, String... records) throws IOException {
     SimpleRecord[] simple =
         Stream.of(records)
@@ -244,15 +249,16 @@ assertEquals(List.of("0:a=1", "1:b=2"), tail(new TailStart.Since(appendTime)));
   }
 
   private Fetch.AnswerV0 fetchVersion0(long offset) throws IOException {
-    var request = new Fetch.RequestV0(0, List.of(new Fetch.PartitionV0(topic, 0, offset, 300))); return call(Fetch.V0, request).answers().getFirst(); }
+    var request = new Fetch.RequestV0(0, List.of(new Fetch.PartitionV0(topic, 0, offset, 300)));
+    return call(Fetch.V0, request).answers().getFirst();
+  }
 
-private static <Q, R> R call(Call<Q, R> call, Q request) throws IOException {
+  private static <Q, R> R call(Call<Q, R> call, Q request) throws IOException {
     try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), broker.port())) {
       Channels.newChannel(socket.getOutputStream()).write(Frames.request(call, 1, request));
       DataInputStream in = new DataInputStream(socket.getInputStream());
       ByteBuffer frame = ByteBuffer.wrap(in.readNBytes(Integer.reverseBytes(in.readInt())));
-      return call.response()
-          .readAll(frame.order(ByteOrder.LITTLE_ENDIAN).position(6));
+      return call.response().readAll(frame.order(ByteOrder.LITTLE_ENDIAN).position(6));
     }
   }
 
