@@ -16,6 +16,11 @@ public interface BufferPool {
   /** Bytes one answer may take now; never so little that an ordinary record does not fit. */
   int room();
 
+  /** Whether unsent responses hold so much that an entry larger than {@link #room} should wait. */
+  default boolean isExhausted() {
+    return false;
+  }
+
   /** Little-endian memory of that size, with undefined content. */
   Loan take(int bytes);
 

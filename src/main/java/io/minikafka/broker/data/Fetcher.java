@@ -221,7 +221,7 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
 
   @Override
   public Attempt<List<PartitionData>> read() {
-    left = onWorker || converts ? Math.min(budget, data.pool().room()) : budget;
+    left = onWorker || converts ? room() : budget;
     needsWorker = false;
     complete = false;
     records = 0;
@@ -280,9 +280,10 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
     while (left > 0 || !firstEntryOfEach) {
       switch (readLog(partition, at.offset, maxBytes)) {
         case ReadResult.Entries(Blob stored, long next) -> {
-          if (converts && !onWorker && bytes + stored.length() > MANY_BYTES) {
+          boolean tooLargeHere = converts && !onWorker && bytes + stored.length() > MANY_BYTES;
+          if (tooLargeHere || lacksMemoryFor(stored)) {
             stored.release();
-            needsWorker = true;
+            needsWorker |= tooLargeHere;
             return result(partition, ErrorCode.NONE, 0, at.offset, Bytes.EMPTY);
           }
           Blob out = stored;
@@ -320,6 +321,20 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
       }
     }
     return result(partition, ErrorCode.NONE, 0, at.offset, Bytes.EMPTY);
+  }
+
+  /** Kafka consumers keep one fetch in flight, so they get a double share while memory is free. */
+  private int room() {
+    long room = data.pool().room();
+    return (int)
+        Math.min(budget, limits.sharing == Sharing.IN_ORDER && room > MANY_BYTES ? 2 * room : room);
+  }
+
+  /** Each Kafka consumer gets its own copy of a batch, so many slow ones could exhaust memory. */
+  private boolean lacksMemoryFor(Blob stored) {
+    return limits.sharing == Sharing.IN_ORDER
+        && data.pool().isExhausted()
+        && stored.length() > data.pool().room();
   }
 
   private ReadResult readLog(Partition partition, long offset, int maxBytes) throws IOException {

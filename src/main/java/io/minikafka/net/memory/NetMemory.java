@@ -310,6 +310,11 @@ public final class NetMemory implements BufferPool {
   }
 
   @Override
+  public boolean isExhausted() {
+    return answers.get() > limitBytes / 4 * 3;
+  }
+
+  @Override
   public Loan take(int bytes) {
     ByteBuf buffer = PooledByteBufAllocator.DEFAULT.directBuffer(bytes, bytes);
     addAnswers(bytes);

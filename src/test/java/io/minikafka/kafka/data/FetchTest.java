@@ -25,6 +25,9 @@ import io.minikafka.record.Partitioner;
 import io.minikafka.topic.Result;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -190,6 +193,26 @@ class FetchTest {
           1,
           records(wire.call(topic.fetch(0, 0), 18), 1).size()
               + records(wire.call(topic.fetch(0, 0), 18), 1).size());
+    }
+  }
+
+  @Test
+  void stalledConsumersOfLargeBatchesCannotTakeUnlimitedMemory() throws Exception {
+    broker.restart("net.total-in-flight-bytes", "2000000", "net.send-buffer-bytes", "65536");
+    try (var wire = new KafkaWire(broker.port())) {
+      wire.call(
+          topic.produce(-1, batch("none", "x".repeat(1_800_000)), batch("none", "small")), 13);
+      try (var stalled = new Socket()) {
+        stalled.setReceiveBufferSize(4096);
+        stalled.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), broker.port()));
+        stalled.getOutputStream().write(KafkaWire.frame(topic.fetch(0), 18, 1));
+        assertEquals(0, stalled.getInputStream().read());
+        FetchResponseData response = wire.call(topic.fetch(0, 0), 18);
+        assertEquals(0, records(response, 0).size());
+        assertEquals(List.of("0=small"), records(response, 1));
+      }
+      broker.awaitGauge("minikafka.in.flight", 0);
+      assertEquals(1, records(wire.call(topic.fetch(0), 18), 0).size());
     }
   }
 
