@@ -40,6 +40,7 @@ import io.minikafka.ops.GroupGauges;
 import io.minikafka.ops.PartitionMeters;
 import io.minikafka.partition.Partition;
 import io.minikafka.protocol.Metadata;
+import io.minikafka.security.Security;
 import io.minikafka.storage.AlreadyLockedException;
 import io.minikafka.storage.Disk;
 import io.minikafka.storage.NewerVersionException;
@@ -96,6 +97,8 @@ final class Assembly {
 
   /** Present once it was made. */
   private volatile Optional<Coordinator> coordinator = Optional.empty();
+
+  private Optional<Security> security = Optional.empty();
 
   /**
    * What the engine needs from outside.
@@ -193,6 +196,15 @@ final class Assembly {
     } catch (IOException e) {
       throw DataDirectory.refused(directory(), e);
     }
+  }
+
+  void loadSecurity(LogDirectory logs) {
+    security =
+        Optional.of(
+            SecuritySetup.load(
+                settings,
+                new Security.Surroundings(
+                    logs.meta(), threads.worker(), threads.hasher(), threads.timers(), observers)));
   }
 
   Topics makeTopics(LogDirectory logs) {
@@ -319,6 +331,7 @@ final class Assembly {
                     parkedFetches,
                     coordinator::partitionCut)),
             broker,
+            security.orElseThrow(),
             stopping);
     controls.complete(made);
     return made;
@@ -359,6 +372,7 @@ final class Assembly {
             threads.worker(),
             memory,
             groupClients,
+            security.orElseThrow(),
             observers);
     RequestDispatcher dispatcher = new RequestDispatcher(data, administration, identity(port));
     WireProtocol own = new NativeProtocol(dispatcher, data.limits().maxFrameBytes());

@@ -112,6 +112,7 @@ final class Engine {
     lookForFreePort();
     LogDirectory openedLogs = assembly.openLogs(this::storageFailed);
     logs = Optional.of(openedLogs);
+    assembly.loadSecurity(openedLogs);
     Topics madeTopics = assembly.makeTopics(openedLogs);
     topics = Optional.of(madeTopics);
     return enter(Phase.RECOVERING)

@@ -17,6 +17,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  *   <li>{@code minikafka-worker-n}: cold reads, segments, deletion, retention, changes of topics
  *   <li>{@code minikafka-groups-1}: the rules of consumer groups, and their log
  *   <li>{@code minikafka-forcer-n}: fsync, and nothing else
+ *   <li>{@code minikafka-hasher-1}: password hashing
  *   <li>{@code minikafka-timer}: waits
  *   <li>{@code minikafka-node}: starts and stops the broker, one after the other
  * </ul>
@@ -33,6 +34,7 @@ final class NodeThreads implements AutoCloseable {
   private final ThreadPoolExecutor worker;
   private final ThreadPoolExecutor groups;
   private final ThreadPoolExecutor forcer;
+  private final ThreadPoolExecutor hasher = pool("minikafka-hasher-", 1);
   private final TimerThread timers;
 
   NodeThreads(int workers, int forcers) {
@@ -54,6 +56,10 @@ final class NodeThreads implements AutoCloseable {
 
   ExecutorService forcer() {
     return forcer;
+  }
+
+  ExecutorService hasher() {
+    return hasher;
   }
 
   TimerThread timers() {
@@ -79,6 +85,7 @@ final class NodeThreads implements AutoCloseable {
     worker.shutdown();
     groups.shutdown();
     forcer.shutdown();
+    hasher.shutdown();
   }
 
   private static ThreadPoolExecutor pool(String prefix, int size) {

@@ -6,6 +6,7 @@ import io.minikafka.broker.logs.LogAdministration;
 import io.minikafka.broker.offsets.GroupDeletion;
 import io.minikafka.broker.offsets.OffsetResets;
 import io.minikafka.broker.topics.TopicAdministration;
+import io.minikafka.security.Security;
 
 /**
  * All that an operator can ask the broker, one part for each service.
@@ -25,4 +26,5 @@ public record ControlPlane(
     OffsetResets resets,
     LogAdministration logs,
     BrokerAdministration broker,
+    Security security,
     StopSignal stopping) {}

@@ -26,6 +26,7 @@ import io.minikafka.group.GroupLimits;
 import io.minikafka.log.LogDirectory;
 import io.minikafka.partition.FlushPolicy;
 import io.minikafka.protocol.Metadata;
+import io.minikafka.security.TestSecurity;
 import io.minikafka.storage.DirectorySettings;
 import io.minikafka.storage.Disk;
 import io.minikafka.topic.FakeStores;
@@ -192,6 +193,7 @@ public class FakeBroker implements BrokerAccess {
                     coordinator,
                     connections,
                     new BrokerAdministration.Surroundings(() -> DISK, () -> HTTP, worker, timers)),
+                TestSecurity.disabled(timers),
                 stopping));
   }
 

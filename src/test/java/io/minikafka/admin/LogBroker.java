@@ -30,6 +30,7 @@ import io.minikafka.partition.FlushPolicy;
 import io.minikafka.partition.Partition;
 import io.minikafka.partition.PartitionSettings;
 import io.minikafka.partition.StoreSettings;
+import io.minikafka.security.TestSecurity;
 import io.minikafka.storage.DirectorySettings;
 import io.minikafka.storage.LocalDisk;
 import io.minikafka.topic.Fixtures;
@@ -161,6 +162,7 @@ public class LogBroker implements BrokerAccess {
                     new FakeConnections(),
                     new BrokerAdministration.Surroundings(
                         () -> FakeBroker.DISK, () -> FakeBroker.HTTP, worker, timers)),
+                TestSecurity.disabled(timers),
                 new StopSignal()));
   }
 

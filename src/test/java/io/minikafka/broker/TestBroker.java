@@ -25,6 +25,7 @@ import io.minikafka.partition.Partition;
 import io.minikafka.partition.PartitionSettings;
 import io.minikafka.partition.StoreSettings;
 import io.minikafka.protocol.Metadata;
+import io.minikafka.security.TestSecurity;
 import io.minikafka.topic.Result;
 import io.minikafka.topic.Topic;
 import io.minikafka.topic.TopicListener;
@@ -124,6 +125,7 @@ public final class TestBroker implements AutoCloseable {
             worker,
             pool,
             clients,
+            TestSecurity.disabled(timers),
             observer);
     dispatcher =
         new RequestDispatcher(

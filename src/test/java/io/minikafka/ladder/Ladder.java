@@ -45,7 +45,7 @@ final class Ladder {
           rung("codec"),
           rung("text"),
           rung("record").on(WORDS),
-          rung("protocol").on(WORDS),
+          rung("protocol").on(WORDS).using("javax.crypto."),
           rung("storage").on(WORDS),
           rung("kafkabatch")
               .on(WORDS)
@@ -68,6 +68,10 @@ final class Ladder {
               .on("log.read", "log.write", "log.compact", "log.repair"),
           rung("group").on(WORDS),
           rung("topic").on(STORE).on("partition"),
+          rung("security")
+              .on(FORMATS)
+              .on("text", "partition", "topic")
+              .using("javax.net.ssl.", "javax.naming."),
           // These two know partitions by offset only: no file, path or position, no local store.
           rung("coordinator").on(FORMATS).on("partition", "group"),
           broker("broker.api"),
@@ -82,15 +86,19 @@ final class Ladder {
           rung("net.memory").on("codec", "broker.api").using("io.netty."),
           rung("net")
               .on(STORE)
-              .on("partition", "broker", "net")
+              .on("partition", "security", "broker", "net")
+              .using("javax.net.ssl.")
               .using("io.vertx.core.", "io.netty."),
           kafka("kafka"),
           // "kafka" also covers the sub-packages, which share translations.
           kafka("kafka.data").on("kafka"),
           kafka("kafka.group").on("kafka"),
           kafka("kafka.admin").on("kafka"),
+          kafka("kafka.security").on("kafka"),
           rung(STUBS).using(GRPC).using(CDI).using("io.smallrye.mutiny."),
           rung("admin")
+              .on("security")
+              .using("javax.net.ssl.")
               .on(STORE)
               .on("partition", "log", "group", "topic", "coordinator", "broker", STUBS)
               .using(GRPC)
@@ -108,7 +116,7 @@ final class Ladder {
               .using(CDI)
               .using("io.smallrye.config."),
           rung("app")
-              .on("app.settings")
+              .on("app.settings", "security")
               .on(STORE)
               .on(
                   "partition",
@@ -145,6 +153,7 @@ final class Ladder {
           cli("cli.produce").on(CLI_SHARED),
           cli("cli.consume").on(CLI_SHARED),
           cli("cli.broker").on(CLI_SHARED),
+          cli("cli.security").on(CLI_SHARED),
           cli("cli.bench").on(CLI_SHARED).on("bench"),
           cli("cli").on("cli"),
           rung("main")
@@ -171,6 +180,7 @@ final class Ladder {
           "net",
           "kafka",
           "admin",
+          "security",
           "ops");
 
   /** Where files may be touched: the disk's own package, and the sender of file regions. */
@@ -265,7 +275,9 @@ final class Ladder {
   }
 
   private static Rung broker(String name) {
-    return rung(name).on(FORMATS).on("kafkabatch", "partition", "group", "topic", "coordinator");
+    return rung(name)
+        .on(FORMATS)
+        .on("kafkabatch", "partition", "group", "topic", "coordinator", "security");
   }
 
   private static Rung cli(String name) {

@@ -65,6 +65,9 @@ public interface BrokerSettings {
   /** The Kafka protocol. */
   KafkaSettings kafka();
 
+  /** Authentication and authorization. */
+  SecuritySettings security();
+
   /** Bounds of the HTTP port. */
   HttpSettings http();
 

@@ -149,6 +149,11 @@ public final class SettingBounds {
               1,
               Short.MAX_VALUE,
               s -> s.kafka().maxReplicationFactor()),
+          row(
+              "security.authentication-timeout-ms",
+              100,
+              600_000,
+              s -> s.security().authenticationTimeoutMs()),
           row("metrics.max-partitions", 0, 1_000_000, s -> s.metrics().maxPartitions()),
           row("metrics.max-group-partitions", 0, 1_000_000, s -> s.metrics().maxGroupPartitions()));
 

@@ -7,6 +7,7 @@ import io.minikafka.broker.api.BrokerLimits;
 import io.minikafka.broker.api.BufferPool;
 import io.minikafka.broker.api.GroupClients;
 import io.minikafka.coordinator.Coordinator;
+import io.minikafka.security.Security;
 import io.minikafka.topic.Topics;
 import java.util.concurrent.Executor;
 
@@ -26,6 +27,7 @@ public record DataPlane(
     Executor worker,
     BufferPool pool,
     GroupClients clients,
+    Security security,
     EngineObserver observer) {
   public Session open(Caller caller, Session.Peer peer) {
     return new Session(this, caller, peer);

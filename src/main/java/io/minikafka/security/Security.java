@@ -1,0 +1,47 @@
+package io.minikafka.security;
+
+import io.minikafka.EngineObserver;
+import io.minikafka.Timers;
+import io.minikafka.partition.MetaStore;
+import java.util.Set;
+import java.util.concurrent.Executor;
+
+/** The security state of a broker, shared by all protocols. Any thread. */
+public final class Security {
+  /** The built-in superuser, whose password comes from a file. */
+  public static final String ADMIN = "admin";
+
+  private final Options options;
+
+  /** The settings under {@code minikafka.security}. */
+  public record Options(
+      boolean enabled,
+      Set<String> superUsers,
+      boolean useCommonName,
+      long authenticationTimeoutMs) {
+    public static Options defaults(boolean enabled) {
+      return new Options(enabled, Set.of(), false, 10_000);
+    }
+  }
+
+  /**
+   * @param worker runs what may block
+   * @param hasher one thread that hashes passwords, so that logins cannot delay storage work
+   */
+  public record Surroundings(
+      MetaStore meta, Executor worker, Executor hasher, Timers timers, EngineObserver observer) {}
+
+  /** Loads the stored state; blocks. See {@link StoredValue} for failures. */
+  public Security(Options options, Surroundings surroundings) {
+    this.options = options;
+  }
+
+  public boolean enabled() {
+    return options.enabled();
+  }
+
+  /** Whether the principal is exempt from ACLs. */
+  public boolean isSuperUser(String principal) {
+    return principal.equals(ADMIN) || options.superUsers().contains(principal);
+  }
+}

@@ -1,0 +1,100 @@
+package io.minikafka.security;
+
+import io.minikafka.codec.BufferSink;
+import io.minikafka.codec.Codec;
+import io.minikafka.codec.MalformedException;
+import io.minikafka.partition.FormatVersion;
+import io.minikafka.partition.MetaStore;
+import io.minikafka.protocol.ErrorCode;
+import io.minikafka.topic.Result;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+
+/**
+ * An immutable value, such as the set of users, that is read from memory and replaced durably. Any
+ * thread.
+ *
+ * <p>It is one entry of the {@link MetaStore}, so a copy of that entry is always consistent.
+ */
+public final class StoredValue<T> {
+  /** The start of the {@link MetaStore} names of all security state. */
+  public static final String PREFIX = "security-";
+
+  /** The value stays on the heap, and each change rewrites all of it. */
+  private static final int MAX_BYTES = 1 << 20;
+
+  private final MetaStore meta;
+  private final Executor worker;
+  private final String name;
+  private final Codec<T> codec;
+  private volatile T value;
+
+  /**
+   * Loads the value; blocks.
+   *
+   * @param name a plural noun, used in the file name and in errors
+   * @throws UncheckedIOException if it is corrupt: starting without it could grant access
+   */
+  public StoredValue(MetaStore meta, Executor worker, String name, Codec<T> codec, T empty) {
+    this.meta = meta;
+    this.worker = worker;
+    this.name = name;
+    this.codec = codec;
+    try {
+      value =
+          meta.read(PREFIX + name)
+              .map(stored -> codec.readAll(stored.value().slice().order(ByteOrder.LITTLE_ENDIAN)))
+              .orElse(empty);
+    } catch (IOException | MalformedException e) {
+      throw new UncheckedIOException(
+          "cannot load the %s: %s. Restore %s from a backup, or delete it and create them again"
+              .formatted(name, e.getMessage(), meta.place(PREFIX + name)),
+          new IOException(e));
+    }
+  }
+
+  public T get() {
+    return value;
+  }
+
+  /**
+   * Applies a change on the worker, one at a time. The new value is durable before it is visible.
+   */
+  public CompletableFuture<Result<T>> update(Function<T, Result<T>> change) {
+    return CompletableFuture.supplyAsync(() -> apply(change), worker);
+  }
+
+  private synchronized Result<T> apply(Function<T, Result<T>> change) {
+    return change
+        .apply(value)
+        .flatMap(next -> next.equals(value) ? Result.done(next) : store(next));
+  }
+
+  private Result<T> store(T next) {
+    ByteBuffer bytes = BufferSink.encode(codec, next);
+    if (bytes.remaining() > MAX_BYTES) {
+      return Result.refused(
+          ErrorCode.LIMIT_REACHED,
+          "The %s would exceed %d bytes; delete unused ones".formatted(name, MAX_BYTES));
+    }
+    try {
+      // An older build would ignore the value and serve everyone.
+      meta.requireFormat(FormatVersion.KAFKA);
+      long version = meta.read(PREFIX + name).map(MetaStore.Versioned::version).orElse(0L);
+      // From the reserve, so that access can be revoked on a full disk.
+      if (!meta.replaceFromReserve(PREFIX + name, bytes, version)) {
+        throw new IOException("concurrent modification");
+      }
+    } catch (IOException e) {
+      return Result.refused(
+          ErrorCode.STORAGE_FAILED, "Cannot store the %s: %s".formatted(name, e.getMessage()));
+    }
+    value = next;
+    return Result.done(next);
+  }
+}

@@ -1,0 +1,8 @@
+/**
+ * Who a caller is and what it may do, independent of the wire protocol. Lookups never block and run
+ * on any thread. Changes run on the worker, and password hashing on a thread of its own.
+ */
+@NullMarked
+package io.minikafka.security;
+
+import org.jspecify.annotations.NullMarked;

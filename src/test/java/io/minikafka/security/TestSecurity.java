@@ -1,0 +1,22 @@
+package io.minikafka.security;
+
+import io.minikafka.EngineObserver;
+import io.minikafka.Timers;
+import io.minikafka.partition.MetaStore;
+import io.minikafka.topic.FakeStores;
+
+/** Security for test brokers. Changes and hashing run on the calling thread. */
+public final class TestSecurity {
+  private TestSecurity() {}
+
+  public static Security of(boolean enabled, MetaStore meta, Timers timers) {
+    return new Security(
+        Security.Options.defaults(enabled),
+        new Security.Surroundings(
+            meta, Runnable::run, Runnable::run, timers, new EngineObserver() {}));
+  }
+
+  public static Security disabled(Timers timers) {
+    return of(false, new FakeStores().meta(), timers);
+  }
+}
