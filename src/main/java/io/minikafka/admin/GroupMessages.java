@@ -4,6 +4,7 @@ import static io.minikafka.admin.BrokerMessages.timestamp;
 
 import io.minikafka.TopicPartition;
 import io.minikafka.admin.v1.Group;
+import io.minikafka.admin.v1.GroupKind;
 import io.minikafka.admin.v1.GroupServiceDescribeResponse;
 import io.minikafka.admin.v1.GroupServiceWatchLagResponse;
 import io.minikafka.admin.v1.Member;
@@ -33,6 +34,12 @@ final class GroupMessages {
             .setState(GroupChangeMessages.state(summary.state()))
             .setGeneration(summary.generation())
             .setAssignor(summary.assignor())
+            .setKind(
+                switch (summary.kind()) {
+                  case NATIVE -> GroupKind.GROUP_KIND_NATIVE;
+                  case CLASSIC -> GroupKind.GROUP_KIND_CLASSIC;
+                })
+            .setProtocolType(summary.protocolType())
             .setMemberCount(summary.members())
             .setCommittedPartitionCount(summary.commits())
             .setTotalLagRecords(lag.totalRecords())

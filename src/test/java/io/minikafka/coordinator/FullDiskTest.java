@@ -4,14 +4,19 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.minikafka.PartitionId;
 import io.minikafka.coordinator.GroupReply.Cause;
 import io.minikafka.coordinator.Rig.Reply;
 import io.minikafka.group.GroupDescription;
+import io.minikafka.group.GroupEvent;
 import io.minikafka.group.GroupResult;
+import io.minikafka.group.classic.ClassicRequest;
 import io.minikafka.partition.NoRoomException;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongFunction;
 import org.junit.jupiter.api.Test;
 
 /** A disk without room refuses what must be written, and nothing else. */
@@ -201,5 +206,25 @@ class FullDiskTest {
     rig.worker.runAll();
     assertFalse(join.isThere());
     assertEquals(0, members(rig, "g"));
+  }
+
+  @Test
+  void kafkaRecordsAreNotWrittenUntilTheFormatIsUpgraded() {
+    Rig rig = Rig.serving();
+    rig.commit("g", 0, 5);
+    rig.format =
+        _ -> {
+          throw new IOException("full");
+        };
+    var offset = new ClassicRequest.Offset(new PartitionId(Rig.ORDERS, 0), 6, 0, "");
+    var commit =
+        new ClassicRequest.Commit(new ClassicRequest.Identity("", ""), -1, List.of(offset));
+    LongFunction<GroupEvent> event = ticket -> new GroupEvent.Classic(ticket, "g", commit);
+    assertEquals(Cause.DISK_FULL, rig.ask(1, event).failed().cause());
+    assertEquals(5, rig.committed("g", 0));
+    rig.format = _ -> {};
+    rig.advanceMs(Runner.RETRY_MS);
+    rig.ask(1, event);
+    assertEquals(6, rig.committed("g", 0));
   }
 }

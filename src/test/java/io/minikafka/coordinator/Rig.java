@@ -150,6 +150,8 @@ final class Rig {
     }
   }
 
+  Surroundings.FormatGate format = _ -> {};
+
   Rig() {
     this(new MemoryStore());
   }
@@ -167,7 +169,14 @@ final class Rig {
     this.topics = topics;
     this.coordinator =
         new Coordinator(
-            settings, new Surroundings(TestLog.CLOCK, timers, worker, topics, observed));
+            settings,
+            new Surroundings(
+                TestLog.CLOCK,
+                timers,
+                worker,
+                topics,
+                observed,
+                version -> format.require(version)));
   }
 
   /** A coordinator that serves, over a log that is durable at once. */

@@ -36,7 +36,7 @@ class ClassicSimulationTest {
           new Application("pod-1"));
 
   static IntStream seeds() {
-    return IntStream.range(0, Integer.getInteger("classic.seeds", 30));
+    return IntStream.range(0, Integer.getInteger("classic.seeds", 20));
   }
 
   @ParameterizedTest

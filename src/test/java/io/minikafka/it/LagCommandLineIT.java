@@ -22,7 +22,12 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.StringDeserializer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -69,7 +74,8 @@ class LagCommandLineIT {
     rig.ok("consume", "t", "--group", "g", "--max", "70");
 
     String list = rig.ok("group", "list");
-    assertTrue(list.matches("(?s)GROUP +STATE .*\ng +empty +.* 30 +\\d+\\.\\d{3} +0\n"), list);
+    assertTrue(
+        list.matches("(?s)GROUP +STATE .*\ng +empty +.* 30 +\\d+\\.\\d{3} +0 +native\n"), list);
     JsonObject listed = object(rig.ok("group", "list", "--output", "json"));
     assertEquals("g", listed.getString("group"));
     assertEquals(0, listed.getInteger("memberCount"));
@@ -84,6 +90,39 @@ class LagCommandLineIT {
     assertEquals(
         70, json.getJsonArray("partitions").getJsonObject(0).getInteger("committedOffset"));
     assertFalse(json.getJsonArray("rebalances").isEmpty());
+  }
+
+  @Test
+  void kafkaGroupIsShownWithItsKindAssignmentAndLag() throws Exception {
+    Map<String, Object> config =
+        Map.of(
+            "bootstrap.servers",
+            "127.0.0.1:" + rig.broker().port(),
+            "group.id",
+            "g",
+            "auto.offset.reset",
+            "earliest",
+            "enable.auto.commit",
+            false);
+    try (var consumer =
+        new KafkaConsumer<>(config, new StringDeserializer(), new StringDeserializer())) {
+      consumer.subscribe(List.of("t"));
+      assertFalse(consumer.poll(Duration.ofSeconds(60)).isEmpty());
+      consumer.commitSync(Map.of(new TopicPartition("t", 0), new OffsetAndMetadata(70)));
+
+      String text = rig.ok("group", "describe", "g");
+      assertTrue(
+          text.startsWith("g is stable, generation 1, assignor range, kind classic (consumer)\n"),
+          text);
+      JsonObject json = object(rig.ok("group", "describe", "g", "--output", "json"));
+      assertEquals("classic", json.getString("kind"));
+      assertEquals("consumer", json.getString("protocolType"));
+      assertEquals(30, json.getInteger("totalLagRecords"));
+      assertTrue(json.containsKey("maxLagSeconds"));
+      assertEquals(
+          consumer.groupMetadata().memberId(),
+          json.getJsonArray("partitions").getJsonObject(0).getString("owner"));
+    }
   }
 
   @Test

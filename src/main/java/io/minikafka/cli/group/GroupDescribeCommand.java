@@ -98,12 +98,14 @@ final class GroupDescribeCommand extends AdminCommand {
   private static void print(GroupServiceDescribeResponse answer, PrintWriter out) {
     Group group = answer.getGroup();
     out.println(
-        "%s is %s, generation %d, assignor %s"
+        "%s is %s, generation %d, assignor %s, kind %s%s"
             .formatted(
                 group.getName(),
                 Formats.state(group.getState()),
                 group.getGeneration(),
-                group.getAssignor()));
+                orDash(group.getAssignor()),
+                Formats.kind(group.getKind()),
+                group.getProtocolType().isEmpty() ? "" : " (" + group.getProtocolType() + ")"));
     if (answer.getMembersCount() > 0) {
       out.println();
       members(answer.getMembersList()).print(out);

@@ -25,7 +25,9 @@ final class GroupJson {
         .put("committedPartitionCount", group.getCommittedPartitionCount())
         .put("totalLagRecords", group.getTotalLagRecords())
         .putIf(group.hasMaxLagTime(), "maxLagSeconds", group.getMaxLagTime())
-        .put("unknownLagPartitionCount", group.getUnknownLagPartitionCount());
+        .put("unknownLagPartitionCount", group.getUnknownLagPartitionCount())
+        .put("kind", Formats.kind(group.getKind()))
+        .putNonEmpty("protocolType", group.getProtocolType());
   }
 
   static JsonObject described(GroupServiceDescribeResponse answer) {

@@ -70,18 +70,20 @@ final class GroupListCommand extends AdminCommand {
             "COMMITTED",
             "LAG",
             "LAG-SECONDS",
-            "UNKNOWN");
+            "UNKNOWN",
+            "KIND");
     for (Group group : groups) {
       table.row(
           group.getName(),
           Formats.state(group.getState()),
           group.getGeneration(),
-          group.getAssignor(),
+          Formats.orDash(!group.getAssignor().isEmpty(), group.getAssignor()),
           group.getMemberCount(),
           group.getCommittedPartitionCount(),
           group.getTotalLagRecords(),
           group.hasMaxLagTime() ? Formats.seconds(group.getMaxLagTime()) : "-",
-          group.getUnknownLagPartitionCount());
+          group.getUnknownLagPartitionCount(),
+          Formats.kind(group.getKind()));
     }
     return table;
   }

@@ -4,6 +4,7 @@ import com.google.protobuf.Duration;
 import com.google.protobuf.Timestamp;
 import io.minikafka.admin.v1.DamagedRange;
 import io.minikafka.admin.v1.Durability;
+import io.minikafka.admin.v1.GroupKind;
 import io.minikafka.admin.v1.GroupState;
 import io.minikafka.admin.v1.MemberState;
 import java.math.BigDecimal;
@@ -22,6 +23,14 @@ public final class Formats {
       case GROUP_STATE_STABLE -> "stable";
       case GROUP_STATE_REBALANCING -> "rebalancing";
       case GROUP_STATE_UNSPECIFIED, UNRECOGNIZED -> "unknown";
+    };
+  }
+
+  public static String kind(GroupKind kind) {
+    return switch (kind) {
+      case GROUP_KIND_NATIVE, GROUP_KIND_UNSPECIFIED -> "native";
+      case GROUP_KIND_CLASSIC -> "classic";
+      case UNRECOGNIZED -> "unknown";
     };
   }
 

@@ -144,6 +144,9 @@ class ConsumerGroupTest {
     assertEquals(3, report.lag().totalRecords());
     assertTrue(report.lag().maxMs().isPresent());
     assertEquals(PARTITIONS, report.rebalances().getFirst().partitionsMoved());
+    var gauge = broker.metrics().find("minikafka.group.lag.records").tag("group", "inspected");
+    pollUntil(() -> gauge.gauge() != null);
+    assertEquals(3, gauge.gauge().value());
   }
 
   @Test
