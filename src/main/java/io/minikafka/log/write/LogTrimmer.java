@@ -223,14 +223,7 @@ public final class LogTrimmer {
             ? OptionalLong.empty()
             : OptionalLong.of(expiry(last, settings));
       }
-      // It is rolled by age first, unless it is full before.
-      case ActiveSegment active ->
-          settings.rollMs() == Long.MAX_VALUE
-              ? OptionalLong.empty()
-              : OptionalLong.of(
-                  Math.max(
-                      expiry(now.content().lastAppendTime(), settings),
-                      plus(active.firstAppendTime(), settings.rollMs())));
+      case ActiveSegment _ -> OptionalLong.of(expiry(now.content().lastAppendTime(), settings));
     };
   }
 

@@ -92,13 +92,14 @@ public final class LogWriter {
   }
 
   /**
-   * Rolls the active segment if its first batch is older than {@code segment.ms}; blocks.
+   * Rolls the active segment if its first batch is older than {@code segment.ms}, or if its last
+   * batch has expired, because retention deletes only sealed segments. Blocks.
    *
    * @return what was sealed
    */
   public List<SealedSegment> rollAged(long nowMs) throws IOException {
     ActiveSegment seen = log.state().content().active();
-    if (seen == null || !isAged(seen, nowMs) || log.state().isOffline()) {
+    if (seen == null || !(isAged(seen, nowMs) || isExpired(nowMs)) || log.state().isOffline()) {
       return List.of();
     }
     return roll(now -> now.content().active() == seen, false).stream().toList();
@@ -207,6 +208,13 @@ public final class LogWriter {
         && ((long) position + batch.bytes() > log.settings().segmentBytes()
             || batch.nextOffset() - active.baseOffset() > Integer.MAX_VALUE
             || isAged(active, batch.appendTime()));
+  }
+
+  private boolean isExpired(long nowMs) {
+    LogState.Content content = log.state().content();
+    long retentionMs = log.settings().retentionMs();
+    return retentionMs >= 0 && log.settings().cleanup().deletes() && content.endPosition() > 0
+        && nowMs - content.lastAppendTime() > retentionMs;
   }
 
   private boolean isAged(ActiveSegment active, long nowMs) {

@@ -61,14 +61,11 @@ class DeletionOutlookTest {
   }
 
   @Test
-  void activeSegmentIsRolledByAgeBeforeItGoes() throws IOException {
+  void activeSegmentExpiresWithoutWaitingForSegmentMs() throws IOException {
     PartitionStore store = bench.open(LogBench.segmentMs(5 * RETENTION_MS, RETENTION_MS));
     fill(store, 3);
     DeletionOutlook outlook = store.deletionOutlook(0);
-    assertEquals(
-        OptionalLong.of(bench.millis - 2000 + 5 * RETENTION_MS),
-        outlook.atMs(),
-        "segment.ms after its first batch");
+    assertEquals(OptionalLong.of(bench.millis + RETENTION_MS + 1), outlook.atMs());
 
     lookAt(outlook.atMs().orElseThrow() - 1);
     assertEquals(0, store.snapshot().start());
@@ -89,12 +86,11 @@ class DeletionOutlookTest {
   }
 
   @Test
-  void activeSegmentThatIsNeverRolledByAgeIsNotEndedByTime() throws IOException {
+  void activeSegmentExpiresWithoutSegmentMs() throws IOException {
     PartitionStore store = bench.open(LogBench.retention(SEGMENT, -1, RETENTION_MS));
     fill(store, 3);
-    assertEquals(DeletionOutlook.NONE, store.deletionOutlook(0));
-    lookAt(bench.millis + 9 * RETENTION_MS);
-    assertEquals(0, store.snapshot().start());
+    lookAt(store.deletionOutlook(0).atMs().orElseThrow());
+    assertEquals(15, store.snapshot().start());
   }
 
   @Test

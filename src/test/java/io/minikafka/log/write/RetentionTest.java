@@ -185,8 +185,8 @@ class RetentionTest {
   }
 
   @Test
-  void theActiveSegmentNeverGoes() throws IOException {
-    PartitionStore store = bench.open(LogBench.retention(SEGMENT, 0, 0));
+  void sizeRetentionKeepsTheActiveSegment() throws IOException {
+    PartitionStore store = bench.open(LogBench.retention(SEGMENT, 0, -1));
     fill(store, 4);
 
     bench.advanceMs(120_000);
