@@ -6,6 +6,7 @@ import io.minikafka.record.CheckedBatch;
 import io.minikafka.record.EntriesHash;
 import io.minikafka.record.Entry;
 import java.nio.ByteBuffer;
+import java.util.BitSet;
 
 /** Checks every record of a produced Kafka batch and gives the batch its stored form. */
 public final class BatchValidator {
@@ -19,13 +20,16 @@ public final class BatchValidator {
    * @param length the size of the partition's data in the request, which must be exactly one batch
    */
   public static CheckedBatch validate(
-      ByteBuffer buffer, int at, int length, TimestampPolicy timestamps, long nowMs)
+      ByteBuffer buffer, int at, int length, TimestampPolicy timestamps, long nowMs, boolean keysRequired)
       throws InvalidBatchException {
     ByteBuffer batch = buffer.slice(at, length);
     checkFraming(batch);
     checkHeader(batch, timestamps);
     long maxTimestamp = Long.MIN_VALUE;
     int firstKeyless = -1;
+    // Clients tell the application which records were at fault, so all of them are reported.
+    BitSet rejected = new BitSet();
+    String timestampError = null;
     try (KafkaRecords records = new KafkaRecords(batch, 0)) {
       for (int index = 0; records.next(); index++) {
         if (records.offset() != index) {
@@ -34,13 +38,19 @@ public final class BatchValidator {
               index,
               "Record %d has offset delta %d".formatted(index, records.offset()));
         }
-        timestamps.check(index, records.timestamp(), nowMs);
+        if (!timestamps.allows(records.timestamp(), nowMs)) {
+ rejected.set(index);
+ if (timestampError == null) { timestampError = timestamps.errorMessage(index, records.timestamp(), nowMs); }
+}
         maxTimestamp = Math.max(maxTimestamp, records.timestamp());
-        if (checkBody(records, index) < 0 && firstKeyless < 0) {
-          firstKeyless = index;
+        if (checkBody(records, index) < 0) {
+firstKeyless = firstKeyless < 0 ? index : firstKeyless;
+if (keysRequired) { rejected.set(index); }
         }
       }
     }
+if (timestampError != null) { throw new InvalidBatchException(Reason.INVALID_TIMESTAMP, rejected, timestampError); }
+if (!rejected.isEmpty()) { throw new InvalidBatchException(Reason.INVALID_RECORD, rejected, "A record has no key; a compacted topic requires keys"); }
     setTimestamp(
         batch, timestamps.logAppendTime(), timestamps.logAppendTime() ? nowMs : maxTimestamp);
     batch.putInt(KafkaBatch.LEADER_EPOCH, -1);

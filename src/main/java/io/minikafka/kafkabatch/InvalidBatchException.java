@@ -1,6 +1,8 @@
 package io.minikafka.kafkabatch;
 
 import java.io.IOException;
+import java.util.BitSet;
+import java.util.stream.IntStream;
 
 /** A Kafka batch is malformed or exceeds a limit. */
 public final class InvalidBatchException extends IOException {
@@ -16,28 +18,33 @@ public final class InvalidBatchException extends IOException {
   }
 
   private final Reason reason;
-  private final int recordIndex;
+  private final BitSet records;
 
   InvalidBatchException(String message) {
     this(Reason.INVALID_RECORD, message);
   }
 
   InvalidBatchException(Reason reason, String message) {
-    this(reason, -1, message);
+    this(reason, new BitSet(), message);
   }
 
   InvalidBatchException(Reason reason, int recordIndex, String message) {
+    this(reason, message);
+    records.set(recordIndex);
+  }
+
+  InvalidBatchException(Reason reason, BitSet records, String message) {
     super(message);
     this.reason = reason;
-    this.recordIndex = recordIndex;
+    this.records = records;
   }
 
   public Reason reason() {
     return reason;
   }
 
-  /** The index of the offending record, or -1 if the error concerns the whole batch. */
-  public int recordIndex() {
-    return recordIndex;
+  /** The indexes of the offending records; empty if the error concerns the whole batch. */
+  public IntStream recordIndexes() {
+    return records.stream();
   }
 }

@@ -15,19 +15,19 @@ public record TimestampPolicy(boolean logAppendTime, long beforeMaxMs, long afte
 
   private static final long NO_TIMESTAMP = -1;
 
-  void check(int recordIndex, long timestamp, long nowMs) throws InvalidBatchException {
+  boolean allows(long timestamp, long nowMs) {
     boolean past = timestamp < nowMs;
     long limit = past ? beforeMaxMs : afterMaxMs;
     if (limit == Long.MAX_VALUE || logAppendTime || timestamp == NO_TIMESTAMP) {
-      return;
+      return true;
     }
     // Unsigned, because the distance can exceed Long.MAX_VALUE.
-    if (Long.compareUnsigned(past ? nowMs - timestamp : timestamp - nowMs, limit) > 0) {
-      throw new InvalidBatchException(
-          InvalidBatchException.Reason.INVALID_TIMESTAMP,
-          recordIndex,
-          "Timestamp %d of record %d is out of range: the broker's time is %d and message.timestamp.%s.max.ms is %d"
-              .formatted(timestamp, recordIndex, nowMs, past ? "before" : "after", limit));
-    }
+    return Long.compareUnsigned(past ? nowMs - timestamp : timestamp - nowMs, limit) <= 0;
+  }
+
+  String errorMessage(int recordIndex, long timestamp, long nowMs) {
+    boolean past = timestamp < nowMs;
+    return "Timestamp %d of record %d is out of range: the broker's time is %d and message.timestamp.%s.max.ms is %d"
+        .formatted(timestamp, recordIndex, nowMs, past ? "before" : "after", past ? beforeMaxMs : afterMaxMs);
   }
 }

@@ -57,6 +57,9 @@ final class ProduceOperation {
    */
   private static final long SLICE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
+  /** Per response, because a small compressed batch can hold millions of invalid records. */
+  private static final int MAX_RECORD_ERRORS = 10_000;
+
   private final KafkaBroker broker;
   private final KafkaCall call;
   private final short acks;
@@ -71,6 +74,7 @@ final class ProduceOperation {
   private boolean compressed;
   private int validated;
   private int appended;
+  private int recordErrors;
 
   /** The end of the last batch that stays in the frame. The bytes after it may be overwritten. */
   private int frameUsedTo;
@@ -207,12 +211,12 @@ final class ProduceOperation {
     void validate() {
       try {
         ByteBuffer in = withPrefix().order(ByteOrder.LITTLE_ENDIAN);
-        checked =
-            BatchValidator.validate(
-                in, in.position(), in.remaining(), timestamps, broker.clock().millis());
+        boolean compacted = target.partition().settings().store().cleanup().compacts();
+checked = BatchValidator.validate(
+                in, in.position(), in.remaining(), timestamps, broker.clock().millis(), compacted);
       } catch (InvalidBatchException e) {
         fail(result, Errors.valueOf(e.reason().name()), e.getMessage());
-        blame(e.recordIndex());
+        e.recordIndexes().limit(MAX_RECORD_ERRORS - recordErrors).forEach(this::blame);
       } catch (RuntimeException | LinkageError e) {
         // Failing the whole call would free the frame while other batches are appended from it.
         LOG.log(Level.ERROR, "Cannot validate a batch for " + target.text(), e);
@@ -275,20 +279,13 @@ final class ProduceOperation {
                 ? Errors.INVALID_RECORD
                 : Partitions.error(code, call.version() >= STORAGE_ERROR_SINCE),
             message);
-        blame(keyless ? batch.firstKeyless() : -1);
       }
       completeOne();
     }
 
     private void blame(int recordIndex) {
-      if (recordIndex >= 0) {
-        result
-            .recordErrors()
-            .add(
-                new BatchIndexAndErrorMessage()
-                    .setBatchIndex(recordIndex)
-                    .setBatchIndexErrorMessage(result.errorMessage()));
-      }
+      recordErrors++;
+result.recordErrors().add(new BatchIndexAndErrorMessage().setBatchIndex(recordIndex));
     }
   }
 }
