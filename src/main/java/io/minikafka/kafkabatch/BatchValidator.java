@@ -20,7 +20,12 @@ public final class BatchValidator {
    * @param length the size of the partition's data in the request, which must be exactly one batch
    */
   public static CheckedBatch validate(
-      ByteBuffer buffer, int at, int length, TimestampPolicy timestamps, long nowMs, boolean keysRequired)
+      ByteBuffer buffer,
+      int at,
+      int length,
+      TimestampPolicy timestamps,
+      long nowMs,
+      boolean keysRequired)
       throws InvalidBatchException {
     ByteBuffer batch = buffer.slice(at, length);
     checkFraming(batch);
@@ -39,18 +44,27 @@ public final class BatchValidator {
               "Record %d has offset delta %d".formatted(index, records.offset()));
         }
         if (!timestamps.allows(records.timestamp(), nowMs)) {
- rejected.set(index);
- if (timestampError == null) { timestampError = timestamps.errorMessage(index, records.timestamp(), nowMs); }
-}
+          rejected.set(index);
+          if (timestampError == null) {
+            timestampError = timestamps.errorMessage(index, records.timestamp(), nowMs);
+          }
+        }
         maxTimestamp = Math.max(maxTimestamp, records.timestamp());
         if (checkBody(records, index) < 0) {
-firstKeyless = firstKeyless < 0 ? index : firstKeyless;
-if (keysRequired) { rejected.set(index); }
+          firstKeyless = firstKeyless < 0 ? index : firstKeyless;
+          if (keysRequired) {
+            rejected.set(index);
+          }
         }
       }
     }
-if (timestampError != null) { throw new InvalidBatchException(Reason.INVALID_TIMESTAMP, rejected, timestampError); }
-if (!rejected.isEmpty()) { throw new InvalidBatchException(Reason.INVALID_RECORD, rejected, "A record has no key; a compacted topic requires keys"); }
+    if (timestampError != null) {
+      throw new InvalidBatchException(Reason.INVALID_TIMESTAMP, rejected, timestampError);
+    }
+    if (!rejected.isEmpty()) {
+      throw new InvalidBatchException(
+          Reason.INVALID_RECORD, rejected, "A record has no key; a compacted topic requires keys");
+    }
     setTimestamp(
         batch, timestamps.logAppendTime(), timestamps.logAppendTime() ? nowMs : maxTimestamp);
     batch.putInt(KafkaBatch.LEADER_EPOCH, -1);

@@ -28,6 +28,11 @@ public record TimestampPolicy(boolean logAppendTime, long beforeMaxMs, long afte
   String errorMessage(int recordIndex, long timestamp, long nowMs) {
     boolean past = timestamp < nowMs;
     return "Timestamp %d of record %d is out of range: the broker's time is %d and message.timestamp.%s.max.ms is %d"
-        .formatted(timestamp, recordIndex, nowMs, past ? "before" : "after", past ? beforeMaxMs : afterMaxMs);
+        .formatted(
+            timestamp,
+            recordIndex,
+            nowMs,
+            past ? "before" : "after",
+            past ? beforeMaxMs : afterMaxMs);
   }
 }

@@ -151,7 +151,8 @@ class BatchValidatorTest {
         KafkaBatch.PREFIX_BYTES,
         batch.bytes() - KafkaBatch.PREFIX_BYTES,
         TimestampPolicy.ANY,
-        0, false);
+        0,
+        false);
     long allocated = threads.getCurrentThreadAllocatedBytes() - before;
 
     assertTrue(allocated < many.length, allocated + " bytes");
@@ -167,13 +168,17 @@ class BatchValidatorTest {
         assertThrows(
                 InvalidBatchException.class,
                 () -> validate(wire, new TimestampPolicy(false, 499, 2000), 1000))
-            .recordIndexes().findFirst().orElseThrow());
+            .recordIndexes()
+            .findFirst()
+            .orElseThrow());
     assertEquals(
         1,
         assertThrows(
                 InvalidBatchException.class,
                 () -> validate(wire, new TimestampPolicy(false, 500, 1999), 1000))
-            .recordIndexes().findFirst().orElseThrow());
+            .recordIndexes()
+            .findFirst()
+            .orElseThrow());
   }
 
   @Test

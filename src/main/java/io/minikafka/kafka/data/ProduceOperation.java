@@ -212,7 +212,8 @@ final class ProduceOperation {
       try {
         ByteBuffer in = withPrefix().order(ByteOrder.LITTLE_ENDIAN);
         boolean compacted = target.partition().settings().store().cleanup().compacts();
-checked = BatchValidator.validate(
+        checked =
+            BatchValidator.validate(
                 in, in.position(), in.remaining(), timestamps, broker.clock().millis(), compacted);
       } catch (InvalidBatchException e) {
         fail(result, Errors.valueOf(e.reason().name()), e.getMessage());
@@ -285,7 +286,7 @@ checked = BatchValidator.validate(
 
     private void blame(int recordIndex) {
       recordErrors++;
-result.recordErrors().add(new BatchIndexAndErrorMessage().setBatchIndex(recordIndex));
+      result.recordErrors().add(new BatchIndexAndErrorMessage().setBatchIndex(recordIndex));
     }
   }
 }

@@ -213,7 +213,9 @@ public final class LogWriter {
   private boolean isExpired(long nowMs) {
     LogState.Content content = log.state().content();
     long retentionMs = log.settings().retentionMs();
-    return retentionMs >= 0 && log.settings().cleanup().deletes() && content.endPosition() > 0
+    return retentionMs >= 0
+        && log.settings().cleanup().deletes()
+        && content.endPosition() > 0
         && nowMs - content.lastAppendTime() > retentionMs;
   }
 

@@ -12,21 +12,25 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Checks that the scenarios describe Kafka. While writing one, {@code -Dinterop.kafka.port=N} reuses
- * a local node that already runs with {@link #CONFIG}.
+ * Checks that the scenarios describe Kafka. While writing one, {@code -Dinterop.kafka.port=N}
+ * reuses a local node that already runs with {@link #CONFIG}.
  */
-@EnabledIfSystemProperty(named = "interop", matches = "true", disabledReason = "starts Apache Kafka; enable with -Pinterop")
+@EnabledIfSystemProperty(
+    named = "interop",
+    matches = "true",
+    disabledReason = "starts Apache Kafka; enable with -Pinterop")
 class ApacheKafkaScenariosIT extends ScenarioSuite {
   /** Held so that the level is not garbage collected. */
   private static final Logger KAFKA_LOG = Logger.getLogger("org.apache.kafka");
 
-  private static final Map<String, String> CONFIG = Map.of(
-      "num.partitions", "" + Target.DEFAULT_PARTITIONS,
-      "offsets.topic.num.partitions", "1",
-      "group.min.session.timeout.ms", "100",
-      "log.initial.task.delay.ms", "0",
-      "log.retention.check.interval.ms", "500",
-      "log.cleaner.backoff.ms", "500");
+  private static final Map<String, String> CONFIG =
+      Map.of(
+          "num.partitions", "" + Target.DEFAULT_PARTITIONS,
+          "offsets.topic.num.partitions", "1",
+          "group.min.session.timeout.ms", "100",
+          "log.initial.task.delay.ms", "0",
+          "log.retention.check.interval.ms", "500",
+          "log.cleaner.backoff.ms", "500");
 
   private KafkaNode node;
 

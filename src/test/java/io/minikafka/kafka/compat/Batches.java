@@ -39,11 +39,16 @@ final class Batches {
 
   /** One record for each timestamp, given relative to {@link #T0}. */
   static MemoryRecords at(CompressionType codec, long... times) {
-    return of(codec, LongStream.of(times).mapToObj(t -> new SimpleRecord(T0 + t, bytes("t" + t))).toArray(SimpleRecord[]::new));
+    return of(
+        codec,
+        LongStream.of(times)
+            .mapToObj(t -> new SimpleRecord(T0 + t, bytes("t" + t)))
+            .toArray(SimpleRecord[]::new));
   }
 
   static MemoryRecords idempotent(long producerId, int epoch, int sequence, String... values) {
-    return MemoryRecords.withIdempotentRecords(Compression.NONE, producerId, (short) epoch, sequence, records(values));
+    return MemoryRecords.withIdempotentRecords(
+        Compression.NONE, producerId, (short) epoch, sequence, records(values));
   }
 
   static SimpleRecord keyed(String key, String value) {
@@ -64,7 +69,14 @@ final class Batches {
     byte[] body = new byte[plain.sizeInBytes() - HEADER_BYTES];
     plain.buffer().get(HEADER_BYTES, body);
     byte[] block = Snappy.compress(body);
-    return edited(plain, b -> ByteBuffer.allocate(HEADER_BYTES + block.length).put(b.limit(HEADER_BYTES)).put(block).putShort(ATTRIBUTES, CompressionType.SNAPPY.id).flip());
+    return edited(
+        plain,
+        b ->
+            ByteBuffer.allocate(HEADER_BYTES + block.length)
+                .put(b.limit(HEADER_BYTES))
+                .put(block)
+                .putShort(ATTRIBUTES, CompressionType.SNAPPY.id)
+                .flip());
   }
 
   static byte[] bytes(String text) {

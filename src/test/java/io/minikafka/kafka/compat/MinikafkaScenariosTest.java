@@ -12,7 +12,13 @@ class MinikafkaScenariosTest extends ScenarioSuite {
 
   @BeforeAll
   void start(@TempDir Path directory) {
-    broker = EmbeddedBroker.start(directory, "kafka.default-partitions", "" + Target.DEFAULT_PARTITIONS, "storage.retention-check-interval-ms", "100");
+    broker =
+        EmbeddedBroker.start(
+            directory,
+            "kafka.default-partitions",
+            "" + Target.DEFAULT_PARTITIONS,
+            "storage.retention-check-interval-ms",
+            "100");
     target = Target.connect(broker.port(), false);
   }
 

@@ -11,25 +11,80 @@ import org.junit.jupiter.api.Timeout;
 abstract class ScenarioSuite {
   Target target;
 
-@Nested class Producing extends ProduceScenarios { Producing() { super(target); } }
+  @Nested
+  class Producing extends ProduceScenarios {
+    Producing() {
+      super(target);
+    }
+  }
 
-@Nested class Fetching extends FetchScenarios { Fetching() { super(target); } }
+  @Nested
+  class Fetching extends FetchScenarios {
+    Fetching() {
+      super(target);
+    }
+  }
 
-@Nested class OffsetLookup extends ListOffsetsScenarios { OffsetLookup() { super(target); } }
+  @Nested
+  class OffsetLookup extends ListOffsetsScenarios {
+    OffsetLookup() {
+      super(target);
+    }
+  }
 
-@Nested class Idempotence extends IdempotenceScenarios { Idempotence() { super(target); } }
+  @Nested
+  class Idempotence extends IdempotenceScenarios {
+    Idempotence() {
+      super(target);
+    }
+  }
 
-@Nested class Discovery extends MetadataScenarios { Discovery() { super(target); } }
+  @Nested
+  class Discovery extends MetadataScenarios {
+    Discovery() {
+      super(target);
+    }
+  }
 
-@Nested class Topics extends TopicScenarios { Topics() { super(target); } }
+  @Nested
+  class Topics extends TopicScenarios {
+    Topics() {
+      super(target);
+    }
+  }
 
-@Nested class Configs extends ConfigScenarios { Configs() { super(target); } }
+  @Nested
+  class Configs extends ConfigScenarios {
+    Configs() {
+      super(target);
+    }
+  }
 
-@Nested class Cleanup extends CleanupScenarios { Cleanup() { super(target); } }
+  @Nested
+  class Cleanup extends CleanupScenarios {
+    Cleanup() {
+      super(target);
+    }
+  }
 
-@Nested class Membership extends MembershipScenarios { Membership() { super(target); } }
+  @Nested
+  class Membership extends MembershipScenarios {
+    Membership() {
+      super(target);
+    }
+  }
 
-@Nested class Commits extends CommitScenarios { Commits() { super(target); } }
+  @Nested
+  class Commits extends CommitScenarios {
+    Commits() {
+      super(target);
+    }
+  }
 
-@Nested class Consumers extends ConsumerScenarios { Consumers() { super(target); } }
+  @Nested
+  class Consumers extends ConsumerScenarios {
+    Consumers() {
+      super(target);
+    }
+  }
 }

@@ -98,7 +98,8 @@ abstract class Scenarios {
   }
 
   KafkaProducer<String, String> producer(String... configs) {
-    var producer = new KafkaProducer<>(clientConfig(configs), new StringSerializer(), new StringSerializer());
+    var producer =
+        new KafkaProducer<>(clientConfig(configs), new StringSerializer(), new StringSerializer());
     opened.add(() -> producer.close(Duration.ZERO));
     return producer;
   }
@@ -121,7 +122,9 @@ abstract class Scenarios {
 
   /** Parses configs of the form name=value. */
   static Map<String, String> parse(String... configs) {
-    return Stream.of(configs).map(c -> c.split("=", 2)).collect(Collectors.toMap(c -> c[0], c -> c[1]));
+    return Stream.of(configs)
+        .map(c -> c.split("=", 2))
+        .collect(Collectors.toMap(c -> c[0], c -> c[1]));
   }
 
   Uuid createTopic(int partitions, String... configs) throws Exception {
@@ -147,7 +150,11 @@ abstract class Scenarios {
   }
 
   KafkaFuture<Long> deleteRecords(long before) {
-    return admin.deleteRecords(Map.of(partition, RecordsToDelete.beforeOffset(before))).lowWatermarks().get(partition).thenApply(DeletedRecords::lowWatermark);
+    return admin
+        .deleteRecords(Map.of(partition, RecordsToDelete.beforeOffset(before)))
+        .lowWatermarks()
+        .get(partition)
+        .thenApply(DeletedRecords::lowWatermark);
   }
 
   /** Sends batch i to partition i. */
@@ -181,12 +188,18 @@ abstract class Scenarios {
   FetchRequestData fetchRequest(long... offsets) {
     var data = new FetchTopic().setTopic(topic);
     for (int i = 0; i < offsets.length; i++) {
-      data.partitions().add(new FetchPartition().setPartition(i).setFetchOffset(offsets[i]).setPartitionMaxBytes(1 << 20));
+      data.partitions()
+          .add(
+              new FetchPartition()
+                  .setPartition(i)
+                  .setFetchOffset(offsets[i])
+                  .setPartitionMaxBytes(1 << 20));
     }
     return new FetchRequestData().setMinBytes(1).setTopics(List.of(data));
   }
 
-  List<FetchResponseData.PartitionData> fetch(FetchRequestData request, int version) throws IOException {
+  List<FetchResponseData.PartitionData> fetch(FetchRequestData request, int version)
+      throws IOException {
     FetchResponseData response = wire.call(request, version);
     assertError(Errors.NONE, response.errorCode());
     return response.responses().stream().flatMap(t -> t.partitions().stream()).toList();
@@ -202,7 +215,8 @@ abstract class Scenarios {
     List<String> contents = new ArrayList<>();
     for (var batch : ((MemoryRecords) data.records()).batches()) {
       batch.ensureValid();
-      batch.forEach(r -> contents.add(r.offset() + ":" + (r.hasValue() ? UTF_8.decode(r.value()) : null)));
+      batch.forEach(
+          r -> contents.add(r.offset() + ":" + (r.hasValue() ? UTF_8.decode(r.value()) : null)));
     }
     return contents;
   }
@@ -211,10 +225,12 @@ abstract class Scenarios {
     return listOffset(index, timestamp, 7);
   }
 
-  ListOffsetsPartitionResponse listOffset(int index, long timestamp, int version) throws IOException {
+  ListOffsetsPartitionResponse listOffset(int index, long timestamp, int version)
+      throws IOException {
     var query = new ListOffsetsPartition().setPartitionIndex(index).setTimestamp(timestamp);
     var data = new ListOffsetsTopic().setName(topic).setPartitions(List.of(query));
-    ListOffsetsResponseData response = wire.call(new ListOffsetsRequestData().setReplicaId(-1).setTopics(List.of(data)), version);
+    ListOffsetsResponseData response =
+        wire.call(new ListOffsetsRequestData().setReplicaId(-1).setTopics(List.of(data)), version);
     return response.topics().getFirst().partitions().getFirst();
   }
 
@@ -226,7 +242,11 @@ abstract class Scenarios {
   OffsetCommitRequestData commitRequest(long... offsets) {
     var data = new OffsetCommitRequestTopic().setName(topic);
     for (int i = 0; i < offsets.length; i++) {
-      data.partitions().add(new OffsetCommitRequestPartition().setPartitionIndex(i).setCommittedOffset(offsets[i]));
+      data.partitions()
+          .add(
+              new OffsetCommitRequestPartition()
+                  .setPartitionIndex(i)
+                  .setCommittedOffset(offsets[i]));
     }
     return new OffsetCommitRequestData().setGroupId(group).setTopics(List.of(data));
   }
@@ -235,16 +255,23 @@ abstract class Scenarios {
   List<Errors> commit(OffsetCommitRequestData request) throws IOException {
     OffsetCommitResponseData response = wire.call(request, 8);
     Map<Integer, Errors> errors = new TreeMap<>();
-    response.topics().getFirst().partitions().forEach(p -> errors.put(p.partitionIndex(), Errors.forCode(p.errorCode())));
+    response
+        .topics()
+        .getFirst()
+        .partitions()
+        .forEach(p -> errors.put(p.partitionIndex(), Errors.forCode(p.errorCode())));
     return List.copyOf(errors.values());
   }
 
-  static List<ConsumerRecord<String, String>> poll(KafkaConsumer<String, String> consumer, int count) throws Exception {
+  static List<ConsumerRecord<String, String>> poll(
+      KafkaConsumer<String, String> consumer, int count) throws Exception {
     List<ConsumerRecord<String, String>> records = new ArrayList<>();
-    eventually(count, () -> {
-      consumer.poll(Duration.ofMillis(50)).forEach(records::add);
-      return records.size();
-    });
+    eventually(
+        count,
+        () -> {
+          consumer.poll(Duration.ofMillis(50)).forEach(records::add);
+          return records.size();
+        });
     return records;
   }
 

@@ -9,6 +9,7 @@ record Target(int port, boolean apacheKafka, Admin admin) {
   static final int DEFAULT_PARTITIONS = 4;
 
   static Target connect(int port, boolean apacheKafka) {
-    return new Target(port, apacheKafka, Admin.create(Map.of("bootstrap.servers", "127.0.0.1:" + port)));
+    return new Target(
+        port, apacheKafka, Admin.create(Map.of("bootstrap.servers", "127.0.0.1:" + port)));
   }
 }
