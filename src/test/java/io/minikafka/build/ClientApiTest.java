@@ -22,6 +22,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javassist.ClassPool;
 import javassist.CtClass;
+import javassist.Modifier;
+import javassist.NotFoundException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -36,7 +38,7 @@ class ClientApiTest {
   @TempDir Path dir;
 
   @Test
-  void isCompatibleWithTheRelease() throws IOException {
+  void isCompatibleWithTheRelease() throws Exception {
     assertEquals("", incompatibilities(currentJar()));
   }
 
@@ -69,7 +71,7 @@ class ClientApiTest {
     return jar;
   }
 
-  private static String incompatibilities(Path jar) {
+  private static String incompatibilities(Path jar) throws NotFoundException {
     List<JApiClass> types =
         new JarArchiveComparator(new JarArchiveComparatorOptions())
             .compare(
@@ -77,6 +79,9 @@ class ClientApiTest {
                 new JApiCmpArchive(jar.toFile(), "current"));
     StringBuilder report = new StringBuilder();
     for (JApiClass type : types) {
+      if (type.getOldClass().isPresent() && !isAccessible(type.getOldClass().get())) {
+        continue;
+      }
       List<JApiCompatibility> parts = new ArrayList<>(List.of(type, type.getSuperclass()));
       parts.addAll(type.getInterfaces());
       parts.addAll(type.getConstructors());
@@ -92,5 +97,11 @@ class ClientApiTest {
       }
     }
     return report.toString();
+  }
+
+  /** Types nested in a package-private interface are marked public, but no program can use them. */
+  private static boolean isAccessible(CtClass type) throws NotFoundException {
+    CtClass outer = type.getDeclaringClass();
+    return outer == null || (Modifier.isPublic(outer.getModifiers()) && isAccessible(outer));
   }
 }
