@@ -124,7 +124,7 @@ public enum SettingKey {
       0,
       0,
       defaults -> defaults.timestamps().logAppendTime() ? "LogAppendTime" : "CreateTime",
-      "Whether records from Kafka producers keep their timestamp or get the broker's time."),
+      "Whether records keep their timestamp or get the broker's time."),
   MESSAGE_TIMESTAMP_BEFORE_MAX_MS(
       "message.timestamp.before.max.ms",
       Unit.MS,
