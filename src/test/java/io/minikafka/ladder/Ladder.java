@@ -66,7 +66,8 @@ final class Ladder {
               .on(BELOW_LOG)
               .on("log.file", "log.segment", "log.recovery", "log.state")
               .on("log.read", "log.write", "log.compact", "log.repair"),
-          rung("group").on(WORDS),
+          rung("group.classic").on(WORDS),
+          rung("group").on(WORDS).on("group.classic"),
           rung("topic").on(STORE).on("partition"),
           rung("security")
               .on(FORMATS)
