@@ -16,6 +16,10 @@ import java.util.stream.Stream;
  * Quarkus configures it. The working directory must be the project root.
  */
 public record KafkaInstallation(String classPath) {
+  /** Options for a JVM that exits before C2 would pay off. */
+  public static final List<String> FAST_START =
+      List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC");
+
   private static final Path HOME = Path.of("src/test/kafka").toAbsolutePath();
   private static final int TIMEOUT_MINUTES = 10;
 
@@ -26,7 +30,11 @@ public record KafkaInstallation(String classPath) {
 
   /** Resolves {@code src/test/kafka/pom.xml} with Maven and caches the result in target/. */
   public static KafkaInstallation resolve() throws IOException, InterruptedException {
-    Path pom = HOME.resolve("pom.xml");
+    return resolve(HOME.resolve("pom.xml"));
+  }
+
+  /** Resolves another class path, such as that of an older client. */
+  public static KafkaInstallation resolve(Path pom) throws IOException, InterruptedException {
     Path target = Files.createDirectories(Path.of("target").toAbsolutePath());
     Path cache = target.resolve("kafka-%08x.classpath".formatted(Files.readString(pom).hashCode()));
     if (!Files.exists(cache) || !allExist(Files.readString(cache))) {
@@ -39,7 +47,7 @@ public record KafkaInstallation(String classPath) {
               "-q",
               "-f",
               pom.toString(),
-              "dependency:build-classpath",
+              "org.apache.maven.plugins:maven-dependency-plugin:3.11.0:build-classpath",
               "-Dmdep.outputFile=" + resolved),
           "Maven");
       Files.move(resolved, cache, StandardCopyOption.ATOMIC_MOVE);
@@ -72,8 +80,7 @@ public record KafkaInstallation(String classPath) {
    * @throws IOException with that output, unless the tool exits with 0
    */
   public String runTool(String mainClass, String... args) throws IOException, InterruptedException {
-    List<String> fastStart = List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC");
-    return run(command(fastStart, mainClass, args), mainClass);
+    return run(command(FAST_START, mainClass, args), mainClass);
   }
 
   private static String run(ProcessBuilder command, String name)
