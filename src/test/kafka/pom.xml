@@ -23,18 +23,6 @@
       <artifactId>kafka-tools</artifactId>
       <version>${kafka.version}</version>
     </dependency>
-    <dependency>
-      <groupId>org.apache.kafka</groupId>
-      <artifactId>connect-file</artifactId>
-      <version>4.3.1</version>
-      <!-- The worker provides the Connect API. -->
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
     <!-- The logging backend, which the artifacts above do not bring. Same version as their log4j-core. -->
     <dependency>
       <groupId>org.apache.logging.log4j</groupId>
