@@ -21,7 +21,9 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 public final class OldClient {
   private final Map<String, Object> config = new HashMap<>();
 
-  private OldClient(String address) { config.put("bootstrap.servers", address); }
+  private OldClient(String address) {
+    config.put("bootstrap.servers", address);
+  }
 
   public static void main(String[] args) throws Exception {
     OldClient client = new OldClient(args[0]);
@@ -38,8 +40,12 @@ public final class OldClient {
     List<String> lines = new String(System.in.readAllBytes(), UTF_8).lines().toList();
     for (String codec : codecs) {
       config.put("compression.type", codec);
-      try (var producer = new KafkaProducer<>(config, new ByteArraySerializer(), new ByteArraySerializer())) {
-        for (var sent : lines.stream().map(line -> producer.send(RecordLine.parse(codec, null, line))).toList()) {
+      try (var producer =
+          new KafkaProducer<>(config, new ByteArraySerializer(), new ByteArraySerializer())) {
+        for (var sent :
+            lines.stream()
+                .map(line -> producer.send(RecordLine.parse(codec, null, line)))
+                .toList()) {
           System.out.println(sent.get().offset());
         }
       }
@@ -63,7 +69,8 @@ public final class OldClient {
   private void offsets(String topic, long timestamp) {
     TopicPartition partition = new TopicPartition(topic, 0);
     try (var consumer = consumer()) {
-      System.out.printf("%d %d %d%n",
+      System.out.printf(
+          "%d %d %d%n",
           consumer.beginningOffsets(List.of(partition)).get(partition),
           consumer.offsetsForTimes(Map.of(partition, timestamp)).get(partition).offset(),
           consumer.endOffsets(List.of(partition)).get(partition));

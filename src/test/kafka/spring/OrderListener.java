@@ -19,7 +19,9 @@ import org.springframework.util.backoff.FixedBackOff;
 @SpringBootConfiguration
 @EnableAutoConfiguration
 public class OrderListener {
-  public static void main(String[] args) { SpringApplication.run(OrderListener.class, args); }
+  public static void main(String[] args) {
+    SpringApplication.run(OrderListener.class, args);
+  }
 
   @Bean
   KafkaAdmin.NewTopics topics() {
@@ -31,7 +33,8 @@ public class OrderListener {
 
   @Bean
   DefaultErrorHandler errorHandler(KafkaTemplate<?, ?> template) {
-    return new DefaultErrorHandler(new DeadLetterPublishingRecoverer(template), new FixedBackOff(0, 2));
+    return new DefaultErrorHandler(
+        new DeadLetterPublishingRecoverer(template), new FixedBackOff(0, 2));
   }
 
   @KafkaListener(id = "billing", topics = "orders", concurrency = "2")

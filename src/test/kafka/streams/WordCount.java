@@ -19,11 +19,14 @@ public final class WordCount {
         .flatMapValues(line -> List.of(line.split(" ")))
         .groupBy((key, word) -> word, Grouped.with("words", Serdes.String(), Serdes.String()))
         // With caching, results appear only at each commit, 30 seconds apart.
-        .count(Materialized.<String, Long, KeyValueStore<Bytes, byte[]>>as("totals").withCachingDisabled())
+        .count(
+            Materialized.<String, Long, KeyValueStore<Bytes, byte[]>>as("totals")
+                .withCachingDisabled())
         .toStream()
         .mapValues((word, count) -> word + "=" + count)
         .to("counts", Produced.with(Serdes.String(), Serdes.String()));
-    var config = Map.of("bootstrap.servers", args[0], "application.id", "wordcount", "state.dir", args[1]);
+    var config =
+        Map.of("bootstrap.servers", args[0], "application.id", "wordcount", "state.dir", args[1]);
     KafkaStreams streams = new KafkaStreams(builder.build(), new StreamsConfig(config));
     Runtime.getRuntime().addShutdownHook(new Thread(streams::close));
     streams.start();

@@ -55,10 +55,12 @@ final class BatchEncoder implements FetchEncoder {
   private int convert(ByteBuffer buffer, int start, int end, long fromOffset) {
     BatchWriter out = new BatchWriter(buffer.slice());
     RecordCursor cursor = new RecordCursor(buffer, start, end);
+    long gapEnd = 0;
     while (cursor.nextTrusted()) {
       if (cursor.nextOffset() <= fromOffset) {
         continue;
       }
+      gapEnd = 0;
       switch (cursor.type()) {
         case BATCH_HEADER -> out.endBatch();
         case RECORD -> out.append(new RecordView(buffer, cursor.position()));
@@ -66,6 +68,7 @@ final class BatchEncoder implements FetchEncoder {
             out.moveBatch(
                 cursor.offset(), cursor.position() + KafkaBatch.ENTRY_HEADER_BYTES, cursor.end());
         case GAP -> {
+          gapEnd = cursor.nextOffset();
           if (cursor.isLostGap()) {
             data.observer()
                 .onLostOffsetsSkipped(cursor.nextOffset() - Math.max(cursor.offset(), fromOffset));
@@ -73,7 +76,7 @@ final class BatchEncoder implements FetchEncoder {
         }
       }
     }
-    return out.endBatch();
+    return out.finish(gapEnd);
   }
 
   /** A one-byte read makes the log verify the entry and record the range, so it can be repaired. */

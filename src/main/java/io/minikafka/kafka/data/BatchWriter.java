@@ -42,10 +42,11 @@ final class BatchWriter {
 
   /**
    * The space before the entries that keeps the output from overtaking them. Only the first batch
-   * may lack a native header to replace, and only a record of over 1 MiB can grow, by one byte.
+   * may lack a native header to replace, and only a record of over 1 MiB can grow, by one byte. One
+   * more header is for {@link #finish}.
    */
   static int headroom(int entriesBytes) {
-    return 2 * HEADER_BYTES + (entriesBytes >> 20);
+    return 3 * HEADER_BYTES + (entriesBytes >> 20);
   }
 
   static Blob emptyBatch(long offset) {
@@ -118,10 +119,25 @@ final class BatchWriter {
   private void beginBatch(long offset, long timestamp) {
     batchAt = out.position();
     count = 0;
+    lastOffsetDelta = 0;
     baseOffset = offset;
     baseTimestamp = timestamp;
     maxTimestamp = timestamp;
     out.position(batchAt + HEADER_BYTES);
+  }
+
+  /**
+   * Returns the bytes written. If the records are followed by a gap that ends at {@code gapEnd}, an
+   * empty batch moves the consumer past it. Otherwise its next response might hold only an empty
+   * batch, which crashes kafka-python 2.0.
+   *
+   * @param gapEnd exclusive, or 0 if there is no such gap
+   */
+  int finish(long gapEnd) {
+    if (endBatch() > 0 && gapEnd > 0) {
+      beginBatch(gapEnd - 1, NONE);
+    }
+    return endBatch();
   }
 
   /** Completes the open batch, if any, and returns the bytes written so far. */

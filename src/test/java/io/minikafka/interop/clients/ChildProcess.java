@@ -22,7 +22,8 @@ final class ChildProcess {
   ChildProcess(Program program, List<String> input, Path directory) throws IOException {
     stdout = directory.resolve("stdout");
     stderr = directory.resolve("stderr");
-    process = new ProcessBuilder(program.command())
+    process =
+        new ProcessBuilder(program.command())
             .redirectInput(Files.write(directory.resolve("stdin"), input).toFile())
             .redirectOutput(stdout.toFile())
             .redirectError(stderr.toFile())
@@ -46,7 +47,9 @@ final class ChildProcess {
     exitCode();
   }
 
-  void kill() throws InterruptedException { process.destroyForcibly().waitFor(); }
+  void kill() throws InterruptedException {
+    process.destroyForcibly().waitFor();
+  }
 
   /** The end of both output streams, without Java stack frames. */
   String log() throws IOException {

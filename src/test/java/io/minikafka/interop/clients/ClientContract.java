@@ -29,15 +29,20 @@ import org.junit.jupiter.api.io.TempDir;
  * address and one of these commands, and leaves all other settings at their defaults:
  *
  * <ul>
- *   <li>{@code produce CODEC...} sends the {@link RecordLine}s of standard input to a topic named after each codec and prints their offsets.
- *   <li>{@code consume TOPIC GROUP COUNT} prints that many records and closes the consumer. A new group starts at the earliest offset.
- *   <li>{@code offsets TOPIC TIMESTAMP} prints the start offset, the offset at that time and the end offset.
- *   <li>{@code admin CREATED DELETED} creates a topic with one hour of retention, grows it to three partitions, deletes the other topic and prints the first one's retention.ms.
+ *   <li>{@code produce CODEC...} sends the {@link RecordLine}s of standard input to a topic named
+ *       after each codec and prints their offsets.
+ *   <li>{@code consume TOPIC GROUP COUNT} prints that many records and closes the consumer. A new
+ *       group starts at the earliest offset.
+ *   <li>{@code offsets TOPIC TIMESTAMP} prints the start offset, the offset at that time and the
+ *       end offset.
+ *   <li>{@code admin CREATED DELETED} creates a topic with one hour of retention, grows it to three
+ *       partitions, deletes the other topic and prints the first one's retention.ms.
  * </ul>
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class ClientContract extends ClientFixture {
-  private static final List<String> RECORDS = List.of(
+  private static final List<String> RECORDS =
+      List.of(
           TIME + "|key|" + COMPRESSIBLE + "|trace=1,trace=2,empty=",
           (TIME + 10) + "|NULL|null key|",
           (TIME + 30) + "|null value|NULL|",
@@ -48,10 +53,14 @@ abstract class ClientContract extends ClientFixture {
 
   abstract Program client(Path classes) throws Exception;
 
-  List<String> codecs() { return CODECS; }
+  List<String> codecs() {
+    return CODECS;
+  }
 
   @BeforeAll
-  void prepareClient(@TempDir Path classes) throws Exception { client = client(classes); }
+  void prepareClient(@TempDir Path classes) throws Exception {
+    client = client(classes);
+  }
 
   @Test
   void producesWithEachCodecToAutoCreatedTopics() throws Exception {
@@ -72,13 +81,18 @@ abstract class ClientContract extends ClientFixture {
       write("events", 0, codec, RECORDS);
       written.addAll(RECORDS);
     }
-    try (Producer producer = Producer.open(ProducerSettings.of(ServerAddress.parse(broker.address())))) {
+    try (Producer producer =
+        Producer.open(ProducerSettings.of(ServerAddress.parse(broker.address())))) {
       producer.send(ProducerRecord.tombstone("events", "native".getBytes(UTF_8)).at(TIME)).join();
       written.add(TIME + "|native|NULL|");
     }
     written.add(TIME + "|key|null header|trace=NULL");
     write("events", 0, "none", List.of(written.getLast()));
-    admin.alterConsumerGroupOffsets("readers", Map.of(new TopicPartition("events", 0), new OffsetAndMetadata(2))).all().get();
+    admin
+        .alterConsumerGroupOffsets(
+            "readers", Map.of(new TopicPartition("events", 0), new OffsetAndMetadata(2)))
+        .all()
+        .get();
 
     assertEquals(written.subList(2, written.size()), consume(written.size() - 2).output());
     assertEquals(Map.of("events-0", (long) written.size()), committed("readers"));
@@ -88,7 +102,10 @@ abstract class ClientContract extends ClientFixture {
   void findsOffsetsInsideACompressedBatch() throws Exception {
     broker.createTopic("events", 1);
     write("events", 0, "gzip", RECORDS);
-    admin.deleteRecords(Map.of(new TopicPartition("events", 0), RecordsToDelete.beforeOffset(1))).all().get();
+    admin
+        .deleteRecords(Map.of(new TopicPartition("events", 0), RecordsToDelete.beforeOffset(1)))
+        .all()
+        .get();
 
     // Offset 3 has exactly this timestamp, but offset 2 is the first at or after it.
     assertEquals(List.of("1 2 5"), start(command("offsets", "events", "" + (TIME + 20))).output());
@@ -100,7 +117,9 @@ abstract class ClientContract extends ClientFixture {
 
     assertEquals(List.of("3600000"), start(command("admin", "new", "old")).output());
     assertEquals(Set.of("new"), topics());
-    assertEquals(3, admin.describeTopics(List.of("new")).allTopicNames().get().get("new").partitions().size());
+    assertEquals(
+        3,
+        admin.describeTopics(List.of("new")).allTopicNames().get().get("new").partitions().size());
   }
 
   @Test
@@ -115,7 +134,8 @@ abstract class ClientContract extends ClientFixture {
     awaitEquals(List.of(2), () -> assignmentSizes("readers"));
     writeValues("events", 0, "after");
 
-    assertEquals(List.of(line("after"), line("before")),
+    assertEquals(
+        List.of(line("after"), line("before")),
         Stream.concat(first.output().stream(), second.output().stream()).sorted().toList());
     assertEquals(2, committed("readers").get("events-0"));
   }
@@ -143,7 +163,8 @@ abstract class ClientContract extends ClientFixture {
 
     write("events", 0, "none", List.of(TIME + "|d|d1|"));
 
-    assertEquals(List.of("b1", "a2", "d1"), consumer.output().stream().map(RecordLine::value).toList());
+    assertEquals(
+        List.of("b1", "a2", "d1"), consumer.output().stream().map(RecordLine::value).toList());
   }
 
   @Test
@@ -153,12 +174,15 @@ abstract class ClientContract extends ClientFixture {
 
     start(command("produce", "none"), lines).output();
 
-    assertIterableEquals(lines, start(command("consume", "none", "readers", "" + lines.size())).output());
+    assertIterableEquals(
+        lines, start(command("consume", "none", "readers", "" + lines.size())).output());
   }
 
   private ChildProcess consume(int count) throws IOException {
     return start(command("consume", "events", "readers", "" + count));
   }
 
-  private Program command(String... args) { return client.with(broker.address()).with(args); }
+  private Program command(String... args) {
+    return client.with(broker.address()).with(args);
+  }
 }

@@ -49,12 +49,16 @@ abstract class ClientFixture {
 
   @AfterEach
   void stopAll() throws InterruptedException {
-    for (ChildProcess child : children) { child.kill(); }
+    for (ChildProcess child : children) {
+      child.kill();
+    }
     admin.close(Duration.ZERO);
     broker.close();
   }
 
-  ChildProcess start(Program program) throws IOException { return start(program, List.of()); }
+  ChildProcess start(Program program) throws IOException {
+    return start(program, List.of());
+  }
 
   ChildProcess start(Program program, List<String> input) throws IOException {
     children.add(new ChildProcess(program, input, Files.createTempDirectory(dir, "process-")));
@@ -72,14 +76,21 @@ abstract class ClientFixture {
   }
 
   /** A {@link RecordLine} with only a value. */
-  static String line(String value) { return TIME + "|NULL|" + value + "|"; }
+  static String line(String value) {
+    return TIME + "|NULL|" + value + "|";
+  }
 
   /** Writes {@link RecordLine}s as one batch. */
   void write(String topic, int partition, String codec, List<String> lines) throws Exception {
     try (var producer = broker.producer("compression.type", codec, "linger.ms", "60000")) {
-      var sent = lines.stream().map(line -> producer.send(RecordLine.parse(topic, partition, line))).toList();
+      var sent =
+          lines.stream()
+              .map(line -> producer.send(RecordLine.parse(topic, partition, line)))
+              .toList();
       producer.flush();
-      for (var result : sent) { result.get(); }
+      for (var result : sent) {
+        result.get();
+      }
     }
   }
 
@@ -89,9 +100,21 @@ abstract class ClientFixture {
 
   /** Leaves the values "b1" and "a2", with removed offsets before, between and after them. */
   void createCompactedTopic(String topic) throws Exception {
-    broker.createTopic(topic, 1, "cleanup.policy", "compact", "max.compaction.lag.ms", "1", "delete.retention.ms", "0");
+    broker.createTopic(
+        topic,
+        1,
+        "cleanup.policy",
+        "compact",
+        "max.compaction.lag.ms",
+        "1",
+        "delete.retention.ms",
+        "0");
     write(topic, 0, "none", List.of(TIME + "|a|a0|"));
-    write(topic, 0, "gzip", List.of(TIME + "|b|b1|", TIME + "|a|a1|", TIME + "|a|a2|", TIME + "|c|c1|"));
+    write(
+        topic,
+        0,
+        "gzip",
+        List.of(TIME + "|b|b1|", TIME + "|a|a1|", TIME + "|a|a2|", TIME + "|c|c1|"));
     write(topic, 0, "gzip", List.of(TIME + "|c|NULL|"));
     broker.restart("storage.retention-check-interval-ms", "50");
     awaitEquals(List.of("a2", "b1"), () -> sortedValues(topic));
@@ -100,7 +123,8 @@ abstract class ClientFixture {
   /** Reads partition 0 to its current end, as {@link RecordLine}s. */
   List<String> read(String topic) {
     var partition = new TopicPartition(topic, 0);
-    try (var consumer = broker.consumer("auto.offset.reset", "earliest", "fetch.max.wait.ms", "10")) {
+    try (var consumer =
+        broker.consumer("auto.offset.reset", "earliest", "fetch.max.wait.ms", "10")) {
       consumer.assign(List.of(partition));
       long end = consumer.endOffsets(List.of(partition)).get(partition);
       List<String> lines = new ArrayList<>();
@@ -117,14 +141,19 @@ abstract class ClientFixture {
     return read(topic).stream().map(RecordLine::value).sorted().toList();
   }
 
-  /** Clients silently stop compressing if the broker does not advertise the versions they expect. */
+  /**
+   * Clients silently stop compressing if the broker does not advertise the versions they expect.
+   */
   void assertFirstBatchUses(String codec, String topic) throws IOException {
     var partition = new FetchRequestData.FetchPartition().setPartitionMaxBytes(1 << 20);
     var request = new FetchRequestData();
-    request.topics().add(new FetchRequestData.FetchTopic().setTopic(topic).setPartitions(List.of(partition)));
+    request
+        .topics()
+        .add(new FetchRequestData.FetchTopic().setTopic(topic).setPartitions(List.of(partition)));
     try (KafkaWire wire = new KafkaWire(broker.port())) {
       FetchResponseData response = wire.call(request, 11);
-      var records = FetchResponse.recordsOrFail(response.responses().getFirst().partitions().getFirst());
+      var records =
+          FetchResponse.recordsOrFail(response.responses().getFirst().partitions().getFirst());
       assertEquals(codec, records.batches().iterator().next().compressionType().name);
     }
   }
@@ -132,21 +161,28 @@ abstract class ClientFixture {
   /** Committed offsets by "topic-partition". */
   Map<String, Long> committed(String group) throws Exception {
     Map<String, Long> offsets = new HashMap<>();
-    admin.listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata().get()
+    admin
+        .listConsumerGroupOffsets(group)
+        .partitionsToOffsetAndMetadata()
+        .get()
         .forEach((partition, commit) -> offsets.put(partition.toString(), commit.offset()));
     return offsets;
   }
 
   /** The number of partitions of each member; empty if the group does not exist yet. */
   List<Integer> assignmentSizes(String group) throws Exception {
-    if (admin.listGroups().all().get().stream().noneMatch(listed -> listed.groupId().equals(group))) {
+    if (admin.listGroups().all().get().stream()
+        .noneMatch(listed -> listed.groupId().equals(group))) {
       return List.of();
     }
     return admin.describeConsumerGroups(List.of(group)).all().get().get(group).members().stream()
-        .map(member -> member.assignment().topicPartitions().size()).toList();
+        .map(member -> member.assignment().topicPartitions().size())
+        .toList();
   }
 
-  Set<String> topics() throws Exception { return admin.listTopics().names().get(); }
+  Set<String> topics() throws Exception {
+    return admin.listTopics().names().get();
+  }
 
   String topicConfig(String topic, String name) throws Exception {
     var resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);

@@ -6,5 +6,8 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** Marks a test that is too slow for the default build. */
 @Retention(RetentionPolicy.RUNTIME)
-@EnabledIfSystemProperty(named = "interop", matches = "true", disabledReason = "slow; enable with -Pinterop")
+@EnabledIfSystemProperty(
+    named = "interop",
+    matches = "true",
+    disabledReason = "slow; enable with -Pinterop")
 @interface InteropOnly {}

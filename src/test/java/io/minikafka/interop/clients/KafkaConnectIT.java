@@ -27,8 +27,12 @@ class KafkaConnectIT extends ClientFixture {
     Path source = Files.write(dir.resolve("source.txt"), List.of("one", "two"));
     Path sink = Files.createFile(dir.resolve("sink.txt"));
     ChildProcess worker = startWorker();
-    createConnector("source", Map.of("connector.class", "FileStreamSource", "file", source.toString(), "topic", "lines"));
-    createConnector("sink", Map.of("connector.class", "FileStreamSink", "file", sink.toString(), "topics", "lines"));
+    createConnector(
+        "source",
+        Map.of("connector.class", "FileStreamSource", "file", source.toString(), "topic", "lines"));
+    createConnector(
+        "sink",
+        Map.of("connector.class", "FileStreamSink", "file", sink.toString(), "topics", "lines"));
 
     awaitEquals(List.of("one", "two"), () -> Files.readAllLines(sink));
     var group = admin.describeClassicGroups(List.of("workers")).all().get().get("workers");
@@ -62,20 +66,27 @@ class KafkaConnectIT extends ClientFixture {
         status.storage.topic=connect-status
         status.storage.replication.factor=1
         plugin.discovery=service_load
-        """.formatted(broker.address(), rest);
+        """
+            .formatted(broker.address(), rest);
     Path file = Files.writeString(dir.resolve("worker.properties"), config);
     return start(Program.connectWorker().with(file.toString()));
   }
 
   /** Retries while the worker starts or rebalances. */
   private void createConnector(String name, Map<String, String> config) throws Exception {
-    String json = config.entrySet().stream()
-        .map(entry -> "\"%s\": \"%s\"".formatted(entry.getKey(), entry.getValue()))
-        .collect(Collectors.joining(", ", "{", "}"));
-    HttpRequest request = HttpRequest.newBuilder(URI.create(rest + "/connectors/" + name + "/config"))
-            .header("Content-Type", "application/json").timeout(ChildProcess.TIMEOUT)
-            .PUT(HttpRequest.BodyPublishers.ofString(json)).build();
-    awaitEquals("accepted", () -> {
+    String json =
+        config.entrySet().stream()
+            .map(entry -> "\"%s\": \"%s\"".formatted(entry.getKey(), entry.getValue()))
+            .collect(Collectors.joining(", ", "{", "}"));
+    HttpRequest request =
+        HttpRequest.newBuilder(URI.create(rest + "/connectors/" + name + "/config"))
+            .header("Content-Type", "application/json")
+            .timeout(ChildProcess.TIMEOUT)
+            .PUT(HttpRequest.BodyPublishers.ofString(json))
+            .build();
+    awaitEquals(
+        "accepted",
+        () -> {
           try {
             var response = http.send(request, HttpResponse.BodyHandlers.ofString());
             return response.statusCode() / 100 == 2 ? "accepted" : response + response.body();

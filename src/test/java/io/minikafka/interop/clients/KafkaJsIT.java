@@ -5,10 +5,14 @@ import java.util.List;
 
 /** kafkajs on Node.js. */
 class KafkaJsIT extends ClientContract {
-@Override
-Program client(Path classes) throws Exception { return Program.node("node/kafkajs-client.js", "kafkajs"); }
+  @Override
+  Program client(Path classes) throws Exception {
+    return Program.node("node/kafkajs-client.js", "kafkajs");
+  }
 
-/** The other codecs are third-party plugins. */
-@Override
-List<String> codecs() { return List.of("none", "gzip"); }
+  /** The other codecs are third-party plugins. */
+  @Override
+  List<String> codecs() {
+    return List.of("none", "gzip");
+  }
 }

@@ -4,8 +4,13 @@ import java.nio.file.Path;
 
 /** kafka-python, which infers a Kafka release from the advertised API versions. */
 class KafkaPythonIT extends ClientContract {
-@Override
-Program client(Path classes) throws Exception { return Program.python("python/kafka_python_client.py", "kafka, lz4, snappy, zstandard").with(apiVersion()); }
+  @Override
+  Program client(Path classes) throws Exception {
+    return Program.python("python/kafka_python_client.py", "kafka, lz4, snappy, zstandard")
+        .with(apiVersion());
+  }
 
-String apiVersion() { return "auto"; }
+  String apiVersion() {
+    return "auto";
+  }
 }

@@ -10,7 +10,8 @@ import org.junit.jupiter.api.Test;
 class KafkaStreamsIT extends ClientFixture {
   @Test
   void restoresItsStateFromTheChangelogAfterABrokerRestart() throws Exception {
-    Program wordCount = Program.compile("streams", "WordCount", dir.resolve("classes")).with(broker.address());
+    Program wordCount =
+        Program.compile("streams", "WordCount", dir.resolve("classes")).with(broker.address());
     broker.createTopic("lines", 2);
     broker.createTopic("counts", 1);
     writeValues("lines", 0, "a b a");
@@ -26,12 +27,16 @@ class KafkaStreamsIT extends ClientFixture {
     broker.restart();
     // Streams does not leave its group on close. Removing it saves the 45-second session timeout.
     if (!assignmentSizes("wordcount").isEmpty()) {
-      admin.removeMembersFromConsumerGroup("wordcount", new RemoveMembersFromConsumerGroupOptions()).all().get();
+      admin
+          .removeMembersFromConsumerGroup("wordcount", new RemoveMembersFromConsumerGroupOptions())
+          .all()
+          .get();
     }
     writeValues("lines", 0, "a d");
     start(wordCount.with(dir.resolve("empty-state").toString()));
 
     // Lost state would restart the counts at 1; reprocessed input would repeat them.
-    awaitEquals(List.of("a=1", "a=2", "a=3", "b=1", "b=2", "d=1", "d=2"), () -> sortedValues("counts"));
+    awaitEquals(
+        List.of("a=1", "a=2", "a=3", "b=1", "b=2", "d=1", "d=2"), () -> sortedValues("counts"));
   }
 }

@@ -26,7 +26,8 @@ class KafkaToolsIT extends ClientFixture {
     assertTrue(duplicate.log().contains("TopicExistsException"), duplicate.log());
 
     run(TOPICS, "--alter --topic events --partitions 2");
-    assertLinesMatch(List.of(
+    assertLinesMatch(
+        List.of(
             "Topic: events TopicId: \\S{22} PartitionCount: 2 ReplicationFactor: 1 Configs: cleanup.policy=compact",
             "Topic: events Partition: 0 Leader: (\\d+) Replicas: \\1 Isr: \\1 .*",
             "Topic: events Partition: 1 Leader: (\\d+) Replicas: \\1 Isr: \\1 .*"),
@@ -40,27 +41,46 @@ class KafkaToolsIT extends ClientFixture {
   void configsTool() throws Exception {
     broker.createTopic("events", 1, "cleanup.policy", "compact");
 
-    run(CONFIGS, "--alter --topic events --add-config retention.ms=3600000 --delete-config cleanup.policy");
+    run(
+        CONFIGS,
+        "--alter --topic events --add-config retention.ms=3600000 --delete-config cleanup.policy");
 
-    assertLinesMatch(List.of("Dynamic configs for topic events are:",
+    assertLinesMatch(
+        List.of(
+            "Dynamic configs for topic events are:",
             "retention.ms=3600000 sensitive=false synonyms=\\{DYNAMIC_TOPIC_CONFIG:retention.ms=3600000.*"),
         run(CONFIGS, "--describe --topic events"));
     assertEquals("delete", topicConfig("events", "cleanup.policy"));
-    assertLinesMatch(List.of("All configs for broker \\d+ are:", ">> others >>", "num.partitions=1 .*", ">> others >>"),
+    assertLinesMatch(
+        List.of(
+            "All configs for broker \\d+ are:",
+            ">> others >>",
+            "num.partitions=1 .*",
+            ">> others >>"),
         run(CONFIGS, "--describe --entity-type brokers --all"));
   }
 
   @Test
   void consoleProducerAndConsumer() throws Exception {
-    List<String> lines = List.of("a:1,b:2\tkey\tvalue", "a:null\tnull\tno key", "a:3\ttombstone\tnull");
-    start(tool(PRODUCER, "--topic events --compression-codec zstd --reader-property parse.key=true"
-        + " --reader-property parse.headers=true --reader-property null.marker=null"), lines).output();
+    List<String> lines =
+        List.of("a:1,b:2\tkey\tvalue", "a:null\tnull\tno key", "a:3\ttombstone\tnull");
+    start(
+            tool(
+                PRODUCER,
+                "--topic events --compression-codec zstd --reader-property parse.key=true"
+                    + " --reader-property parse.headers=true --reader-property null.marker=null"),
+            lines)
+        .output();
 
-    assertEquals(List.of("key|value|a=1,b=2", "NULL|no key|a=NULL", "tombstone|NULL|a=3"),
+    assertEquals(
+        List.of("key|value|a=1,b=2", "NULL|no key|a=NULL", "tombstone|NULL|a=3"),
         read("events").stream().map(RecordLine::withoutTimestamp).toList());
     assertFirstBatchUses("zstd", "events");
-    Program consumer = tool(CONSUMER, "--topic events --group readers --from-beginning --max-messages 3"
-        + " --formatter-property print.key=true --formatter-property print.headers=true");
+    Program consumer =
+        tool(
+            CONSUMER,
+            "--topic events --group readers --from-beginning --max-messages 3"
+                + " --formatter-property print.key=true --formatter-property print.headers=true");
     assertEquals(lines, start(consumer).output());
     assertEquals(Map.of("events-0", 3L), committed("readers"));
   }
@@ -71,10 +91,13 @@ class KafkaToolsIT extends ClientFixture {
     writeValues("events", 0, "a", "b", "c");
     run(GROUPS, "--group readers --reset-offsets --topic events --to-offset 1 --execute");
 
-    try (var member = broker.consumer("group.id", "readers", "client.id", "app", "enable.auto.commit", "false")) {
+    try (var member =
+        broker.consumer("group.id", "readers", "client.id", "app", "enable.auto.commit", "false")) {
       member.subscribe(List.of("events"));
       assertEquals(1, member.poll(ChildProcess.TIMEOUT).iterator().next().offset());
-      assertLinesMatch(List.of("GROUP TOPIC PARTITION CURRENT-OFFSET LOG-END-OFFSET LAG CONSUMER-ID HOST CLIENT-ID",
+      assertLinesMatch(
+          List.of(
+              "GROUP TOPIC PARTITION CURRENT-OFFSET LOG-END-OFFSET LAG CONSUMER-ID HOST CLIENT-ID",
               "readers events 0 1 3 2 app-\\S+ /127.0.0.1 app"),
           run(GROUPS, "--group readers --describe"));
       assertEquals(List.of("GROUP STATE", "readers Stable"), run(GROUPS, "--list --state"));
@@ -85,12 +108,16 @@ class KafkaToolsIT extends ClientFixture {
   }
 
   private Program tool(String mainClass, String args) throws Exception {
-    return Program.kafka(mainClass).with("--bootstrap-server", broker.address()).with(args.split(" ", -1));
+    return Program.kafka(mainClass)
+        .with("--bootstrap-server", broker.address())
+        .with(args.split(" ", -1));
   }
 
   /** The output without blank lines and column padding. */
   private List<String> run(String mainClass, String args) throws Exception {
     return start(tool(mainClass, args)).output().stream()
-        .map(line -> line.strip().replaceAll("\\s+", " ")).filter(line -> !line.isEmpty()).toList();
+        .map(line -> line.strip().replaceAll("\\s+", " "))
+        .filter(line -> !line.isEmpty())
+        .toList();
   }
 }

@@ -4,6 +4,8 @@ import java.nio.file.Path;
 
 /** kafka-clients 2.1, the oldest supported release. */
 class OldJavaClientIT extends ClientContract {
-@Override
-Program client(Path classes) throws Exception { return Program.compile("clients-2.1", "OldClient", classes); }
+  @Override
+  Program client(Path classes) throws Exception {
+    return Program.compile("clients-2.1", "OldClient", classes);
+  }
 }

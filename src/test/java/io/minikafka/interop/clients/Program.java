@@ -46,22 +46,33 @@ record Program(List<String> command) {
   }
 
   static Program connectWorker() throws IOException, InterruptedException {
-    return jvm(KafkaInstallation.resolve(SOURCES.resolve("connect/pom.xml")), "org.apache.kafka.connect.cli.ConnectDistributed");
+    return jvm(
+        KafkaInstallation.resolve(SOURCES.resolve("connect/pom.xml")),
+        "org.apache.kafka.connect.cli.ConnectDistributed");
   }
 
   /** Compiles a main class into {@code classes}, against the pom.xml in its directory. */
-  static Program compile(String directory, String mainClass, Path classes) throws IOException, InterruptedException {
+  static Program compile(String directory, String mainClass, Path classes)
+      throws IOException, InterruptedException {
     Path home = SOURCES.resolve(directory);
     String libraries = KafkaInstallation.resolve(home.resolve("pom.xml")).classPath();
-    String[] args = {"-cp", libraries, "-d", classes.toString(), home.resolve(mainClass + ".java").toString(),
-      "src/test/java/" + RecordLine.class.getName().replace('.', '/') + ".java"};
+    String[] args = {
+      "-cp",
+      libraries,
+      "-d",
+      classes.toString(),
+      home.resolve(mainClass + ".java").toString(),
+      "src/test/java/" + RecordLine.class.getName().replace('.', '/') + ".java"
+    };
     var errors = new ByteArrayOutputStream();
     int status = ToolProvider.getSystemJavaCompiler().run(null, null, errors, args);
     assertEquals(0, status, errors.toString(UTF_8));
     return jvm(new KafkaInstallation(classes + File.pathSeparator + libraries), mainClass);
   }
 
-  Program with(String... args) { return with(List.of(args)); }
+  Program with(String... args) {
+    return with(List.of(args));
+  }
 
   Program with(List<String> args) {
     return new Program(Stream.concat(command.stream(), args.stream()).toList());
@@ -75,7 +86,10 @@ record Program(List<String> command) {
 
   private static void assumeSucceeds(String... command) throws InterruptedException {
     String reason = "not installed (see .ci/tools.txt): " + String.join(" ", command);
-    var probe = new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(ProcessBuilder.Redirect.DISCARD);
+    var probe =
+        new ProcessBuilder(command)
+            .redirectErrorStream(true)
+            .redirectOutput(ProcessBuilder.Redirect.DISCARD);
     try {
       assumeTrue(probe.start().waitFor() == 0, reason);
     } catch (IOException e) {
