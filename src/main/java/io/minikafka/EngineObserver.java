@@ -74,6 +74,9 @@ public interface EngineObserver {
   /** A Kafka request completed. The names are Kafka's; {@code error} is empty for none. */
   default void onKafkaRequest(String api, int version, String error, long nanos) {}
 
+  /** A kafka, native or grpc client had invalid or no credentials. */
+  default void onAuthenticationFailed(String protocol) {}
+
   /**
    * Memory ran out, in the midst of something: what is left of that nobody knows, so the process
    * should end.

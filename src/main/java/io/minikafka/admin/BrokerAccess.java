@@ -15,6 +15,11 @@ public interface BrokerAccess {
   /** How full the HTTP port is, also while there is no broker; empty before it knows. */
   Optional<HttpUse> http();
 
+  /** Whether security is enabled; known even while there is no broker. */
+  default boolean requiresAuthentication() {
+    return state() instanceof State.Serving(ControlPlane controls) && controls.security().enabled();
+  }
+
   /** Whether there is a broker. */
   sealed interface State {
     record Serving(ControlPlane controls) implements State {}

@@ -85,15 +85,20 @@ public class CallContext implements ServerInterceptor {
   @Override
   public <Q, A> ServerCall.Listener<Q> interceptCall(
       ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+    CallAuthentication.Verdict verdict = CallAuthentication.verdict(call);
     Caller caller =
         new Caller(
             lastNumber.decrementAndGet(),
-            Caller.ANONYMOUS,
+            verdict.principal(),
             clientName(headers.get(USER_AGENT)),
             host(call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR)));
     LostClients.Exchange exchange = LostClients.current();
     CompletableFuture<Void> cancelled = exchange.over();
     LoopBoundCall<Q, A> bound = new LoopBoundCall<>(call, Vertx.currentContext(), exchange, memory);
+    if (verdict.refuses(bound)) {
+      return new ServerCall.Listener<>() {};
+    }
+    verdict.watch(bound, cancelled);
     String given = headers.get(TIMEOUT);
     Optional<Duration> timeout = timeout(given);
     if (given != null && timeout.isEmpty()) {
@@ -117,7 +122,7 @@ public class CallContext implements ServerInterceptor {
         if (noted.request().get() == null
             && call.getMethodDescriptor().getType().clientSendsOneMessage()) {
           Statuses.refuse(bound, NO_REQUEST);
-        } else {
+        } else if (!verdict.refuses(bound)) {
           super.onHalfClose();
         }
       }

@@ -112,6 +112,7 @@ public class BrokerNode implements NodeStatus, BrokerAccess {
   private void run(Engine made) {
     try {
       if (made.start()) {
+        SecuritySetup.warning(settings).ifPresent(line -> LOG.log(Level.WARNING, line));
         announce(made);
       }
     } catch (StartRefused e) {
@@ -168,6 +169,11 @@ public class BrokerNode implements NodeStatus, BrokerAccess {
                       settings.dataDir().toAbsolutePath().normalize(),
                       stopped.hasEndedClean())));
     }
+  }
+
+  @Override
+  public boolean requiresAuthentication() {
+    return settings.security().enabled();
   }
 
   @Override

@@ -6,6 +6,7 @@ import io.minikafka.kafka.KafkaBroker;
 import io.minikafka.kafka.admin.AdminApis;
 import io.minikafka.kafka.data.DataApis;
 import io.minikafka.kafka.group.GroupApis;
+import io.minikafka.kafka.security.ScramCredentialsHandler;
 
 /** Collects the handlers of the Kafka protocol. Loaded when the first Kafka client connects. */
 final class KafkaApis {
@@ -16,6 +17,7 @@ final class KafkaApis {
     AdminApis.register(table, broker, KafkaConfigs.of(settings));
     DataApis.register(table, broker);
     GroupApis.register(table, broker);
+    ScramCredentialsHandler.register(table, broker);
     return table;
   }
 }

@@ -4,7 +4,11 @@ import io.minikafka.app.settings.BrokerSettings;
 import io.minikafka.app.settings.SecuritySettings;
 import io.minikafka.security.Security;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -13,14 +17,41 @@ final class SecuritySetup {
   private SecuritySetup() {}
 
   static Security load(BrokerSettings settings, Security.Surroundings surroundings) {
-    if (settings.security().enabled()) {
-      throw new StartRefused("minikafka.security.enabled is not supported by this build");
+    Security.Options options = options(settings.security());
+    Optional<Path> passwordFile = settings.security().adminPasswordFile().map(Path::of);
+    if (options.enabled() && passwordFile.isEmpty() && options.superUsers().isEmpty()) {
+      throw new StartRefused(
+          "minikafka.security.enabled needs a superuser: set minikafka.security.admin-password-file or minikafka.security.super-users");
     }
     try {
-      return new Security(options(settings.security()), surroundings);
+      Security security = new Security(options, surroundings);
+      if (options.enabled()) {
+        passwordFile.ifPresent(
+            file -> new AdminPasswordFile(file, security.users(), surroundings).start());
+      }
+      return security;
     } catch (UncheckedIOException e) {
       throw new StartRefused(String.valueOf(e.getMessage()), e);
     }
+  }
+
+  /**
+   * The warning for an open broker that is reachable from the network, or was meant to be secured.
+   */
+  static Optional<String> warning(BrokerSettings settings) {
+    if (settings.security().enabled()) {
+      return Optional.empty();
+    }
+    if (settings.security().adminPasswordFile().isPresent()) {
+      return Optional.of(
+          "Authentication is disabled: admin-password-file has no effect without minikafka.security.enabled=true");
+    }
+    InetAddress address = new InetSocketAddress(settings.host(), 0).getAddress();
+    return address != null && address.isLoopbackAddress()
+        ? Optional.empty()
+        : Optional.of(
+            "Authentication is disabled and the broker listens on %s: anyone who can connect can read and delete all data. Set minikafka.security.enabled=true or use --host 127.0.0.1"
+                .formatted(settings.host()));
   }
 
   private static Security.Options options(SecuritySettings settings) {

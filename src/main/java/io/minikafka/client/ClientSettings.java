@@ -1,6 +1,7 @@
 package io.minikafka.client;
 
 import io.minikafka.protocol.Frames;
+import java.util.Optional;
 
 /**
  * How a client finds its server and how patient it is. Immutable; every setting but the server has
@@ -18,6 +19,7 @@ import io.minikafka.protocol.Frames;
  *     default 50
  * @param maxBackoffMs longest such pause; default 2,000
  * @param maxFrameBytes largest answer that is accepted; default 64 MiB
+ * @param credentials for a broker with security enabled; default none
  */
 public record ClientSettings(
     ServerAddress server,
@@ -27,7 +29,8 @@ public record ClientSettings(
     int outageMs,
     int backoffMs,
     int maxBackoffMs,
-    int maxFrameBytes) {
+    int maxFrameBytes,
+    Optional<Credentials> credentials) {
   private static final int MAX_MS = 24 * 60 * 60 * 1000;
 
   public ClientSettings {
@@ -38,6 +41,28 @@ public record ClientSettings(
     Bounds.within("backoffMs", backoffMs, 1, MAX_MS);
     Bounds.within("maxBackoffMs", maxBackoffMs, backoffMs, MAX_MS);
     Bounds.within("maxFrameBytes", maxFrameBytes, 1 << 10, 1 << 30);
+  }
+
+  /** Without credentials. */
+  public ClientSettings(
+      ServerAddress server,
+      String clientName,
+      int connectTimeoutMs,
+      int requestTimeoutMs,
+      int outageMs,
+      int backoffMs,
+      int maxBackoffMs,
+      int maxFrameBytes) {
+    this(
+        server,
+        clientName,
+        connectTimeoutMs,
+        requestTimeoutMs,
+        outageMs,
+        backoffMs,
+        maxBackoffMs,
+        maxFrameBytes,
+        Optional.empty());
   }
 
   /** The defaults. */
@@ -59,6 +84,7 @@ public record ClientSettings(
     private int backoffMs = 50;
     private int maxBackoffMs = 2_000;
     private int maxFrameBytes = Frames.DEFAULT_MAX_FRAME_BYTES;
+    private Optional<Credentials> credentials = Optional.empty();
 
     private Builder(ServerAddress server) {
       this.server = server;
@@ -66,6 +92,11 @@ public record ClientSettings(
 
     public Builder clientName(String value) {
       clientName = value;
+      return this;
+    }
+
+    public Builder credentials(Credentials value) {
+      credentials = Optional.of(value);
       return this;
     }
 
@@ -108,7 +139,8 @@ public record ClientSettings(
           outageMs,
           backoffMs,
           maxBackoffMs,
-          maxFrameBytes);
+          maxFrameBytes,
+          credentials);
     }
   }
 }

@@ -335,15 +335,7 @@ final class Link implements AutoCloseable {
     try {
       Hello.Response answer =
           Failures.await(connection.call(Hello.V1, hello, settings.connectTimeoutMs()).answer());
-      if (answer.authRequired()) {
-        return new Attempt(
-            null,
-            new ConnectionException(
-                "%s requires authentication with one of %s, which this client does not support"
-                    .formatted(settings.server(), answer.mechanisms()),
-                null),
-            true);
-      }
+      SaslClient.authenticate(connection, settings, answer);
       connection.limitRequests(answer.maxFrame());
       return Attempt.made(
           new Session(
@@ -355,6 +347,8 @@ final class Link implements AutoCloseable {
                   serves(answer, Api.INIT_PRODUCER, 1)),
               new ServerDescription(
                   1, answer.clusterId(), answer.serverVersion(), answer.maxFrame())));
+    } catch (AuthenticationException e) {
+      return new Attempt(null, e, true);
     } catch (ServerException e) {
       if (e.error() == ErrorCode.UNKNOWN_API) {
         return Attempt.made(

@@ -6,6 +6,8 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
+import org.apache.kafka.common.message.SaslAuthenticateRequestData;
+import org.apache.kafka.common.message.SaslHandshakeRequestData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.ObjectSerializationCache;
 import org.apache.kafka.common.protocol.types.RawTaggedField;
@@ -16,10 +18,12 @@ public final class ApiTable {
   private final Map<Short, KafkaApi<?>> apis = new TreeMap<>();
   private final KafkaBroker broker;
 
-  /** Starts with ApiVersions only. */
+  /** Starts with the handshakes only. */
   public ApiTable(KafkaBroker broker) {
     this.broker = broker;
     add(ApiVersionsRequestData::new, 0, 5, new ApiVersionsHandler(this));
+    add(SaslHandshakeRequestData::new, 0, 1, SaslHandler::handshake);
+    add(SaslAuthenticateRequestData::new, 0, 2, SaslHandler::authenticate);
   }
 
   /** The versions are explicit so that upgrading kafka-clients advertises nothing new. */

@@ -21,7 +21,14 @@ public record KafkaApi<Q extends ApiMessage>(
   private static final short FETCH = 1;
   private static final short JOIN_GROUP = 11;
   private static final short SYNC_GROUP = 14;
+  static final short SASL_HANDSHAKE = 17;
   static final short API_VERSIONS = 18;
+  static final short SASL_AUTHENTICATE = 36;
+
+  /** Whether it is served before authentication. */
+  boolean isHandshake() {
+    return key == API_VERSIONS || key == SASL_HANDSHAKE || key == SASL_AUTHENTICATE;
+  }
 
   /** Whether a request can wait for other clients, and so hold its memory for long. */
   boolean mayPark() {

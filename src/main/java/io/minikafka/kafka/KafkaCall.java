@@ -6,11 +6,13 @@ import io.minikafka.broker.data.Session;
 import io.minikafka.net.CloseReason;
 import io.minikafka.net.Request;
 import io.minikafka.net.Response;
+import io.minikafka.net.ResponseEncoder;
 import io.minikafka.protocol.Metadata;
 import java.lang.System.Logger.Level;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -27,7 +29,7 @@ import org.apache.kafka.common.requests.AbstractRequest;
 public final class KafkaCall {
   private static final System.Logger LOG = System.getLogger(KafkaCall.class.getName());
 
-  private final KafkaConnection connection;
+  final KafkaConnection connection;
   private final Request request;
   private final KafkaApi<?> api;
   private final RequestHeaderData header;
@@ -143,6 +145,24 @@ public final class KafkaCall {
   /** Completes without a response: the client has disconnected, or expects none. */
   public void abandon() {
     complete(_ -> {});
+  }
+
+  /** Sends a response without records, then closes the connection. */
+  void respondAndClose(ApiMessage response, CloseReason reason) {
+    noteError(KafkaErrors.topLevel(response));
+    Response serialized = serialize(response);
+    complete(
+        new Response() {
+          @Override
+          public void encode(ResponseEncoder out) {
+            serialized.encode(out);
+          }
+
+          @Override
+          public Optional<CloseReason> closes() {
+            return Optional.of(reason);
+          }
+        });
   }
 
   /** Closes the connection instead of responding. */

@@ -41,6 +41,9 @@ final class KafkaConnection implements Consumer<Request> {
 
   private int offloaded;
 
+  /** See {@link SaslHandler#bareToken}. */
+  boolean bareSaslTokens;
+
   /** Why the connection is closing. Requests after a rejected one must have no effect. */
   private @Nullable CloseReason rejected;
 
@@ -63,6 +66,10 @@ final class KafkaConnection implements Consumer<Request> {
 
   @Override
   public void accept(Request request) {
+    if (bareSaslTokens && session.authentication().expectsToken()) {
+      SaslHandler.bareToken(request, session);
+      return;
+    }
     ByteBuffer frame = request.frame().order(ByteOrder.BIG_ENDIAN);
     short key = frame.getShort(frame.position());
     short version = frame.getShort(frame.position() + 2);
@@ -74,6 +81,10 @@ final class KafkaConnection implements Consumer<Request> {
     KafkaApi<?> api = table.resultNow().api(key);
     if (api == null) {
       reject(request, CloseReason.UNSUPPORTED_REQUEST, "API key " + key + " is not supported");
+    } else if (session.authentication().isRequired() && !api.isHandshake()) {
+      session.authentication().refuseRequest(SaslHandler.PROTOCOL);
+      rejected = CloseReason.UNAUTHENTICATED;
+      request.respond(Response.close(rejected));
     } else if (api.supports(version)) {
       dispatch(api, version, request, frame);
     } else if (key == KafkaApi.API_VERSIONS) {

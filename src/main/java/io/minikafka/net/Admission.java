@@ -4,6 +4,7 @@ import io.minikafka.net.WireProtocol.Framing;
 import io.minikafka.net.memory.FrameRoom;
 import io.minikafka.net.memory.IncomingFrame;
 import io.minikafka.net.memory.NetMemory;
+import io.minikafka.security.Authentication;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +29,8 @@ final class Admission implements FrameDecoder.Gate {
   interface Client {
     /** Whether it takes no frame now, whatever there is room for. */
     boolean takesNone();
+
+    boolean mustAuthenticate();
 
     /** Bytes of its requests and answers under way. */
     long busyBytes();
@@ -65,6 +68,13 @@ final class Admission implements FrameDecoder.Gate {
 
   @Override
   public int admit(int frameBytes, int hereBytes) {
+    // While the connection is paused, an earlier frame may still authenticate it.
+    if (frameBytes > Authentication.MAX_FRAME_BYTES
+        && client.mustAuthenticate()
+        && !client.takesNone()) {
+      client.close(CloseReason.UNAUTHENTICATED);
+      return 0;
+    }
     int first = Math.min(frameBytes, memory.isRoomy() ? FIRST_BYTES : LEAST_FIRST_BYTES);
     long least = (long) first + Request.OVERHEAD_BYTES;
     long taken = hasRoomFor(frameBytes) ? room.begin(frameBytes, hereBytes, least) : 0;

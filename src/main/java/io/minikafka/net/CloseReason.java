@@ -19,6 +19,9 @@ public enum CloseReason {
   SEND_TIMEOUT("send timeout"),
   IDLE("idle"),
   NOT_ALLOWED("not allowed"),
+  UNAUTHENTICATED("unauthenticated"),
+  AUTHENTICATION_TIMEOUT("authentication timeout"),
+  REVOKED("credentials revoked"),
   BY_OPERATOR("closed by operator"),
   STOPPING("stopping"),
   FAILED("failed");

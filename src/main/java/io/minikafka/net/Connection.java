@@ -13,6 +13,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.socket.DuplexChannel;
+import io.netty.handler.ssl.SslHandler;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.time.Instant;
@@ -22,6 +23,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -60,6 +62,7 @@ final class Connection extends ChannelInboundHandlerAdapter
   private final Admission admission;
   private final String peer;
   private final Instant openedAt;
+  private final long authenticateByNanos;
 
   // Touched only by the event loop.
   private @Nullable Consumer<Request> handler;
@@ -99,6 +102,9 @@ final class Connection extends ChannelInboundHandlerAdapter
     this.session = port.server.data.open(caller, this);
     this.watch = new Watch(settings, decoder, port.server.data.timers().nanoTime());
     this.peer = peer;
+    this.authenticateByNanos =
+        port.server.data.timers().nanoTime()
+            + TimeUnit.MILLISECONDS.toNanos(port.server.data.security().authenticationTimeoutMs());
     this.openedAt = port.server.clock.instant();
   }
 
@@ -133,9 +139,29 @@ final class Connection extends ChannelInboundHandlerAdapter
     if (reason.isPresent() || (fifth < 0 && !chosen.equals(all.getLast()))) {
       return null;
     }
+    useCertificate();
     handler =
         chosen.open(session, socket.channel().localAddress(), socket.channel().remoteAddress());
     return chosen.framing();
+  }
+
+  private void useCertificate() {
+    if (mustAuthenticate()) {
+      SslHandler tls = socket.pipeline().get(SslHandler.class);
+      if (tls != null && tls.handshakeFuture().isSuccess()) {
+        session.authentication().useCertificate(tls.engine().getSession());
+      }
+    }
+  }
+
+  @Override
+  public boolean mustAuthenticate() {
+    return session.authentication().isRequired();
+  }
+
+  @Override
+  public void revoked() {
+    close(CloseReason.REVOKED);
   }
 
   @Override
@@ -319,6 +345,11 @@ final class Connection extends ChannelInboundHandlerAdapter
 
   /** Closes it if it stands still for too long. */
   void look(long nowNanos) {
+    useCertificate();
+    if (mustAuthenticate() && nowNanos - authenticateByNanos > 0) {
+      close(CloseReason.AUTHENTICATION_TIMEOUT);
+      return;
+    }
     boolean busy = inFlight > 0 || answers.unsentBytes() > 0 || decoder.unfinishedFrame() > 0;
     var unsent = socket.channel().unsafe().outboundBuffer();
     long held = inFlightBytes + answers.unsentMemoryBytes();

@@ -63,6 +63,12 @@ public final class NativeProtocol implements WireProtocol {
       Session session, Request request, int id, Call<Q, R> call, ByteBuffer body) {
     Consumer<Reply<R>> done =
         reply -> request.respond(new NativeResponse<>(id, call, reply, maxFrameBytes));
+    if (session.authentication().isRequired()
+        && call.api() != Api.HELLO
+        && call.api() != Api.AUTHENTICATE) {
+      done.accept(Reply.failure(session.authentication().refuseRequest("native")));
+      return;
+    }
     if (!request.reserveHeap(heapBytes(call, body), call.api() == Api.FETCH)) {
       String message =
           "Not enough broker heap for a request of %d bytes. Retry, send a smaller request or give the broker more memory"

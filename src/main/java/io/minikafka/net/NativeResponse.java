@@ -91,6 +91,9 @@ record NativeResponse<R>(int correlationId, Call<?, R> call, Reply<R> reply, int
 
   @Override
   public Optional<CloseReason> closes() {
+    if (call.api() == Api.AUTHENTICATE && reply.error() == ErrorCode.UNAUTHENTICATED) {
+      return Optional.of(CloseReason.UNAUTHENTICATED);
+    }
     // Version 0 has no error codes for these.
     boolean denied =
         reply.error() == ErrorCode.UNAUTHENTICATED || reply.error() == ErrorCode.FORBIDDEN;

@@ -68,6 +68,12 @@ public enum MeterNames {
   CONNECTIONS_OPENED("connections.opened", Kind.COUNTER, "", "Connections that were accepted."),
   CONNECTIONS_REFUSED(
       "connections.refused", Kind.COUNTER, "", "Connections the broker closed.", "reason"),
+  AUTHENTICATION_FAILURES(
+      "authentication.failures",
+      Kind.COUNTER,
+      "",
+      "Clients refused for invalid or missing credentials.",
+      "protocol"),
   IN_FLIGHT_BYTES("in.flight", Kind.GAUGE, "bytes", "Bytes of requests and responses in flight."),
   HTTP_CONNECTIONS("http.connections", Kind.GAUGE, "", "Open connections of the HTTP port."),
   HTTP_CONNECTIONS_REFUSED(

@@ -7,6 +7,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
 import io.minikafka.EngineObserver;
 import io.minikafka.PartitionId;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -63,6 +64,10 @@ public class MetricsObserver implements EngineObserver {
 
   public MetricsObserver(MeterRegistry registry) {
     meters = new Meters(registry);
+    // Registered at zero, so that rate() sees the first failure.
+    for (String protocol : List.of("kafka", "native", "grpc")) {
+      meters.counter(MeterNames.AUTHENTICATION_FAILURES, protocol);
+    }
     producedRecords = meters.counter(MeterNames.PRODUCED_RECORDS);
     producedBatches = meters.counter(MeterNames.PRODUCED_BATCHES);
     producedBytes = meters.counter(MeterNames.PRODUCED_BYTES);
@@ -205,6 +210,11 @@ public class MetricsObserver implements EngineObserver {
     } else {
       connections.decrementAndGet();
     }
+  }
+
+  @Override
+  public void onAuthenticationFailed(String protocol) {
+    meters.counter(MeterNames.AUTHENTICATION_FAILURES, protocol).increment();
   }
 
   @Override

@@ -29,7 +29,8 @@ public final class Calls {
           LeaveGroup.V0,
           LeaveGroup.V1,
           Hello.V1,
-          InitProducer.V1);
+          InitProducer.V1,
+          Authenticate.V1);
 
   private static final Call<?, ?>[][] TABLE = new Call<?, ?>[256][3];
 

@@ -3,8 +3,10 @@ package io.minikafka.security;
 import io.minikafka.EngineObserver;
 import io.minikafka.Timers;
 import io.minikafka.partition.MetaStore;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
 
 /** The security state of a broker, shared by all protocols. Any thread. */
 public final class Security {
@@ -12,6 +14,10 @@ public final class Security {
   public static final String ADMIN = "admin";
 
   private final Options options;
+  private final Users users;
+
+  /** Null if disabled, so that an open broker starts without loading cryptography. */
+  private final @Nullable Authenticator authenticator;
 
   /** The settings under {@code minikafka.security}. */
   public record Options(
@@ -34,6 +40,9 @@ public final class Security {
   /** Loads the stored state; blocks. See {@link StoredValue} for failures. */
   public Security(Options options, Surroundings surroundings) {
     this.options = options;
+    this.users = new Users(surroundings);
+    this.authenticator =
+        options.enabled() ? new Authenticator(users, options.useCommonName(), surroundings) : null;
   }
 
   public boolean enabled() {
@@ -43,5 +52,18 @@ public final class Security {
   /** Whether the principal is exempt from ACLs. */
   public boolean isSuperUser(String principal) {
     return principal.equals(ADMIN) || options.superUsers().contains(principal);
+  }
+
+  public Users users() {
+    return users;
+  }
+
+  /** Only if {@link #enabled}. */
+  public Authenticator authenticator() {
+    return Objects.requireNonNull(authenticator);
+  }
+
+  public long authenticationTimeoutMs() {
+    return options.authenticationTimeoutMs();
   }
 }

@@ -10,6 +10,7 @@ import io.minikafka.admin.v1.BrokerServiceProto;
 import io.minikafka.admin.v1.GroupServiceProto;
 import io.minikafka.admin.v1.LogServiceProto;
 import io.minikafka.admin.v1.TopicServiceProto;
+import io.minikafka.admin.v1.UserServiceProto;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,7 +30,8 @@ class JsonNamesTest {
           BrokerServiceProto.getDescriptor(),
           TopicServiceProto.getDescriptor(),
           GroupServiceProto.getDescriptor(),
-          LogServiceProto.getDescriptor());
+          LogServiceProto.getDescriptor(),
+          UserServiceProto.getDescriptor());
 
   /** Calls that write a field of that name. */
   private static final Pattern WRITTEN =

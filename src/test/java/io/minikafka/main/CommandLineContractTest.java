@@ -57,6 +57,10 @@ class CommandLineContractTest {
           "produce t --file pom.xml",
           "consume t",
           "offsets t",
+          "user create a --new-password-file src/test/resources/password.txt",
+          "user set-password a --new-password-file src/test/resources/password.txt",
+          "user delete a --yes",
+          "user list",
           "broker info",
           "connections list",
           "connections close 1");
@@ -136,6 +140,7 @@ class CommandLineContractTest {
           "offsets t --time yesterday",
           "connections close x",
           "connections close 0",
+          "user create a",
           "completion fish",
           "bench produce --flush sometimes",
           "bench consume --client other",

@@ -153,6 +153,11 @@ final class FrameExamples {
                 List.of(
                     new ListOffsets.Answer(ID, 1, 0, 990, 1002, 990, -1, 3),
                     new ListOffsets.Answer(ID, 1, 0, 990, 1002, 1000, TIME, 3)))),
+        request(
+            Authenticate.V1,
+            2,
+            new Authenticate.Request("PLAIN", Bytes.of(new byte[] {0, 'a', 0, 'p'}))),
+        response(Authenticate.V1, 2, new Authenticate.Response(Bytes.EMPTY)),
         request(InitProducer.V1, 2, new InitProducer.Request()),
         response(InitProducer.V1, 2, new InitProducer.Response(1000)),
         request(Hello.V1, 1, new Hello.Request("minikafka-java", "0.1")),

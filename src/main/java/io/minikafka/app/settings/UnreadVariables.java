@@ -23,7 +23,14 @@ public final class UnreadVariables {
 
   /** Of the command line. */
   private static final Set<String> OTHERS =
-      Set.of("MINIKAFKA_BROKER", "MINIKAFKA_ADMIN", "MINIKAFKA_TRACE");
+      Set.of(
+          "MINIKAFKA_BROKER",
+          "MINIKAFKA_ADMIN",
+          "MINIKAFKA_TRACE",
+          "MINIKAFKA_USER",
+          "MINIKAFKA_PASSWORD",
+          "MINIKAFKA_PASSWORD_FILE",
+          "MINIKAFKA_SASL_MECHANISM");
 
   /** The variables of a Service, but for the one that ends in _PORT. */
   private static final Pattern OF_A_SERVICE =

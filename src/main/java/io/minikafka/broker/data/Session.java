@@ -4,8 +4,11 @@ import io.minikafka.Caller;
 import io.minikafka.Pressure;
 import io.minikafka.broker.api.ConnectionDescription;
 import io.minikafka.broker.api.Reply;
+import io.minikafka.codec.Bytes;
 import io.minikafka.group.GroupEvent;
 import io.minikafka.group.GroupResult;
+import io.minikafka.security.Authentication;
+import io.minikafka.topic.Result;
 import java.util.ArrayDeque;
 import java.util.HashSet;
 import java.util.List;
@@ -38,6 +41,7 @@ public final class Session {
 
   private final DataPlane data;
   private final Peer peer;
+  private final Authentication authentication;
   private final Burst burst = new Burst();
 
   // Touched only by the connection's thread.
@@ -79,16 +83,37 @@ public final class Session {
      * ends, {@link Session#relieved} is to be called.
      */
     boolean congested();
+
+    /** The credentials of the client are no longer valid: close the connection. */
+    default void revoked() {}
   }
 
   Session(DataPlane data, Caller caller, Peer peer) {
     this.data = data;
     this.caller = caller;
     this.peer = peer;
+    this.authentication =
+        new Authentication(data.security(), caller.host(), peer, this::actAs, peer::revoked);
   }
 
   public Caller caller() {
     return caller;
+  }
+
+  public Authentication authentication() {
+    return authentication;
+  }
+
+  /**
+   * Evaluates an expected SASL token. Later requests wait for the result, which comes on this
+   * thread.
+   */
+  public void authenticate(byte[] token, Consumer<Result<Bytes>> done) {
+    pauseUntil(authentication.evaluate(token).thenAccept(done));
+  }
+
+  private void actAs(String principal) {
+    caller = new Caller(caller.connection(), principal, caller.clientName(), caller.host());
   }
 
   /** The number of the connection. */
@@ -116,6 +141,7 @@ public final class Session {
 
   /** The client is gone: frees all it has waiting. */
   public void close() {
+    authentication.close();
     burst.drain();
     List.copyOf(waiting).forEach(FetchRun::abandon);
     groupCalls.forEach(GroupCall::abandon);

@@ -46,8 +46,8 @@ final class HelloHandler {
                 identity.version(),
                 identity.node().get().node(),
                 limits.maxFrameBytes(),
-                false,
-                List.of(),
+                session.authentication().isRequired(),
+                session.authentication().mechanisms(),
                 APIS)));
   }
 }

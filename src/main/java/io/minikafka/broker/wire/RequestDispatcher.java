@@ -7,6 +7,7 @@ import io.minikafka.broker.data.DataPlane;
 import io.minikafka.broker.data.Session;
 import io.minikafka.broker.topics.TopicAdministration;
 import io.minikafka.protocol.Api;
+import io.minikafka.protocol.Authenticate;
 import io.minikafka.protocol.Call;
 import io.minikafka.protocol.CreateTopic;
 import io.minikafka.protocol.Fetch;
@@ -76,6 +77,7 @@ public final class RequestDispatcher {
     on(LeaveGroup.V0, membership::leaveVersion0);
     on(LeaveGroup.V1, membership::leave);
     on(Hello.V1, hello::hello);
+    on(Authenticate.V1, AuthenticateHandler::authenticate);
     on(InitProducer.V1, (_, _, done) -> produce.initProducer(done));
   }
 

@@ -1,21 +1,30 @@
 package io.minikafka.cli.command;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.grpc.Channel;
+import io.grpc.ClientInterceptor;
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
+import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.AbstractStub;
+import io.grpc.stub.MetadataUtils;
 import io.minikafka.admin.v1.BrokerServiceGrpc;
 import io.minikafka.admin.v1.GroupServiceGrpc;
 import io.minikafka.admin.v1.LogServiceGrpc;
 import io.minikafka.admin.v1.TopicServiceDescribeRequest;
 import io.minikafka.admin.v1.TopicServiceDescribeResponse;
 import io.minikafka.admin.v1.TopicServiceGrpc;
+import io.minikafka.admin.v1.UserServiceGrpc;
 import io.minikafka.cli.option.BrokerOption;
+import io.minikafka.cli.option.CredentialsOption;
 import io.minikafka.cli.option.WholeNumber;
 import io.minikafka.client.Admin;
+import io.minikafka.client.AuthenticationException;
 import io.minikafka.client.ClientSettings;
+import io.minikafka.client.Credentials;
 import io.minikafka.client.MinikafkaException;
 import io.minikafka.client.ServerAddress;
 import java.io.IOException;
@@ -23,11 +32,13 @@ import java.net.ConnectException;
 import java.net.NoRouteToHostException;
 import java.net.UnknownHostException;
 import java.nio.channels.UnresolvedAddressException;
+import java.util.Base64;
 import java.util.Iterator;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Which broker a command administers, and the way to its control plane. */
@@ -59,6 +70,8 @@ public final class AdminOption {
       description = "Request timeout, in seconds or with a unit (2m). Default: 30.")
   int timeoutSeconds = 30;
 
+  @Mixin public CredentialsOption credentials = new CredentialsOption();
+
   /**
    * Makes one call.
    *
@@ -89,6 +102,11 @@ public final class AdminOption {
   public <T> T broker(Function<BrokerServiceGrpc.BrokerServiceBlockingStub, T> request)
       throws IOException {
     return call(BrokerServiceGrpc::newBlockingStub, request);
+  }
+
+  public <T> T users(Function<UserServiceGrpc.UserServiceBlockingStub, T> request)
+      throws IOException {
+    return call(UserServiceGrpc::newBlockingStub, request);
   }
 
   /** Streams from the log service, without a deadline, until {@code each} returns false. */
@@ -149,8 +167,18 @@ public final class AdminOption {
   private ManagedChannel channel() {
     return ManagedChannelBuilder.forTarget("dns:///" + address)
         .usePlaintext()
+        .intercept(credentials.get().map(AdminOption::basic).stream().toList())
         .maxInboundMessageSize(MAX_ANSWER_BYTES)
         .build();
+  }
+
+  private static ClientInterceptor basic(Credentials given) {
+    byte[] pair = (given.user() + ":" + given.password()).getBytes(UTF_8);
+    Metadata headers = new Metadata();
+    headers.put(
+        Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER),
+        "Basic " + Base64.getEncoder().encodeToString(pair));
+    return MetadataUtils.newAttachHeadersInterceptor(headers);
   }
 
   private <S extends AbstractStub<S>> S inTime(S stub) {
@@ -209,7 +237,7 @@ public final class AdminOption {
       probe.server();
       return true;
     } catch (MinikafkaException e) {
-      return false;
+      return e instanceof AuthenticationException;
     }
   }
 

@@ -1,14 +1,17 @@
 package io.minikafka.cli.command;
 
+import io.grpc.Status;
 import io.minikafka.Spelling;
 import io.minikafka.cli.option.WholeNumber;
 import io.minikafka.cli.output.JsonObject;
 import io.minikafka.cli.output.LineWriter;
 import io.minikafka.cli.output.StandardOutput;
+import io.minikafka.client.AuthenticationException;
 import io.minikafka.client.CommitRefusedException;
 import io.minikafka.client.ConnectionException;
 import io.minikafka.client.MinikafkaException;
 import io.minikafka.client.ServerException;
+import io.minikafka.protocol.ErrorCode;
 import io.minikafka.text.Printable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -39,6 +42,9 @@ import picocli.CommandLine.UnmatchedArgumentException;
 public final class Failures {
   /** Set (to anything) to see where an error came from. */
   private static final String TRACE = "MINIKAFKA_TRACE";
+
+  private static final String CREDENTIALS_HINT =
+      " (check --user and --password-file, or MINIKAFKA_USER and MINIKAFKA_PASSWORD)";
 
   private static final Pattern WRONG_VALUE =
       Pattern.compile(
@@ -203,6 +209,9 @@ public final class Failures {
       case AccessDeniedException denied -> "permission denied: " + denied.getFile();
       case FileSystemException other when other.getReason() == null ->
           "cannot access %s".formatted(other.getFile());
+      case AuthenticationException _ -> message + CREDENTIALS_HINT;
+      case CallFailedException call when call.code() == Status.Code.UNAUTHENTICATED ->
+          message + CREDENTIALS_HINT;
       case ConnectionException lost ->
           lost.getMessage()
               + " (is the broker running? set --broker to its data port, 9092 by default)";
@@ -228,6 +237,7 @@ public final class Failures {
       case ServerException refusal -> refusal.error().name();
       case CommitRefusedException refusal -> refusal.error().name();
       case CorruptRangeException damage -> "DAMAGED_RANGE";
+      case AuthenticationException _ -> ErrorCode.UNAUTHENTICATED.name();
       case ConnectionException lost -> CallFailedException.NO_CONNECTION;
       case NoSuchFileException missing -> "NO_SUCH_FILE";
       default -> "FAILED";

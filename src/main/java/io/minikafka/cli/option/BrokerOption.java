@@ -3,6 +3,7 @@ package io.minikafka.cli.option;
 import io.minikafka.client.ClientSettings;
 import io.minikafka.client.ServerAddress;
 import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
 
@@ -26,6 +27,8 @@ public final class BrokerOption {
       description = "Connect and request timeout, in seconds or with a unit (2m). Default: 10.")
   int timeoutSeconds = 10;
 
+  @Mixin CredentialsOption credentials = new CredentialsOption();
+
   public ClientSettings settings() {
     return settings(timeoutMs());
   }
@@ -40,7 +43,9 @@ public final class BrokerOption {
   }
 
   private ClientSettings settings(int outageMs) {
-    return ClientSettings.builder(address)
+    ClientSettings.Builder builder = ClientSettings.builder(address);
+    credentials.get().ifPresent(builder::credentials);
+    return builder
         .clientName("minikafka-cli")
         .connectTimeoutMs(timeoutMs())
         .requestTimeoutMs(timeoutMs())

@@ -1,0 +1,86 @@
+package io.minikafka.app;
+
+import io.minikafka.protocol.Scram;
+import io.minikafka.security.Security;
+import io.minikafka.security.User;
+import io.minikafka.security.Users;
+import io.minikafka.text.PasswordFile;
+import java.io.IOException;
+import java.lang.System.Logger.Level;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Loads the admin's password and follows its file. Polls, because Kubernetes swaps symlinks to
+ * update a Secret.
+ */
+final class AdminPasswordFile {
+  private static final System.Logger LOG = System.getLogger(AdminPasswordFile.class.getName());
+  private static final long POLL_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  private final Path file;
+  private final Users users;
+  private final Security.Surroundings surroundings;
+  private final byte[] fingerprintKey = Scram.random();
+
+  // One poll at a time.
+  private byte[] fingerprint = {};
+  private boolean failing;
+
+  AdminPasswordFile(Path file, Users users, Security.Surroundings surroundings) {
+    this.file = file;
+    this.users = users;
+    this.surroundings = surroundings;
+  }
+
+  void start() {
+    try {
+      load();
+    } catch (IOException e) {
+      throw new StartRefused("minikafka.security.admin-password-file: " + e.getMessage(), e);
+    }
+    // A pipe can be read only once.
+    if (Files.isRegularFile(file)) {
+      schedule();
+    }
+  }
+
+  private void schedule() {
+    surroundings.timers().after(POLL_NANOS, () -> surroundings.worker().execute(this::poll));
+  }
+
+  private void poll() {
+    try {
+      if (load()) {
+        LOG.log(Level.INFO, "User 'admin': password reloaded from " + file);
+      }
+      failing = false;
+    } catch (IOException e) {
+      if (!failing) {
+        LOG.log(Level.WARNING, "Keeping the current password of user 'admin': " + e.getMessage());
+      }
+      failing = true;
+    } finally {
+      schedule();
+    }
+  }
+
+  /** Returns whether the password has changed. */
+  private boolean load() throws IOException {
+    String password = PasswordFile.read(file);
+    Optional<String> error = User.passwordError(password);
+    if (error.isPresent()) {
+      throw new IOException(file + ": " + error.get());
+    }
+    byte[] next = Scram.SHA_256.hmac(fingerprintKey, password);
+    if (Arrays.equals(next, fingerprint)) {
+      return false;
+    }
+    users.setAdminPassword(password);
+    fingerprint = next;
+    return true;
+  }
+}

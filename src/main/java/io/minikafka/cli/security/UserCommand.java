@@ -1,0 +1,17 @@
+package io.minikafka.cli.security;
+
+import picocli.CommandLine.Command;
+
+@Command(
+    name = "user",
+    description = "Create, list and delete users, and change passwords.",
+    footer = {"", "Examples:", "  minikafka user create alice", "  minikafka user list"},
+    mixinStandardHelpOptions = true,
+    synopsisSubcommandLabel = "COMMAND",
+    subcommands = {
+      UserCreateCommand.class,
+      UserListCommand.class,
+      UserSetPasswordCommand.class,
+      UserDeleteCommand.class
+    })
+public final class UserCommand {}

@@ -1,0 +1,42 @@
+package io.minikafka.cli.security;
+
+import io.minikafka.admin.v1.User;
+import io.minikafka.admin.v1.UserServiceListRequest;
+import io.minikafka.cli.command.AdminCommand;
+import io.minikafka.cli.output.JsonObject;
+import io.minikafka.cli.output.Table;
+import java.io.IOException;
+import java.util.List;
+import picocli.CommandLine.Command;
+
+@Command(
+    name = "list",
+    description = "List users.",
+    footer = {"", "Examples:", "  minikafka user list", "  minikafka user list --output json"})
+final class UserListCommand extends AdminCommand {
+  @Override
+  public Integer call() throws IOException {
+    List<User> users =
+        admin.users(stub -> stub.list(UserServiceListRequest.getDefaultInstance())).getUsersList();
+    printList(users, UserListCommand::json, UserListCommand::table, "there are no users yet");
+    return 0;
+  }
+
+  private static JsonObject json(User user) {
+    return new JsonObject()
+        .put("user", user.getName())
+        .put("superuser", user.getSuperuser())
+        .put("mechanisms", user.getMechanismsList());
+  }
+
+  private static Table table(List<User> users) {
+    Table table = new Table("USER", "SUPERUSER", "MECHANISMS");
+    users.forEach(
+        user ->
+            table.row(
+                user.getName(),
+                user.getSuperuser() ? "yes" : "no",
+                String.join(",", user.getMechanismsList())));
+    return table;
+  }
+}

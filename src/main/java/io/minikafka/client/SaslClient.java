@@ -1,0 +1,109 @@
+package io.minikafka.client;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.minikafka.codec.Bytes;
+import io.minikafka.protocol.Authenticate;
+import io.minikafka.protocol.Hello;
+import io.minikafka.protocol.Scram;
+import java.util.Base64;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** The client side of SASL on a new connection. Blocks the connecting thread. */
+final class SaslClient {
+  private static final Pattern SERVER_FIRST =
+      Pattern.compile("r=(?<nonce>[^,]+),s=(?<salt>[^,]+),i=(?<iterations>\\d{1,9})(?:,.*)?");
+
+  private final Connection connection;
+  private final ClientSettings settings;
+  private final Credentials credentials;
+
+  private SaslClient(Connection connection, ClientSettings settings, Credentials credentials) {
+    this.connection = connection;
+    this.settings = settings;
+    this.credentials = credentials;
+  }
+
+  /** Skips an open broker, so that clients can get their credentials before security is enabled. */
+  static void authenticate(Connection connection, ClientSettings settings, Hello.Response hello) {
+    if (settings.credentials().isPresent() && !hello.mechanisms().isEmpty()) {
+      var client = new SaslClient(connection, settings, settings.credentials().get());
+      Scram.of(client.credentials.mechanism()).ifPresentOrElse(client::scram, client::plain);
+    } else if (hello.authRequired()) {
+      throw new AuthenticationException(
+          "%s requires authentication with one of %s, but no credentials were given"
+              .formatted(settings.server(), hello.mechanisms()));
+    }
+  }
+
+  private void plain() {
+    exchange("\0" + credentials.user() + "\0" + credentials.password());
+  }
+
+  private void scram(Scram scram) {
+    String nonce = Scram.base64(Scram.random());
+    String first =
+        "n=" + credentials.user().replace("=", "=3D").replace(",", "=2C") + ",r=" + nonce;
+    Matcher challenge = SERVER_FIRST.matcher(exchange("n,," + first));
+    require(challenge.matches() && challenge.group("nonce").startsWith(nonce), "challenge");
+    int iterations = Integer.parseInt(challenge.group("iterations"));
+    require(
+        iterations >= Scram.MIN_ITERATIONS && iterations <= Scram.MAX_ITERATIONS,
+        "iteration count");
+    byte[] salted =
+        scram.saltedPassword(credentials.password(), salt(challenge.group("salt")), iterations);
+    // "biws" is the Base64 of the header "n,,".
+    String last = "c=biws,r=" + challenge.group("nonce");
+    String authMessage = first + "," + challenge.group() + "," + last;
+    byte[] clientKey = scram.clientKey(salted);
+    String signature =
+        exchange(
+            last
+                + ",p="
+                + Scram.base64(scram.mask(clientKey, scram.storedKey(clientKey), authMessage)));
+    require(
+        signature.equals("v=" + Scram.base64(scram.hmac(scram.serverKey(salted), authMessage))),
+        "signature");
+  }
+
+  private byte[] salt(String base64) {
+    try {
+      return Base64.getDecoder().decode(base64);
+    } catch (IllegalArgumentException e) {
+      throw invalid("salt");
+    }
+  }
+
+  private void require(boolean valid, String part) {
+    if (!valid) {
+      throw invalid(part);
+    }
+  }
+
+  private AuthenticationException invalid(String part) {
+    return new AuthenticationException(
+        "%s sent an invalid SCRAM %s".formatted(settings.server(), part));
+  }
+
+  private String exchange(String token) {
+    var request =
+        new Authenticate.Request(credentials.mechanism(), Bytes.of(token.getBytes(UTF_8)));
+    try {
+      var response =
+          Failures.await(
+              connection.call(Authenticate.V1, request, settings.connectTimeoutMs()).answer());
+      return new String(response.token().toArray(), UTF_8);
+    } catch (ServerException e) {
+      if (e.isTransient()) {
+        throw e;
+      }
+      throw new AuthenticationException(
+          "%s rejected user '%s': %s"
+              .formatted(
+                  settings.server(),
+                  credentials.user(),
+                  String.valueOf(e.getMessage()).replace(e.error() + ": ", "")));
+    }
+  }
+}

@@ -1,0 +1,185 @@
+package io.minikafka.security;
+
+import io.minikafka.EngineObserver;
+import io.minikafka.Timers;
+import io.minikafka.protocol.ErrorCode;
+import io.minikafka.protocol.Scram;
+import io.minikafka.topic.Refusal;
+import io.minikafka.topic.Result;
+import java.lang.System.Logger.Level;
+import java.security.MessageDigest;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import javax.naming.InvalidNameException;
+import javax.naming.ldap.LdapName;
+import javax.naming.ldap.Rdn;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLSession;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Verifies passwords and maps certificates for every protocol. Failures are delayed, counted and
+ * logged. Any thread; never blocks.
+ *
+ * <p>A refusal is UNAUTHENTICATED, or THROTTLED if the password could not be checked.
+ */
+public final class Authenticator {
+  private static final System.Logger LOG = System.getLogger(Authenticator.class.getName());
+  private static final long LOG_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  private final Users users;
+  private final boolean useCommonName;
+  private final Timers timers;
+  private final EngineObserver observer;
+  private final HashQueue hashing;
+  private final FailureDelays delays = new FailureDelays();
+  private final byte[] fingerprintKey = Scram.random();
+  private final byte[] decoyKey = Scram.random();
+
+  // Guarded by this.
+  private long nextLogNanos;
+
+  /**
+   * Where an attempt comes from.
+   *
+   * @param protocol kafka, native or grpc
+   */
+  public record Source(String protocol, String host) {}
+
+  Authenticator(Users users, boolean useCommonName, Security.Surroundings surroundings) {
+    this.users = users;
+    this.useCommonName = useCommonName;
+    timers = surroundings.timers();
+    observer = surroundings.observer();
+    hashing = new HashQueue(surroundings.hasher());
+    nextLogNanos = timers.nanoTime();
+  }
+
+  /** The identity in the client certificate that the TLS handshake has verified, if any. */
+  public Optional<Login> certificate(@Nullable SSLSession tls) {
+    if (tls == null) {
+      return Optional.empty();
+    }
+    try {
+      String subject = tls.getPeerPrincipal().getName();
+      String name = useCommonName ? commonName(subject) : subject;
+      return name.isEmpty() || User.isReserved(name)
+          ? Optional.empty()
+          : Optional.of(new Login(new User(name, List.of())));
+    } catch (SSLPeerUnverifiedException | InvalidNameException e) {
+      return Optional.empty();
+    }
+  }
+
+  private static String commonName(String subject) throws InvalidNameException {
+    for (Rdn part : new LdapName(subject).getRdns().reversed()) {
+      if (part.getType().equals("CN") && part.getValue() instanceof String name) {
+        return name;
+      }
+    }
+    return subject;
+  }
+
+  /** Checks a password that was sent as it is: SASL PLAIN or Basic. */
+  public CompletableFuture<Result<Login>> password(Source source, String name, String password) {
+    if (name.length() > User.MAX_NAME_CHARS || User.passwordError(password).isPresent()) {
+      return conclude(source, name, invalidCredentials(""));
+    }
+    byte[] fingerprint = Scram.SHA_256.hmac(fingerprintKey, name + ":" + password);
+    Optional<Login> known =
+        users.login(name).filter(login -> MessageDigest.isEqual(fingerprint, login.verified));
+    var checked = new CompletableFuture<Result<Login>>();
+    if (known.isPresent()) {
+      checked.complete(Result.done(known.get()));
+    } else if (!hashing.offer(
+        source.host(), () -> checked.complete(verify(name, password, fingerprint)))) {
+      checked.complete(
+          Result.refused(ErrorCode.THROTTLED, "Too many authentication attempts; retry"));
+    }
+    // A copy, so that cancelling cannot keep a failure from being recorded.
+    return checked.thenCompose(result -> conclude(source, name, result)).copy();
+  }
+
+  private Result<Login> verify(String name, String password, byte[] fingerprint) {
+    Login login = loginOrDecoy(name, null);
+    if (MessageDigest.isEqual(fingerprint, login.verified)
+        || login.user.credentials().getFirst().matchesPassword(password)) {
+      login.verified = fingerprint;
+      return Result.done(login);
+    }
+    return invalidCredentials("");
+  }
+
+  /**
+   * An unknown user gets a stable salt and keys that nothing matches, so it looks like a wrong
+   * password.
+   *
+   * @param wanted the mechanism that the user must have a credential for; null for any
+   */
+  Login loginOrDecoy(String name, @Nullable Scram wanted) {
+    Scram scram = Objects.requireNonNullElse(wanted, Scram.SHA_256);
+    byte[] secret = Scram.random();
+    byte[] salt = Arrays.copyOf(scram.hmac(decoyKey, name), secret.length);
+    var decoy =
+        new Login(
+            new User(name, List.of(ScramCredential.of(scram, Scram.MIN_ITERATIONS, salt, secret))));
+    return users
+        .login(name)
+        .filter(login -> wanted == null || login.user.credential(wanted).isPresent())
+        .orElse(decoy);
+  }
+
+  static Result<Login> invalidCredentials(String detail) {
+    return Result.refused(
+        ErrorCode.UNAUTHENTICATED, "Authentication failed: invalid user name or password" + detail);
+  }
+
+  /** Records the result of an attempt, and returns it after the delay that it has earned. */
+  CompletableFuture<Result<Login>> conclude(Source source, String name, Result<Login> result) {
+    if (result instanceof Result.Refused<Login>(Refusal refusal)) {
+      // An unknown name may be a password in the wrong field.
+      report(
+          source,
+          refusal.message()
+              + (users.login(name).isPresent()
+                  ? " (user '%s')".formatted(name)
+                  : " (unknown user)"));
+    }
+    long delayMs =
+        delays.delayMs(source.host(), name, result instanceof Result.Done, timers.nanoTime());
+    if (delayMs == 0) {
+      return CompletableFuture.completedFuture(result);
+    }
+    var delayed = new CompletableFuture<Result<Login>>();
+    timers.after(TimeUnit.MILLISECONDS.toNanos(delayMs), () -> delayed.complete(result));
+    return delayed;
+  }
+
+  /** Counts and logs a failure that involves no password check, such as missing credentials. */
+  public Refusal refuse(Source source, String message) {
+    report(source, message);
+    return Refusal.of(ErrorCode.UNAUTHENTICATED, message);
+  }
+
+  private void report(Source source, String message) {
+    observer.onAuthenticationFailed(source.protocol());
+    LOG.log(
+        logLevel(),
+        () ->
+            "Refused a %s client from %s. %s".formatted(source.protocol(), source.host(), message));
+  }
+
+  /** Limits the rate of warnings, because a misconfigured client retries forever. */
+  private synchronized Level logLevel() {
+    long now = timers.nanoTime();
+    if (now - nextLogNanos < 0) {
+      return Level.DEBUG;
+    }
+    nextLogNanos = now + LOG_INTERVAL_NANOS;
+    return Level.WARNING;
+  }
+}

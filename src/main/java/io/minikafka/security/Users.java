@@ -1,0 +1,233 @@
+package io.minikafka.security;
+
+import io.minikafka.Caller;
+import io.minikafka.codec.Codecs;
+import io.minikafka.protocol.Scram;
+import io.minikafka.text.Printable;
+import io.minikafka.topic.Echo;
+import io.minikafka.topic.Refusal;
+import io.minikafka.topic.Result;
+import java.lang.System.Logger.Level;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.stream.Stream;
+
+/** The stored users and the built-in admin. Any thread. */
+public final class Users {
+  private static final System.Logger LOG = System.getLogger(Users.class.getName());
+
+  private final StoredValue<List<User>> stored;
+  private final Executor hasher;
+
+  // Written under this.
+  private List<User> builtIn = List.of();
+  private volatile Map<String, Login> logins = Map.of();
+
+  /** Computes a user's new credentials. A user without any does not exist. */
+  private interface Change {
+    Result<List<ScramCredential>> apply(List<ScramCredential> current);
+  }
+
+  Users(Security.Surroundings surroundings) {
+    stored =
+        new StoredValue<>(
+            surroundings.meta(),
+            surroundings.worker(),
+            "users",
+            Codecs.list(User.CODEC),
+            List.of());
+    hasher = surroundings.hasher();
+    refresh();
+  }
+
+  /** Sorted by name. */
+  public List<User> list() {
+    return logins.values().stream().map(login -> login.user).toList();
+  }
+
+  public Optional<User> find(String name) {
+    return login(name).map(login -> login.user);
+  }
+
+  Optional<Login> login(String name) {
+    return Optional.ofNullable(logins.get(name));
+  }
+
+  /** Hashes on the calling thread. The hash is not stored. */
+  public synchronized void setAdminPassword(String password) {
+    builtIn = List.of(new User(Security.ADMIN, ScramCredential.hash(password)));
+    refresh().forEach(Login::notifyListeners);
+  }
+
+  public CompletableFuture<Result<String>> create(
+      Caller caller, String name, String password, boolean validateOnly) {
+    Refusal exists =
+        Refusal.of(
+            Refusal.Kind.ALREADY_EXISTS,
+            "USER_EXISTS",
+            "User '%s' already exists".formatted(Echo.of(name)));
+    return hash(password)
+        .thenCompose(
+            hashed ->
+                hashed.compose(
+                    _ ->
+                        change(
+                            caller,
+                            "created",
+                            name,
+                            validateOnly,
+                            current -> current.isEmpty() ? hashed : Result.refused(exists))));
+  }
+
+  public CompletableFuture<Result<String>> setPassword(
+      Caller caller, String name, String password, boolean validateOnly) {
+    return hash(password)
+        .thenCompose(
+            hashed ->
+                hashed.compose(
+                    _ ->
+                        change(
+                            caller,
+                            "password changed",
+                            name,
+                            validateOnly,
+                            current -> current.isEmpty() ? unknown(name) : hashed)));
+  }
+
+  public CompletableFuture<Result<String>> delete(
+      Caller caller, String name, boolean validateOnly) {
+    return change(
+        caller,
+        "deleted",
+        name,
+        validateOnly,
+        current -> current.isEmpty() ? unknown(name) : Result.done(List.of()));
+  }
+
+  /** Sets the credential of one mechanism, and creates the user if needed. */
+  public CompletableFuture<Result<String>> setCredential(
+      Caller caller, String name, ScramCredential credential) {
+    return change(
+        caller,
+        credential.scram().mechanism() + " credential set",
+        name,
+        false,
+        current ->
+            Result.done(
+                Stream.concat(Stream.of(credential), without(credential.scram(), current).stream())
+                    .toList()));
+  }
+
+  /** Deletes the credential of one mechanism, and the user if it was the last. */
+  public CompletableFuture<Result<String>> deleteCredential(
+      Caller caller, String name, Scram scram) {
+    return change(
+        caller,
+        scram.mechanism() + " credential deleted",
+        name,
+        false,
+        current -> {
+          List<ScramCredential> rest = without(scram, current);
+          return rest.size() < current.size()
+              ? Result.done(rest)
+              : notFound("User '%s' has no %s credential".formatted(name, scram.mechanism()));
+        });
+  }
+
+  private static List<ScramCredential> without(Scram scram, List<ScramCredential> credentials) {
+    return credentials.stream().filter(credential -> credential.scram() != scram).toList();
+  }
+
+  private CompletableFuture<Result<List<ScramCredential>>> hash(String password) {
+    Optional<String> error = User.passwordError(password);
+    return error.isPresent()
+        ? invalid("password", error.get())
+        : CompletableFuture.supplyAsync(() -> Result.done(ScramCredential.hash(password)), hasher);
+  }
+
+  private CompletableFuture<Result<String>> change(
+      Caller caller, String action, String name, boolean validateOnly, Change change) {
+    Optional<String> error = User.nameError(name);
+    if (error.isPresent()) {
+      return invalid("name", error.get());
+    }
+    if (validateOnly) {
+      return CompletableFuture.completedFuture(apply(stored.get(), name, change).map(_ -> name));
+    }
+    // A separate future: a caller that cancels must not prevent the revocation.
+    var done = new CompletableFuture<Result<String>>();
+    var _ =
+        stored
+            .update(users -> apply(users, name, change))
+            .whenComplete(
+                (result, failure) -> {
+                  if (failure != null) {
+                    done.completeExceptionally(failure);
+                    return;
+                  }
+                  List<Login> revoked = refresh();
+                  if (result instanceof Result.Done) {
+                    LOG.log(
+                        Level.INFO,
+                        "User '%s': %s by %s from %s"
+                            .formatted(
+                                name, action, Printable.of(caller.principal()), caller.host()));
+                  }
+                  // Respond before closing connections: the caller may have changed its own
+                  // password.
+                  done.complete(result.map(_ -> name));
+                  revoked.forEach(Login::notifyListeners);
+                });
+    return done;
+  }
+
+  private static Result<List<User>> apply(List<User> users, String name, Change change) {
+    Map<String, User> byName = new TreeMap<>();
+    users.forEach(user -> byName.put(user.name(), user));
+    User current = byName.remove(name);
+    return change
+        .apply(current == null ? List.of() : current.credentials())
+        .map(
+            credentials -> {
+              if (!credentials.isEmpty()) {
+                byName.put(name, new User(name, credentials));
+              }
+              return List.copyOf(byName.values());
+            });
+  }
+
+  /** Publishes the current users, and returns the logins that this revokes. */
+  private synchronized List<Login> refresh() {
+    Map<String, Login> next = new TreeMap<>();
+    for (User user : Stream.concat(stored.get().stream(), builtIn.stream()).toList()) {
+      next.put(
+          user.name(),
+          login(user.name())
+              .filter(login -> login.user.equals(user))
+              .orElseGet(() -> new Login(user)));
+    }
+    List<Login> revoked =
+        logins.values().stream()
+            .filter(login -> !login.equals(next.get(login.principal())))
+            .toList();
+    logins = next;
+    revoked.forEach(Login::revoke);
+    return revoked;
+  }
+
+  private static <T> Result<T> unknown(String name) {
+    return notFound("User '%s' does not exist".formatted(name));
+  }
+
+  private static <T> Result<T> notFound(String message) {
+    return Result.refused(Refusal.of(Refusal.Kind.NOT_FOUND, "UNKNOWN_USER", message));
+  }
+
+  private static <T> CompletableFuture<Result<T>> invalid(String field, String message) {
+    return CompletableFuture.completedFuture(Result.refused(Refusal.invalid(field, message)));
+  }
+}

@@ -1,0 +1,33 @@
+package io.minikafka.app;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class SecuritySetupTest {
+  @TempDir Path dir;
+
+  private boolean warns(String... settings) {
+    return SecuritySetup.warning(TestSettings.of(dir, settings)).isPresent();
+  }
+
+  @Test
+  void warnsOnlyAboutAnOpenBrokerThatIsExposedOrHasAPassword() {
+    assertTrue(warns("host", "0.0.0.0"));
+    assertTrue(warns("host", "127.0.0.1", "security.admin-password-file", "admin.txt"));
+    assertFalse(warns("host", "::1"));
+    assertFalse(warns("host", "0.0.0.0", "security.enabled", "true"));
+  }
+
+  @Test
+  void securityNeedsASuperuser() {
+    var refused =
+        assertThrows(
+            StartRefused.class, () -> EmbeddedBroker.start(dir, "security.enabled", "true"));
+    assertTrue(refused.getMessage().contains("admin-password-file"));
+  }
+}
