@@ -103,6 +103,10 @@
       <groupId>io.quarkus</groupId>
       <artifactId>quarkus-smallrye-health</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.quarkus</groupId>
+      <artifactId>quarkus-logging-json</artifactId>
+    </dependency>
     <!-- The native transport: without it no sendfile and no epoll. -->
     <dependency>
       <groupId>io.netty</groupId>
