@@ -284,6 +284,7 @@
             <includes>
               <include>src/main/java/**/*.java</include>
               <include>src/test/java/**/*.java</include>
+              <include>src/test/kafka/**/*.java</include>
               <include>src/bench/**/*.java</include>
             </includes>
             <googleJavaFormat>
