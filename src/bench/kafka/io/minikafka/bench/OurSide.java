@@ -70,7 +70,7 @@ final class OurSide implements Side {
   public Crew consumers(Point.Consume point, Effort effort) throws IOException {
     Filled filled =
         Filled.of(
-            target.data(),
+            target.client(),
             create(1, Policy.NONE),
             point.recordBytes(),
             effort.perRep().wireBytes() / Comparison.PARTS_OF_A_REPETITION);

@@ -7,34 +7,53 @@ import io.minikafka.protocol.Authenticate;
 import io.minikafka.protocol.Hello;
 import io.minikafka.protocol.Scram;
 import java.util.Base64;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The client side of SASL on a new connection. Blocks the connecting thread. */
-final class SaslClient {
+/**
+ * The client side of SASL on a new connection. Blocks. Public for programs that speak the protocol
+ * themselves; others use {@link ClientSettings.Builder#credentials}.
+ */
+public final class SaslClient {
   private static final Pattern SERVER_FIRST =
       Pattern.compile("r=(?<nonce>[^,]+),s=(?<salt>[^,]+),i=(?<iterations>\\d{1,9})(?:,.*)?");
 
-  private final Connection connection;
+  private final Function<Authenticate.Request, Authenticate.Response> roundTrip;
   private final ClientSettings settings;
   private final Credentials credentials;
 
-  private SaslClient(Connection connection, ClientSettings settings, Credentials credentials) {
-    this.connection = connection;
+  private SaslClient(
+      Function<Authenticate.Request, Authenticate.Response> roundTrip,
+      ClientSettings settings,
+      Credentials credentials) {
+    this.roundTrip = roundTrip;
     this.settings = settings;
     this.credentials = credentials;
   }
 
   /** Skips an open broker, so that clients can get their credentials before security is enabled. */
-  static void authenticate(Connection connection, ClientSettings settings, Hello.Response hello) {
+  public static void authenticate(
+      Function<Authenticate.Request, Authenticate.Response> roundTrip,
+      ClientSettings settings,
+      Hello.Response hello) {
     if (settings.credentials().isPresent() && !hello.mechanisms().isEmpty()) {
-      var client = new SaslClient(connection, settings, settings.credentials().get());
+      var client = new SaslClient(roundTrip, settings, settings.credentials().get());
       Scram.of(client.credentials.mechanism()).ifPresentOrElse(client::scram, client::plain);
     } else if (hello.authRequired()) {
       throw new AuthenticationException(
           "%s requires authentication with one of %s, but no credentials were given"
               .formatted(settings.server(), hello.mechanisms()));
     }
+  }
+
+  static void authenticate(Connection connection, ClientSettings settings, Hello.Response hello) {
+    authenticate(
+        request ->
+            Failures.await(
+                connection.call(Authenticate.V1, request, settings.connectTimeoutMs()).answer()),
+        settings,
+        hello);
   }
 
   private void plain() {
@@ -90,9 +109,7 @@ final class SaslClient {
     var request =
         new Authenticate.Request(credentials.mechanism(), Bytes.of(token.getBytes(UTF_8)));
     try {
-      var response =
-          Failures.await(
-              connection.call(Authenticate.V1, request, settings.connectTimeoutMs()).answer());
+      var response = roundTrip.apply(request);
       return new String(response.token().toArray(), UTF_8);
     } catch (ServerException e) {
       if (e.isTransient()) {

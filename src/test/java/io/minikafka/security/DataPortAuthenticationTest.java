@@ -12,19 +12,25 @@ import io.minikafka.Caller;
 import io.minikafka.LogLines;
 import io.minikafka.app.EmbeddedBroker;
 import io.minikafka.app.StartRefused;
+import io.minikafka.bench.load.IdleConnections;
 import io.minikafka.client.AuthenticationException;
 import io.minikafka.client.ClientSettings;
 import io.minikafka.client.Credentials;
 import io.minikafka.client.Producer;
 import io.minikafka.client.ProducerRecord;
 import io.minikafka.client.ProducerSettings;
+import io.minikafka.client.SaslClient;
 import io.minikafka.client.ServerAddress;
+import io.minikafka.codec.Bytes;
 import io.minikafka.kafka.KafkaWire;
 import io.minikafka.protocol.Api;
+import io.minikafka.protocol.Authenticate;
 import io.minikafka.protocol.Call;
 import io.minikafka.protocol.Calls;
 import io.minikafka.protocol.ErrorCode;
+import io.minikafka.protocol.Hello;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
@@ -36,6 +42,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
+import java.util.function.Function;
 import org.apache.kafka.clients.admin.ScramCredentialInfo;
 import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.clients.admin.UserScramCredentialDeletion;
@@ -161,6 +168,37 @@ class DataPortAuthenticationTest {
         produce(client().credentials(new Credentials("a=b,c", "wrong", mechanism))));
     assertEquals(before + 1, failures("native"));
     assertFails(AuthenticationException.class, produce(client()));
+  }
+
+  @Test
+  void benchmarkConnectionsAuthenticate() throws IOException {
+    try (var good =
+            new IdleConnections(client().credentials(Credentials.of("admin", PASSWORD)).build());
+        var bad =
+            new IdleConnections(client().credentials(Credentials.of("bench", "wrong")).build())) {
+      good.open(1);
+      assertThrows(UncheckedIOException.class, () -> bad.open(1));
+    }
+  }
+
+  @Test
+  void clientRejectsAServerThatDoesNotKnowThePassword() {
+    Function<Authenticate.Request, Authenticate.Response> impostor =
+        request -> {
+          String token = new String(request.token().toArray(), UTF_8);
+          String reply =
+              token.startsWith("n,,")
+                  ? token.substring(token.indexOf("r=")) + "x,s=c2FsdA==,i=4096"
+                  : "v=AAAA";
+          return new Authenticate.Response(Bytes.of(reply.getBytes(UTF_8)));
+        };
+    var settings = client().credentials(Credentials.of("admin", PASSWORD)).build();
+    var hello = new Hello.Response("c", "1", 0, 1024, true, Authenticate.MECHANISMS, List.of());
+    var refused =
+        assertThrows(
+            AuthenticationException.class,
+            () -> SaslClient.authenticate(impostor, settings, hello));
+    assertTrue(refused.getMessage().endsWith("invalid SCRAM signature"));
   }
 
   @Test

@@ -5,7 +5,7 @@ import io.minikafka.bench.model.Lane;
 import io.minikafka.bench.model.Limit;
 import io.minikafka.bench.model.ProduceShape;
 import io.minikafka.bench.model.RecordValues;
-import io.minikafka.client.ServerAddress;
+import io.minikafka.client.ClientSettings;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
@@ -24,14 +24,14 @@ public record Filled(int recordBytes, List<Lane> lanes, Map<TopicPartition, Long
   /**
    * @param bytes of each partition
    */
-  public static Filled of(ServerAddress server, List<Lane> lanes, int recordBytes, long bytes)
+  public static Filled of(ClientSettings client, List<Lane> lanes, int recordBytes, long bytes)
       throws IOException {
     long entryBytes = RecordValues.entryBytes(recordBytes);
     int batchRecords = Math.clamp(BATCH_BYTES / entryBytes, 1, 10_000);
     ProduceShape shape = new ProduceShape(recordBytes, batchRecords, IN_FLIGHT);
     Map<TopicPartition, Long> ends = new HashMap<>();
     for (Lane lane : lanes) {
-      try (RawProduce load = new RawProduce(server, lane, shape)) {
+      try (RawProduce load = new RawProduce(client, lane, shape)) {
         ends.put(lane.topicPartition(), load.run(new Limit(Long.MAX_VALUE, bytes)).records());
       }
     }

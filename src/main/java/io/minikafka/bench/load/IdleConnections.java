@@ -1,7 +1,7 @@
 package io.minikafka.bench.load;
 
 import com.sun.management.UnixOperatingSystemMXBean;
-import io.minikafka.client.ServerAddress;
+import io.minikafka.client.ClientSettings;
 import io.minikafka.protocol.Frames;
 import io.minikafka.protocol.Hello;
 import java.io.EOFException;
@@ -32,6 +32,7 @@ public final class IdleConnections implements AutoCloseable {
   private static final int BUFFER_BYTES = 256;
 
   private final InetSocketAddress server;
+  private final ClientSettings client;
   private final ByteBuffer hello;
 
   private final List<RawLink> open = new ArrayList<>();
@@ -39,8 +40,9 @@ public final class IdleConnections implements AutoCloseable {
   /** All that were ever opened. */
   private int count;
 
-  public IdleConnections(ServerAddress server) {
-    this.server = new InetSocketAddress(server.host(), server.port());
+  public IdleConnections(ClientSettings client) {
+    this.client = client;
+    this.server = new InetSocketAddress(client.server().host(), client.server().port());
     this.hello = Frames.request(Hello.V1, 0, new Hello.Request("minikafka-bench-idle", ""));
   }
 
@@ -68,6 +70,7 @@ public final class IdleConnections implements AutoCloseable {
         channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
         channel.connect(server);
         count++;
+        link.authenticate(client);
         link.write(hello.rewind());
         link.answer();
       } catch (IOException e) {

@@ -1,12 +1,14 @@
 package io.minikafka.bench.load;
 
-import io.minikafka.client.ServerAddress;
+import io.minikafka.client.ClientSettings;
+import io.minikafka.client.Credentials;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -32,11 +34,18 @@ public final class IdleProcess implements AutoCloseable {
   /**
    * @param words that start {@link #run} in a process, without the server's address
    */
-  public static IdleProcess start(List<String> words, ServerAddress server) throws IOException {
+  public static IdleProcess start(List<String> words, ClientSettings client) throws IOException {
     List<String> all = new ArrayList<>(words);
-    all.add(server.toString());
-    return new IdleProcess(
-        new ProcessBuilder(all).redirectError(ProcessBuilder.Redirect.INHERIT).start());
+    all.add(client.server().toString());
+    ProcessBuilder builder = new ProcessBuilder(all).redirectError(ProcessBuilder.Redirect.INHERIT);
+    Map<String, String> environment = builder.environment();
+    environment.remove("MINIKAFKA_PASSWORD_FILE");
+    environment.put("MINIKAFKA_USER", client.credentials().map(Credentials::user).orElse(""));
+    environment.put(
+        "MINIKAFKA_PASSWORD", client.credentials().map(Credentials::password).orElse(""));
+    environment.put(
+        "MINIKAFKA_SASL_MECHANISM", client.credentials().map(Credentials::mechanism).orElse(""));
+    return new IdleProcess(builder.start());
   }
 
   public void open(int count) throws IOException {
@@ -69,9 +78,9 @@ public final class IdleProcess implements AutoCloseable {
   }
 
   /** What that process does: answers each line with the same one, or with what went wrong. */
-  public static void run(ServerAddress server, BufferedReader lines, PrintWriter answers)
+  public static void run(ClientSettings client, BufferedReader lines, PrintWriter answers)
       throws IOException {
-    try (IdleConnections connections = new IdleConnections(server)) {
+    try (IdleConnections connections = new IdleConnections(client)) {
       for (String line = lines.readLine(); line != null; line = lines.readLine()) {
         try {
           if (line.startsWith(OPEN)) {

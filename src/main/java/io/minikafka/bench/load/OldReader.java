@@ -1,7 +1,7 @@
 package io.minikafka.bench.load;
 
 import io.minikafka.bench.model.Lane;
-import io.minikafka.client.ServerAddress;
+import io.minikafka.client.ClientSettings;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CountDownLatch;
@@ -57,10 +57,10 @@ public final class OldReader implements AutoCloseable {
 
   /** Comes back when it reads. */
   public static OldReader start(
-      ServerAddress server, Lane lane, long endOffset, int megabytesPerSecond, Drop drop)
+      ClientSettings client, Lane lane, long endOffset, int megabytesPerSecond, Drop drop)
       throws IOException, InterruptedException {
     OldReader reader =
-        new OldReader(RawLink.connect(server), lane, endOffset, megabytesPerSecond, drop);
+        new OldReader(RawLink.connect(client), lane, endOffset, megabytesPerSecond, drop);
     reader.thread.start();
     boolean began = reader.reads.await(READS_LIMIT_S, TimeUnit.SECONDS);
     if (!began || reader.failure.get() != null) {

@@ -3,7 +3,7 @@ package io.minikafka.bench.load;
 import io.minikafka.bench.model.Lane;
 import io.minikafka.bench.model.Limit;
 import io.minikafka.bench.model.Work;
-import io.minikafka.client.ServerAddress;
+import io.minikafka.client.ClientSettings;
 import io.minikafka.codec.Blob;
 import io.minikafka.codec.Bytes;
 import io.minikafka.protocol.ErrorCode;
@@ -36,13 +36,13 @@ public final class RawConsume implements Load {
    * @param endOffset behind the last record of the partition
    */
   public RawConsume(
-      ServerAddress server, Lane lane, int fetchBytes, int recordBytes, long endOffset)
+      ClientSettings client, Lane lane, int fetchBytes, int recordBytes, long endOffset)
       throws IOException {
     this.lane = lane;
     this.fetchBytes = fetchBytes;
     this.recordBytes = recordBytes;
     this.endOffset = endOffset;
-    this.link = RawLink.connect(server);
+    this.link = RawLink.connect(client);
   }
 
   @Override

@@ -1,10 +1,16 @@
 package io.minikafka.bench.load;
 
+import io.minikafka.client.ClientSettings;
+import io.minikafka.client.SaslClient;
 import io.minikafka.client.ServerAddress;
+import io.minikafka.protocol.Authenticate;
+import io.minikafka.protocol.Call;
 import io.minikafka.protocol.ErrorCode;
 import io.minikafka.protocol.Frames;
+import io.minikafka.protocol.Hello;
 import java.io.EOFException;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
@@ -26,14 +32,36 @@ public final class RawLink implements AutoCloseable {
     this.in = direct(initialBufferBytes).limit(0);
   }
 
-  public static RawLink connect(ServerAddress server) throws IOException {
+  public static RawLink connect(ClientSettings client) throws IOException {
+    ServerAddress server = client.server();
     SocketChannel channel = SocketChannel.open();
     try {
       configure(channel).connect(new InetSocketAddress(server.host(), server.port()));
-      return new RawLink(channel, 256 << 10);
+      RawLink link = new RawLink(channel, 256 << 10);
+      link.authenticate(client);
+      return link;
     } catch (IOException | RuntimeException e) {
       channel.close();
       throw e;
+    }
+  }
+
+  /** Does nothing without credentials. */
+  void authenticate(ClientSettings client) {
+    if (client.credentials().isPresent()) {
+      SaslClient.authenticate(
+          request -> call(Authenticate.V1, request),
+          client,
+          call(Hello.V1, new Hello.Request(client.clientName(), "")));
+    }
+  }
+
+  private <Q, R> R call(Call<Q, R> call, Q request) {
+    try {
+      write(Frames.request(call, 0, request));
+      return call.response().readAll(answer());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
   }
 

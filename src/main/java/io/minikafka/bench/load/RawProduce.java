@@ -5,7 +5,7 @@ import io.minikafka.bench.model.Limit;
 import io.minikafka.bench.model.ProduceShape;
 import io.minikafka.bench.model.RecordValues;
 import io.minikafka.bench.model.Work;
-import io.minikafka.client.ServerAddress;
+import io.minikafka.client.ClientSettings;
 import io.minikafka.codec.Bytes;
 import io.minikafka.protocol.Frames;
 import io.minikafka.protocol.Produce;
@@ -29,7 +29,7 @@ public final class RawProduce implements Load {
   private final ProduceShape shape;
   private int reached;
 
-  public RawProduce(ServerAddress server, Lane lane, ProduceShape shape) throws IOException {
+  public RawProduce(ClientSettings client, Lane lane, ProduceShape shape) throws IOException {
     this.shape = shape;
     ByteBuffer frame = frame(lane, shape);
     this.frameBytes = frame.remaining();
@@ -38,7 +38,7 @@ public final class RawProduce implements Load {
     for (int i = 0; i < copies; i++) {
       frames.put(frame.duplicate());
     }
-    this.link = RawLink.connect(server);
+    this.link = RawLink.connect(client);
   }
 
   /** A produce request with one batch. */

@@ -39,8 +39,11 @@ public final class Target {
   }
 
   private Target(
-      ServerAddress data, Optional<ServerAddress> http, Removal removal, Optional<OwnBroker> own) {
-    this.client = ClientSettings.builder(data).clientName("minikafka-bench").build();
+      ClientSettings.Builder client,
+      Optional<ServerAddress> http,
+      Removal removal,
+      Optional<OwnBroker> own) {
+    this.client = client.clientName("minikafka-bench").build();
     this.http = http;
     this.removal = removal;
     this.own = own;
@@ -48,7 +51,8 @@ public final class Target {
 
   /** One that was started for the run. */
   public static Target of(OwnBroker own, Removal removal) {
-    return new Target(own.data(), Optional.of(own.http()), removal, Optional.of(own));
+    return new Target(
+        ClientSettings.builder(own.data()), Optional.of(own.http()), removal, Optional.of(own));
   }
 
   /**
@@ -56,8 +60,10 @@ public final class Target {
    *
    * @throws IOException if nobody listens there, at once
    */
-  public static Target running(ServerAddress data, Optional<ServerAddress> http, Removal removal)
+  public static Target running(
+      ClientSettings.Builder client, Optional<ServerAddress> http, Removal removal)
       throws IOException {
+    ServerAddress data = client.build().server();
     try (Socket socket = new Socket()) {
       socket.connect(new InetSocketAddress(data.host(), data.port()), CONNECT_LIMIT_MS);
     } catch (IOException e) {
@@ -67,7 +73,7 @@ public final class Target {
               .formatted(data, reason),
           e);
     }
-    return new Target(data, http, removal, Optional.empty());
+    return new Target(client, http, removal, Optional.empty());
   }
 
   public Usage usage() throws IOException {

@@ -58,7 +58,7 @@ public final class ConsumeRun {
     close();
     long bytes = Math.max(1, effort.perRep().wireBytes() / PARTS_OF_A_REPETITION);
     List<Lane> lanes = target.createTopic(point.consumers(), Policy.NONE);
-    Filled made = Filled.of(target.data(), lanes, point.recordBytes(), bytes);
+    Filled made = Filled.of(target.client(), lanes, point.recordBytes(), bytes);
     filled = made;
     return made;
   }
@@ -85,7 +85,7 @@ public final class ConsumeRun {
                     data.ends());
             case RAW ->
                 new RawConsume(
-                    target.data(),
+                    target.client(),
                     lane,
                     point.fetchBytes(),
                     point.recordBytes(),

@@ -50,7 +50,7 @@ public final class IdleRun {
     Throughput beside = new Throughput();
     double kibPerConnection = Double.NaN;
     try (Crew crew = new Crew(loads(point, lanes, target));
-        IdleProcess idle = IdleProcess.start(idleProcess, target.data())) {
+        IdleProcess idle = IdleProcess.start(idleProcess, target.client())) {
       crew.warmUp(effort.warmUp(TIMES_A_WARM_UP));
       for (int rep = 0; rep < effort.reps(); rep++) {
         alone.measure(crew, target::usage, limit, 1);
@@ -75,7 +75,7 @@ public final class IdleRun {
       throws IOException {
     List<Load> loads = new ArrayList<>();
     for (int i = 0; i < point.busy(); i++) {
-      loads.add(new RawProduce(target.data(), lanes.get(i % lanes.size()), Point.Idle.SHAPE));
+      loads.add(new RawProduce(target.client(), lanes.get(i % lanes.size()), Point.Idle.SHAPE));
     }
     return loads;
   }

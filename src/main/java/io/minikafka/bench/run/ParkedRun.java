@@ -41,7 +41,7 @@ public final class ParkedRun {
     List<Double> parked = new ArrayList<>();
     for (int rep = 0; rep < effort.reps(); rep++) {
       busyMsPerSecond(target, windowNanos).ifPresent(alone::add);
-      try (IdleConnections connections = new IdleConnections(target.data())) {
+      try (IdleConnections connections = new IdleConnections(target.client())) {
         connections.open(point.fetches());
         connections.write(RawConsume.request(lanes.getFirst(), 0, FETCH_BYTES, MAX_WAIT_MS));
         target.awaitMetric("minikafka_parked_fetches", count -> count >= point.fetches());

@@ -60,7 +60,7 @@ public final class ProduceRun {
       loads.add(
           switch (point.client()) {
             case API -> new ApiProduce(client, lane, point.shape());
-            case RAW -> new RawProduce(client.server(), lane, point.shape());
+            case RAW -> new RawProduce(client, lane, point.shape());
           });
     }
     return loads;

@@ -59,7 +59,7 @@ public final class TailRun {
         Math.min(
             effort.perRep().wireBytes(),
             point.readMegabytesPerSecond() * effort.latencyNanos() / 1_000);
-    Filled filled = Filled.of(target.data(), old, OLD_RECORD_BYTES, bytes);
+    Filled filled = Filled.of(target.client(), old, OLD_RECORD_BYTES, bytes);
     long end = filled.ends().getOrDefault(old.getFirst().topicPartition(), 0L);
     if (effort.warmUpNanos() > 0) {
       // Include the reader, or its cold start would count against one variant only.
@@ -87,7 +87,7 @@ public final class TailRun {
   private OldReader startReader(Point.Tail point, Lane old, long end)
       throws IOException, InterruptedException {
     return OldReader.start(
-        target.data(), old, end, point.readMegabytesPerSecond(), () -> drop(old));
+        target.client(), old, end, point.readMegabytesPerSecond(), () -> drop(old));
   }
 
   private void drop(Lane lane) throws IOException {

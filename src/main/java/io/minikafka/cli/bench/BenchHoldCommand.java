@@ -2,6 +2,8 @@ package io.minikafka.cli.bench;
 
 import io.minikafka.bench.load.IdleProcess;
 import io.minikafka.cli.option.BrokerOption;
+import io.minikafka.cli.option.CredentialsOption;
+import io.minikafka.client.ClientSettings;
 import io.minikafka.client.ServerAddress;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -10,6 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
@@ -23,6 +26,8 @@ final class BenchHoldCommand implements Callable<Integer> {
       description = "The broker.")
   @Nullable ServerAddress server;
 
+  @Mixin CredentialsOption credentials = new CredentialsOption();
+
   @Spec CommandSpec spec = CommandSpec.create();
 
   @Override
@@ -30,7 +35,9 @@ final class BenchHoldCommand implements Callable<Integer> {
     BufferedReader lines =
         new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
     if (server != null) {
-      IdleProcess.run(server, lines, spec.commandLine().getOut());
+      ClientSettings.Builder client = ClientSettings.builder(server);
+      credentials.get().ifPresent(client::credentials);
+      IdleProcess.run(client.build(), lines, spec.commandLine().getOut());
     }
     return 0;
   }

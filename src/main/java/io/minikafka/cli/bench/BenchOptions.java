@@ -3,6 +3,7 @@ package io.minikafka.cli.bench;
 import io.minikafka.bench.Axes;
 import io.minikafka.bench.model.Effort;
 import io.minikafka.cli.option.BrokerOption;
+import io.minikafka.cli.option.CredentialsOption;
 import io.minikafka.cli.option.DurationConverter;
 import io.minikafka.client.ServerAddress;
 import java.nio.file.Path;
@@ -10,6 +11,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** What all commands of {@code bench} that measure have in common. */
@@ -31,6 +33,8 @@ final class BenchOptions {
       converter = BrokerOption.Address.class,
       description = "HTTP address of --broker, for reading metrics and deleting test topics.")
   @Nullable ServerAddress admin;
+
+  @Mixin CredentialsOption credentials = new CredentialsOption();
 
   @Option(
       names = "--out",

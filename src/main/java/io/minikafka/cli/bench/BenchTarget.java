@@ -6,6 +6,8 @@ import io.minikafka.bench.process.OwnBroker;
 import io.minikafka.bench.process.Programs;
 import io.minikafka.bench.process.Target;
 import io.minikafka.cli.command.AdminOption;
+import io.minikafka.cli.option.CredentialsOption;
+import io.minikafka.client.ClientSettings;
 import io.minikafka.client.ServerAddress;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -25,8 +27,13 @@ record BenchTarget(Optional<Target> target, Optional<Programs> programs) impleme
     Optional<Programs> programs = ProgramFile.find().map(program -> programs(program, options));
     ServerAddress named = options.broker;
     if (named != null) {
+      ClientSettings.Builder client = ClientSettings.builder(named);
+      options.credentials.get().ifPresent(client::credentials);
       Target target =
-          Target.running(named, Optional.ofNullable(options.admin), BenchTarget::remove);
+          Target.running(
+              client,
+              Optional.ofNullable(options.admin),
+              (http, topic) -> remove(http, topic, options.credentials));
       return new BenchTarget(Optional.of(target), programs);
     }
     if (plan.startsPrograms() && programs.isEmpty()) {
@@ -61,7 +68,13 @@ record BenchTarget(Optional<Target> target, Optional<Programs> programs) impleme
   }
 
   private static void remove(ServerAddress http, String topic) throws IOException {
+    remove(http, topic, new CredentialsOption());
+  }
+
+  private static void remove(ServerAddress http, String topic, CredentialsOption credentials)
+      throws IOException {
     AdminOption admin = new AdminOption();
+    admin.credentials = credentials;
     admin.address = http;
     admin.call(stub -> stub.delete(TopicServiceDeleteRequest.newBuilder().setName(topic).build()));
   }

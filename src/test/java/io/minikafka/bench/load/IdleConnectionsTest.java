@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.minikafka.client.ClientSettings;
 import io.minikafka.client.ServerAddress;
 import io.minikafka.protocol.ErrorCode;
 import io.minikafka.protocol.Frames;
@@ -46,7 +47,7 @@ class IdleConnectionsTest {
   @Test
   void eachHasSaidHelloWhenAllAreOpen() throws Exception {
     CompletableFuture<Integer> hellos = serve(ErrorCode.NONE);
-    try (IdleConnections connections = new IdleConnections(address)) {
+    try (IdleConnections connections = new IdleConnections(ClientSettings.of(address))) {
       connections.open(2);
       connections.open(1);
       server.close();
@@ -57,7 +58,7 @@ class IdleConnectionsTest {
   @Test
   void connectionThatTheBrokerClosesIsToldByItsNumber() throws Exception {
     serve(ErrorCode.NONE);
-    try (IdleConnections connections = new IdleConnections(address)) {
+    try (IdleConnections connections = new IdleConnections(ClientSettings.of(address))) {
       IOException failure = assertThrows(IOException.class, () -> connections.open(LIMIT + 1));
       assertTrue(failure.toString().contains("idle connection 4 of 4: "), failure::toString);
     }
@@ -66,7 +67,7 @@ class IdleConnectionsTest {
   @Test
   void refusedHelloIsToldByTheNameOfTheError() throws Exception {
     serve(ErrorCode.UNKNOWN_API);
-    try (IdleConnections connections = new IdleConnections(address)) {
+    try (IdleConnections connections = new IdleConnections(ClientSettings.of(address))) {
       IOException failure = assertThrows(IOException.class, () -> connections.open(1));
       assertEquals("idle connection 1 of 1: the broker returned UNKNOWN_API", failure.getMessage());
     }
@@ -86,7 +87,7 @@ class IdleConnectionsTest {
     StringWriter answers = new StringWriter();
 
     IdleProcess.run(
-        address,
+        ClientSettings.of(address),
         new BufferedReader(new StringReader("open 2\nclose\nsleep\nopen 2\n")),
         new PrintWriter(answers));
 

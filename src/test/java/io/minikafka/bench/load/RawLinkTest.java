@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.minikafka.client.ClientSettings;
 import io.minikafka.client.ServerAddress;
 import io.minikafka.protocol.ErrorCode;
 import io.minikafka.protocol.Frames;
@@ -33,7 +34,9 @@ class RawLinkTest {
     server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
     link =
         RawLink.connect(
-            new ServerAddress(server.getInetAddress().getHostAddress(), server.getLocalPort()));
+            ClientSettings.of(
+                new ServerAddress(
+                    server.getInetAddress().getHostAddress(), server.getLocalPort())));
     socket = server.accept();
   }
 

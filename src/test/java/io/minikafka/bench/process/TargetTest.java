@@ -3,6 +3,7 @@ package io.minikafka.bench.process;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.minikafka.client.ClientSettings;
 import io.minikafka.client.ServerAddress;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -36,6 +37,6 @@ class TargetTest {
   }
 
   private static Target running(ServerAddress data) throws IOException {
-    return Target.running(data, Optional.empty(), (http, topic) -> {});
+    return Target.running(ClientSettings.builder(data), Optional.empty(), (http, topic) -> {});
   }
 }
