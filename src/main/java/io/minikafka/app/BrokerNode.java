@@ -112,8 +112,9 @@ public class BrokerNode implements NodeStatus, BrokerAccess {
   private void run(Engine made) {
     try {
       if (made.start()) {
-        SecuritySetup.warning(settings).ifPresent(line -> LOG.log(Level.WARNING, line));
         announce(made);
+        // Afterwards: scripts expect the ready line first.
+        SecuritySetup.warning(settings).ifPresent(line -> LOG.log(Level.WARNING, line));
       }
     } catch (StartRefused e) {
       LOG.log(Level.DEBUG, "Startup refused", e);

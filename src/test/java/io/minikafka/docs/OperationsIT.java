@@ -12,6 +12,7 @@ import io.minikafka.admin.v1.BrokerServiceProto;
 import io.minikafka.admin.v1.GroupServiceProto;
 import io.minikafka.admin.v1.LogServiceProto;
 import io.minikafka.admin.v1.TopicServiceProto;
+import io.minikafka.admin.v1.UserServiceProto;
 import io.minikafka.docs.Grpcurl.Request;
 import io.minikafka.docs.Transcript.Step;
 import io.minikafka.it.BrokerProcess;
@@ -51,7 +52,8 @@ class OperationsIT {
           BrokerServiceProto.getDescriptor(),
           TopicServiceProto.getDescriptor(),
           GroupServiceProto.getDescriptor(),
-          LogServiceProto.getDescriptor());
+          LogServiceProto.getDescriptor(),
+          UserServiceProto.getDescriptor());
 
   /** What only looks is asked again until it sees what others bring about. */
   private static final long PATIENCE_S = 30;
