@@ -1,5 +1,7 @@
 package io.minikafka.admin;
 
+import static io.minikafka.security.Operation.DESCRIBE_CONFIGS;
+
 import io.minikafka.Caller;
 import io.minikafka.admin.v1.BrokerService;
 import io.minikafka.admin.v1.BrokerServiceCloseConnectionRequest;
@@ -9,6 +11,7 @@ import io.minikafka.admin.v1.BrokerServiceDescribeResponse;
 import io.minikafka.admin.v1.BrokerServiceListConnectionsRequest;
 import io.minikafka.admin.v1.BrokerServiceListConnectionsResponse;
 import io.minikafka.broker.BrokerAdministration;
+import io.minikafka.security.Access;
 import io.minikafka.topic.Result;
 import io.quarkus.grpc.GrpcService;
 import io.smallrye.mutiny.Uni;
@@ -32,7 +35,16 @@ public class BrokerGrpcService implements BrokerService {
 
   @Override
   public Uni<BrokerServiceDescribeResponse> describe(BrokerServiceDescribeRequest request) {
-    return ask(BrokerAdministration::describe, BrokerMessages::description);
+    return calls.withAccess(this::describeFor);
+  }
+
+  private Uni<BrokerServiceDescribeResponse> describeFor(Access access) {
+    return ask(BrokerAdministration::describe, BrokerMessages::description)
+        .map(
+            all ->
+                access.allowsCluster(DESCRIBE_CONFIGS)
+                    ? all
+                    : all.toBuilder().clearChangedSettings().build());
   }
 
   @Override

@@ -9,6 +9,7 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
+import io.grpc.StatusRuntimeException;
 import io.minikafka.Caller;
 import io.minikafka.protocol.ErrorCode;
 import io.minikafka.topic.Refusal;
@@ -18,6 +19,7 @@ import jakarta.enterprise.context.ApplicationScoped;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
@@ -49,8 +51,10 @@ public class CallContext implements ServerInterceptor {
   private final AtomicLong lastNumber = new AtomicLong();
 
   private final ResponseMemory memory;
+  private final BrokerAccess broker;
 
-  CallContext(ResponseMemory memory) {
+  CallContext(ResponseMemory memory, BrokerAccess broker) {
+    this.broker = broker;
     this.memory = memory;
   }
 
@@ -109,8 +113,14 @@ public class CallContext implements ServerInterceptor {
     ServerCall.Listener<Q> listener =
         Contexts.interceptCall(Context.current().withValue(KEY, noted), bound, headers, next);
     return new SimpleForwardingServerCallListener<>(listener) {
+      private volatile boolean denied;
+
       @Override
       public void onMessage(Q message) {
+        denied = denied || (verdict.login() != null && denies(bound, caller, (Message) message));
+        if (denied) {
+          return;
+        }
         if (message instanceof Message request) {
           noted.request().set(request);
         }
@@ -119,6 +129,9 @@ public class CallContext implements ServerInterceptor {
 
       @Override
       public void onHalfClose() {
+        if (denied) {
+          return;
+        }
         if (noted.request().get() == null
             && call.getMethodDescriptor().getType().clientSendsOneMessage()) {
           Statuses.refuse(bound, NO_REQUEST);
@@ -181,5 +194,19 @@ public class CallContext implements ServerInterceptor {
 
   private static Metadata.Key<String> ascii(String name) {
     return Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER);
+  }
+
+  /** Applies the method's rule before any service sees the request. A denial closes the call. */
+  private boolean denies(ServerCall<?, ?> call, Caller caller, Message request) {
+    Optional<StatusRuntimeException> denial =
+        switch (broker.state()) {
+          case BrokerAccess.State.Unavailable unavailable -> Optional.of(Statuses.of(unavailable));
+          case BrokerAccess.State.Serving(var controls) ->
+              new GrpcRules(controls.security().access(caller), controls)
+                  .check(request)
+                  .map(Statuses::of);
+        };
+    denial.ifPresent(why -> call.close(why.getStatus(), Objects.requireNonNull(why.getTrailers())));
+    return denial.isPresent();
   }
 }

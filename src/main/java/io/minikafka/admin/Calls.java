@@ -6,11 +6,13 @@ import io.minikafka.Caller;
 import io.minikafka.broker.ControlPlane;
 import io.minikafka.broker.api.Feed;
 import io.minikafka.protocol.ErrorCode;
+import io.minikafka.security.Access;
 import io.minikafka.topic.Refusal;
 import io.minikafka.topic.Result;
 import io.smallrye.mutiny.Multi;
 import io.smallrye.mutiny.Uni;
 import io.smallrye.mutiny.subscription.Cancellable;
+import java.util.Objects;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
@@ -127,6 +129,7 @@ final class Calls {
                             new Outflow<>(
                                 feed, answer, Statuses::of, this::status, call.outlet(), out);
                         bind(flow, call, controls);
+                        endWhenRevoked(flow, call, controls);
                         flow.begin();
                       });
         };
@@ -190,5 +193,30 @@ final class Calls {
     LOG.log(System.Logger.Level.ERROR, "gRPC call to " + service + " failed", failure);
     return Statuses.of(
         Refusal.of(ErrorCode.INTERNAL_ERROR, "internal error; see the broker's log"));
+  }
+
+  private static void endWhenRevoked(
+      Outflow<?, ?> flow, CallContext.Call call, ControlPlane controls) {
+    Access access = controls.security().access(call.caller());
+    Runnable check =
+        () ->
+            new GrpcRules(access, controls)
+                .check(Objects.requireNonNull(call.request().get()))
+                .ifPresent(why -> flow.fail(Statuses.of(why)));
+    flow.lettingGoOf(access.whenChanged(check));
+    // The ACLs may have changed since the call was admitted.
+    check.run();
+  }
+
+  /** Starts a call whose result depends on what the caller may see. */
+  <A> Uni<A> withAccess(Function<Access, Uni<A>> call) {
+    return switch (enter()) {
+      case Entry.Refused(StatusRuntimeException why) -> Uni.createFrom().failure(why);
+      case Entry.Admitted(ControlPlane controls, CallContext.Call admitted) ->
+          call.apply(
+              broker.requiresAuthentication()
+                  ? controls.security().access(admitted.caller())
+                  : Access.UNRESTRICTED);
+    };
   }
 }

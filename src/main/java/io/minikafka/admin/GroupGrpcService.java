@@ -17,6 +17,7 @@ import io.minikafka.admin.v1.GroupServiceUndoOffsetResetRequest;
 import io.minikafka.admin.v1.GroupServiceUndoOffsetResetResponse;
 import io.minikafka.admin.v1.GroupServiceWatchLagRequest;
 import io.minikafka.admin.v1.GroupServiceWatchLagResponse;
+import io.minikafka.security.Access;
 import io.quarkus.grpc.GrpcService;
 import io.smallrye.mutiny.Multi;
 import io.smallrye.mutiny.Uni;
@@ -41,7 +42,12 @@ public class GroupGrpcService implements GroupService {
     return calls.ask(
         (controls, caller) ->
             LIST.name(request.getPageToken())
-                .compose(after -> controls.groups().list(caller, request.getPageSize(), after)),
+                .compose(
+                    after ->
+                        controls
+                            .groups()
+                            .list(
+                                controls.security().access(caller), request.getPageSize(), after)),
         page ->
             GroupServiceListResponse.newBuilder()
                 .addAllGroups(page.groups().stream().map(GroupMessages::group).toList())
@@ -51,19 +57,30 @@ public class GroupGrpcService implements GroupService {
 
   @Override
   public Uni<GroupServiceDescribeResponse> describe(GroupServiceDescribeRequest request) {
+    return calls.withAccess(access -> describe(request, access));
+  }
+
+  private Uni<GroupServiceDescribeResponse> describe(
+      GroupServiceDescribeRequest request, Access access) {
     return calls.ask(
         (controls, caller) -> controls.groups().describe(caller, request.getGroup()),
-        GroupMessages::described);
+        report -> GroupMessages.described(report.visibleTo(access)));
   }
 
   @Override
   public Uni<GroupServiceDeleteResponse> delete(GroupServiceDeleteRequest request) {
+    return calls.withAccess(access -> delete(request, access));
+  }
+
+  private Uni<GroupServiceDeleteResponse> delete(GroupServiceDeleteRequest request, Access access) {
     return calls.ask(
         (controls, caller) ->
             controls.deletions().group(caller, request.getGroup(), request.getValidateOnly()),
         deleted ->
             GroupServiceDeleteResponse.newBuilder()
-                .addAllOffsets(GroupChangeMessages.committed(deleted))
+                .addAllOffsets(
+                    GroupChangeMessages.committed(
+                        deleted.stream().filter(one -> access.seesTopic(one.topic())).toList()))
                 .build());
   }
 
@@ -93,7 +110,7 @@ public class GroupGrpcService implements GroupService {
             controls
                 .resets()
                 .plan(
-                    caller,
+                    controls.security().access(caller),
                     request.getGroup(),
                     GroupChangeMessages.selections(request.getPartitionsList()),
                     GroupChangeMessages.target(request)),
@@ -118,7 +135,12 @@ public class GroupGrpcService implements GroupService {
         (controls, caller) ->
             controls
                 .resets()
-                .undo(caller, request.getGroup(), request.getForce(), request.getValidateOnly()),
+                .undo(
+                    controls.security().access(caller),
+                    caller,
+                    request.getGroup(),
+                    request.getForce(),
+                    request.getValidateOnly()),
         GroupChangeMessages::undone);
   }
 
@@ -129,7 +151,7 @@ public class GroupGrpcService implements GroupService {
             controls
                 .groups()
                 .watch(
-                    caller,
+                    controls.security().access(caller),
                     request.getGroupsList(),
                     request.hasInterval()
                         ? Optional.of(GroupMessages.duration(request.getInterval()))

@@ -1,6 +1,10 @@
 package io.minikafka.admin;
 
+import static io.minikafka.security.Operation.DESCRIBE_CONFIGS;
+import static io.minikafka.security.ResourceType.TOPIC;
+
 import io.minikafka.Caller;
+import io.minikafka.admin.v1.Setting;
 import io.minikafka.admin.v1.TopicService;
 import io.minikafka.admin.v1.TopicServiceAddPartitionsRequest;
 import io.minikafka.admin.v1.TopicServiceAddPartitionsResponse;
@@ -18,6 +22,8 @@ import io.minikafka.admin.v1.TopicServiceUpdateConfigRequest;
 import io.minikafka.admin.v1.TopicServiceUpdateConfigResponse;
 import io.minikafka.broker.topics.LogStart;
 import io.minikafka.broker.topics.TopicAdministration;
+import io.minikafka.broker.topics.TopicDescription;
+import io.minikafka.security.Access;
 import io.minikafka.topic.Result;
 import io.quarkus.grpc.GrpcService;
 import io.smallrye.common.annotation.Blocking;
@@ -45,6 +51,10 @@ public class TopicGrpcService implements TopicService {
 
   @Override
   public Uni<TopicServiceCreateResponse> create(TopicServiceCreateRequest request) {
+    return calls.withAccess(access -> create(request, access));
+  }
+
+  private Uni<TopicServiceCreateResponse> create(TopicServiceCreateRequest request, Access access) {
     return ask(
         (topics, caller) ->
             topics.create(
@@ -57,13 +67,17 @@ public class TopicGrpcService implements TopicService {
         topic ->
             TopicServiceCreateResponse.newBuilder()
                 .setTopic(TopicMessages.topic(topic.entry()))
-                .addAllSettings(TopicMessages.settings(topic))
+                .addAllSettings(visibleSettings(topic, access))
                 .build());
   }
 
   @Override
   @Blocking
   public Uni<TopicServiceListResponse> list(TopicServiceListRequest request) {
+    return calls.withAccess(access -> list(request, access));
+  }
+
+  private Uni<TopicServiceListResponse> list(TopicServiceListRequest request, Access access) {
     PageToken page = PageToken.of("TopicService.List", request.getIncludeInternal());
     return ask(
         (topics, caller) ->
@@ -72,7 +86,7 @@ public class TopicGrpcService implements TopicService {
                     .flatMap(
                         after ->
                             topics.list(
-                                caller,
+                                access,
                                 request.getPageSize(),
                                 after,
                                 request.getIncludeInternal()))),
@@ -87,6 +101,11 @@ public class TopicGrpcService implements TopicService {
   @Override
   @Blocking
   public Uni<TopicServiceDescribeResponse> describe(TopicServiceDescribeRequest request) {
+    return calls.withAccess(access -> describe(request, access));
+  }
+
+  private Uni<TopicServiceDescribeResponse> describe(
+      TopicServiceDescribeRequest request, Access access) {
     return ask(
         (topics, caller) ->
             CompletableFuture.completedFuture(topics.describe(caller, request.getName())),
@@ -94,7 +113,7 @@ public class TopicGrpcService implements TopicService {
         topic ->
             TopicServiceDescribeResponse.newBuilder()
                 .setTopic(TopicMessages.topic(topic.entry()))
-                .addAllSettings(TopicMessages.settings(topic))
+                .addAllSettings(visibleSettings(topic, access))
                 .addAllPartitions(TopicMessages.partitions(topic))
                 .build());
   }
@@ -172,5 +191,11 @@ public class TopicGrpcService implements TopicService {
       UnaryOperator<String> path,
       Function<T, A> answer) {
     return calls.ask((controls, caller) -> question.apply(controls.topics(), caller), path, answer);
+  }
+
+  private static List<Setting> visibleSettings(TopicDescription topic, Access access) {
+    return access.allows(DESCRIBE_CONFIGS, TOPIC, topic.entry().name())
+        ? TopicMessages.settings(topic)
+        : List.of();
   }
 }

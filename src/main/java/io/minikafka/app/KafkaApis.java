@@ -6,6 +6,7 @@ import io.minikafka.kafka.KafkaBroker;
 import io.minikafka.kafka.admin.AdminApis;
 import io.minikafka.kafka.data.DataApis;
 import io.minikafka.kafka.group.GroupApis;
+import io.minikafka.kafka.security.AclHandler;
 import io.minikafka.kafka.security.ScramCredentialsHandler;
 
 /** Collects the handlers of the Kafka protocol. Loaded when the first Kafka client connects. */
@@ -18,6 +19,7 @@ final class KafkaApis {
     DataApis.register(table, broker);
     GroupApis.register(table, broker);
     ScramCredentialsHandler.register(table, broker);
+    AclHandler.register(table, broker);
     return table;
   }
 }

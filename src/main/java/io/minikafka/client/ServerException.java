@@ -22,6 +22,9 @@ public final class ServerException extends MinikafkaException {
 
   /** The error of one partition in a response. */
   static ServerException of(ErrorCode error, TopicPartition partition) {
+    if (error == ErrorCode.FORBIDDEN) {
+      return forbidden("READ", partition.topic());
+    }
     String problem =
         error == ErrorCode.STORAGE_FAILED
             ? "is offline: its storage failed; see the broker log"
@@ -42,5 +45,11 @@ public final class ServerException extends MinikafkaException {
 
   public ErrorCode error() {
     return error;
+  }
+
+  /** For responses that carry only the code. */
+  static ServerException forbidden(String action, String topic) {
+    return new ServerException(
+        ErrorCode.FORBIDDEN, "FORBIDDEN: not authorized to %s topic '%s'".formatted(action, topic));
   }
 }

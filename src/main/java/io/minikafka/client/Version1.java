@@ -50,6 +50,9 @@ record Version1(
               if (error == ErrorCode.UNKNOWN_TOPIC) {
                 throw TopicInfo.unknown(name);
               }
+              if (error == ErrorCode.FORBIDDEN) {
+                throw ServerException.forbidden("access", name);
+              }
               if (error != ErrorCode.NONE) {
                 throw new ServerException(
                     error, "%s: no metadata for topic '%s'".formatted(error, name));

@@ -174,6 +174,9 @@ public final class Groups {
     List<GroupDescription> described = new ArrayList<>();
     int partitions = 0;
     for (Group group : table.groupsOf(choice)) {
+      if (!choice.visible().test(group.name)) {
+        continue;
+      }
       if (described.size() == choice.mostGroups()
           || (partitions >= choice.mostPartitions() && !described.isEmpty())) {
         return new GroupsPart(described, true);

@@ -1,5 +1,7 @@
 package io.minikafka.kafka;
 
+import static io.minikafka.security.ResourceType.TOPIC;
+
 import io.minikafka.Caller;
 import io.minikafka.broker.data.DataPlane;
 import io.minikafka.broker.data.Session;
@@ -8,6 +10,9 @@ import io.minikafka.net.Request;
 import io.minikafka.net.Response;
 import io.minikafka.net.ResponseEncoder;
 import io.minikafka.protocol.Metadata;
+import io.minikafka.security.Access;
+import io.minikafka.security.Operation;
+import io.minikafka.topic.Topic;
 import java.lang.System.Logger.Level;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -60,6 +65,20 @@ public final class KafkaCall {
 
   public Caller caller() {
     return caller;
+  }
+
+  public Access access() {
+    return connection.broker().data().security().access(caller);
+  }
+
+  /**
+   * Checks a topic that the request gives by name or by id. A name is checked even if no such topic
+   * exists. An unknown id is not denied; the handler reports it.
+   */
+  public boolean deniesTopic(
+      Operation operation, boolean byId, String name, Optional<Topic> found) {
+    return (!byId || found.isPresent())
+        && access().denies(operation, TOPIC, byId ? found.orElseThrow().name() : name);
   }
 
   /** Empty if the client sent none. */

@@ -4,6 +4,7 @@ import io.minikafka.broker.data.Session;
 import io.minikafka.net.CloseReason;
 import io.minikafka.net.Request;
 import io.minikafka.net.Response;
+import io.minikafka.security.Access;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -121,13 +122,25 @@ final class KafkaConnection implements Consumer<Request> {
           "malformed %s v%d request: %s".formatted(api.name(), version, e));
       return;
     }
-    Runnable start = () -> call.guard(() -> api.handler().handle(body, call));
+    Runnable start = () -> call.guard(() -> authorizeAndHandle(api, body, call));
     if (api.key() == KafkaApi.PRODUCE) {
       produces.add(start);
       startProduces();
     } else {
       session.endOfBurst();
       request.startInTurn(start);
+    }
+  }
+
+  private static <Q extends ApiMessage> void authorizeAndHandle(
+      KafkaApi<Q> api, Q body, KafkaCall call) {
+    Access access = call.access();
+    Errors denial =
+        access.isUnrestricted() ? Errors.NONE : new KafkaRules(access).check(api.name(), body);
+    if (denial == Errors.NONE) {
+      api.handler().handle(body, call);
+    } else {
+      call.fail(denial);
     }
   }
 

@@ -1,8 +1,11 @@
 package io.minikafka.security;
 
+import io.minikafka.Caller;
 import io.minikafka.EngineObserver;
 import io.minikafka.Timers;
 import io.minikafka.partition.MetaStore;
+import io.minikafka.topic.Refusal;
+import io.minikafka.topic.Result;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Executor;
@@ -13,7 +16,11 @@ public final class Security {
   /** The built-in superuser, whose password comes from a file. */
   public static final String ADMIN = "admin";
 
+  /** The reason of the refusal to manage ACLs that would not be enforced. */
+  public static final String DISABLED = "SECURITY_DISABLED";
+
   private final Options options;
+  private final @Nullable Authorizer authorizer;
   private final Users users;
 
   /** Null if disabled, so that an open broker starts without loading cryptography. */
@@ -40,6 +47,7 @@ public final class Security {
   /** Loads the stored state; blocks. See {@link StoredValue} for failures. */
   public Security(Options options, Surroundings surroundings) {
     this.options = options;
+    this.authorizer = options.enabled() ? new Authorizer(surroundings) : null;
     this.users = new Users(surroundings);
     this.authenticator =
         options.enabled() ? new Authenticator(users, options.useCommonName(), surroundings) : null;
@@ -65,5 +73,20 @@ public final class Security {
 
   public long authenticationTimeoutMs() {
     return options.authenticationTimeoutMs();
+  }
+
+  public Access access(Caller caller) {
+    return authorizer == null || isSuperUser(caller.principal())
+        ? Access.UNRESTRICTED
+        : new Access(authorizer, caller);
+  }
+
+  /** Refused unless security is {@link #enabled}. */
+  public Result<Authorizer> authorizer() {
+    return authorizer != null
+        ? Result.done(authorizer)
+        : Result.refused(
+            Refusal.of(
+                Refusal.Kind.STATE, DISABLED, "ACLs require minikafka.security.enabled=true"));
   }
 }

@@ -17,7 +17,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /** What proto/ declares, as the build has made it: whatever is added there is found here. */
-final class AdminDescriptors {
+public final class AdminDescriptors {
   static final Path PROTO = Path.of("proto");
 
   private AdminDescriptors() {}
@@ -54,7 +54,7 @@ final class AdminDescriptors {
     return files().stream().flatMap(file -> file.getServices().stream()).toList();
   }
 
-  static List<MethodDescriptor> methods() {
+  public static List<MethodDescriptor> methods() {
     return services().stream().flatMap(service -> service.getMethods().stream()).toList();
   }
 

@@ -26,6 +26,7 @@ import io.minikafka.protocol.ListOffsets;
 import io.minikafka.protocol.Metadata;
 import io.minikafka.protocol.OffsetCommit;
 import io.minikafka.record.Partitioner;
+import io.minikafka.security.Access;
 import io.minikafka.topic.Result;
 import java.io.IOException;
 import java.io.InputStream;
@@ -72,7 +73,11 @@ class OfflinePartitionTest {
       }
       assertEquals(NONE, commit(UNREADABLE, 2));
       OffsetPlan plan =
-          value(admin().resets().plan(BROKER, "g", List.of(), new ResetTarget.Offset(1)).get());
+          value(
+              admin()
+                  .resets()
+                  .plan(Access.UNRESTRICTED, "g", List.of(), new ResetTarget.Offset(1))
+                  .get());
       value(admin().resets().apply(BROKER, plan.token(), false, false).get());
     }
     Files.write(data.resolve(segment(READ_ONLY)), new byte[] {1, 2}, StandardOpenOption.APPEND);
@@ -145,7 +150,8 @@ class OfflinePartitionTest {
 
   @Test
   void resetAndUndoFail() throws Exception {
-    assertNamesCause(admin().resets().plan(BROKER, "g", List.of(), new ResetTarget.Latest()).get());
+    assertNamesCause(
+        admin().resets().plan(Access.UNRESTRICTED, "g", List.of(), new ResetTarget.Latest()).get());
     assertNamesCause(admin().resets().undo(BROKER, "g", false, true).get());
   }
 

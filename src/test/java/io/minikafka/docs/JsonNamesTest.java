@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.FileDescriptor;
+import io.minikafka.admin.v1.AclServiceProto;
 import io.minikafka.admin.v1.BrokerServiceProto;
 import io.minikafka.admin.v1.GroupServiceProto;
 import io.minikafka.admin.v1.LogServiceProto;
@@ -29,6 +30,7 @@ class JsonNamesTest {
       List.of(
           BrokerServiceProto.getDescriptor(),
           TopicServiceProto.getDescriptor(),
+          AclServiceProto.getDescriptor(),
           GroupServiceProto.getDescriptor(),
           LogServiceProto.getDescriptor(),
           UserServiceProto.getDescriptor());

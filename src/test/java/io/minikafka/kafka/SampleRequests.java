@@ -21,8 +21,8 @@ import org.apache.kafka.common.protocol.types.Type;
  * @param text the value of every string
  * @param number the value of every number; booleans are true unless it is 0
  */
-record SampleRequests(String text, Uuid id, int number) {
-  ApiMessage of(ApiKeys api, short version) {
+public record SampleRequests(String text, Uuid id, int number) {
+  public ApiMessage of(ApiKeys api, short version) {
     Struct struct = (Struct) value(api.messageType.requestSchemas()[version]);
     ByteBuffer bytes = ByteBuffer.allocate(struct.sizeOf());
     struct.writeTo(bytes);

@@ -13,6 +13,7 @@ import io.minikafka.net.GroupWire.List1;
 import io.minikafka.net.GroupWire.Owned;
 import io.minikafka.net.WireClient.Answer;
 import io.minikafka.protocol.ErrorCode;
+import io.minikafka.security.Access;
 import io.minikafka.topic.Refusal;
 import io.minikafka.topic.Result;
 import java.io.IOException;
@@ -50,7 +51,10 @@ class GroupResetTest extends GroupPortHarness {
     Result<OffsetPlan> plan =
         get(
             resets.plan(
-                Caller.BROKER, "g", List.of(new PartitionSelection("orders", numbers)), target));
+                Access.UNRESTRICTED,
+                "g",
+                List.of(new PartitionSelection("orders", numbers)),
+                target));
     return ((Result.Done<OffsetPlan>) plan).value();
   }
 

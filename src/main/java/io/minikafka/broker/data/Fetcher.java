@@ -1,5 +1,8 @@
 package io.minikafka.broker.data;
 
+import static io.minikafka.security.Operation.READ;
+import static io.minikafka.security.ResourceType.TOPIC;
+
 import io.minikafka.broker.api.BufferPool;
 import io.minikafka.broker.api.Reply;
 import io.minikafka.broker.data.Locator.Target;
@@ -12,6 +15,7 @@ import io.minikafka.partition.PartitionStore;
 import io.minikafka.partition.ReadResult;
 import io.minikafka.protocol.ErrorCode;
 import io.minikafka.record.CorruptEntryException;
+import io.minikafka.security.Access;
 import io.minikafka.topic.Result;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
@@ -85,6 +89,8 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
   /** One partition of a request, with the progress that the fetch has made in it. */
   public static final class Position {
     private final @Nullable Partition partition;
+    private final String topic;
+    private final boolean denied;
     private final int lastEpoch;
     private final long maxBytes;
     private long offset;
@@ -94,6 +100,8 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
     /** {@code lastEpoch} is 0 if unknown; {@code maxBytes} is unsigned. */
     public Position(Result<Target> located, long offset, int lastEpoch, int maxBytes) {
       this.partition = located instanceof Result.Done<Target>(var at) ? at.partition() : null;
+      this.topic = located instanceof Result.Done<Target>(var at) ? at.topic().name() : "";
+      this.denied = Locator.isDenied(located);
       this.offset = offset;
       this.lastEpoch = lastEpoch;
       this.maxBytes = Integer.toUnsignedLong(maxBytes);
@@ -105,6 +113,7 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
   }
 
   private final DataPlane data;
+  private final Access access;
   private final List<Position> positions;
   private final FetchEncoder encoder;
   private final boolean converts;
@@ -141,6 +150,7 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
 
   private Fetcher(Session session, List<Position> positions, Limits limits, FetchEncoder encoder) {
     this.data = session.data();
+    this.access = session.access();
     this.positions = positions;
     this.encoder = encoder;
     this.converts = !encoder.equals(FetchEncoder.STORED);
@@ -248,6 +258,10 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
 
   private PartitionData readPartition(Position at) {
     Partition partition = at.partition;
+    // Checked at every read: access may have been revoked while the fetch was parked.
+    if (at.denied || (partition != null && access.denies(READ, TOPIC, at.topic))) {
+      return new PartitionData(ErrorCode.FORBIDDEN, 0, 0, 0, 0, 0, Bytes.EMPTY);
+    }
     if (partition == null || data.topics().partition(partition.id()).isEmpty()) {
       return new PartitionData(ErrorCode.UNKNOWN_TOPIC, 0, 0, 0, 0, 0, Bytes.EMPTY);
     }

@@ -1,8 +1,12 @@
 package io.minikafka.broker.data;
 
+import static io.minikafka.security.ResourceType.TOPIC;
+
 import io.minikafka.PartitionId;
 import io.minikafka.partition.Partition;
 import io.minikafka.protocol.ErrorCode;
+import io.minikafka.security.Access;
+import io.minikafka.security.Operation;
 import io.minikafka.topic.Refusal;
 import io.minikafka.topic.Result;
 import io.minikafka.topic.Topic;
@@ -15,6 +19,9 @@ import java.util.UUID;
 
 /** Resolves the topics and partitions that a request names. Any thread. */
 public final class Locator {
+  /** For responses that carry only a code for each partition. */
+  public static final Result<Target> DENIED = Result.refused(ErrorCode.FORBIDDEN, "Not authorized");
+
   private final Topics topics;
 
   public Locator(Topics topics) {
@@ -47,6 +54,25 @@ public final class Locator {
 
   public Result<Target> locate(String topic, long partition) {
     return topic(topic).flatMap(found -> in(found, partition));
+  }
+
+  /** Locates a partition if the operation is allowed on its topic. */
+  public Result<Target> locate(Access access, Operation operation, UUID topic, long partition) {
+    boolean denied =
+        !access.isUnrestricted()
+            && topics
+                .nameOf(topic)
+                .filter(name -> access.denies(operation, TOPIC, name))
+                .isPresent();
+    return denied ? DENIED : locate(topic, partition);
+  }
+
+  public Result<Target> locate(Access access, Operation operation, String topic, long partition) {
+    return access.denies(operation, TOPIC, topic) ? DENIED : locate(topic, partition);
+  }
+
+  static boolean isDenied(Result<Target> located) {
+    return located instanceof Result.Refused<?>(var why) && why.kind() == Refusal.Kind.FORBIDDEN;
   }
 
   public static Result<Target> in(Topic topic, long partition) {

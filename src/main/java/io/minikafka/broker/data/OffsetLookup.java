@@ -47,7 +47,9 @@ public final class OffsetLookup {
   /** Blocks unless the query is for {@link #EARLIEST} or {@link #LATEST}. */
   public static Offsets find(DataPlane data, Query query) {
     if (!(query.located instanceof Result.Done<Target>(Target target))) {
-      return new Offsets(ErrorCode.UNKNOWN_TOPIC, 0, 0, TimeLookup.NONE, 0);
+      ErrorCode error =
+          Locator.isDenied(query.located) ? ErrorCode.FORBIDDEN : ErrorCode.UNKNOWN_TOPIC;
+      return new Offsets(error, 0, 0, TimeLookup.NONE, 0);
     }
     Partition partition = target.partition();
     if (!partition.snapshot().readable()) {

@@ -7,6 +7,7 @@ import io.minikafka.broker.api.Reply;
 import io.minikafka.codec.Bytes;
 import io.minikafka.group.GroupEvent;
 import io.minikafka.group.GroupResult;
+import io.minikafka.security.Access;
 import io.minikafka.security.Authentication;
 import io.minikafka.topic.Result;
 import java.util.ArrayDeque;
@@ -98,6 +99,10 @@ public final class Session {
 
   public Caller caller() {
     return caller;
+  }
+
+  public Access access() {
+    return data.security().access(caller);
   }
 
   public Authentication authentication() {

@@ -1,5 +1,8 @@
 package io.minikafka.broker.groups;
 
+import static io.minikafka.security.Operation.DESCRIBE;
+import static io.minikafka.security.ResourceType.GROUP;
+
 import io.minikafka.Caller;
 import io.minikafka.PartitionId;
 import io.minikafka.Timers;
@@ -14,6 +17,7 @@ import io.minikafka.group.GroupDescription.MemberView;
 import io.minikafka.group.GroupError;
 import io.minikafka.group.GroupsPart;
 import io.minikafka.protocol.ErrorCode;
+import io.minikafka.security.Access;
 import io.minikafka.topic.Echo;
 import io.minikafka.topic.Refusal;
 import io.minikafka.topic.Result;
@@ -32,6 +36,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -90,15 +95,21 @@ public final class GroupInspection {
    * @param pageSize see {@link Paging#size}
    * @param after only names behind this one; empty for the beginning
    */
-  public CompletableFuture<Result<GroupPage>> list(Caller caller, int pageSize, String after) {
+  public CompletableFuture<Result<GroupPage>> list(Access access, int pageSize, String after) {
     return Paging.size(pageSize)
-        .compose(size -> gather(choice(Optional.empty()).behind(after), size, new ArrayList<>()));
+        .compose(
+            size ->
+                gather(
+                    access,
+                    choice(Optional.empty(), access::seesGroup).behind(after),
+                    size,
+                    new ArrayList<>()));
   }
 
   /** Asks again until the page is full, as one look gives only so many partitions. */
   private CompletableFuture<Result<GroupPage>> gather(
-      GroupChoice choice, int size, List<GroupLag> gathered) {
-    return page(choice.atMost(Math.min(GROUPS_AT_ONCE, size - gathered.size())))
+      Access access, GroupChoice choice, int size, List<GroupLag> gathered) {
+    return page(access, choice.atMost(Math.min(GROUPS_AT_ONCE, size - gathered.size())))
         .thenCompose(
             result -> {
               if (!(result instanceof Result.Done<GroupPage>(GroupPage page))) {
@@ -109,7 +120,7 @@ public final class GroupInspection {
               return page.next().isEmpty() || gathered.size() == size
                   ? CompletableFuture.completedFuture(
                       Result.done(new GroupPage(List.copyOf(gathered), page.next())))
-                  : gather(choice.behind(page.next()), size, gathered);
+                  : gather(access, choice.behind(page.next()), size, gathered);
             });
   }
 
@@ -171,7 +182,7 @@ public final class GroupInspection {
    * @param interval between the beginnings of two looks; empty for {@link #DEFAULT_INTERVAL}
    */
   public Result<Feed<LagReport>> watch(
-      Caller caller, List<String> groups, Optional<Duration> interval) {
+      Access access, List<String> groups, Optional<Duration> interval) {
     if (groups.size() > MAX_WATCHED) {
       return Result.refused(
           Refusal.invalid(
@@ -189,9 +200,12 @@ public final class GroupInspection {
                       milliseconds(every), MIN_INTERVAL.toMillis(), MAX_INTERVAL.toMillis())));
     }
     GroupChoice choice =
-        choice(groups.isEmpty() ? Optional.empty() : Optional.of(new TreeSet<>(groups)));
+        choice(
+            groups.isEmpty() ? Optional.empty() : Optional.of(new TreeSet<>(groups)),
+            group -> access.allows(DESCRIBE, GROUP, group));
     return Result.done(
-        new LagFeed(after -> page(choice.behind(after)), timers, wallClock, every.toNanos()));
+        new LagFeed(
+            after -> page(access, choice.behind(after)), timers, wallClock, every.toNanos()));
   }
 
   /** Exactly, however much it is: a long need not hold it. */
@@ -210,12 +224,12 @@ public final class GroupInspection {
    * @return why not all were looked at; empty if they were
    */
   public CompletableFuture<Optional<Refusal>> forEach(Caller caller, Consumer<GroupLag> each) {
-    return forEach(choice(Optional.empty()), each);
+    return forEach(choice(Optional.empty(), _ -> true), each);
   }
 
   private CompletableFuture<Optional<Refusal>> forEach(
       GroupChoice choice, Consumer<GroupLag> each) {
-    return page(choice)
+    return page(Access.UNRESTRICTED, choice)
         .thenCompose(
             result ->
                 switch (result) {
@@ -230,17 +244,19 @@ public final class GroupInspection {
                 });
   }
 
-  private static GroupChoice choice(Optional<NavigableSet<String>> names) {
-    return new GroupChoice("", names, GROUPS_AT_ONCE, LagFeed.PARTITIONS_OF_A_REPORT);
+  private static GroupChoice choice(
+      Optional<NavigableSet<String>> names, Predicate<String> visible) {
+    return new GroupChoice("", names, visible, GROUPS_AT_ONCE, LagFeed.PARTITIONS_OF_A_REPORT);
   }
 
   /** One look at the groups that are chosen. */
-  private CompletableFuture<Result<GroupPage>> page(GroupChoice choice) {
+  private CompletableFuture<Result<GroupPage>> page(Access access, GroupChoice choice) {
     return coordinator
         .describe(choice)
         .thenCompose(
             (GroupsPart part) ->
                 lags.of(part.groups())
+                    .thenApply(all -> all.stream().map(lag -> lag.visibleTo(access)).toList())
                     .thenApply(
                         lag -> Result.done(new GroupPage(lag, part.more() ? part.last() : ""))))
         .exceptionally(GroupInspection::refused);

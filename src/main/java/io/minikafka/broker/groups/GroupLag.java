@@ -1,6 +1,7 @@
 package io.minikafka.broker.groups;
 
 import io.minikafka.group.GroupSummary;
+import io.minikafka.security.Access;
 import java.util.List;
 import java.util.OptionalLong;
 
@@ -38,5 +39,13 @@ public record GroupLag(
   /** The same group with some of its partitions. */
   GroupLag part(List<PartitionLag> some) {
     return new GroupLag(summary, totalRecords, unknown, uncommitted, maxMs, List.copyOf(some));
+  }
+
+  GroupLag visibleTo(Access access) {
+    return access.isUnrestricted()
+        ? this
+        : of(
+            summary,
+            partitions.stream().filter(one -> access.seesTopic(one.partition().topic())).toList());
   }
 }

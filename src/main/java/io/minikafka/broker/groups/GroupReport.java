@@ -1,6 +1,7 @@
 package io.minikafka.broker.groups;
 
 import io.minikafka.group.Rebalance;
+import io.minikafka.security.Access;
 import java.util.List;
 
 /**
@@ -10,4 +11,9 @@ import java.util.List;
  * @param rebalances the newest first
  */
 public record GroupReport(
-    GroupLag lag, List<MemberDescription> members, List<Rebalance> rebalances) {}
+    GroupLag lag, List<MemberDescription> members, List<Rebalance> rebalances) {
+  /** Without the offsets of topics that the caller may not describe. */
+  public GroupReport visibleTo(Access access) {
+    return new GroupReport(lag.visibleTo(access), members, rebalances);
+  }
+}

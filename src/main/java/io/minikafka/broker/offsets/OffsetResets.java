@@ -1,5 +1,8 @@
 package io.minikafka.broker.offsets;
 
+import static io.minikafka.security.Operation.READ;
+import static io.minikafka.security.ResourceType.GROUP;
+
 import io.minikafka.Caller;
 import io.minikafka.PartitionId;
 import io.minikafka.broker.groups.GroupInspection;
@@ -14,6 +17,7 @@ import io.minikafka.group.GroupPositions;
 import io.minikafka.group.GroupResult;
 import io.minikafka.group.GroupResult.UndoneOffset;
 import io.minikafka.partition.Partition;
+import io.minikafka.security.Access;
 import io.minikafka.topic.Echo;
 import io.minikafka.topic.Refusal;
 import io.minikafka.topic.Result;
@@ -26,6 +30,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Moves the committed offsets of groups: first a plan, which changes nothing, then the act.
@@ -80,7 +85,7 @@ public final class OffsetResets {
    * @param partitions which; empty for all that the group has committed or subscribed to
    */
   public CompletableFuture<Result<OffsetPlan>> plan(
-      Caller caller, String group, List<PartitionSelection> partitions, ResetTarget target) {
+      Access access, String group, List<PartitionSelection> partitions, ResetTarget target) {
     CompletableFuture<Result<OffsetPlan>> answer = new CompletableFuture<>();
     coordinator
         .look(
@@ -104,7 +109,8 @@ public final class OffsetResets {
                                     target,
                                     seen.at(),
                                     seen.from(),
-                                    answer::isCancelled))),
+                                    answer::isCancelled),
+                                access)),
             worker)
         .thenApply(planned -> planned.map(plans::keep))
         .exceptionally(GroupInspection::refused)
@@ -128,14 +134,7 @@ public final class OffsetResets {
       Caller caller, String token, boolean force, boolean validateOnly) {
     Optional<OffsetPlan> found = validateOnly ? plans.look(token) : plans.take(token);
     if (found.isEmpty()) {
-      return CompletableFuture.completedFuture(
-          Result.refused(
-              Refusal.of(
-                  Refusal.Kind.NOT_FOUND,
-                  UNKNOWN_PLAN,
-                  "Unknown plan: it expired after %d minutes, was applied, or was discarded"
-                          .formatted(ResetPlans.LIFE.toMinutes())
-                      + " for newer ones or at a restart; plan again")));
+      return CompletableFuture.completedFuture(Result.refused(unknownPlan()));
     }
     OffsetPlan plan = found.get();
     Optional<Refusal> gone = gone(plan);
@@ -222,6 +221,23 @@ public final class OffsetResets {
         .thenApply(reply -> reply.map(done -> undone(caller, group, validateOnly, done)));
   }
 
+  /** Undoes the last reset if the caller may read all of its topics. */
+  public CompletableFuture<Result<UndoneReset>> undo(
+      Access access, Caller caller, String group, boolean force, boolean validateOnly) {
+    if (access.isUnrestricted()) {
+      return undo(caller, group, force, validateOnly);
+    }
+    return undo(caller, group, force, true)
+        .thenApply(
+            trial ->
+                trial.flatMap(
+                    reset ->
+                        checkRead(access, reset.partitions().stream().map(PartitionReset::topic))
+                            .map(Result::<UndoneReset>refused)
+                            .orElse(trial)))
+        .thenCompose(allowed -> allowed.compose(_ -> undo(caller, group, force, validateOnly)));
+  }
+
   private UndoneReset undone(
       Caller caller, String group, boolean validateOnly, GroupResult.Undone undone) {
     List<PartitionReset> partitions =
@@ -261,5 +277,30 @@ public final class OffsetResets {
         now.isEmpty()
             ? List.of("no offset was committed before the reset; the commit is removed")
             : List.of());
+  }
+
+  /** Whether the caller may apply a plan now. Holding its token grants nothing. */
+  public Optional<Refusal> checkApply(Access access, String token) {
+    return plans
+        .look(token)
+        .map(
+            plan ->
+                access
+                    .check(READ, GROUP, plan.group())
+                    .or(() -> checkRead(access, plan.topics().values().stream())))
+        .orElseGet(() -> Optional.of(unknownPlan()));
+  }
+
+  static Optional<Refusal> checkRead(Access access, Stream<String> topics) {
+    return topics.flatMap(name -> access.checkResolvedTopic(READ, name).stream()).findFirst();
+  }
+
+  private static Refusal unknownPlan() {
+    return Refusal.of(
+        Refusal.Kind.NOT_FOUND,
+        UNKNOWN_PLAN,
+        "Unknown plan: it expired after %d minutes, was applied, or was discarded"
+                .formatted(ResetPlans.LIFE.toMinutes())
+            + " for newer ones or at a restart; plan again");
   }
 }

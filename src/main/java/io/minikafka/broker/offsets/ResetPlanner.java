@@ -13,6 +13,7 @@ import io.minikafka.partition.Partition;
 import io.minikafka.partition.PartitionStore;
 import io.minikafka.partition.TimeLookup;
 import io.minikafka.protocol.ErrorCode;
+import io.minikafka.security.Access;
 import io.minikafka.topic.Echo;
 import io.minikafka.topic.Refusal;
 import io.minikafka.topic.Result;
@@ -80,12 +81,17 @@ final class ResetPlanner {
     }
   }
 
-  Result<ResetPlans.Draft> plan(Question question) {
+  Result<ResetPlans.Draft> plan(Question question, Access access) {
     Optional<Refusal> wrong = ResetTimes.check(question.target()).or(() -> check(question));
     if (wrong.isPresent()) {
       return Result.refused(wrong.get());
     }
-    return choose(question).flatMap(chosen -> plan(question, chosen));
+    return choose(question)
+        .flatMap(
+            chosen ->
+                OffsetResets.checkRead(access, chosen.stream().map(one -> one.topic().name()))
+                    .map(Result::<ResetPlans.Draft>refused)
+                    .orElseGet(() -> plan(question, chosen)));
   }
 
   private static Optional<Refusal> check(Question question) {

@@ -6,6 +6,7 @@ import io.minikafka.broker.api.BrokerLimits;
 import io.minikafka.broker.api.Paging;
 import io.minikafka.broker.data.Locator;
 import io.minikafka.protocol.ErrorCode;
+import io.minikafka.security.Access;
 import io.minikafka.topic.DynamicDefaults;
 import io.minikafka.topic.Refusal;
 import io.minikafka.topic.Result;
@@ -75,16 +76,17 @@ public final class TopicAdministration {
    * @param after only names behind this one; empty for the beginning
    * @param internal whether the broker's own are listed too
    */
-  public Result<TopicPage> list(Caller caller, int pageSize, String after, boolean internal) {
-    return Paging.size(pageSize).flatMap(size -> page(size, after, internal));
+  public Result<TopicPage> list(Access access, int pageSize, String after, boolean internal) {
+    return Paging.size(pageSize).flatMap(size -> page(access, size, after, internal));
   }
 
-  private Result<TopicPage> page(int size, String after, boolean internal) {
+  private Result<TopicPage> page(Access access, int size, String after, boolean internal) {
     List<TopicEntry> found =
         topics.topics().stream()
             .map(Topic::entry)
             .filter(entry -> internal || !entry.isInternal())
             .filter(entry -> entry.name().compareTo(after) > 0)
+            .filter(entry -> access.seesTopic(entry.name()))
             .limit(size + 1L)
             .toList();
     return Result.done(

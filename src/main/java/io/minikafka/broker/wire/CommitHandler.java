@@ -15,9 +15,12 @@ import io.minikafka.group.GroupResult.PartOutcome;
 import io.minikafka.protocol.ErrorCode;
 import io.minikafka.protocol.OffsetCommit;
 import io.minikafka.protocol.OffsetFetch;
+import io.minikafka.security.Access;
+import io.minikafka.topic.Topics;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * APIs 6 and 7: how far a group has read. Any thread; never blocks. The rules are the
@@ -31,8 +34,10 @@ final class CommitHandler {
 
   private final Coordinator coordinator;
   private final BrokerLimits limits;
+  private final Topics topics;
 
-  CommitHandler(Coordinator coordinator, BrokerLimits limits) {
+  CommitHandler(Coordinator coordinator, BrokerLimits limits, Topics topics) {
+    this.topics = topics;
     this.coordinator = coordinator;
     this.limits = limits;
   }
@@ -121,6 +126,15 @@ final class CommitHandler {
     if (limits.rejects(request.partitions().size(), FETCH_ANSWER_BYTES, done)) {
       return;
     }
+    Access access = session.access();
+    // Named partitions were checked before; a request for all of them is a listing.
+    Predicate<FetchedOffset> visible =
+        one ->
+            !request.partitions().isEmpty()
+                || topics
+                    .nameOf(one.partition().topicId())
+                    .map(access::seesTopic)
+                    .orElse(access.isUnrestricted());
     session.ask(
         ticket -> new GroupEvent.FetchOffsets(ticket, request.group(), request.partitions()),
         done,
@@ -128,7 +142,7 @@ final class CommitHandler {
             Reply.answer(
                 new OffsetFetch.Response(
                     ((GroupResult.Offsets) result)
-                        .offsets().stream().map(CommitHandler::answer).toList())));
+                        .offsets().stream().filter(visible).map(CommitHandler::answer).toList())));
   }
 
   private static OffsetFetch.Answer answer(FetchedOffset fetched) {

@@ -1,5 +1,7 @@
 package io.minikafka.broker.wire;
 
+import static io.minikafka.security.Operation.READ;
+
 import io.minikafka.broker.api.Reply;
 import io.minikafka.broker.data.DataPlane;
 import io.minikafka.broker.data.FetchEncoder;
@@ -46,7 +48,7 @@ final class FetchHandler {
     }
     List<Position> positions = new ArrayList<>(asked.size());
     for (Fetch.Partition one : asked) {
-      var located = data.locator().locate(one.topic(), one.partition());
+      var located = data.locator().locate(session.access(), READ, one.topic(), one.partition());
       positions.add(new Position(located, one.offset(), one.lastEpoch(), one.maxBytes()));
     }
     long overhead = HEADER_BYTES + (long) V1_PARTITION_BYTES * asked.size();
@@ -77,7 +79,7 @@ final class FetchHandler {
     List<Position> positions = new ArrayList<>(asked.size());
     long overhead = HEADER_BYTES;
     for (Fetch.PartitionV0 one : asked) {
-      var located = data.locator().locate(one.topic(), one.partition());
+      var located = data.locator().locate(session.access(), READ, one.topic(), one.partition());
       positions.add(new Position(located, one.offset(), 0, one.maxBytes()));
       // UTF-8 takes at most three bytes per char.
       overhead += V0_PARTITION_BYTES + 3L * one.topic().length();

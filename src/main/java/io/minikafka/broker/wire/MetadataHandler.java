@@ -1,5 +1,8 @@
 package io.minikafka.broker.wire;
 
+import static io.minikafka.security.Operation.DESCRIBE;
+import static io.minikafka.security.ResourceType.TOPIC;
+
 import io.minikafka.broker.api.BrokerIdentity;
 import io.minikafka.broker.api.BrokerLimits;
 import io.minikafka.broker.api.Reply;
@@ -8,6 +11,7 @@ import io.minikafka.partition.Partition;
 import io.minikafka.partition.PartitionStore;
 import io.minikafka.protocol.ErrorCode;
 import io.minikafka.protocol.Metadata;
+import io.minikafka.security.Access;
 import io.minikafka.topic.Topic;
 import io.minikafka.topic.Topics;
 import java.util.ArrayList;
@@ -57,8 +61,12 @@ final class MetadataHandler {
                   .formatted(names.size(), limits.maxRequestTopics())));
       return;
     }
-    List<Topic> all = names.isEmpty() ? topics.topics() : List.of();
-    long bytes = bytes(names, all);
+    Access access = session.access();
+    List<Topic> all =
+        names.isEmpty()
+            ? topics.topics().stream().filter(topic -> access.seesTopic(topic.name())).toList()
+            : List.of();
+    long bytes = bytes(names, all, access);
     if (bytes > limits.maxFrameBytes()) {
       done.accept(
           Reply.failure(
@@ -74,6 +82,10 @@ final class MetadataHandler {
     // A name may be repeated; its partitions are built once.
     Map<String, Metadata.Topic> built = new HashMap<>();
     for (String name : names) {
+      if (access.denies(DESCRIBE, TOPIC, name)) {
+        answers.add(new Metadata.Topic(ErrorCode.FORBIDDEN.code(), name, NO_ID, 0, List.of()));
+        continue;
+      }
       Optional<Topic> topic = topics.topic(name);
       answers.add(
           topic.isEmpty()
@@ -84,13 +96,20 @@ final class MetadataHandler {
   }
 
   /** At least so many bytes the answer will have; asked before any of it is made. */
-  private long bytes(List<String> names, List<Topic> all) {
+  private long bytes(List<String> names, List<Topic> all, Access access) {
     long bytes = 0;
     for (Topic topic : all) {
       bytes += bytes(topic.name(), topic.partitions().size());
     }
     for (String name : names) {
-      bytes += bytes(name, topics.topic(name).map(topic -> topic.partitions().size()).orElse(0));
+      bytes +=
+          bytes(
+              name,
+              topics
+                  .topic(name)
+                  .filter(_ -> access.seesTopic(name))
+                  .map(topic -> topic.partitions().size())
+                  .orElse(0));
     }
     return bytes;
   }

@@ -1,5 +1,7 @@
 package io.minikafka.broker.wire;
 
+import static io.minikafka.security.Operation.DESCRIBE;
+
 import io.minikafka.broker.api.Reply;
 import io.minikafka.broker.data.DataPlane;
 import io.minikafka.broker.data.OffsetLookup;
@@ -40,7 +42,12 @@ final class OffsetsHandler {
       OffsetLookup.find(
           data,
           asked.stream()
-              .map(q -> new Query(data.locator().locate(q.topic(), q.partition()), q.query()))
+              .map(
+                  q ->
+                      new Query(
+                          data.locator()
+                              .locate(session.access(), DESCRIBE, q.topic(), q.partition()),
+                          q.query()))
               .toList(),
           reply ->
               done.accept(

@@ -21,9 +21,12 @@ import io.minikafka.protocol.Metadata;
 import io.minikafka.protocol.OffsetCommit;
 import io.minikafka.protocol.OffsetFetch;
 import io.minikafka.protocol.Produce;
+import io.minikafka.security.Access;
+import io.minikafka.topic.Refusal;
 import java.lang.System.Logger.Level;
 import java.util.IdentityHashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
@@ -52,7 +55,7 @@ public final class RequestDispatcher {
     MetadataHandler metadata = new MetadataHandler(data.topics(), identity, limits);
     OffsetsHandler offsets = new OffsetsHandler(data);
     CreateTopicHandler createTopic = new CreateTopicHandler(administration);
-    CommitHandler commits = new CommitHandler(data.coordinator(), limits);
+    CommitHandler commits = new CommitHandler(data.coordinator(), limits, data.topics());
     MembershipHandler membership = new MembershipHandler();
     HelloHandler hello = new HelloHandler(identity, limits);
     on(CreateTopic.V0, createTopic::createVersion0);
@@ -88,7 +91,16 @@ public final class RequestDispatcher {
     }
     Answering<R> answering = new Answering<>(call, done);
     try {
-      handler(call).handle(request, session, answering);
+      Access access = session.access();
+      Optional<Refusal> denial =
+          access.isUnrestricted()
+              ? Optional.empty()
+              : new NativeRules(access, data.topics()).check(call, request);
+      if (denial.isPresent()) {
+        answering.accept(Reply.failure(denial.get()));
+      } else {
+        handler(call).handle(request, session, answering);
+      }
     } catch (RuntimeException e) {
       LOG.log(Level.ERROR, call + " failed", e);
       answering.acceptIfNone(Reply.internalError());

@@ -11,6 +11,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.AbstractStub;
 import io.grpc.stub.MetadataUtils;
+import io.minikafka.admin.v1.AclServiceGrpc;
 import io.minikafka.admin.v1.BrokerServiceGrpc;
 import io.minikafka.admin.v1.GroupServiceGrpc;
 import io.minikafka.admin.v1.LogServiceGrpc;
@@ -107,6 +108,10 @@ public final class AdminOption {
   public <T> T users(Function<UserServiceGrpc.UserServiceBlockingStub, T> request)
       throws IOException {
     return call(UserServiceGrpc::newBlockingStub, request);
+  }
+
+  public <T> T acls(Function<AclServiceGrpc.AclServiceBlockingStub, T> request) throws IOException {
+    return call(AclServiceGrpc::newBlockingStub, request);
   }
 
   /** Streams from the log service, without a deadline, until {@code each} returns false. */

@@ -46,7 +46,11 @@ final class TopicDescribeCommand extends AdminCommand {
       settings.row(
           setting.getKey(), setting.getValue(), TopicJson.source(setting), setting.getAllowed());
     }
-    settings.print(out);
+    if (answer.getSettingsCount() == 0) {
+      out.println("settings are hidden: they require describe-configs on the topic");
+    } else {
+      settings.print(out);
+    }
     out.println();
     Table partitions =
         new Table(

@@ -1,13 +1,20 @@
 package io.minikafka.kafka.admin;
 
+import static io.minikafka.security.Operation.ALTER_CONFIGS;
+import static io.minikafka.security.Operation.DESCRIBE_CONFIGS;
+
 import io.minikafka.Names;
 import io.minikafka.kafka.KafkaBroker;
 import io.minikafka.kafka.KafkaErrors;
 import io.minikafka.protocol.ErrorCode;
+import io.minikafka.security.Access;
+import io.minikafka.security.Operation;
+import io.minikafka.security.ResourceType;
 import io.minikafka.topic.Echo;
 import io.minikafka.topic.Refusal;
 import io.minikafka.topic.Result;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.protocol.Errors;
@@ -74,6 +81,27 @@ final class AdminErrors {
               : invalidRequest(
                   "Broker id is '%s', must be %d or empty".formatted(Echo.of(name), node));
       default -> invalidRequest("Only topic and broker configs are supported");
+    };
+  }
+
+  static ApiError denied(Refusal refusal) {
+    return new ApiError(Errors.TOPIC_AUTHORIZATION_FAILED, refusal.message());
+  }
+
+  /** Checks access to the configs of a resource. */
+  static Optional<ApiError> checkConfigAccess(
+      Access access, boolean alter, byte type, String name) {
+    Operation operation = alter ? ALTER_CONFIGS : DESCRIBE_CONFIGS;
+    return switch (ConfigResource.Type.forId(type)) {
+      case TOPIC -> access.check(operation, ResourceType.TOPIC, name).map(AdminErrors::denied);
+      case GROUP ->
+          access
+              .check(operation, ResourceType.GROUP, name)
+              .map(why -> new ApiError(Errors.GROUP_AUTHORIZATION_FAILED, why.message()));
+      default ->
+          access
+              .checkCluster(operation)
+              .map(why -> new ApiError(Errors.CLUSTER_AUTHORIZATION_FAILED, why.message()));
     };
   }
 }

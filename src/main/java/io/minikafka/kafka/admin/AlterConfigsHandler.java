@@ -112,7 +112,9 @@ record AlterConfigsHandler(KafkaBroker broker, Configs configs) {
 
   private CompletableFuture<ApiError> alter(
       Resource resource, boolean validateOnly, KafkaCall call) {
-    ApiError error = check(resource);
+    ApiError error =
+        AdminErrors.checkConfigAccess(call.access(), true, resource.type, resource.name)
+            .orElseGet(() -> check(resource));
     if (error.isFailure()) {
       return CompletableFuture.completedFuture(error);
     }

@@ -40,7 +40,7 @@ record ClusterHandler(KafkaBroker broker) {
                 .setHost(node.host())
                 .setPort(node.port()));
     if (request.includeClusterAuthorizedOperations()) {
-      response.setClusterAuthorizedOperations(AuthorizedOperations.CLUSTER);
+      response.setClusterAuthorizedOperations(AuthorizedOperations.cluster(call.access()));
     }
     call.respond(response.setClusterId(broker.identity().clusterId()).setControllerId(node.node()));
   }
@@ -61,8 +61,8 @@ record ClusterHandler(KafkaBroker broker) {
           .add(resource(ConfigResource.Type.BROKER, String.valueOf(call.node().node())));
     }
     if (all || types.contains(ConfigResource.Type.TOPIC)) {
-      broker
-          .topics()
+      broker.topics().stream()
+          .filter(topic -> call.access().seesTopic(topic.name()))
           .forEach(
               topic ->
                   response

@@ -1,8 +1,13 @@
 package io.minikafka.kafka.admin;
 
+import static io.minikafka.security.Operation.ALTER;
+import static io.minikafka.security.ResourceType.TOPIC;
+
 import io.minikafka.kafka.KafkaBroker;
 import io.minikafka.kafka.KafkaCall;
 import io.minikafka.kafka.KafkaHandler;
+import io.minikafka.topic.Refusal;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import org.apache.kafka.common.message.CreatePartitionsRequestData;
@@ -37,6 +42,10 @@ record CreatePartitionsHandler(KafkaBroker broker)
 
   private CompletableFuture<ApiError> expand(
       CreatePartitionsTopic topic, boolean validateOnly, KafkaCall call) {
+    Optional<Refusal> denial = call.access().check(ALTER, TOPIC, topic.name());
+    if (denial.isPresent()) {
+      return CompletableFuture.completedFuture(AdminErrors.denied(denial.get()));
+    }
     ApiError error =
         broker
             .topic(topic.name())

@@ -1,5 +1,9 @@
 package io.minikafka.kafka.admin;
 
+import static io.minikafka.security.Operation.CREATE;
+import static io.minikafka.security.Operation.DESCRIBE_CONFIGS;
+import static io.minikafka.security.ResourceType.TOPIC;
+
 import io.minikafka.Names;
 import io.minikafka.broker.topics.TopicDescription;
 import io.minikafka.kafka.KafkaBroker;
@@ -74,7 +78,11 @@ record CreateTopicsHandler(KafkaBroker broker, Configs configs, int maxReplicati
       boolean validateOnly,
       Map<TopicSettings, List<CreatableTopicConfigs>> shared,
       KafkaCall call) {
-    ApiError error = check(topic, call.node().node());
+    ApiError error =
+        call.access()
+            .checkTopicOrCluster(CREATE, topic.name())
+            .map(AdminErrors::denied)
+            .orElseGet(() -> check(topic, call.node().node()));
     if (error.isFailure()) {
       return CompletableFuture.completedFuture(result(topic, error, call));
     }
@@ -99,11 +107,15 @@ record CreateTopicsHandler(KafkaBroker broker, Configs configs, int maxReplicati
               CreatableTopicResult result = result(topic, AdminErrors.of(outcome), call);
               if (outcome instanceof Result.Done<TopicDescription>(var created)) {
                 TopicEntry entry = created.entry();
-                result
-                    .setTopicId(KafkaBroker.uuid(entry.id()))
-                    .setNumPartitions(entry.partitions())
-                    .setReplicationFactor((short) 1)
-                    .setConfigs(shared.computeIfAbsent(entry.own(), this::describe));
+                result.setTopicId(KafkaBroker.uuid(entry.id()));
+                if (call.access().allows(DESCRIBE_CONFIGS, TOPIC, topic.name())) {
+                  result
+                      .setNumPartitions(entry.partitions())
+                      .setReplicationFactor((short) 1)
+                      .setConfigs(shared.computeIfAbsent(entry.own(), this::describe));
+                } else {
+                  result.setTopicConfigErrorCode(Errors.TOPIC_AUTHORIZATION_FAILED.code());
+                }
                 if (topic.replicationFactor() > 1 && !validateOnly) {
                   LOG.log(
                       System.Logger.Level.WARNING,

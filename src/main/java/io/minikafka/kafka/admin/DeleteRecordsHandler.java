@@ -1,5 +1,8 @@
 package io.minikafka.kafka.admin;
 
+import static io.minikafka.security.Operation.DELETE;
+import static io.minikafka.security.ResourceType.TOPIC;
+
 import io.minikafka.broker.topics.LogStart;
 import io.minikafka.kafka.KafkaBroker;
 import io.minikafka.kafka.KafkaCall;
@@ -49,7 +52,10 @@ record DeleteRecordsHandler(KafkaBroker broker) implements KafkaHandler<DeleteRe
     var start = new LogStart(partition.partitionIndex(), partition.offset());
     var result =
         new DeleteRecordsPartitionResult().setPartitionIndex(start.partition()).setLowWatermark(-1);
-    Errors error = check(topic, start);
+    Errors error =
+        call.access().denies(DELETE, TOPIC, topic)
+            ? Errors.TOPIC_AUTHORIZATION_FAILED
+            : check(topic, start);
     if (error != Errors.NONE) {
       return CompletableFuture.completedFuture(result.setErrorCode(call.noteError(error)));
     }

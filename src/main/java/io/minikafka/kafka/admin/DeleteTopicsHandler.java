@@ -1,5 +1,7 @@
 package io.minikafka.kafka.admin;
 
+import static io.minikafka.security.Operation.DELETE;
+
 import io.minikafka.kafka.KafkaBroker;
 import io.minikafka.kafka.KafkaCall;
 import io.minikafka.kafka.KafkaHandler;
@@ -47,6 +49,14 @@ record DeleteTopicsHandler(KafkaBroker broker) implements KafkaHandler<DeleteTop
     ApiError unknown =
         byId ? new ApiError(Errors.UNKNOWN_TOPIC_ID) : AdminErrors.unknownTopic(topic.name());
     Optional<Topic> found = byId ? broker.topic(id) : broker.topic(topic.name());
+    // As in Kafka, a caller who may describe a topic is told that it does not exist.
+    boolean knownAbsent = found.isEmpty() && !byId && call.access().seesTopic(topic.name());
+    if (!knownAbsent
+        && !call.access().allowsCluster(DELETE)
+        && call.deniesTopic(DELETE, byId, topic.name(), found)) {
+      return CompletableFuture.completedFuture(
+          result(topic, new ApiError(Errors.TOPIC_AUTHORIZATION_FAILED), call));
+    }
     if (found.isEmpty()) {
       return CompletableFuture.completedFuture(result(topic, unknown, call));
     }

@@ -36,7 +36,9 @@ record DescribeConfigsHandler(KafkaBroker broker, Configs configs)
       if (!seen.add(new ConfigResource(type, name))) {
         continue;
       }
-      ApiError error = AdminErrors.checkResource(broker, resource.resourceType(), name);
+      ApiError error =
+          AdminErrors.checkConfigAccess(call.access(), false, resource.resourceType(), name)
+              .orElseGet(() -> AdminErrors.checkResource(broker, resource.resourceType(), name));
       List<DescribeConfigsResourceResult> entries = List.of();
       if (error.isSuccess() && type == ConfigResource.Type.BROKER) {
         entries =

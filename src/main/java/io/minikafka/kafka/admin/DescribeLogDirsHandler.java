@@ -7,6 +7,7 @@ import io.minikafka.kafka.KafkaCall;
 import io.minikafka.kafka.KafkaHandler;
 import io.minikafka.partition.LogStats;
 import io.minikafka.partition.Partition;
+import io.minikafka.security.Access;
 import io.minikafka.topic.Result;
 import io.minikafka.topic.Topic;
 import java.util.List;
@@ -31,14 +32,15 @@ record DescribeLogDirsHandler(KafkaBroker broker)
                 outcome -> {
                   var result =
                       outcome instanceof Result.Done<BrokerDescription>(var description)
-                          ? describe(request, description.disk())
+                          ? describe(request, description.disk(), call.access())
                           : new DescribeLogDirsResult()
                               .setErrorCode(call.noteError(AdminErrors.of(outcome).error()));
                   return new DescribeLogDirsResponseData().setResults(List.of(result));
                 }));
   }
 
-  private DescribeLogDirsResult describe(DescribeLogDirsRequestData request, DiskUse disk) {
+  private DescribeLogDirsResult describe(
+      DescribeLogDirsRequestData request, DiskUse disk, Access access) {
     var result =
         new DescribeLogDirsResult()
             .setLogDir(disk.directory())
@@ -53,7 +55,7 @@ record DescribeLogDirsHandler(KafkaBroker broker)
                           .setPartitionIndex(partition.id().partition())
                           .setPartitionSize(partition.stats().map(LogStats::bytes).orElse(0L)))
               .toList();
-      if (!sizes.isEmpty()) {
+      if (!sizes.isEmpty() && access.seesTopic(topic.name())) {
         result.topics().add(new DescribeLogDirsTopic().setName(topic.name()).setPartitions(sizes));
       }
     }

@@ -1,5 +1,8 @@
 package io.minikafka.kafka.data;
 
+import static io.minikafka.security.Operation.READ;
+import static io.minikafka.security.ResourceType.TOPIC;
+
 import io.minikafka.kafka.KafkaBroker;
 import io.minikafka.kafka.KafkaCall;
 import io.minikafka.kafka.KafkaHandler;
@@ -44,6 +47,9 @@ record DescribeProducersHandler(KafkaBroker broker)
 
   private PartitionResponse partition(String topic, int index, KafkaCall call) {
     var result = new PartitionResponse().setPartitionIndex(index);
+    if (call.access().denies(READ, TOPIC, topic)) {
+      return result.setErrorCode(call.noteError(Errors.TOPIC_AUTHORIZATION_FAILED));
+    }
     Optional<Partition> found = broker.topic(topic).flatMap(known -> known.partition(index));
     if (found.isEmpty()) {
       return result.setErrorCode(call.noteError(Errors.UNKNOWN_TOPIC_OR_PARTITION));

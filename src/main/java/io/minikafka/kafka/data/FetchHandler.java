@@ -1,9 +1,12 @@
 package io.minikafka.kafka.data;
 
+import static io.minikafka.security.Operation.READ;
+
 import io.minikafka.broker.api.Reply;
 import io.minikafka.broker.data.FetchEncoder;
 import io.minikafka.broker.data.Fetcher;
 import io.minikafka.broker.data.Fetcher.Position;
+import io.minikafka.broker.data.Locator;
 import io.minikafka.codec.Blob;
 import io.minikafka.codec.Bytes;
 import io.minikafka.kafka.BlobRecords;
@@ -55,11 +58,13 @@ final class FetchHandler implements KafkaHandler<FetchRequestData> {
           call.version() >= TOPIC_IDS_SINCE
               ? broker.topic(asked.topicId())
               : broker.topic(asked.topic());
+      boolean denied =
+          call.deniesTopic(READ, call.version() >= TOPIC_IDS_SINCE, asked.topic(), topic);
       overhead += asked.topic().length() + ELEMENT_BYTES * (1 + asked.partitions().size());
       for (FetchPartition one : asked.partitions()) {
         positions.add(
             new Position(
-                Partitions.locate(topic, one.partition()),
+                denied ? Locator.DENIED : Partitions.locate(topic, one.partition()),
                 one.fetchOffset(),
                 0,
                 Math.max(0, one.partitionMaxBytes())));

@@ -1,5 +1,8 @@
 package io.minikafka.kafka.data;
 
+import static io.minikafka.security.Operation.DESCRIBE;
+import static io.minikafka.security.ResourceType.TOPIC;
+
 import io.minikafka.broker.api.Reply;
 import io.minikafka.broker.data.Locator.Target;
 import io.minikafka.broker.data.OffsetLookup;
@@ -48,13 +51,18 @@ final class ListOffsetsHandler implements KafkaHandler<ListOffsetsRequestData> {
     for (ListOffsetsTopic topic : request.topics()) {
       var results = new ListOffsetsTopicResponse().setName(topic.name());
       response.topics().add(results);
+      boolean denied = call.access().denies(DESCRIBE, TOPIC, topic.name());
       for (ListOffsetsPartition asked : topic.partitions()) {
         var result = new ListOffsetsPartitionResponse().setPartitionIndex(asked.partitionIndex());
         results.partitions().add(result);
         long time = asked.timestamp();
         Result<Target> located =
             Partitions.locate(broker.topic(topic.name()), asked.partitionIndex());
-        if (mentions.getOrDefault(topic.name(), Map.of()).getOrDefault(asked.partitionIndex(), 0)
+        if (denied) {
+          result.setErrorCode(call.noteError(Errors.TOPIC_AUTHORIZATION_FAILED));
+        } else if (mentions
+                .getOrDefault(topic.name(), Map.of())
+                .getOrDefault(asked.partitionIndex(), 0)
             > 1) {
           result.setErrorCode(call.noteError(Errors.INVALID_REQUEST));
         } else if (time < 0 && call.version() < SINCE.getOrDefault(time, Integer.MAX_VALUE)) {

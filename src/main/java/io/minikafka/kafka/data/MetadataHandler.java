@@ -1,5 +1,9 @@
 package io.minikafka.kafka.data;
 
+import static io.minikafka.security.Operation.CREATE;
+import static io.minikafka.security.Operation.DESCRIBE;
+import static io.minikafka.security.ResourceType.TOPIC;
+
 import io.minikafka.Names;
 import io.minikafka.kafka.AuthorizedOperations;
 import io.minikafka.kafka.KafkaBroker;
@@ -9,6 +13,7 @@ import io.minikafka.net.CloseReason;
 import io.minikafka.partition.Partition;
 import io.minikafka.protocol.ErrorCode;
 import io.minikafka.protocol.Metadata;
+import io.minikafka.security.Access;
 import io.minikafka.topic.Refusal;
 import io.minikafka.topic.Result;
 import io.minikafka.topic.Topic;
@@ -46,7 +51,13 @@ final class MetadataHandler implements KafkaHandler<MetadataRequestData> {
   public void handle(MetadataRequestData request, KafkaCall call) {
     List<MetadataRequestTopic> asked = request.topics();
     if (asked == null || (asked.isEmpty() && call.version() == 0)) {
-      call.respond(response(request, call, broker.topics().stream().map(this::describe)));
+      call.respond(
+          response(
+              request,
+              call,
+              broker.topics().stream()
+                  .filter(topic -> call.access().seesTopic(topic.name()))
+                  .map(this::describe)));
     } else if (asked.size() > broker.data().limits().maxRequestTopics()) {
       call.close(CloseReason.REQUEST_LIMIT, "Metadata request exceeds net.max-request-topics");
     } else if (asked.stream()
@@ -60,14 +71,18 @@ final class MetadataHandler implements KafkaHandler<MetadataRequestData> {
           asked.stream()
               .map(MetadataRequestTopic::topicId)
               .filter(id -> !id.equals(Uuid.ZERO_UUID));
-      call.respond(response(request, call, ids.distinct().map(this::byId)));
+      call.respond(response(request, call, ids.distinct().map(id -> byId(id, call.access()))));
     }
   }
 
-  private MetadataResponseTopic byId(Uuid id) {
+  private MetadataResponseTopic byId(Uuid id, Access access) {
     return broker
         .topic(id)
-        .map(this::describe)
+        .map(
+            topic ->
+                access.denies(DESCRIBE, TOPIC, topic.name())
+                    ? failed(null, Errors.TOPIC_AUTHORIZATION_FAILED).setTopicId(id)
+                    : describe(topic))
         .orElseGet(() -> failed(null, Errors.UNKNOWN_TOPIC_ID).setTopicId(id));
   }
 
@@ -76,6 +91,7 @@ final class MetadataHandler implements KafkaHandler<MetadataRequestData> {
     if (request.allowAutoTopicCreation() && broker.options().autoCreateTopics()) {
       names.stream()
           .filter(name -> broker.topic(name).isEmpty() && Names.topicNameError(name).isEmpty())
+          .filter(call.access()::seesTopic)
           .limit(MAX_CREATIONS)
           .forEach(name -> creations.put(name, create(name, call)));
     }
@@ -86,13 +102,17 @@ final class MetadataHandler implements KafkaHandler<MetadataRequestData> {
                     response(
                         request,
                         call,
-                        names.stream().map(name -> lookUp(name, creations.get(name))))));
+                        names.stream()
+                            .map(name -> lookUp(name, creations.get(name), call.access())))));
   }
 
   /**
    * Completes with the error to report if the topic is still missing. Losing a race is harmless.
    */
   private CompletableFuture<Errors> create(String name, KafkaCall call) {
+    if (call.access().checkTopicOrCluster(CREATE, name).isPresent()) {
+      return CompletableFuture.completedFuture(Errors.TOPIC_AUTHORIZATION_FAILED);
+    }
     return broker
         .controls()
         .topics()
@@ -105,7 +125,11 @@ final class MetadataHandler implements KafkaHandler<MetadataRequestData> {
                     : Errors.UNKNOWN_TOPIC_OR_PARTITION);
   }
 
-  private MetadataResponseTopic lookUp(String name, @Nullable CompletableFuture<Errors> creation) {
+  private MetadataResponseTopic lookUp(
+      String name, @Nullable CompletableFuture<Errors> creation, Access access) {
+    if (access.denies(DESCRIBE, TOPIC, name)) {
+      return failed(name, Errors.TOPIC_AUTHORIZATION_FAILED);
+    }
     Optional<Topic> topic = broker.topic(name);
     if (topic.isPresent()) {
       return describe(topic.get());
@@ -159,12 +183,13 @@ final class MetadataHandler implements KafkaHandler<MetadataRequestData> {
                 .setHost(node.host())
                 .setPort(node.port()));
     if (request.includeClusterAuthorizedOperations()) {
-      response.setClusterAuthorizedOperations(AuthorizedOperations.CLUSTER);
+      response.setClusterAuthorizedOperations(AuthorizedOperations.cluster(call.access()));
     }
     topics.forEach(
         topic -> {
-          if (request.includeTopicAuthorizedOperations()) {
-            topic.setTopicAuthorizedOperations(AuthorizedOperations.TOPIC);
+          if (request.includeTopicAuthorizedOperations() && topic.name() != null) {
+            topic.setTopicAuthorizedOperations(
+                AuthorizedOperations.topic(call.access(), topic.name()));
           }
           call.noteError(Errors.forCode(topic.errorCode()));
           response.topics().add(topic);

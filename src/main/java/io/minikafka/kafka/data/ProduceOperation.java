@@ -1,5 +1,8 @@
 package io.minikafka.kafka.data;
 
+import static io.minikafka.security.Operation.WRITE;
+import static io.minikafka.security.ResourceType.TRANSACTIONAL_ID;
+
 import io.minikafka.Timers;
 import io.minikafka.broker.api.BufferPool;
 import io.minikafka.broker.api.Reply;
@@ -87,19 +90,28 @@ final class ProduceOperation {
 
   static void start(KafkaBroker broker, ProduceRequestData request, KafkaCall call) {
     var operation = new ProduceOperation(broker, call, request.acks());
-    request.topicData().forEach(operation::add);
+    boolean idDenied =
+        request.transactionalId() != null
+            && call.access().denies(WRITE, TRANSACTIONAL_ID, request.transactionalId());
+    request.topicData().forEach(data -> operation.add(data, idDenied));
     operation.proceed();
   }
 
-  private void add(TopicProduceData data) {
+  private void add(TopicProduceData data, boolean transactionalIdDenied) {
     boolean byId = call.version() >= TOPIC_IDS_SINCE;
     Optional<Topic> topic = byId ? broker.topic(data.topicId()) : broker.topic(data.name());
     var results = new TopicProduceResponse().setName(data.name()).setTopicId(data.topicId());
     response.responses().add(results);
+    boolean denied = call.deniesTopic(WRITE, byId, data.name(), topic);
     for (PartitionProduceData one : data.partitionData()) {
       var result = new PartitionProduceResponse().setIndex(one.index()).setBaseOffset(-1);
       results.partitionResponses().add(result);
-      if (!(Partitions.locate(topic, one.index()) instanceof Result.Done<Target>(Target target))) {
+      if (transactionalIdDenied) {
+        fail(result, Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED, null);
+      } else if (denied) {
+        fail(result, Errors.TOPIC_AUTHORIZATION_FAILED, null);
+      } else if (!(Partitions.locate(topic, one.index())
+          instanceof Result.Done<Target>(Target target))) {
         fail(
             result,
             byId && topic.isEmpty() ? Errors.UNKNOWN_TOPIC_ID : Errors.UNKNOWN_TOPIC_OR_PARTITION,

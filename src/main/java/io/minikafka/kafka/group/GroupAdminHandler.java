@@ -1,5 +1,9 @@
 package io.minikafka.kafka.group;
 
+import static io.minikafka.security.Operation.DELETE;
+import static io.minikafka.security.Operation.DESCRIBE;
+import static io.minikafka.security.ResourceType.GROUP;
+
 import io.minikafka.coordinator.Coordinator;
 import io.minikafka.group.Groups;
 import io.minikafka.kafka.AuthorizedOperations;
@@ -55,6 +59,11 @@ final class GroupAdminHandler {
 
   private DescribedGroup describe(
       Groups groups, String name, DescribeGroupsRequestData request, KafkaCall call) {
+    if (call.access().denies(DESCRIBE, GROUP, name)) {
+      return new DescribedGroup()
+          .setGroupId(name)
+          .setErrorCode(call.noteError(Errors.GROUP_AUTHORIZATION_FAILED));
+    }
     Optional<DescribedGroup> found = new GroupViews(broker, groups).describe(name);
     DescribedGroup group =
         found.orElseGet(() -> new DescribedGroup().setGroupId(name).setGroupState("Dead"));
@@ -64,7 +73,7 @@ final class GroupAdminHandler {
           .setErrorMessage("Group %s not found.".formatted(Echo.of(name)));
     }
     return request.includeAuthorizedOperations()
-        ? group.setAuthorizedOperations(AuthorizedOperations.GROUP)
+        ? group.setAuthorizedOperations(AuthorizedOperations.group(call.access(), name))
         : group;
   }
 
@@ -78,6 +87,7 @@ final class GroupAdminHandler {
                 groups ->
                     new GroupViews(broker, groups)
                         .list()
+                        .filter(group -> call.access().seesGroup(group.groupId()))
                         .filter(
                             group ->
                                 states.test(group.groupState()) && types.test(group.groupType()))
@@ -106,6 +116,12 @@ final class GroupAdminHandler {
   }
 
   private CompletableFuture<DeletableGroupResult> delete(String name, KafkaCall call) {
+    if (call.access().denies(DELETE, GROUP, name)) {
+      return CompletableFuture.completedFuture(
+          new DeletableGroupResult()
+              .setGroupId(name)
+              .setErrorCode(call.noteError(Errors.GROUP_AUTHORIZATION_FAILED)));
+    }
     return broker
         .controls()
         .deletions()

@@ -1,5 +1,8 @@
 package io.minikafka.kafka.group;
 
+import static io.minikafka.security.Operation.DESCRIBE;
+import static io.minikafka.security.ResourceType.GROUP;
+
 import io.minikafka.PartitionId;
 import io.minikafka.broker.api.Reply;
 import io.minikafka.group.CommittedOffset;
@@ -8,6 +11,7 @@ import io.minikafka.group.GroupResult;
 import io.minikafka.group.GroupResult.FetchedOffset;
 import io.minikafka.kafka.KafkaBroker;
 import io.minikafka.kafka.KafkaCall;
+import io.minikafka.security.Access;
 import io.minikafka.topic.Topic;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -61,6 +65,9 @@ final class OffsetFetchHandler {
   private CompletableFuture<OffsetFetchResponseGroup> fetch(
       OffsetFetchRequestGroup request, KafkaCall call) {
     var response = new OffsetFetchResponseGroup().setGroupId(request.groupId());
+    if (call.access().denies(DESCRIBE, GROUP, request.groupId())) {
+      return CompletableFuture.completedFuture(denied(request, call));
+    }
     boolean everything = request.topics() == null;
     Map<PartitionId, OffsetFetchResponsePartitions> wanted = new HashMap<>();
     if (!everything) {
@@ -80,7 +87,8 @@ final class OffsetFetchHandler {
     return done.thenApply(
         reply -> {
           switch (reply) {
-            case Reply.Answer(var offsets) when everything -> response.setTopics(byTopic(offsets));
+            case Reply.Answer(var offsets) when everything ->
+                response.setTopics(byTopic(offsets, call.access()));
             case Reply.Answer(var offsets) ->
                 offsets.forEach(
                     one -> fill(Objects.requireNonNull(wanted.get(one.partition())), one));
@@ -106,12 +114,16 @@ final class OffsetFetchHandler {
     boolean byId = call.version() >= FIRST_TOPIC_ID_VERSION;
     Optional<Topic> topic = byId ? broker.topic(sent.topicId()) : broker.topic(sent.name());
     var results = new OffsetFetchResponseTopics().setName(sent.name()).setTopicId(sent.topicId());
+    boolean denied = call.deniesTopic(DESCRIBE, byId, sent.name(), topic);
     for (int index : sent.partitionIndexes()) {
       var result = uncommitted(index);
-      if (topic.isEmpty() && byId) {
+      if (denied) {
+        result.setErrorCode(call.noteError(Errors.TOPIC_AUTHORIZATION_FAILED));
+      } else if (topic.isEmpty() && byId) {
         result.setErrorCode(call.noteError(Errors.UNKNOWN_TOPIC_ID));
       }
-      if (topic.isEmpty()
+      if (denied
+          || topic.isEmpty()
           || wanted.putIfAbsent(new PartitionId(topic.get().id(), index), result) == null) {
         results.partitions().add(result);
       }
@@ -119,12 +131,12 @@ final class OffsetFetchHandler {
     return results;
   }
 
-  private List<OffsetFetchResponseTopics> byTopic(List<FetchedOffset> offsets) {
+  private List<OffsetFetchResponseTopics> byTopic(List<FetchedOffset> offsets, Access access) {
     Map<String, OffsetFetchResponseTopics> topics = new TreeMap<>();
     for (FetchedOffset offset : offsets) {
       Uuid id = KafkaBroker.uuid(offset.partition().topicId());
       Optional<Topic> topic = broker.topic(id);
-      if (topic.isPresent()) {
+      if (topic.isPresent() && access.seesTopic(topic.get().name())) {
         var result = uncommitted(offset.partition().partition());
         fill(result, offset);
         topics
@@ -186,6 +198,25 @@ final class OffsetFetchHandler {
       response
           .topics()
           .add(new OffsetFetchResponseTopic().setName(topic.name()).setPartitions(partitions));
+    }
+    return response;
+  }
+
+  private static OffsetFetchResponseGroup denied(OffsetFetchRequestGroup request, KafkaCall call) {
+    short error = call.noteError(Errors.GROUP_AUTHORIZATION_FAILED);
+    var response = new OffsetFetchResponseGroup().setGroupId(request.groupId());
+    if (call.version() >= FIRST_TOP_LEVEL_ERROR_VERSION) {
+      return response.setErrorCode(error);
+    }
+    for (var topic : request.topics()) {
+      var partitions =
+          topic.partitionIndexes().stream().map(index -> uncommitted(index).setErrorCode(error));
+      response
+          .topics()
+          .add(
+              new OffsetFetchResponseTopics()
+                  .setName(topic.name())
+                  .setPartitions(partitions.toList()));
     }
     return response;
   }

@@ -1,5 +1,8 @@
 package io.minikafka.kafka.group;
 
+import static io.minikafka.security.Operation.READ;
+import static io.minikafka.security.ResourceType.TOPIC;
+
 import io.minikafka.PartitionId;
 import io.minikafka.group.classic.ClassicRequest;
 import io.minikafka.kafka.KafkaBroker;
@@ -43,6 +46,7 @@ final class OffsetWriteHandler {
     List<OffsetCommitResponsePartition> undecided = new ArrayList<>();
     for (var sent : request.topics()) {
       Optional<Topic> topic = byId ? broker.topic(sent.topicId()) : broker.topic(sent.name());
+      boolean denied = call.deniesTopic(READ, byId, sent.name(), topic);
       Errors unknown =
           byId && topic.isEmpty() ? Errors.UNKNOWN_TOPIC_ID : Errors.UNKNOWN_TOPIC_OR_PARTITION;
       var results = new OffsetCommitResponseTopic().setName(sent.name()).setTopicId(sent.topicId());
@@ -52,7 +56,9 @@ final class OffsetWriteHandler {
             new OffsetCommitResponsePartition().setPartitionIndex(partition.partitionIndex());
         results.partitions().add(result);
         Optional<PartitionId> id = resolve(topic, partition.partitionIndex());
-        if (id.isPresent()) {
+        if (denied) {
+          result.setErrorCode(call.noteError(Errors.TOPIC_AUTHORIZATION_FAILED));
+        } else if (id.isPresent()) {
           offsets.add(
               new ClassicRequest.Offset(
                   id.get(),
@@ -90,6 +96,7 @@ final class OffsetWriteHandler {
     List<OffsetDeleteResponsePartition> undecided = new ArrayList<>();
     for (var sent : request.topics()) {
       Optional<Topic> topic = broker.topic(sent.name());
+      boolean denied = call.access().denies(READ, TOPIC, sent.name());
       var results = new OffsetDeleteResponseTopic().setName(sent.name());
       response.topics().add(results);
       // The response is a hash table that takes quadratic time for repeated keys.
@@ -101,7 +108,9 @@ final class OffsetWriteHandler {
         var result = new OffsetDeleteResponsePartition().setPartitionIndex(index);
         results.partitions().add(result);
         Optional<PartitionId> id = resolve(topic, index);
-        if (id.isPresent()) {
+        if (denied) {
+          result.setErrorCode(call.noteError(Errors.TOPIC_AUTHORIZATION_FAILED));
+        } else if (id.isPresent()) {
           ids.add(id.get());
           undecided.add(result);
         } else {

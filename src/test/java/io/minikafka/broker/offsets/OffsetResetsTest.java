@@ -22,6 +22,7 @@ import io.minikafka.group.GroupLimits;
 import io.minikafka.partition.FlushPolicy;
 import io.minikafka.partition.NoRoomException;
 import io.minikafka.record.BatchBuilder;
+import io.minikafka.security.Access;
 import io.minikafka.topic.Refusal;
 import io.minikafka.topic.Result;
 import io.minikafka.topic.Topic;
@@ -95,7 +96,7 @@ class OffsetResetsTest {
   private PartitionReset planned(ResetTarget target) throws Exception {
     Result<OffsetPlan> plan =
         resets
-            .plan(Caller.BROKER, "g", List.of(new PartitionSelection("t", List.of())), target)
+            .plan(Access.UNRESTRICTED, "g", List.of(new PartitionSelection("t", List.of())), target)
             .get(10, TimeUnit.SECONDS);
     return ((Result.Done<OffsetPlan>) plan).value().partitions().getFirst();
   }
@@ -148,7 +149,10 @@ class OffsetResetsTest {
     return ((Result.Done<OffsetPlan>)
             get(
                 resets.plan(
-                    Caller.BROKER, "g", List.of(new PartitionSelection("t", List.of())), target)))
+                    Access.UNRESTRICTED,
+                    "g",
+                    List.of(new PartitionSelection("t", List.of())),
+                    target)))
         .value();
   }
 

@@ -14,6 +14,7 @@ import io.minikafka.client.ConsumerSettings;
 import io.minikafka.client.RebalanceListener;
 import io.minikafka.client.ServerAddress;
 import io.minikafka.group.GroupSummary;
+import io.minikafka.security.Access;
 import io.minikafka.topic.Result;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -159,7 +160,8 @@ class ConsumerGroupTest {
     consumer.commitSync();
     var resets = broker.controls().resets();
     String token =
-        done(resets.plan(Caller.BROKER, group, List.of(), new ResetTarget.Earliest())).token();
+        done(resets.plan(Access.UNRESTRICTED, group, List.of(), new ResetTarget.Earliest()))
+            .token();
     consumer.commitSync(); // An unchanged commit must not invalidate the plan.
     assertInstanceOf(Result.Refused.class, resets.apply(Caller.BROKER, token, false, false).join());
     done(resets.apply(Caller.BROKER, token, true, false));

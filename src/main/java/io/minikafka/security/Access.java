@@ -1,0 +1,142 @@
+package io.minikafka.security;
+
+import static io.minikafka.security.Operation.DESCRIBE;
+import static io.minikafka.security.Operation.IDEMPOTENT_WRITE;
+import static io.minikafka.security.Operation.WRITE;
+import static io.minikafka.security.ResourceType.CLUSTER;
+import static io.minikafka.security.ResourceType.GROUP;
+import static io.minikafka.security.ResourceType.TOPIC;
+
+import io.minikafka.Caller;
+import io.minikafka.protocol.ErrorCode;
+import io.minikafka.text.Printable;
+import io.minikafka.topic.Echo;
+import io.minikafka.topic.Refusal;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What one caller may do. Every method reads the current ACLs, so holding an instance does not
+ * delay a revocation. Any thread.
+ *
+ * <p>Check a name before looking it up, so that errors do not reveal whether it exists.
+ */
+public final class Access {
+  /** For superusers, for the broker itself, and for everyone when security is disabled. */
+  public static final Access UNRESTRICTED = new Access(null, Caller.BROKER);
+
+  private static final int MAX_SHOWN_CHARS = 255;
+
+  private final @Nullable Authorizer authorizer;
+  private final Caller caller;
+
+  Access(@Nullable Authorizer authorizer, Caller caller) {
+    this.authorizer = authorizer;
+    this.caller = caller;
+  }
+
+  public boolean isUnrestricted() {
+    return authorizer == null;
+  }
+
+  /** Decides without logging; for filtering listings. */
+  public boolean allows(Operation operation, ResourceType type, String name) {
+    return authorizer == null
+        || (isAuthenticated() && authorizer.acls().allows(caller, operation, type, name));
+  }
+
+  private boolean isAuthenticated() {
+    return !caller.principal().equals(Caller.ANONYMOUS);
+  }
+
+  public boolean allowsCluster(Operation operation) {
+    return allows(operation, CLUSTER, ResourceType.CLUSTER_NAME);
+  }
+
+  public boolean seesTopic(String name) {
+    return allows(DESCRIBE, TOPIC, name);
+  }
+
+  /** Whether a group appears in the list of groups. */
+  public boolean seesGroup(String name) {
+    return allowsCluster(DESCRIBE) || allows(DESCRIBE, GROUP, name);
+  }
+
+  /** Decides, and logs a denial. */
+  public boolean denies(Operation operation, ResourceType type, String name) {
+    if (allows(operation, type, name)) {
+      return false;
+    }
+    log(action(operation, type, name));
+    return true;
+  }
+
+  /** Like {@link #denies}, with the error for the client. */
+  public Optional<Refusal> check(Operation operation, ResourceType type, String name) {
+    return allows(operation, type, name) ? Optional.empty() : refuse(action(operation, type, name));
+  }
+
+  public Optional<Refusal> checkCluster(Operation operation) {
+    return check(operation, CLUSTER, ResourceType.CLUSTER_NAME);
+  }
+
+  /** The first denial among topics that the caller named. */
+  public Optional<Refusal> checkTopics(Operation operation, Stream<String> names) {
+    return names.flatMap(name -> check(operation, TOPIC, name).stream()).findFirst();
+  }
+
+  /**
+   * For a topic that was found by id or through a group: the error does not reveal a hidden name.
+   */
+  public Optional<Refusal> checkResolvedTopic(Operation operation, String name) {
+    return check(operation, TOPIC, name)
+        .map(
+            refusal -> seesTopic(name) ? refusal : refusal(operation + " a topic of this request"));
+  }
+
+  /** CREATE and DELETE of a topic can also be granted on the cluster. */
+  public Optional<Refusal> checkTopicOrCluster(Operation operation, String name) {
+    return allowsCluster(operation) ? Optional.empty() : check(operation, TOPIC, name);
+  }
+
+  /** Whether the caller may have a producer id. */
+  public Optional<Refusal> checkIdempotentWrite() {
+    return authorizer == null
+            || allowsCluster(IDEMPOTENT_WRITE)
+            || (isAuthenticated() && authorizer.acls().allowsAny(caller, WRITE, TOPIC))
+        ? Optional.empty()
+        : refuse("WRITE any topic");
+  }
+
+  /** For what no ACL can grant, which includes every API without a rule. */
+  public Optional<Refusal> checkSuperUser(String api) {
+    return authorizer == null ? Optional.empty() : refuse("use " + api + " (superusers only)");
+  }
+
+  /** Runs the listener after each change of the ACLs, until the returned action is run. */
+  public Runnable whenChanged(Runnable listener) {
+    return authorizer == null ? () -> {} : authorizer.whenChanged(listener);
+  }
+
+  private Optional<Refusal> refuse(String action) {
+    log(action);
+    return Optional.of(refusal(action));
+  }
+
+  private void log(String action) {
+    Objects.requireNonNull(authorizer).audit().denied(caller, action);
+  }
+
+  private Refusal refusal(String action) {
+    return Refusal.of(
+        ErrorCode.FORBIDDEN,
+        Printable.of("User '" + caller.principal() + "' is not authorized to " + action));
+  }
+
+  private static String action(Operation operation, ResourceType type, String name) {
+    String shown = name.length() > MAX_SHOWN_CHARS ? Echo.of(name) : name;
+    return operation + (type == CLUSTER ? " the cluster" : " " + type.label() + " '" + shown + "'");
+  }
+}

@@ -1,0 +1,113 @@
+package io.minikafka.security;
+
+import io.minikafka.Caller;
+import io.minikafka.protocol.ErrorCode;
+import io.minikafka.topic.Result;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** Stores and changes the ACLs. Requests are checked through {@link Access}. Any thread. */
+public final class Authorizer {
+  /** Limits the heap that ACLs use to a few megabytes. */
+  static final int MAX_ACLS = 10_000;
+
+  private final StoredValue<AclSet> stored;
+  private final AuditLog audit;
+  private final Set<Runnable> listeners = ConcurrentHashMap.newKeySet();
+
+  Authorizer(Security.Surroundings surroundings) {
+    stored =
+        new StoredValue<>(
+            surroundings.meta(),
+            surroundings.worker(),
+            "acls",
+            AclSet.CODEC,
+            new AclSet(List.of()));
+    audit = new AuditLog(surroundings.timers());
+  }
+
+  /** All ACLs, sorted by principal and resource. */
+  public List<Acl> list() {
+    return acls().all();
+  }
+
+  /** Adds ACLs atomically and returns those that are new. */
+  public CompletableFuture<Result<List<Acl>>> create(
+      Caller caller, List<Acl> acls, boolean validateOnly) {
+    List<Acl> added = new ArrayList<>();
+    return change(
+        caller,
+        "created",
+        added,
+        validateOnly,
+        old -> {
+          acls.stream().distinct().filter(acl -> !old.contains(acl)).forEach(added::add);
+          return Stream.concat(old.all().stream(), added.stream()).toList();
+        });
+  }
+
+  /** Removes ACLs atomically and returns them. */
+  public CompletableFuture<Result<List<Acl>>> delete(
+      Caller caller, Predicate<Acl> filter, boolean validateOnly) {
+    List<Acl> removed = new ArrayList<>();
+    return change(
+        caller,
+        "deleted",
+        removed,
+        validateOnly,
+        old -> {
+          List<Acl> kept = new ArrayList<>();
+          old.all().forEach(acl -> (filter.test(acl) ? removed : kept).add(acl));
+          return kept;
+        });
+  }
+
+  /** {@code edit} returns the next ACLs and fills {@code changed}. */
+  private CompletableFuture<Result<List<Acl>>> change(
+      Caller caller,
+      String verb,
+      List<Acl> changed,
+      boolean validateOnly,
+      Function<AclSet, List<Acl>> edit) {
+    return stored
+        .update(
+            old -> {
+              List<Acl> next = edit.apply(old);
+              return next.size() > MAX_ACLS
+                  ? Result.refused(
+                      ErrorCode.LIMIT_REACHED,
+                      "The limit is %d ACLs; use prefixes or delete unused ones"
+                          .formatted(MAX_ACLS))
+                  : Result.done(validateOnly || changed.isEmpty() ? old : new AclSet(next));
+            })
+        .thenApply(
+            result -> {
+              if (!validateOnly && result instanceof Result.Done<?>) {
+                listeners.forEach(Runnable::run);
+                changed.forEach(acl -> audit.changed(caller, verb, acl));
+              }
+              return result.map(_ -> changed);
+            })
+        // A caller that cancels must not skip the listeners and the audit log.
+        .copy();
+  }
+
+  Runnable whenChanged(Runnable listener) {
+    listeners.add(listener);
+    return () -> listeners.remove(listener);
+  }
+
+  AclSet acls() {
+    return stored.get();
+  }
+
+  AuditLog audit() {
+    return audit;
+  }
+}

@@ -1,0 +1,314 @@
+package io.minikafka.security;
+
+import static io.minikafka.kafka.DataRequests.error;
+import static io.minikafka.security.TestAcls.kafkaLogin;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.minikafka.Caller;
+import io.minikafka.app.EmbeddedBroker;
+import io.minikafka.client.Admin;
+import io.minikafka.client.ClientSettings;
+import io.minikafka.client.Credentials;
+import io.minikafka.client.ServerAddress;
+import io.minikafka.client.ServerException;
+import io.minikafka.client.TopicDescription;
+import io.minikafka.kafka.DataRequests;
+import io.minikafka.kafka.KafkaWire;
+import io.minikafka.kafka.SampleRequests;
+import io.minikafka.protocol.ErrorCode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.DescribeTopicsOptions;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.acl.AccessControlEntry;
+import org.apache.kafka.common.acl.AccessControlEntryFilter;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclBindingFilter;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.common.errors.ClusterAuthorizationException;
+import org.apache.kafka.common.errors.InvalidRequestException;
+import org.apache.kafka.common.errors.SecurityDisabledException;
+import org.apache.kafka.common.errors.TopicAuthorizationException;
+import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.message.InitProducerIdRequestData;
+import org.apache.kafka.common.message.InitProducerIdResponseData;
+import org.apache.kafka.common.message.MetadataRequestData;
+import org.apache.kafka.common.message.MetadataRequestData.MetadataRequestTopic;
+import org.apache.kafka.common.message.MetadataResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.resource.ResourcePatternFilter;
+import org.apache.kafka.common.resource.ResourceType;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+@Timeout(120)
+class DataPortAuthorizationTest {
+  @TempDir static Path dir;
+  private static EmbeddedBroker broker;
+  private static DataRequests hidden;
+
+  @BeforeAll
+  static void start() throws IOException {
+    Path password = Files.writeString(dir.resolve("password"), TestAcls.PASSWORD);
+    broker =
+        EmbeddedBroker.start(
+            dir.resolve("data"),
+            "security.enabled",
+            "true",
+            "security.admin-password-file",
+            password.toString(),
+            "kafka.auto-create-topics",
+            "true");
+    TestAcls.done(
+        broker
+            .controls()
+            .security()
+            .users()
+            .create(Caller.BROKER, "alice", TestAcls.PASSWORD, false)
+            .join());
+    hidden = DataRequests.create(broker, "hidden", 1);
+    broker.createTopic("orders", 1);
+  }
+
+  @AfterAll
+  static void stop() {
+    broker.close();
+  }
+
+  private static void grant(String... permissions) {
+    TestAcls.set(
+        broker.controls().security(),
+        Stream.of(permissions).map("allow alice "::concat).toArray(String[]::new));
+  }
+
+  private static String[] as(String user) {
+    return new String[] {
+      "group.id",
+      "billing",
+      "auto.offset.reset",
+      "earliest",
+      "security.protocol",
+      "SASL_PLAINTEXT",
+      "sasl.mechanism",
+      "PLAIN",
+      "sasl.jaas.config",
+      "org.apache.kafka.common.security.plain.PlainLoginModule required username=%s password=%s;"
+          .formatted(user, TestAcls.PASSWORD)
+    };
+  }
+
+  private static void assertFails(Class<? extends Exception> type, Future<?> future) {
+    assertInstanceOf(type, assertThrows(ExecutionException.class, future::get).getCause());
+  }
+
+  @Test
+  void kafkaClientsWorkWithTheMinimalAclsUntilTheyAreRevoked() throws Exception {
+    grant("write topic orders", "read topic orders", "read group billing");
+    var record = new ProducerRecord<byte[], byte[]>("orders", new byte[1]);
+    try (var producer = broker.producer(as("alice"));
+        var consumer = broker.consumer(as("alice"))) {
+      producer.send(record).get();
+      consumer.subscribe(List.of("orders"));
+      assertEquals(1, consumer.poll(Duration.ofSeconds(60)).count());
+      consumer.commitSync();
+      grant();
+      assertFails(TopicAuthorizationException.class, producer.send(record));
+      assertThrows(AuthorizationException.class, consumer::commitSync);
+    }
+  }
+
+  @Test
+  void parkedFetchGetsNoRecordsAfterRevocation() throws Exception {
+    grant("read topic hidden");
+    try (var alice = kafkaLogin(broker.port(), "alice");
+        var admin = kafkaLogin(broker.port(), "admin")) {
+      broker.awaitGauge("minikafka.parked.fetches", 0);
+      alice.send(hidden.fetch(0).setMinBytes(1).setMaxWaitMs(60_000), 13);
+      broker.awaitGauge("minikafka.parked.fetches", 1);
+      grant();
+      assertEquals(
+          Errors.NONE, error(admin.call(hidden.produce(1, DataRequests.batch("none", "x")), 13)));
+      FetchResponseData response = alice.receive();
+      assertEquals(Errors.TOPIC_AUTHORIZATION_FAILED, error(response));
+      assertEquals(List.of(), DataRequests.records(response, 0));
+    }
+  }
+
+  @Test
+  void errorsDoNotRevealWhetherATopicExists() throws Exception {
+    grant("all group *", "all transactional_id *");
+    try (var wire = kafkaLogin(broker.port(), "alice")) {
+      for (ApiKeys api :
+          List.of(
+              ApiKeys.PRODUCE,
+              ApiKeys.FETCH,
+              ApiKeys.METADATA,
+              ApiKeys.LIST_OFFSETS,
+              ApiKeys.OFFSET_COMMIT,
+              ApiKeys.OFFSET_FETCH,
+              ApiKeys.CREATE_TOPICS,
+              ApiKeys.DELETE_TOPICS,
+              ApiKeys.CREATE_PARTITIONS,
+              ApiKeys.DELETE_RECORDS,
+              ApiKeys.DESCRIBE_CONFIGS,
+              ApiKeys.ALTER_CONFIGS,
+              ApiKeys.DESCRIBE_PRODUCERS)) {
+        short version = api.oldestVersion();
+        Set<String> responses = new HashSet<>();
+        for (String name : List.of("hidden", "absent")) {
+          responses.add(
+              wire.call(new SampleRequests(name, Uuid.ZERO_UUID, 2).of(api, version), version)
+                  .toString()
+                  .replace(name, ""));
+        }
+        assertEquals(1, responses.size(), responses::toString);
+      }
+      assertNull(metadata(wire, new MetadataRequestTopic().setTopicId(hidden.id())).name());
+      var idempotent = new InitProducerIdRequestData().setTransactionalId(null);
+      assertEquals(
+          Errors.CLUSTER_AUTHORIZATION_FAILED.code(),
+          wire.<InitProducerIdResponseData>call(idempotent, 4).errorCode());
+    }
+  }
+
+  private static MetadataResponseData.MetadataResponseTopic metadata(
+      KafkaWire wire, MetadataRequestTopic topic) throws IOException {
+    MetadataResponseData response =
+        wire.call(new MetadataRequestData().setTopics(List.of(topic)), 12);
+    return response.topics().iterator().next();
+  }
+
+  @Test
+  void autoCreationNeedsCreate() throws Exception {
+    var topic = new MetadataRequestTopic().setName("auto");
+    try (var wire = kafkaLogin(broker.port(), "alice")) {
+      grant("write topic auto");
+      assertEquals(Errors.TOPIC_AUTHORIZATION_FAILED.code(), metadata(wire, topic).errorCode());
+      grant("write topic auto", "create topic auto");
+      assertEquals(0, metadata(wire, topic).errorCode());
+    }
+  }
+
+  @Test
+  void listingsShowOnlyWhatTheCallerMaySee() throws Exception {
+    grant("read topic orders", "describe group audit", "describe cluster *", "create topic new");
+    var orders = new TopicPartition("orders", 0);
+    try (var admin = broker.admin(as("admin"));
+        var alice = broker.admin(as("alice"))) {
+      var offset = new OffsetAndMetadata(0);
+      admin
+          .alterConsumerGroupOffsets(
+              "audit", Map.of(orders, offset, new TopicPartition("hidden", 0), offset))
+          .all()
+          .get();
+      assertEquals(Set.of("orders"), alice.listTopics().names().get());
+      assertEquals(
+          Set.of(orders),
+          alice.listConsumerGroupOffsets("audit").partitionsToOffsetAndMetadata().get().keySet());
+      int node = alice.describeCluster().controller().get().id();
+      assertEquals(
+          Set.of(orders),
+          alice
+              .describeLogDirs(List.of(node))
+              .allDescriptions()
+              .get()
+              .get(node)
+              .values()
+              .iterator()
+              .next()
+              .replicaInfos()
+              .keySet());
+      assertEquals(
+          Set.of(AclOperation.READ, AclOperation.DESCRIBE),
+          alice
+              .describeTopics(
+                  List.of("orders"), new DescribeTopicsOptions().includeAuthorizedOperations(true))
+              .allTopicNames()
+              .get()
+              .get("orders")
+              .authorizedOperations());
+      assertFails(
+          ClusterAuthorizationException.class,
+          alice.describeConfigs(List.of(new ConfigResource(ConfigResource.Type.BROKER, ""))).all());
+      var created = alice.createTopics(List.of(new NewTopic("new", 1, (short) 1)));
+      created.all().get();
+      assertFails(TopicAuthorizationException.class, created.config("new"));
+    }
+    try (var alice =
+        Admin.open(
+            ClientSettings.builder(ServerAddress.parse(broker.address()))
+                .credentials(Credentials.of("alice", TestAcls.PASSWORD))
+                .build())) {
+      assertEquals(List.of("orders"), alice.topics().stream().map(TopicDescription::name).toList());
+      assertEquals(
+          ErrorCode.FORBIDDEN,
+          assertThrows(ServerException.class, () -> alice.topic("absent")).error());
+    }
+  }
+
+  private static AclBinding binding(String principal, String name, PatternType pattern) {
+    return new AclBinding(
+        new ResourcePattern(ResourceType.TOPIC, name, pattern),
+        new AccessControlEntry(principal, "*", AclOperation.READ, AclPermissionType.ALLOW));
+  }
+
+  @Test
+  void kafkaAdminManagesAclsAcrossARestart() throws Exception {
+    grant();
+    var prefix = binding("User:a", "ord", PatternType.PREFIXED);
+    var other = binding("User:a", "other", PatternType.LITERAL);
+    var invalid = binding("a", "t", PatternType.LITERAL);
+    try (var admin = broker.admin(as("admin"))) {
+      var results = admin.createAcls(List.of(prefix, invalid, other)).values();
+      assertFails(InvalidRequestException.class, results.get(invalid));
+      results.get(prefix).get();
+    }
+    broker.restart("security.enabled", "false", "security.admin-password-file", "");
+    try (var admin = broker.admin()) {
+      assertFails(SecurityDisabledException.class, admin.createAcls(List.of(other)).all());
+      assertFails(
+          SecurityDisabledException.class, admin.describeAcls(AclBindingFilter.ANY).values());
+      assertFails(
+          SecurityDisabledException.class, admin.deleteAcls(List.of(AclBindingFilter.ANY)).all());
+    }
+    broker.restart(
+        "security.enabled",
+        "true",
+        "security.admin-password-file",
+        dir.resolve("password").toString());
+    try (var admin = broker.admin(as("admin"))) {
+      var matching =
+          new AclBindingFilter(
+              new ResourcePatternFilter(ResourceType.TOPIC, "orders", PatternType.MATCH),
+              AccessControlEntryFilter.ANY);
+      assertEquals(List.of(prefix), List.copyOf(admin.deleteAcls(List.of(matching)).all().get()));
+      assertEquals(
+          List.of(other), List.copyOf(admin.describeAcls(AclBindingFilter.ANY).values().get()));
+    }
+  }
+}

@@ -1,0 +1,63 @@
+package io.minikafka.security;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.minikafka.Caller;
+import io.minikafka.kafka.KafkaWire;
+import io.minikafka.topic.Result;
+import java.io.IOException;
+import java.util.stream.Stream;
+import org.apache.kafka.common.message.SaslAuthenticateRequestData;
+import org.apache.kafka.common.message.SaslAuthenticateResponseData;
+import org.apache.kafka.common.message.SaslHandshakeRequestData;
+
+/** ACLs and logins for tests. */
+public final class TestAcls {
+  public static final String PASSWORD = "password";
+
+  private TestAcls() {}
+
+  /** Reads "allow alice read topic orders [host]". A name that ends in "..." is a prefix. */
+  static Result<Acl> parse(String text) {
+    String[] words = text.split(" ", -1);
+    return Acl.parse(
+        "User:" + words[1],
+        words.length > 5 ? words[5] : "*",
+        words[2],
+        words[3],
+        words[4].replace("...", ""),
+        words[4].endsWith("..."),
+        words[0].equals("deny"));
+  }
+
+  /** Replaces all ACLs. */
+  static void set(Security security, String... acls) {
+    Authorizer authorizer = done(security.authorizer());
+    done(authorizer.delete(Caller.BROKER, _ -> true, false).join());
+    done(
+        authorizer
+            .create(Caller.BROKER, Stream.of(acls).map(text -> done(parse(text))).toList(), false)
+            .join());
+  }
+
+  static <T> T done(Result<T> result) {
+    if (result instanceof Result.Done<T>(T value)) {
+      return value;
+    }
+    throw new AssertionError(result);
+  }
+
+  public static byte[] plainToken(String user) {
+    return ("\0" + user + "\0" + PASSWORD).getBytes(UTF_8);
+  }
+
+  public static KafkaWire kafkaLogin(int port, String user) throws IOException {
+    var wire = new KafkaWire(port);
+    wire.call(new SaslHandshakeRequestData().setMechanism("PLAIN"), 1);
+    SaslAuthenticateResponseData response =
+        wire.call(new SaslAuthenticateRequestData().setAuthBytes(plainToken(user)), 2);
+    assertEquals(0, response.errorCode());
+    return wire;
+  }
+}
