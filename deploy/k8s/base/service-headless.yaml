@@ -3,6 +3,8 @@ apiVersion: v1
 kind: Service
 metadata:
   name: minikafka-headless
+  labels:
+    app.kubernetes.io/component: headless
 spec:
   clusterIP: None
   publishNotReadyAddresses: true

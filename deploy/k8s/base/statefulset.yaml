@@ -44,18 +44,20 @@ spec:
               containerPort: 9092
             - name: http
               containerPort: 8080
-          # Recovery may take long after a power failure: up to 10 minutes before it is killed.
+          # Waits only for the process. Recovery has no time limit; the pod is not ready until it ends.
           startupProbe:
             httpGet:
-              path: /q/health/started
+              path: /q/health/live
               port: http
             periodSeconds: 2
+            timeoutSeconds: 5
             failureThreshold: 300
           readinessProbe:
             httpGet:
               path: /q/health/ready
               port: http
             periodSeconds: 2
+            timeoutSeconds: 5
             failureThreshold: 2
           livenessProbe:
             httpGet:

@@ -1,4 +1,6 @@
 package io.minikafka.deploy;
+import org.junit.jupiter.api.Test;
+import static org.junit.jupiter.api.Assertions.assertNull;
 
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -28,7 +30,7 @@ class KustomizeTest {
   @TempDir Path dir;
 
   static List<Path> kustomizations() {
-    return Manifests.kustomizations(Path.of("deploy/k8s"));
+    return Manifests.kustomizations(Path.of("deploy/k8s")).stream().filter(path -> path.endsWith("base") || path.startsWith("deploy/k8s/overlays")).toList();
   }
 
   @ParameterizedTest
@@ -53,18 +55,27 @@ class KustomizeTest {
     assertEquals(set.getSpec().getSelector().getMatchLabels(), labels);
   }
 
+  @Test
+  void productionProbesUseTlsAndTheClusterMayChooseTheUser() throws Exception {
+    Path root = dir.toRealPath().relativize(Path.of("deploy/k8s").toRealPath());
+    Files.writeString(dir.resolve("kustomization.yaml"),
+        "resources: ['%s/overlays/production']\ncomponents: ['%s/components/arbitrary-uid']\n".formatted(root, root));
+    var pod = only(StatefulSet.class, Manifests.resources(build(dir))).getFirst().getSpec().getTemplate().getSpec();
+    assertNull(pod.getSecurityContext().getRunAsUser());
+    assertNull(pod.getSecurityContext().getFsGroup());
+    assertTrue(pod.getSecurityContext().getRunAsNonRoot());
+    var broker = pod.getContainers().getFirst();
+    for (var probe : List.of(broker.getStartupProbe(), broker.getReadinessProbe(), broker.getLivenessProbe())) {
+      assertEquals("HTTPS", probe.getHttpGet().getScheme());
+    }
+  }
+
   private static <T> List<T> only(Class<T> type, List<HasMetadata> resources) {
     return resources.stream().filter(type::isInstance).map(type::cast).toList();
   }
 
   private String build(Path directory) throws IOException, InterruptedException {
-    boolean present =
-        Arrays.stream(System.getenv("PATH").split(File.pathSeparator, -1))
-            .anyMatch(folder -> Files.isExecutable(Path.of(folder, "kubectl")));
-    if (!present) {
-      System.out.println("KustomizeTest skipped for " + directory + ": no kubectl on the PATH");
-    }
-    assumeTrue(present, "no kubectl on the PATH");
+    Tools.require("kubectl");
     Path out = dir.resolve("out.yaml");
     Path err = dir.resolve("err.txt");
     Process process =

@@ -42,6 +42,9 @@ final class Manifests {
           "images",
           "configMapGenerator");
 
+  /** The model has no classes for these. */
+  private static final Set<String> OPERATOR_KINDS = Set.of("monitoring.coreos.com/v1 ServiceMonitor", "monitoring.coreos.com/v1 PrometheusRule");
+
   private static final KubernetesSerialization SERIALIZATION = new KubernetesSerialization();
 
   private Manifests() {}
@@ -51,7 +54,7 @@ final class Manifests {
     List<String> problems = new ArrayList<>();
     List<Path> files;
     try (Stream<Path> below = Files.walk(directory)) {
-      files = below.filter(Files::isRegularFile).sorted().toList();
+      files = below.filter(Files::isRegularFile).filter(file -> !file.toString().endsWith(".json")).sorted().toList();
     }
     if (files.isEmpty()) {
       problems.add(directory + ": holds no file");
@@ -79,6 +82,9 @@ final class Manifests {
     try {
       for (HasMetadata resource : resources(yaml)) {
         String kind = resource.getKind();
+        if (OPERATOR_KINDS.contains(resource.getApiVersion() + " " + kind)) {
+          continue;
+        }
         if (resource instanceof GenericKubernetesResource) {
           problems.add(resource.getApiVersion() + " " + kind + " is no kind");
         } else {
@@ -108,6 +114,13 @@ final class Manifests {
       for (Object patch : patches) {
         if (patch instanceof Map<?, ?> map && map.get("path") instanceof String path) {
           used.add(directory.resolve(path).normalize());
+        }
+      }
+    }
+    if (fields.get("configMapGenerator") instanceof Collection<?> generators) {
+      for (Object generator : generators) {
+        if (generator instanceof Map<?, ?> map && map.get("files") instanceof Collection<?> names) {
+          names.forEach(name -> used.add(directory.resolve(name.toString()).normalize()));
         }
       }
     }

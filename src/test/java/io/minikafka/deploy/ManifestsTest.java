@@ -91,6 +91,14 @@ class ManifestsTest {
     }
   }
 
+  /** The other health endpoints fail until recovery ends. */
+  @Test
+  void noProbeKillsALongRecovery() throws IOException {
+    Container broker = statefulSet().getSpec().getTemplate().getSpec().getContainers().getFirst();
+    assertEquals("/q/health/live", broker.getStartupProbe().getHttpGet().getPath());
+    assertEquals("/q/health/live", broker.getLivenessProbe().getHttpGet().getPath());
+  }
+
   @Test
   void theBrokerIsGivenTheTimeItMayTakeToStop() throws IOException {
     BrokerSettings settings =

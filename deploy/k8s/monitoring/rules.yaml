@@ -1,0 +1,140 @@
+apiVersion: monitoring.coreos.com/v1
+kind: PrometheusRule
+metadata:
+  name: minikafka
+spec:
+  groups:
+    - name: minikafka
+      rules:
+        - alert: MinikafkaDown
+          expr: up{job="minikafka"} == 0 or absent(up{job="minikafka"})
+          for: 2m
+          labels:
+            severity: critical
+          annotations:
+            summary: Prometheus cannot scrape the broker.
+            runbook: docs/MONITORING.md#minikafkadown
+        - alert: MinikafkaRestarting
+          expr: changes(process_start_time_seconds{job="minikafka"}[30m]) > 2
+          labels:
+            severity: warning
+          annotations:
+            summary: The broker restarted at least three times in 30 minutes.
+            runbook: docs/MONITORING.md#minikafkarestarting
+        - alert: MinikafkaRecoverySlow
+          # The gauge is NaN during recovery.
+          expr: minikafka_recovery_seconds != minikafka_recovery_seconds
+          for: 10m
+          labels:
+            severity: critical
+          annotations:
+            summary: The broker is still recovering and accepts no clients.
+            runbook: docs/MONITORING.md#minikafkarecoveryslow
+        - alert: MinikafkaPartitionOffline
+          expr: minikafka_offline_partitions > 0
+          for: 1m
+          labels:
+            severity: critical
+          annotations:
+            summary: A partition is offline.
+            runbook: docs/MONITORING.md#minikafkapartitionoffline
+        - alert: MinikafkaCorruption
+          expr: minikafka_corrupt_ranges > 0
+          labels:
+            severity: critical
+          annotations:
+            summary: Stored records are corrupt.
+            runbook: docs/MONITORING.md#minikafkacorruption
+        - alert: MinikafkaSegmentUnreadable
+          expr: increase(minikafka_scrub_errors_total[6h]) > 0
+          labels:
+            severity: critical
+          annotations:
+            summary: The background scrub could not read a segment.
+            runbook: docs/MONITORING.md#minikafkasegmentunreadable
+        - alert: MinikafkaDiskLow
+          expr: minikafka_disk_usable_bytes / minikafka_disk_capacity_bytes < 0.2
+          for: 5m
+          labels:
+            severity: warning
+          annotations:
+            summary: Less than 20% of the volume is free.
+            runbook: docs/MONITORING.md#minikafkadisklow
+        - alert: MinikafkaDiskFilling
+          expr: predict_linear(minikafka_disk_usable_bytes[1h], 4 * 3600) < 0
+          for: 15m
+          labels:
+            severity: warning
+          annotations:
+            summary: At the current rate the volume will be full within four hours.
+            runbook: docs/MONITORING.md#minikafkadiskfilling
+        - alert: MinikafkaWritesFailing
+          expr: increase(minikafka_write_failures_total[5m]) > 0
+          labels:
+            severity: critical
+          annotations:
+            summary: Writes to the log are failing.
+            runbook: docs/MONITORING.md#minikafkawritesfailing
+        - alert: MinikafkaFsyncSlow
+          expr: histogram_quantile(0.99, rate(minikafka_force_seconds_bucket[5m])) > 0.5
+          for: 10m
+          labels:
+            severity: warning
+          annotations:
+            summary: The 99th percentile of fsync time is above 500 ms.
+            runbook: docs/MONITORING.md#minikafkafsyncslow
+        - alert: MinikafkaGroupsUnavailable
+          expr: minikafka_groups_served == 0
+          for: 5m
+          labels:
+            severity: critical
+          annotations:
+            summary: The group coordinator is unavailable.
+            runbook: docs/MONITORING.md#minikafkagroupsunavailable
+        - alert: MinikafkaConsumerLag
+          expr: max without (partition) (minikafka_group_lag_seconds) > 300
+          for: 10m
+          labels:
+            severity: warning
+          annotations:
+            summary: A consumer group is more than five minutes behind.
+            runbook: docs/MONITORING.md#minikafkaconsumerlag
+        - alert: MinikafkaUnreadRecordsDeleted
+          expr: sum without (partition) (max_over_time(minikafka_group_deleted_unread_records[15m])) > 0
+          labels:
+            severity: warning
+          annotations:
+            summary: Records were deleted before a group read them.
+            runbook: docs/MONITORING.md#minikafkaunreadrecordsdeleted
+        - alert: MinikafkaLagUnmeasured
+          expr: minikafka_group_lag_unmeasured > 0
+          for: 15m
+          labels:
+            severity: warning
+          annotations:
+            summary: Some group partitions have no lag metrics.
+            runbook: docs/MONITORING.md#minikafkalagunmeasured
+        - alert: MinikafkaConnectionLimit
+          expr: rate(minikafka_connections_refused_total{reason="connection limit"}[5m]) > 0
+          for: 5m
+          labels:
+            severity: warning
+          annotations:
+            summary: The broker is refusing connections at its limit.
+            runbook: docs/MONITORING.md#minikafkaconnectionlimit
+        - alert: MinikafkaAuthenticationFailures
+          expr: rate(minikafka_authentication_failures_total[5m]) > 0.05
+          for: 10m
+          labels:
+            severity: warning
+          annotations:
+            summary: Clients keep failing to authenticate.
+            runbook: docs/MONITORING.md#minikafkaauthenticationfailures
+        - alert: MinikafkaCertificateExpiring
+          expr: minikafka_tls_certificate_expiry_timestamp_seconds - time() < 14 * 86400
+          for: 15m
+          labels:
+            severity: warning
+          annotations:
+            summary: The TLS certificate expires within 14 days.
+            runbook: docs/MONITORING.md#minikafkacertificateexpiring

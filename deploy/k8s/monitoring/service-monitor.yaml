@@ -1,0 +1,22 @@
+apiVersion: monitoring.coreos.com/v1
+kind: ServiceMonitor
+metadata:
+  name: minikafka
+spec:
+  # Only one of the two Services, or the pod would be scraped twice.
+  selector:
+    matchLabels:
+      app.kubernetes.io/name: minikafka
+      app.kubernetes.io/component: headless
+  # The rules and the dashboard expect job="minikafka".
+  jobLabel: app.kubernetes.io/name
+  endpoints:
+    - port: http
+      path: /q/metrics
+      interval: 30s
+      # The default instance is the pod's IP address, which changes when the pod is replaced.
+      relabelings:
+        - action: replace
+          sourceLabels: [namespace, pod]
+          separator: /
+          targetLabel: instance

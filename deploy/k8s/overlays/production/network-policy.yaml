@@ -1,0 +1,31 @@
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: minikafka
+spec:
+  podSelector:
+    matchLabels:
+      app.kubernetes.io/name: minikafka
+  # There are no egress rules because the broker opens no connections.
+  policyTypes:
+    - Ingress
+    - Egress
+  ingress:
+    # Clients: labelled pods in this namespace, and all pods in labelled namespaces.
+    - from:
+        - podSelector:
+            matchLabels:
+              minikafka-client: "true"
+        - namespaceSelector:
+            matchLabels:
+              minikafka-client: "true"
+      ports:
+        - port: 9092
+        - port: 8080
+    # Prometheus.
+    - from:
+        - namespaceSelector:
+            matchLabels:
+              kubernetes.io/metadata.name: monitoring
+      ports:
+        - port: 8080

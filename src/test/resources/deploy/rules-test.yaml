@@ -1,0 +1,152 @@
+# Input for promtool test rules; AlertRulesTest extracts rules.yaml. In each case only the broken
+# instance may fire.
+rule_files: [rules.yaml]
+tests:
+  - interval: 1m
+    input_series:
+      - {series: 'up{job="minikafka",instance="healthy"}', values: 1x60}
+      - {series: 'up{job="minikafka",instance="broken"}', values: 0x60}
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="MinikafkaDown",alertstate="firing"})
+        eval_time: 1h
+        exp_samples: [{labels: '{instance="broken"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'process_start_time_seconds{job="minikafka",instance="healthy"}', values: 1x50 2x9}
+      - {series: 'process_start_time_seconds{job="minikafka",instance="broken"}', values: 1+1x60}
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="MinikafkaRestarting",alertstate="firing"})
+        eval_time: 1h
+        exp_samples: [{labels: '{instance="broken"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'minikafka_recovery_seconds{instance="healthy"}', values: NaN+0x5 300x54}
+      - {series: 'minikafka_recovery_seconds{instance="broken"}', values: NaN+0x60}
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="MinikafkaRecoverySlow",alertstate="firing"})
+        eval_time: 1h
+        exp_samples: [{labels: '{instance="broken"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'minikafka_offline_partitions{instance="healthy"}', values: 0x60}
+      - {series: 'minikafka_offline_partitions{instance="broken"}', values: 1x60}
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="MinikafkaPartitionOffline",alertstate="firing"})
+        eval_time: 1h
+        exp_samples: [{labels: '{instance="broken"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'minikafka_corrupt_ranges{instance="healthy"}', values: 1x30 0x29}
+      - {series: 'minikafka_corrupt_ranges{instance="broken"}', values: 1x60}
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="MinikafkaCorruption",alertstate="firing"})
+        eval_time: 1h
+        exp_samples: [{labels: '{instance="broken"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'minikafka_scrub_errors_total{instance="healthy"}', values: 0x60}
+      - {series: 'minikafka_scrub_errors_total{instance="broken"}', values: 0x30 1x29}
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="MinikafkaSegmentUnreadable",alertstate="firing"})
+        eval_time: 1h
+        exp_samples: [{labels: '{instance="broken"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'minikafka_disk_usable_bytes{instance="healthy"}', values: 25x60}
+      - {series: 'minikafka_disk_usable_bytes{instance="broken"}', values: 15x60}
+      - {series: 'minikafka_disk_capacity_bytes{instance="healthy"}', values: 100x60}
+      - {series: 'minikafka_disk_capacity_bytes{instance="broken"}', values: 100x60}
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="MinikafkaDiskLow",alertstate="firing"})
+        eval_time: 1h
+        exp_samples: [{labels: '{instance="broken"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'minikafka_disk_usable_bytes{instance="healthy"}', values: 1000-1x60}
+      - {series: 'minikafka_disk_usable_bytes{instance="broken"}', values: 1000-10x60}
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="MinikafkaDiskFilling",alertstate="firing"})
+        eval_time: 1h
+        exp_samples: [{labels: '{instance="broken"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'minikafka_write_failures_total{instance="healthy"}', values: 3x60}
+      - {series: 'minikafka_write_failures_total{instance="broken"}', values: 0+1x60}
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="MinikafkaWritesFailing",alertstate="firing"})
+        eval_time: 1h
+        exp_samples: [{labels: '{instance="broken"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'minikafka_force_seconds_bucket{le="0.5",instance="healthy"}', values: 0+9x60}
+      - {series: 'minikafka_force_seconds_bucket{le="0.5",instance="broken"}', values: 0+5x60}
+      - {series: 'minikafka_force_seconds_bucket{le="1",instance="healthy"}', values: 0+9x60}
+      - {series: 'minikafka_force_seconds_bucket{le="1",instance="broken"}', values: 0+9x60}
+      - {series: 'minikafka_force_seconds_bucket{le="+Inf",instance="healthy"}', values: 0+9x60}
+      - {series: 'minikafka_force_seconds_bucket{le="+Inf",instance="broken"}', values: 0+9x60}
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="MinikafkaFsyncSlow",alertstate="firing"})
+        eval_time: 1h
+        exp_samples: [{labels: '{instance="broken"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'minikafka_groups_served{instance="healthy"}', values: 1x60}
+      - {series: 'minikafka_groups_served{instance="broken"}', values: 0x60}
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="MinikafkaGroupsUnavailable",alertstate="firing"})
+        eval_time: 1h
+        exp_samples: [{labels: '{instance="broken"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'minikafka_group_lag_seconds{group="g",topic="t",partition="0",instance="healthy"}', values: 20x60}
+      - {series: 'minikafka_group_lag_seconds{group="g",topic="t",partition="0",instance="broken"}', values: 0+60x60}
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="MinikafkaConsumerLag",alertstate="firing"})
+        eval_time: 1h
+        exp_samples: [{labels: '{instance="broken"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'minikafka_group_deleted_unread_records{group="g",topic="t",partition="0",instance="healthy"}', values: 0x60}
+      - {series: 'minikafka_group_deleted_unread_records{group="g",topic="t",partition="0",instance="broken"}', values: 0x54 9 0x4}
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="MinikafkaUnreadRecordsDeleted",alertstate="firing"})
+        eval_time: 1h
+        exp_samples: [{labels: '{instance="broken"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'minikafka_group_lag_unmeasured{instance="healthy"}', values: 0x60}
+      - {series: 'minikafka_group_lag_unmeasured{instance="broken"}', values: 5x60}
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="MinikafkaLagUnmeasured",alertstate="firing"})
+        eval_time: 1h
+        exp_samples: [{labels: '{instance="broken"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'minikafka_connections_refused_total{reason="connection limit",instance="healthy"}', values: 4x60}
+      - {series: 'minikafka_connections_refused_total{reason="connection limit",instance="broken"}', values: 0+1x60}
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="MinikafkaConnectionLimit",alertstate="firing"})
+        eval_time: 1h
+        exp_samples: [{labels: '{instance="broken"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'minikafka_authentication_failures_total{instance="healthy"}', values: 0+1x60}
+      - {series: 'minikafka_authentication_failures_total{instance="broken"}', values: 0+10x60}
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="MinikafkaAuthenticationFailures",alertstate="firing"})
+        eval_time: 1h
+        exp_samples: [{labels: '{instance="broken"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'minikafka_tls_certificate_expiry_timestamp_seconds{instance="healthy"}', values: 2592000x60}
+      - {series: 'minikafka_tls_certificate_expiry_timestamp_seconds{instance="broken"}', values: 604800x60}
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="MinikafkaCertificateExpiring",alertstate="firing"})
+        eval_time: 1h
+        exp_samples: [{labels: '{instance="broken"}', value: 1}]
+  # The target is missing altogether.
+  - interval: 1m
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 5m
+        exp_samples: [{labels: '{alertname="MinikafkaDown"}', value: 1}]
