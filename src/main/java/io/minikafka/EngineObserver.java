@@ -26,6 +26,9 @@ public interface EngineObserver {
   /** A fetch is answered with entries of so many offsets. */
   default void onFetched(long records, long bytes) {}
 
+  /** One partition's share of {@link #onFetched}. */
+  default void onPartitionFetched(PartitionId partition, long records, long bytes) {}
+
   /** A Kafka fetch passed offsets that a repair removed. The protocol cannot tell the consumer. */
   default void onLostOffsetsSkipped(long offsets) {}
 

@@ -18,6 +18,7 @@ import io.minikafka.broker.data.ProducerIds;
 import io.minikafka.broker.groups.GroupInspection;
 import io.minikafka.broker.groups.GroupTopics;
 import io.minikafka.broker.logs.LogAdministration;
+import io.minikafka.broker.logs.Scrubber;
 import io.minikafka.broker.offsets.GroupDeletion;
 import io.minikafka.broker.offsets.OffsetResets;
 import io.minikafka.broker.topics.TopicAdministration;
@@ -38,6 +39,8 @@ import io.minikafka.ops.EngineGauges;
 import io.minikafka.ops.EventLog;
 import io.minikafka.ops.GroupGauges;
 import io.minikafka.ops.PartitionMeters;
+import io.minikafka.ops.ScrubMeters;
+import io.minikafka.ops.TopicMeters;
 import io.minikafka.partition.Partition;
 import io.minikafka.protocol.Metadata;
 import io.minikafka.security.Security;
@@ -84,6 +87,7 @@ final class Assembly {
   private final NodeThreads threads;
   private final Observers observers;
   private final PartitionMeters partitionMeters;
+  private final TopicMeters topicMeters;
   private final ParkedFetches parkedFetches;
   private final NetMemory memory;
   private final HttpConnections httpConnections;
@@ -116,8 +120,12 @@ final class Assembly {
     this.settings = settings;
     this.around = around;
     this.threads = new NodeThreads(settings.storage().workers(), settings.storage().forcers());
+    this.topicMeters =
+        new TopicMeters(
+            around.registry, metered("metrics.max-topics", settings.metrics().maxTopics()));
     this.observers =
-        new Observers(around.registry, new EventLog(threads.timers(), this::topicName));
+        new Observers(
+            around.registry, new EventLog(threads.timers(), this::topicName), topicMeters);
     this.partitionMeters =
         new PartitionMeters(
             around.registry, metered("metrics.max-partitions", settings.metrics().maxPartitions()));
@@ -224,6 +232,7 @@ final class Assembly {
             new TopicEvents(
                 parkedFetches,
                 partitionMeters,
+                topicMeters,
                 () -> coordinator.ifPresent(Coordinator::topicsChanged)));
     topics = Optional.of(made);
     gauges(logs).register(around.registry, made::topics);
@@ -235,6 +244,7 @@ final class Assembly {
         directory().toString(),
         () -> logs.directoryStats().unflushedBytes(),
         this::usableBytes,
+        this::capacityBytes,
         () -> logs.directoryStats().pinnedBytes(),
         parkedFetches::count,
         memory::usedBytes,
@@ -250,9 +260,36 @@ final class Assembly {
     }
   }
 
+  private double capacityBytes() {
+    try {
+      return (double) around.disk.totalBytes(directory());
+    } catch (IOException e) {
+      return Double.NaN;
+    }
+  }
+
+  void startScrubber(Topics topics, LogDirectory logs, StopSignal stopping) {
+    Scrubber scrubber =
+        new Scrubber(
+            topics,
+            settings.storage().scrubIntervalMs(),
+            settings.storage().scrubBytesPerSecond(),
+            new Scrubber.Surroundings(
+                logs.meta(),
+                threads.worker(),
+                threads.timers(),
+                InstantSource.system(),
+                observers));
+    new ScrubMeters(scrubber::checkedBytes, scrubber::unreadableSegments, scrubber::completedMs)
+        .register(around.registry);
+    stopping.whenStopping(scrubber::stop);
+    scrubber.start();
+  }
+
   /** Takes up what recovery brought back. */
   Recovery recovered(List<Topic> topics, long nanos) {
     topics.forEach(partitionMeters::onCreated);
+    topics.forEach(topicMeters::onCreated);
     int partitions = topics.stream().mapToInt(topic -> topic.partitions().size()).sum();
     return observers.tally().end(topics.size(), partitions, EngineGauges.offline(topics), nanos);
   }

@@ -198,6 +198,7 @@ final class Engine {
       throw interrupted(e);
     }
     server = Optional.of(madeServer);
+    assembly.startScrubber(made, logs.orElseThrow(), stopping);
     controls =
         Optional.of(
             assembly.makeControls(

@@ -54,8 +54,11 @@ record MemoryBudget(long heapBytes) {
     return bytes(Share.ADMIN) / 3;
   }
 
-  /** A partition has six series and a group's partition up to four, of about 1 KiB each. */
+  /**
+   * A partition has six series, a topic four and a group's partition up to four, of about 1 KiB
+   * each.
+   */
   long meteredPartitions() {
-    return bytes(Share.METRICS) / (10 << 10);
+    return bytes(Share.METRICS) / (14 << 10);
   }
 }

@@ -4,6 +4,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.minikafka.PartitionId;
 import io.minikafka.ops.EventLog;
 import io.minikafka.ops.MetricsObserver;
+import io.minikafka.ops.TopicMeters;
 
 /**
  * The one observer the engine knows: counts everything, logs what is rare, adds up recovery. Any
@@ -11,15 +12,28 @@ import io.minikafka.ops.MetricsObserver;
  */
 final class Observers extends MetricsObserver {
   private final EventLog log;
+  private final TopicMeters traffic;
   private final Tally tally = new Tally();
 
-  Observers(MeterRegistry registry, EventLog log) {
+  Observers(MeterRegistry registry, EventLog log, TopicMeters traffic) {
     super(registry);
     this.log = log;
+    this.traffic = traffic;
   }
 
   Tally tally() {
     return tally;
+  }
+
+  @Override
+  public void onWrite(PartitionId partition, int batches, long records, long bytes, long nanos) {
+    super.onWrite(partition, batches, records, bytes, nanos);
+    traffic.produced(partition.topicId(), records, bytes);
+  }
+
+  @Override
+  public void onPartitionFetched(PartitionId partition, long records, long bytes) {
+    traffic.fetched(partition.topicId(), records, bytes);
   }
 
   @Override

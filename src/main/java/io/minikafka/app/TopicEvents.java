@@ -2,6 +2,7 @@ package io.minikafka.app;
 
 import io.minikafka.broker.data.ParkedFetches;
 import io.minikafka.ops.PartitionMeters;
+import io.minikafka.ops.TopicMeters;
 import io.minikafka.partition.Partition;
 import io.minikafka.topic.Topic;
 import io.minikafka.topic.TopicListener;
@@ -9,7 +10,8 @@ import io.minikafka.topic.TopicListener;
 /**
  * Tells those who wait for records, the metrics and the groups what becomes of topics. Any thread.
  */
-record TopicEvents(ParkedFetches parkedFetches, PartitionMeters meters, Runnable tellGroups)
+record TopicEvents(
+    ParkedFetches parkedFetches, PartitionMeters meters, TopicMeters traffic, Runnable tellGroups)
     implements TopicListener {
   @Override
   public void onVisible(Partition partition) {
@@ -19,6 +21,7 @@ record TopicEvents(ParkedFetches parkedFetches, PartitionMeters meters, Runnable
   @Override
   public void onCreated(Topic topic) {
     meters.onCreated(topic);
+    traffic.onCreated(topic);
     tellGroups.run();
   }
 
@@ -31,6 +34,7 @@ record TopicEvents(ParkedFetches parkedFetches, PartitionMeters meters, Runnable
   @Override
   public void onDeleted(Topic topic) {
     meters.onDeleted(topic);
+    traffic.onDeleted(topic);
     topic.partitions().forEach(parkedFetches::wakeForGood);
     tellGroups.run();
   }

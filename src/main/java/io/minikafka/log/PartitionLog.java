@@ -359,6 +359,11 @@ public final class PartitionLog implements PartitionStore {
   }
 
   @Override
+  public LogCheck scrub(long from) {
+    return LogScrub.ofSealedSegments(log, from);
+  }
+
+  @Override
   public LogCheck check() {
     return new LogScrub(log);
   }

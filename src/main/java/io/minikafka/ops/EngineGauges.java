@@ -15,6 +15,7 @@ import java.util.stream.Stream;
  * @param directory the data directory, as people know it
  * @param unflushedBytes written to it and not yet forced
  * @param usableBytes that can still be written to it; may wait for the disk
+ * @param capacityBytes the size of its volume
  * @param pinnedBytes that readers hold
  * @param parkedFetches that wait
  * @param inFlightBytes of requests and answers
@@ -25,6 +26,7 @@ public record EngineGauges(
     String directory,
     DoubleSupplier unflushedBytes,
     DoubleSupplier usableBytes,
+    DoubleSupplier capacityBytes,
     DoubleSupplier pinnedBytes,
     DoubleSupplier parkedFetches,
     DoubleSupplier inFlightBytes,
@@ -41,6 +43,10 @@ public record EngineGauges(
     meters.gauge(MeterNames.UNFLUSHED_BYTES, unflushedBytes, directory);
     meters.gauge(MeterNames.DISK_USABLE_BYTES, usableBytes, directory);
     meters.gauge(MeterNames.DISK_USED_BYTES, () -> usedBytes(topics.get()), directory);
+    meters.gauge(MeterNames.DISK_CAPACITY_BYTES, capacityBytes, directory);
+    meters.gauge(
+        MeterNames.CORRUPT_RANGES,
+        () -> partitions(topics.get()).mapToInt(partition -> partition.damage().size()).sum());
     meters.gauge(MeterNames.PINNED_BYTES, pinnedBytes);
     meters.gauge(MeterNames.PARKED_FETCHES, parkedFetches);
     meters.gauge(MeterNames.IN_FLIGHT_BYTES, inFlightBytes);

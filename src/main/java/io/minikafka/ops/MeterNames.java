@@ -118,6 +118,37 @@ public enum MeterNames {
   COMPACTION_FAILURES(
       "compaction.failures", Kind.COUNTER, "", "Compactions that were aborted.", "cause"),
   DAMAGED_RANGES("damaged.ranges", Kind.COUNTER, "", "Corrupt offset ranges detected."),
+  DISK_CAPACITY_BYTES(
+      "disk.capacity",
+      Kind.GAUGE,
+      "bytes",
+      "Size of the volume that holds the data directory.",
+      "directory"),
+  CORRUPT_RANGES(
+      "corrupt.ranges",
+      Kind.GAUGE,
+      "",
+      "Known corrupt offset ranges that have not been repaired or deleted."),
+  SCRUB_BYTES("scrub", Kind.COUNTER, "bytes", "Bytes verified by the background scrub."),
+  SCRUB_ERRORS(
+      "scrub.errors", Kind.COUNTER, "", "Segments that the background scrub could not read."),
+  SCRUB_COMPLETED(
+      "scrub.completed.timestamp",
+      Kind.GAUGE,
+      "seconds",
+      "Unix time at which the last scrub pass ended, or 0."),
+  TOPIC_PRODUCED_RECORDS(
+      "topic.produced.records", Kind.COUNTER, "", "Records written to a topic.", "topic"),
+  TOPIC_PRODUCED_BYTES(
+      "topic.produced",
+      Kind.COUNTER,
+      "bytes",
+      "Bytes written to a topic, including batch headers.",
+      "topic"),
+  TOPIC_FETCHED_RECORDS(
+      "topic.fetched.records", Kind.COUNTER, "", "Records fetched from a topic.", "topic"),
+  TOPIC_FETCHED_BYTES(
+      "topic.fetched", Kind.COUNTER, "bytes", "Bytes fetched from a topic.", "topic"),
   REPAIRS("repairs", Kind.COUNTER, "", "Corrupt ranges repaired."),
   REPAIRED_OFFSETS("repaired.offsets", Kind.COUNTER, "", "Offsets removed by repairs."),
   STRANGERS(

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.DoubleSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,8 +40,17 @@ final class Meters {
     micros(1_000_000),
     micros(2_500_000),
     micros(5_000_000),
-    micros(10_000_000)
+    micros(10_000_000),
+    Duration.ofSeconds(30),
+    Duration.ofMinutes(1),
+    Duration.ofMinutes(5)
   };
+
+  /** For operations that can take many minutes by design. */
+  private static final Duration[] LONG_BUCKETS =
+      Stream.concat(Stream.of(BUCKETS), Stream.of(2, 10, 30, 60, 240).map(Duration::ofMinutes))
+          .sorted()
+          .toArray(Duration[]::new);
 
   private final MeterRegistry registry;
 
@@ -70,7 +80,8 @@ final class Meters {
     return Timer.builder(name.meter())
         .description(name.description())
         .tags(tags(name, MeterNames.Kind.TIMER, values))
-        .serviceLevelObjectives(BUCKETS)
+        .serviceLevelObjectives(
+            name == MeterNames.COMPACTION || name == MeterNames.REBALANCE ? LONG_BUCKETS : BUCKETS)
         .register(registry);
   }
 

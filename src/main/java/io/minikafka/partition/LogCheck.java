@@ -75,6 +75,11 @@ public interface LogCheck extends Closeable {
    */
   List<Finding> step(int bytes) throws IOException;
 
+  /** The offset after the last segment that was checked completely. */
+  default long resumeOffset() {
+    return 0;
+  }
+
   /** Whether all was read. */
   boolean isDone();
 

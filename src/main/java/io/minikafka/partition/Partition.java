@@ -267,6 +267,11 @@ public final class Partition {
     return store.damage();
   }
 
+  /** See {@link PartitionStore#scrub}. */
+  public LogCheck scrub(long from) {
+    return store.scrub(from);
+  }
+
   /** See {@link PartitionStore#check}. */
   public LogCheck check() {
     return store.check();

@@ -158,6 +158,14 @@ public interface PartitionStore extends Closeable {
     return List.of();
   }
 
+  /**
+   * Like {@link #check}, for the currently sealed segments that end after {@code from}. Bypasses
+   * the page cache, so it verifies what is on the disk and evicts nothing.
+   */
+  default LogCheck scrub(long from) {
+    return LogCheck.NOTHING;
+  }
+
   /** Begins to compare every checksum; whoever asks steps and closes it. Does not block. */
   default LogCheck check() {
     return LogCheck.NOTHING;

@@ -33,6 +33,11 @@ public interface Disk {
 
   DiskFile open(Path file, Mode mode) throws IOException;
 
+  /** Opens for reading, and bypasses the page cache if the file system allows it. */
+  default DiskFile openUncached(Path file) throws IOException {
+    return open(file, Mode.READ);
+  }
+
   /**
    * Names in a directory, sorted.
    *

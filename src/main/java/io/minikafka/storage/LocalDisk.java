@@ -45,6 +45,17 @@ public final class LocalDisk implements Disk {
   }
 
   @Override
+  public DiskFile openUncached(Path file) throws IOException {
+    try {
+      refuseAllButRegular(file);
+      return new DirectFile(file);
+    } catch (IOException | UnsupportedOperationException e) {
+      // Either the file system lacks O_DIRECT, or this reports the same error.
+      return open(file, Mode.READ);
+    }
+  }
+
+  @Override
   public DiskFile open(Path file, Mode mode) throws IOException {
     Set<StandardOpenOption> options =
         switch (mode) {

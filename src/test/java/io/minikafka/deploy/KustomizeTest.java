@@ -1,24 +1,21 @@
 package io.minikafka.deploy;
-import org.junit.jupiter.api.Test;
-import static org.junit.jupiter.api.Assertions.assertNull;
 
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
-import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -30,7 +27,9 @@ class KustomizeTest {
   @TempDir Path dir;
 
   static List<Path> kustomizations() {
-    return Manifests.kustomizations(Path.of("deploy/k8s")).stream().filter(path -> path.endsWith("base") || path.startsWith("deploy/k8s/overlays")).toList();
+    return Manifests.kustomizations(Path.of("deploy/k8s")).stream()
+        .filter(path -> path.endsWith("base") || path.startsWith("deploy/k8s/overlays"))
+        .toList();
   }
 
   @ParameterizedTest
@@ -58,14 +57,22 @@ class KustomizeTest {
   @Test
   void productionProbesUseTlsAndTheClusterMayChooseTheUser() throws Exception {
     Path root = dir.toRealPath().relativize(Path.of("deploy/k8s").toRealPath());
-    Files.writeString(dir.resolve("kustomization.yaml"),
-        "resources: ['%s/overlays/production']\ncomponents: ['%s/components/arbitrary-uid']\n".formatted(root, root));
-    var pod = only(StatefulSet.class, Manifests.resources(build(dir))).getFirst().getSpec().getTemplate().getSpec();
+    Files.writeString(
+        dir.resolve("kustomization.yaml"),
+        "resources: ['%s/overlays/production']\ncomponents: ['%s/components/arbitrary-uid']\n"
+            .formatted(root, root));
+    var pod =
+        only(StatefulSet.class, Manifests.resources(build(dir)))
+            .getFirst()
+            .getSpec()
+            .getTemplate()
+            .getSpec();
     assertNull(pod.getSecurityContext().getRunAsUser());
     assertNull(pod.getSecurityContext().getFsGroup());
     assertTrue(pod.getSecurityContext().getRunAsNonRoot());
     var broker = pod.getContainers().getFirst();
-    for (var probe : List.of(broker.getStartupProbe(), broker.getReadinessProbe(), broker.getLivenessProbe())) {
+    for (var probe :
+        List.of(broker.getStartupProbe(), broker.getReadinessProbe(), broker.getLivenessProbe())) {
       assertEquals("HTTPS", probe.getHttpGet().getScheme());
     }
   }

@@ -43,7 +43,8 @@ final class Manifests {
           "configMapGenerator");
 
   /** The model has no classes for these. */
-  private static final Set<String> OPERATOR_KINDS = Set.of("monitoring.coreos.com/v1 ServiceMonitor", "monitoring.coreos.com/v1 PrometheusRule");
+  private static final Set<String> OPERATOR_KINDS =
+      Set.of("monitoring.coreos.com/v1 ServiceMonitor", "monitoring.coreos.com/v1 PrometheusRule");
 
   private static final KubernetesSerialization SERIALIZATION = new KubernetesSerialization();
 
@@ -54,7 +55,12 @@ final class Manifests {
     List<String> problems = new ArrayList<>();
     List<Path> files;
     try (Stream<Path> below = Files.walk(directory)) {
-      files = below.filter(Files::isRegularFile).filter(file -> !file.toString().endsWith(".json")).sorted().toList();
+      files =
+          below
+              .filter(Files::isRegularFile)
+              .filter(file -> !file.toString().endsWith(".json"))
+              .sorted()
+              .toList();
     }
     if (files.isEmpty()) {
       problems.add(directory + ": holds no file");

@@ -1,24 +1,30 @@
 package io.minikafka.deploy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
 import java.io.File;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
-import java.nio.charset.StandardCharsets;
 
 /** Outside programs. A test is skipped if its program is missing. */
 final class Tools {
   private Tools() {}
 
   static void require(String program) {
-    assumeTrue(Arrays.stream(System.getenv("PATH").split(File.pathSeparator, -1)).anyMatch(folder -> Files.isExecutable(Path.of(folder, program))), "no " + program + " on the PATH");
+    assumeTrue(
+        Arrays.stream(System.getenv("PATH").split(File.pathSeparator, -1))
+            .anyMatch(folder -> Files.isExecutable(Path.of(folder, program))),
+        "no " + program + " on the PATH");
   }
 
   /** Fails with the program's output unless it exits with 0. */
   static void run(Path directory, String... command) throws Exception {
     require(command[0]);
-    Process process = new ProcessBuilder(command).directory(directory.toFile()).redirectErrorStream(true).start();
+    Process process =
+        new ProcessBuilder(command).directory(directory.toFile()).redirectErrorStream(true).start();
     String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     assertEquals(0, process.waitFor(), output);
   }

@@ -20,6 +20,8 @@ final class OneOfEach {
     Topic topic = StillTopics.of("t", 1);
     gauges().register(registry, () -> List.of(topic));
     new PartitionMeters(registry, 10).onCreated(topic);
+    new TopicMeters(registry, 10).onCreated(topic);
+    new ScrubMeters(() -> 1, () -> 2, () -> 3).register(registry);
     new GroupGauges(registry, StillCoordinator.make(), 10);
     LagMeters lags = new LagMeters(registry, 10);
     lags.begin();
@@ -28,6 +30,6 @@ final class OneOfEach {
 
   static EngineGauges gauges() {
     return new EngineGauges(
-        "/data", () -> 1, () -> 2, () -> 3, () -> 4, () -> 5, () -> 0.5, () -> 6);
+        "/data", () -> 1, () -> 2, () -> 9, () -> 3, () -> 4, () -> 5, () -> 0.5, () -> 6);
   }
 }

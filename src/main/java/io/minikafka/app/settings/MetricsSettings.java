@@ -4,6 +4,10 @@ import io.smallrye.config.WithDefault;
 
 /** What is measured, {@code minikafka.metrics.}. */
 public interface MetricsSettings {
+  /** Topics with their own traffic series; the rest share one label. */
+  @WithDefault("500")
+  int maxTopics();
+
   /**
    * Partitions that have metrics of their own, six series each; one more has none until another
    * goes. More: every partition is seen. Less: less for Prometheus to keep.

@@ -132,6 +132,17 @@ public final class SettingBounds {
                   Long.MAX_VALUE,
                   s -> s.storage().verifyBytesPerSecond())
               .orOff(0),
+          row(
+                  "storage.scrub-interval-ms",
+                  300_000,
+                  Long.MAX_VALUE,
+                  s -> s.storage().scrubIntervalMs())
+              .orOff(0),
+          row(
+              "storage.scrub-bytes-per-second",
+              64 * KIB,
+              Long.MAX_VALUE,
+              s -> s.storage().scrubBytesPerSecond()),
           row("storage.index-cache-bytes", MIB, Long.MAX_VALUE, s -> s.storage().indexCacheBytes()),
           row("storage.hot-bytes", MIB, Long.MAX_VALUE, s -> s.storage().hotBytes()).orOff(0),
           row("storage.workers", 1, 1024, s -> s.storage().workers()),
@@ -154,6 +165,7 @@ public final class SettingBounds {
               100,
               600_000,
               s -> s.security().authenticationTimeoutMs()),
+          row("metrics.max-topics", 0, 1_000_000, s -> s.metrics().maxTopics()),
           row("metrics.max-partitions", 0, 1_000_000, s -> s.metrics().maxPartitions()),
           row("metrics.max-group-partitions", 0, 1_000_000, s -> s.metrics().maxGroupPartitions()));
 

@@ -89,6 +89,14 @@ public interface StorageSettings {
   @WithDefault("67108864")
   long verifyBytesPerSecond();
 
+  /** Pause between passes of the background scrub; 0 disables it. */
+  @WithDefault("604800000")
+  long scrubIntervalMs();
+
+  /** Read rate limit of the background scrub. */
+  @WithDefault("4194304")
+  long scrubBytesPerSecond();
+
   /**
    * Memory for the indexes of active and sealed segments, in bytes. More: old data is found without
    * reading its index again. Less: more heap for everything else.

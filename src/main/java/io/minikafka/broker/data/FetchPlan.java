@@ -30,6 +30,9 @@ interface FetchPlan<R> {
    */
   boolean worthReading();
 
+  /** Called when the result of the last {@link #read} becomes the response. */
+  default void onResponse(R response) {}
+
   /** Releases what a response holds that will not be sent. */
   void discard(R response);
 

@@ -215,6 +215,7 @@ final class FetchRun<R> {
   private void answerWith(FetchPlan.Attempt<R> attempt) {
     if (attempt.bytes() > 0) {
       data.observer().onFetched(attempt.records(), attempt.bytes());
+      plan.onResponse(attempt.response());
     }
     answer(Reply.answer(attempt.response()));
   }

@@ -29,6 +29,8 @@ import java.util.stream.Stream;
  */
 public final class LogScrub implements LogCheck {
   private final OpenLog log;
+  private final boolean background;
+  private final long endOffset;
   private final Window window = new Window();
 
   /** Held while a step is under way. */
@@ -50,9 +52,24 @@ public final class LogScrub implements LogCheck {
   private volatile long totalBytes;
 
   /** The segment that is being read. */
-  private record Part(LogState.View view, SegmentScan check) {}
+  private record Part(LogState.View view, DiskFile file, SegmentScan check) {}
+
+  /** See {@link io.minikafka.partition.PartitionStore#scrub}. */
+  public static LogCheck ofSealedSegments(OpenLog log, long from) {
+    var sealed = log.state().content().sealed();
+    return sealed.isEmpty()
+        ? NOTHING
+        : new LogScrub(log, true, from, sealed.getLast().nextOffset());
+  }
 
   public LogScrub(OpenLog log) {
+    this(log, false, 0, Long.MAX_VALUE);
+  }
+
+  private LogScrub(OpenLog log, boolean background, long from, long endOffset) {
+    this.background = background;
+    this.cursor = from;
+    this.endOffset = endOffset;
     this.log = log;
     this.totalBytes = log.state().content().bytes();
   }
@@ -134,7 +151,7 @@ public final class LogScrub implements LogCheck {
       }
       LogState.View view = next.get();
       try {
-        DiskFile file = view.segment().file().lease();
+        DiskFile file = background ? openUncached(view) : view.segment().file().lease();
         open(now, view, file);
         tellIfGone(now, view);
         return true;
@@ -146,7 +163,33 @@ public final class LogScrub implements LogCheck {
           tellKnown(view.segment(), List.of());
           cursor = view.nextOffset();
         }
+      } catch (StoreOfflineException e) {
+        throw e;
+      } catch (IOException e) {
+        letGo();
+        found.add(new Finding.Unreadable(view.segment().baseOffset(), e.toString()));
+        cursor = view.nextOffset();
       }
+    }
+  }
+
+  /**
+   * During a compaction or repair, or after a failed one, the segment's name may refer to another
+   * file, which would look corrupt.
+   */
+  private DiskFile openUncached(LogState.View view) throws IOException {
+    var file = view.segment().file();
+    log.segmentsLock().lock();
+    try {
+      if (log.state().isOffline()) {
+        throw new StoreOfflineException(log.state().offline());
+      }
+      if (!log.state().holds(file)) {
+        throw new NoSuchFileException(file.path().toString());
+      }
+      return log.disk().openUncached(file.path());
+    } finally {
+      log.segmentsLock().unlock();
     }
   }
 
@@ -163,7 +206,9 @@ public final class LogScrub implements LogCheck {
   }
 
   private Stream<LogState.View> remaining(LogState now) {
-    return now.views().filter(view -> view.nextOffset() > cursor && view.bytes() > 0);
+    return now.views()
+        .filter(view -> view.nextOffset() > cursor && view.bytes() > 0)
+        .filter(view -> view.segment().baseOffset() < endOffset);
   }
 
   private void open(LogState now, LogState.View view, DiskFile file) {
@@ -172,7 +217,7 @@ public final class LogScrub implements LogCheck {
     long base = view.segment().baseOffset();
     SegmentScan scan =
         new SegmentScan(window, log.rules(), base, view.nextOffset(), lastEpoch, Integer.MAX_VALUE);
-    part = Optional.of(new Part(view, scan));
+    part = Optional.of(new Part(view, file, scan));
   }
 
   private void read(Part current) throws IOException {
@@ -214,7 +259,9 @@ public final class LogScrub implements LogCheck {
       current.check.lost().forEach(gap -> found.add(new Finding.Skipped(gap.from(), gap.to())));
     }
     cursor = current.view.nextOffset();
-    log.used(segment);
+    if (!background || look.narrowed()) {
+      log.used(segment);
+    }
     letGo();
   }
 
@@ -238,8 +285,26 @@ public final class LogScrub implements LogCheck {
   }
 
   private void letGo() {
-    part.ifPresent(current -> current.view.segment().file().unlease());
+    part.ifPresent(this::release);
     part = Optional.empty();
+  }
+
+  private void release(Part current) {
+    if (!background) {
+      current.view.segment().file().unlease();
+      return;
+    }
+    try {
+      current.file.close();
+    } catch (IOException e) {
+      System.getLogger(LogScrub.class.getName())
+          .log(System.Logger.Level.WARNING, "Cannot close " + current.file, e);
+    }
+  }
+
+  @Override
+  public long resumeOffset() {
+    return cursor;
   }
 
   @Override

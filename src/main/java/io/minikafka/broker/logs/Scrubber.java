@@ -1,0 +1,189 @@
+package io.minikafka.broker.logs;
+
+import static java.util.concurrent.TimeUnit.MINUTES;
+
+import io.minikafka.EngineObserver;
+import io.minikafka.PartitionId;
+import io.minikafka.Timers;
+import io.minikafka.codec.MalformedException;
+import io.minikafka.partition.LogCheck;
+import io.minikafka.partition.MetaStore;
+import io.minikafka.partition.Partition;
+import io.minikafka.topic.Topics;
+import java.io.IOException;
+import java.lang.System.Logger.Level;
+import java.time.InstantSource;
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Periodically verifies all sealed segments, at a limited rate. The log itself records and reports
+ * any corruption. The position is saved every minute, so a pass continues after a restart.
+ *
+ * <p>Runs one step at a time on the worker. The public methods are thread-safe.
+ */
+public final class Scrubber {
+  private static final System.Logger LOG = System.getLogger(Scrubber.class.getName());
+
+  /** Also the delay after startup, when consumers need the disk to catch up. */
+  private static final long POLL_NANOS = MINUTES.toNanos(5);
+
+  private static final long SAVE_NANOS = MINUTES.toNanos(1);
+
+  /** What the scrubber needs from the broker. */
+  public record Surroundings(
+      MetaStore meta,
+      Executor worker,
+      Timers timers,
+      InstantSource clock,
+      EngineObserver observer) {}
+
+  private final Topics topics;
+  private final long intervalMs;
+  private final Surroundings around;
+  private final Pace pace;
+  private final AtomicLong bytes = new AtomicLong();
+  private final AtomicLong errors = new AtomicLong();
+  private final Queue<PartitionId> remaining = new ArrayDeque<>();
+
+  private volatile ScrubProgress progress = ScrubProgress.completedAt(0);
+  private volatile @Nullable LogCheck check;
+  private volatile boolean stopped;
+  private long savedNanos;
+
+  /** {@code intervalMs} is the pause between passes; 0 disables the scrubber. */
+  public Scrubber(Topics topics, long intervalMs, long bytesPerSecond, Surroundings around) {
+    this.topics = topics;
+    this.intervalMs = intervalMs;
+    this.around = around;
+    this.pace = new Pace(around.timers::nanoTime, bytesPerSecond);
+    this.savedNanos = around.timers.nanoTime();
+  }
+
+  public void start() {
+    if (intervalMs > 0) {
+      around.worker.execute(this::load);
+    }
+  }
+
+  public void stop() {
+    stopped = true;
+    closeCheck();
+  }
+
+  public long checkedBytes() {
+    return bytes.get();
+  }
+
+  public long unreadableSegments() {
+    return errors.get();
+  }
+
+  /** When the last pass ended, or 0. */
+  public long completedMs() {
+    return progress.completedMs();
+  }
+
+  private void load() {
+    try {
+      progress = ScrubProgress.load(around.meta);
+    } catch (IOException | MalformedException e) {
+      LOG.log(
+          Level.WARNING, "Cannot read the scrub position; delete its file: {0}", e.getMessage());
+    }
+    schedule(POLL_NANOS);
+  }
+
+  private void schedule(long nanos) {
+    if (stopped) {
+      closeCheck();
+    } else {
+      around.timers.after(Math.max(0, nanos), () -> around.worker.execute(this::run));
+    }
+  }
+
+  private void run() {
+    long waitNanos = POLL_NANOS;
+    try {
+      if (!stopped && (!remaining.isEmpty() || beginPass())) {
+        waitNanos = pace.after(step(remaining.element()));
+        saveIfDue();
+      }
+    } finally {
+      schedule(remaining.isEmpty() ? POLL_NANOS : waitNanos);
+    }
+  }
+
+  private boolean beginPass() {
+    // The absolute value keeps a clock that was once far ahead from suspending the scrub.
+    if (Math.abs(around.clock.millis() - progress.completedMs()) < intervalMs) {
+      return false;
+    }
+    remaining.add(progress.partition());
+    topics.topics().stream()
+        .flatMap(topic -> topic.partitions().stream())
+        .map(Partition::id)
+        .filter(id -> ScrubProgress.ORDER.compare(id, progress.partition()) > 0)
+        .sorted(ScrubProgress.ORDER)
+        .forEach(remaining::add);
+    return true;
+  }
+
+  /** Returns the bytes read. */
+  private long step(PartitionId id) {
+    LogCheck current = check;
+    if (current == null) {
+      long from = id.equals(progress.partition()) ? progress.offset() : 0;
+      current = topics.partition(id).map(found -> found.scrub(from)).orElse(LogCheck.NOTHING);
+      check = current;
+    }
+    long before = current.checkedBytes();
+    boolean done = true;
+    try {
+      for (LogCheck.Finding finding : current.step(VerifyFeed.STEP_BYTES)) {
+        if (finding instanceof LogCheck.Finding.Unreadable(long segment, String reason)) {
+          errors.incrementAndGet();
+          around.observer.onUpkeepFailed(id, "Scrub of segment " + segment, reason);
+        }
+      }
+      done = current.isDone();
+    } catch (IOException e) {
+      LOG.log(Level.DEBUG, "The scrub skips a deleted or offline partition", e);
+    } finally {
+      if (done) {
+        closeCheck();
+        remaining.remove();
+      }
+    }
+    progress = new ScrubProgress(progress.completedMs(), id, current.resumeOffset());
+    long read = current.checkedBytes() - before;
+    bytes.addAndGet(read);
+    return read;
+  }
+
+  private void saveIfDue() {
+    if (stopped || (!remaining.isEmpty() && around.timers.nanoTime() - savedNanos < SAVE_NANOS)) {
+      return;
+    }
+    if (remaining.isEmpty()) {
+      progress = ScrubProgress.completedAt(around.clock.millis());
+    }
+    savedNanos = around.timers.nanoTime();
+    try {
+      progress.save(around.meta);
+    } catch (IOException e) {
+      LOG.log(Level.WARNING, "Cannot save the scrub position: {0}", e.getMessage());
+    }
+  }
+
+  private void closeCheck() {
+    LogCheck current = check;
+    check = null;
+    if (current != null) {
+      current.close();
+    }
+  }
+}
