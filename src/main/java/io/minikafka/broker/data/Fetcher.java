@@ -401,6 +401,18 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
   }
 
   @Override
+  public void onResponse(List<PartitionData> response) {
+    for (int i = 0; i < response.size(); i++) {
+      Position at = positions.get(i);
+      PartitionData read = response.get(i);
+      if (at.partition != null && read.records.length() > 0) {
+        data.observer()
+            .onPartitionFetched(at.partition.id(), read.to - at.offset, read.records.length());
+      }
+    }
+  }
+
+  @Override
   public void discard(List<PartitionData> response) {
     response.forEach(partition -> partition.records.release());
   }
