@@ -66,6 +66,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLEngine;
 import org.eclipse.microprofile.config.ConfigProvider;
 
 /**
@@ -114,7 +116,8 @@ final class Assembly {
       Vertx vertx,
       Disk disk,
       MeterRegistry registry,
-      List<ChangedSetting> changedSettings) {}
+      List<ChangedSetting> changedSettings,
+      Optional<Supplier<SSLEngine>> tls) {}
 
   Assembly(BrokerSettings settings, Around around) {
     this.settings = settings;
@@ -414,13 +417,14 @@ final class Assembly {
     RequestDispatcher dispatcher = new RequestDispatcher(data, administration, identity(port));
     WireProtocol own = new NativeProtocol(dispatcher, data.limits().maxFrameBytes());
     return new DataServer(
-        around.vertx,
-        EngineSettings.net(settings, budget),
-        memory,
-        data,
-        settings.kafka().enabled() ? List.of(kafka(data, identity(port)), own) : List.of(own),
-        InstantSource.system(),
-        () -> ConfigProvider.getConfig().getValue("quarkus.http.port", Integer.class));
+            around.vertx,
+            EngineSettings.net(settings, budget),
+            memory,
+            data,
+            settings.kafka().enabled() ? List.of(kafka(data, identity(port)), own) : List.of(own),
+            InstantSource.system(),
+            () -> ConfigProvider.getConfig().getValue("quarkus.http.port", Integer.class))
+        .withTls(around.tls);
   }
 
   private WireProtocol kafka(DataPlane data, BrokerIdentity identity) {

@@ -19,6 +19,7 @@ import io.quarkus.runtime.ShutdownEvent;
 import io.quarkus.runtime.StartupEvent;
 import io.quarkus.vertx.http.HttpServer;
 import io.quarkus.vertx.http.HttpServerStart;
+import io.quarkus.vertx.http.HttpsServerStart;
 import io.smallrye.config.SmallRyeConfig;
 import io.vertx.core.Vertx;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -51,6 +52,7 @@ public class BrokerNode implements NodeStatus, BrokerAccess {
   private final MeterRegistry registry;
   private final Vertx vertx;
   private final HttpServer http;
+  private final TlsSetup tls;
   private final String version;
 
   /** Whether the HTTP port could be opened; else the process ends with an error of its own. */
@@ -64,11 +66,13 @@ public class BrokerNode implements NodeStatus, BrokerAccess {
       MeterRegistry registry,
       Vertx vertx,
       HttpServer http,
+      TlsSetup tls,
       @ConfigProperty(name = "quarkus.application.version") String version) {
     this.settings = settings;
     this.registry = registry;
     this.vertx = vertx;
     this.http = http;
+    this.tls = tls;
     this.version = version;
   }
 
@@ -98,7 +102,8 @@ public class BrokerNode implements NodeStatus, BrokerAccess {
                 vertx,
                 new LocalDisk(),
                 registry,
-                ChangedSettings.of(ConfigProvider.getConfig().unwrap(SmallRyeConfig.class))),
+                ChangedSettings.of(ConfigProvider.getConfig().unwrap(SmallRyeConfig.class)),
+                tls.start(registry)),
             this::storageFailed);
     engine = Optional.of(made);
     HttpBounds.set(made.httpConnections());
@@ -106,6 +111,10 @@ public class BrokerNode implements NodeStatus, BrokerAccess {
   }
 
   void httpOpened(@ObservesAsync HttpServerStart event) {
+    httpOpened = true;
+  }
+
+  void httpsOpened(@ObservesAsync HttpsServerStart event) {
     httpOpened = true;
   }
 
@@ -132,7 +141,7 @@ public class BrokerNode implements NodeStatus, BrokerAccess {
         new StartLine(
             version,
             made.port(),
-            http.getPort(),
+            settings.tls().certFile().isPresent() ? http.getSecurePort() : http.getPort(),
             settings.dataDir().toAbsolutePath().normalize(),
             settings.log().flushPolicy().text(),
             made.recovery().orElseThrow(),

@@ -38,6 +38,9 @@ final class EngineSettings {
   /** Heap that one idle connection retains. */
   private static final int CONNECTION_HEAP_BYTES = 4 << 10;
 
+  /** The same with TLS. */
+  private static final int TLS_CONNECTION_HEAP_BYTES = 12 << 10;
+
   private EngineSettings() {}
 
   /** Lowers a configured value to what the memory allows, and logs that it did. */
@@ -141,7 +144,10 @@ final class EngineSettings {
         maxFrameBytes(settings),
         (int)
             atMost(
-                budget.bytes(Share.CONNECTIONS) / CONNECTION_HEAP_BYTES,
+                budget.bytes(Share.CONNECTIONS)
+                    / (settings.tls().certFile().isPresent()
+                        ? TLS_CONNECTION_HEAP_BYTES
+                        : CONNECTION_HEAP_BYTES),
                 "net.max-connections",
                 Descriptors.of(settings).connections()),
         net.idleTimeoutMs(),

@@ -60,7 +60,7 @@ final class KafkaConfigs {
             "Set by minikafka.group.offsets-retention-ms."),
         new ReadOnly(
             "listeners",
-            "PLAINTEXT://" + host + ":" + settings.port(),
+            securityProtocol(settings) + "://" + host + ":" + settings.port(),
             "",
             "Set by minikafka.host and minikafka.port."),
         fixed("default.replication.factor", 1),
@@ -84,5 +84,10 @@ final class KafkaConfigs {
 
   private static ReadOnly fixed(String name, Object value) {
     return new ReadOnly(name, value, value.toString(), "Not configurable.");
+  }
+
+  private static String securityProtocol(BrokerSettings settings) {
+    return (settings.security().enabled() ? "SASL_" : "")
+        + (settings.tls().certFile().isPresent() ? "SSL" : "PLAINTEXT");
   }
 }

@@ -20,6 +20,7 @@ import java.util.Optional;
  * @param maxBackoffMs longest such pause; default 2,000
  * @param maxFrameBytes largest answer that is accepted; default 64 MiB
  * @param credentials for a broker with security enabled; default none
+ * @param tls for a broker with TLS; default plaintext
  */
 public record ClientSettings(
     ServerAddress server,
@@ -30,7 +31,8 @@ public record ClientSettings(
     int backoffMs,
     int maxBackoffMs,
     int maxFrameBytes,
-    Optional<Credentials> credentials) {
+    Optional<Credentials> credentials,
+    Optional<Tls> tls) {
   private static final int MAX_MS = 24 * 60 * 60 * 1000;
 
   public ClientSettings {
@@ -43,7 +45,7 @@ public record ClientSettings(
     Bounds.within("maxFrameBytes", maxFrameBytes, 1 << 10, 1 << 30);
   }
 
-  /** Without credentials. */
+  /** Without credentials or TLS. */
   public ClientSettings(
       ServerAddress server,
       String clientName,
@@ -62,6 +64,7 @@ public record ClientSettings(
         backoffMs,
         maxBackoffMs,
         maxFrameBytes,
+        Optional.empty(),
         Optional.empty());
   }
 
@@ -85,6 +88,7 @@ public record ClientSettings(
     private int maxBackoffMs = 2_000;
     private int maxFrameBytes = Frames.DEFAULT_MAX_FRAME_BYTES;
     private Optional<Credentials> credentials = Optional.empty();
+    private Optional<Tls> tls = Optional.empty();
 
     private Builder(ServerAddress server) {
       this.server = server;
@@ -97,6 +101,11 @@ public record ClientSettings(
 
     public Builder credentials(Credentials value) {
       credentials = Optional.of(value);
+      return this;
+    }
+
+    public Builder tls(Tls value) {
+      tls = Optional.of(value);
       return this;
     }
 
@@ -140,7 +149,8 @@ public record ClientSettings(
           backoffMs,
           maxBackoffMs,
           maxFrameBytes,
-          credentials);
+          credentials,
+          tls);
     }
   }
 }

@@ -98,10 +98,14 @@ final class Connection {
       socket.setKeepAlive(true);
       socket.connect(
           new InetSocketAddress(server.host(), server.port()), settings.connectTimeoutMs());
-      writer = new FrameWriter(socket.getOutputStream());
+      Socket stream =
+          settings.tls().isPresent()
+              ? settings.tls().get().handshake(socket, server, settings.connectTimeoutMs())
+              : socket;
+      writer = new FrameWriter(stream.getOutputStream());
       // The kernel counts its own overhead too, hence not all of it.
       directBytes = socket.getSendBufferSize() / 4;
-      InputStream in = new BufferedInputStream(socket.getInputStream(), READ_BUFFER_BYTES);
+      InputStream in = new BufferedInputStream(stream.getInputStream(), READ_BUFFER_BYTES);
       readerThread = threads.newThread(() -> readUntilClosed(in));
     } catch (IOException | RuntimeException | Error e) {
       socket.close();

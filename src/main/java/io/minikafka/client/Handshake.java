@@ -13,6 +13,8 @@ final class Handshake {
    */
   static final int CORRELATION_ID = 0x0a0d3f3f;
 
+  static final String SPEAKS_TLS = "it speaks TLS";
+
   private Handshake() {}
 
   /** Checks the first {@code length} bytes received, which may be less than a response header. */
@@ -27,7 +29,7 @@ final class Handshake {
     } else if (start.startsWith("SSH-")) {
       throw new ProtocolException("it speaks SSH");
     } else if (start.startsWith("\25\3")) { // An alert record.
-      throw new ProtocolException("it speaks TLS");
+      throw new ProtocolException(SPEAKS_TLS);
     } else if (hasId) {
       throw new ProtocolException("it speaks another protocol");
     }

@@ -215,7 +215,7 @@ final class Link implements AutoCloseable {
     // The first pause is a debt of earlier attempts; no later one goes beyond the outage.
     long longestNanos = Long.MAX_VALUE;
     while (awaitPause(longestNanos)) {
-      Attempt attempt = attempt();
+      Attempt attempt = explainTls(attempt());
       if (attempt.session != null && publish(attempt.session)) {
         made.complete(attempt.session);
         return;
@@ -299,11 +299,25 @@ final class Link implements AutoCloseable {
     }
   }
 
+  /**
+   * With TLS 1.3 the rejection of a client certificate arrives only in place of the first response.
+   */
+  private Attempt explainTls(Attempt attempt) {
+    if (settings.tls().isEmpty() || attempt.failure instanceof TlsException) {
+      return attempt;
+    }
+    return TlsException.from(settings.server(), attempt.failure)
+        .map(failure -> new Attempt(null, failure, !everConnected))
+        .orElse(attempt);
+  }
+
   /** Connects and greets. */
   private Attempt attempt() {
     Connection connection;
     try {
       connection = new Connection(settings, runtime.timers(), runtime.threads(), this::ended);
+    } catch (TlsException e) {
+      return new Attempt(null, e, !everConnected);
     } catch (IOException e) {
       String reason = e instanceof UnknownHostException ? "unknown host" : e.getMessage();
       return Attempt.failed("cannot connect to %s: %s".formatted(settings.server(), reason), e);
@@ -360,6 +374,12 @@ final class Link implements AutoCloseable {
       return Attempt.failed("%s rejected the handshake: %s".formatted(settings.server(), e), e);
     } catch (MinikafkaException e) {
       if (e.getCause() instanceof ProtocolException other) {
+        if (Handshake.SPEAKS_TLS.equals(other.getMessage())) {
+          return new Attempt(
+              null,
+              new TlsException(settings.server() + " speaks TLS; enable TLS in the client", other),
+              !everConnected);
+        }
         String message =
             "%s is not a minikafka data port: %s".formatted(settings.server(), other.getMessage());
         // At an address that has worked, this can be a proxy whose broker is restarting.

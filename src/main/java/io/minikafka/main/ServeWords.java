@@ -4,6 +4,7 @@ import io.minikafka.app.Descriptors;
 import io.minikafka.app.Ending;
 import io.minikafka.app.HttpAddress;
 import io.minikafka.app.ListenAddress;
+import io.minikafka.app.TlsSetup;
 import io.minikafka.app.settings.BrokerSettings;
 import io.minikafka.app.settings.SettingsReader;
 import io.minikafka.text.Printable;
@@ -124,6 +125,7 @@ record ServeWords(Map<String, String> flags, Map<String, String> properties) {
       case SettingsReader.Outcome.Valid(BrokerSettings settings, var config) -> {
         Optional<HttpAddress> http = HttpAddress.of(config, settings);
         yield http.flatMap(address -> address.clash(settings))
+            .or(() -> TlsSetup.error(settings))
             .map(problem -> tell(say, problem, ExitCode.USAGE))
             .or(
                 () ->
@@ -175,6 +177,7 @@ record ServeWords(Map<String, String> flags, Map<String, String> properties) {
   }
 
   private static int run(BrokerSettings settings, Consumer<String> say) {
+    TlsSetup.prepare(settings);
     AtomicInteger exitCode = new AtomicInteger();
     AtomicBoolean told = new AtomicBoolean();
     Quarkus.run(

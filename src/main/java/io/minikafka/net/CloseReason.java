@@ -12,6 +12,8 @@ public enum CloseReason {
   HTTP_CLIENT("http client"),
   GRPC_CLIENT("grpc client"),
   TLS_CLIENT("tls client"),
+  PLAINTEXT_CLIENT("plaintext client"),
+  TLS_FAILED("tls failed"),
   FRAME_TIMEOUT("frame timeout"),
   PAUSED("paused in a frame"),
   SLOW_SENDER("slow sender"),

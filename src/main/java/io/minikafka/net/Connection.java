@@ -25,6 +25,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import javax.net.ssl.SSLEngine;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -66,6 +67,7 @@ final class Connection extends ChannelInboundHandlerAdapter
 
   // Touched only by the event loop.
   private @Nullable Consumer<Request> handler;
+  private @Nullable TlsWriter tlsWriter;
   private long inFlightBytes;
   private int inFlight;
   private int largeResponses;
@@ -110,7 +112,8 @@ final class Connection extends ChannelInboundHandlerAdapter
 
   /** Takes its place in front of the handler that {@link #socket} belongs to. */
   void begin() {
-    socket.channel().config().setRecvByteBufAllocator(new FrameReads(decoder));
+    port.server.tls.ifPresent(engines -> startTls(engines.get()));
+    socket.channel().config().setRecvByteBufAllocator(new FrameReads(decoder, tlsWriter != null));
     if (settings.sendBufferBytes() > 0) {
       socket.channel().config().setOption(ChannelOption.SO_SNDBUF, settings.sendBufferBytes());
     }
@@ -118,6 +121,21 @@ final class Connection extends ChannelInboundHandlerAdapter
         .pipeline()
         .addBefore(socket.name(), "frames", decoder)
         .addBefore(socket.name(), "requests", this);
+  }
+
+  private void startTls(SSLEngine engine) {
+    tlsWriter = new TlsWriter(memory);
+    socket
+        .pipeline()
+        .addBefore(socket.name(), "tls", new TlsHandler(engine, this::refuse))
+        .addBefore(socket.name(), "tls-writer", tlsWriter);
+  }
+
+  private void refuse(CloseReason reason, String advice) {
+    if (!closed) {
+      port.server.wrongProtocol.log(reason, peer, advice);
+      close(reason);
+    }
   }
 
   // What comes in.
@@ -128,7 +146,8 @@ final class Connection extends ChannelInboundHandlerAdapter
     Optional<CloseReason> reason = wrong.detect(firstFour, fifth);
     if (reason.isPresent() && fifth >= 0) {
       wrong.log(reason.get(), peer);
-      if (reason.get() == CloseReason.HTTP_CLIENT) {
+      // Any plaintext lets a TLS client report the mismatch instead of a lost connection.
+      if (reason.get() != CloseReason.GRPC_CLIENT) {
         var _ = socket.writeAndFlush(wrong.httpResponse());
       }
       close(reason.get());
@@ -353,12 +372,12 @@ final class Connection extends ChannelInboundHandlerAdapter
     boolean busy = inFlight > 0 || answers.unsentBytes() > 0 || decoder.unfinishedFrame() > 0;
     var unsent = socket.channel().unsafe().outboundBuffer();
     long held = inFlightBytes + answers.unsentMemoryBytes();
+    long sent = tlsWriter == null ? answers.sentBytes() : tlsWriter.sentBytes();
     boolean contended = memory.isContended();
     Optional<CloseReason> reason =
         watch.look(
             nowNanos,
-            new Watch.Seen(
-                busy, requests, unsent, answers.sentBytes(), held, contended, room.shouldHurry()));
+            new Watch.Seen(busy, requests, unsent, sent, held, contended, room.shouldHurry()));
     if (watch.isFrameSlow()) {
       room.markSlow();
     }

@@ -16,6 +16,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntSupplier;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLEngine;
 
 /**
  * The data port.
@@ -40,6 +42,9 @@ public final class DataServer {
   final InstantSource clock;
   final ConnectionTable table;
   final WrongProtocol wrongProtocol;
+
+  /** Set before the port opens. */
+  Optional<Supplier<SSLEngine>> tls = Optional.empty();
 
   private final List<DataPort> ports = new CopyOnWriteArrayList<>();
   private final AtomicInteger connections = new AtomicInteger();
@@ -70,6 +75,12 @@ public final class DataServer {
     this.clock = clock;
     this.wrongProtocol = new WrongProtocol(httpPort, settings.maxFrameBytes(), data.timers());
     this.table = new ConnectionTable(this::connections, settings.maxConnections());
+  }
+
+  /** Before {@link #start}: serves only TLS if there is a source of engines. */
+  public DataServer withTls(Optional<Supplier<SSLEngine>> engines) {
+    tls = engines;
+    return this;
   }
 
   /**

@@ -33,13 +33,24 @@ final class FrameReads implements RecvByteBufAllocator {
   /** Where others wait it will be held, of as many connections as there may be. */
   private static final int LEAST_HELD_BYTES = 1 << 10;
 
-  private final RecvByteBufAllocator anywhere =
-      new AdaptiveRecvByteBufAllocator(LEAST_BYTES, FIRST_BYTES, MOST_BYTES)
-          .maxMessagesPerRead(READS_PER_BURST);
+  /**
+   * An incomplete TLS record retains its read buffer, and a paused connection holds a whole read.
+   */
+  private static final int MAX_TLS_BYTES = 32 << 10;
+
+  private final RecvByteBufAllocator anywhere;
+  private final boolean tls;
 
   private final FrameDecoder decoder;
 
-  FrameReads(FrameDecoder decoder) {
+  FrameReads(FrameDecoder decoder, boolean tls) {
+    this.tls = tls;
+    this.anywhere =
+        tls
+            ? new AdaptiveRecvByteBufAllocator(LEAST_HELD_BYTES, LEAST_HELD_BYTES, MAX_TLS_BYTES)
+                .maxMessagesPerRead(MOST_BYTES / MAX_TLS_BYTES)
+            : new AdaptiveRecvByteBufAllocator(LEAST_BYTES, FIRST_BYTES, MOST_BYTES)
+                .maxMessagesPerRead(READS_PER_BURST);
     this.decoder = decoder;
   }
 
@@ -59,14 +70,14 @@ final class FrameReads implements RecvByteBufAllocator {
 
     @Override
     public ByteBuf allocate(ByteBufAllocator allocator) {
-      ByteBuf rest = decoder.restOfLargeFrame();
+      ByteBuf rest = tls ? null : decoder.restOfLargeFrame();
       if (rest != null) {
         return rest;
       }
       if (decoder.othersWait()) {
         return allocator.ioBuffer(LEAST_HELD_BYTES);
       }
-      return decoder.lastWasLarge() || decoder.isMemoryShort()
+      return (!tls && decoder.lastWasLarge()) || decoder.isMemoryShort()
           ? allocator.ioBuffer(LITTLE_BYTES)
           : handle.allocate(allocator);
     }

@@ -171,7 +171,7 @@ public final class ResponseEncoder implements Sink {
         });
   }
 
-  private static long bytesOf(Object part) {
+  static long bytesOf(Object part) {
     return part instanceof SliceRegion region ? region.count() : ((ByteBuf) part).readableBytes();
   }
 

@@ -2,7 +2,9 @@ package io.minikafka.net;
 
 import io.minikafka.storage.FileSlice;
 import io.minikafka.storage.LocalFile;
+import io.netty.buffer.ByteBuf;
 import io.netty.channel.DefaultFileRegion;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -35,6 +37,13 @@ final class SliceRegion extends DefaultFileRegion {
       pieces.add(new SliceRegion(file, slice, slice.position() + at, bytes, left));
     }
     return pieces;
+  }
+
+  /** Appends a part of the region, for TLS. */
+  void copyTo(ByteBuf out, int offset, int length) throws IOException {
+    new FileSlice(slice.file(), position() + offset, length, () -> {})
+        .copyTo(out.nioBuffer(out.writerIndex(), length));
+    out.writerIndex(out.writerIndex() + length);
   }
 
   @Override

@@ -47,8 +47,12 @@ final class WrongProtocol {
     };
   }
 
+  void log(CloseReason reason, String peer) {
+    log(reason, peer, advice(reason));
+  }
+
   /** Logs at most once a minute per reason: misconfigured clients and probes retry forever. */
-  synchronized void log(CloseReason reason, String peer) {
+  synchronized void log(CloseReason reason, String peer, String advice) {
     long now = timers.nanoTime();
     Long last = loggedAtNanos.get(reason);
     if (last == null || now - last >= TimeUnit.MINUTES.toNanos(1)) {
@@ -56,7 +60,7 @@ final class WrongProtocol {
       LOG.log(
           Level.WARNING,
           "Closed connection from %s (%s). %s Logged at most once a minute."
-              .formatted(peer, reason.text(), advice(reason)));
+              .formatted(peer, reason.text(), advice));
     }
   }
 

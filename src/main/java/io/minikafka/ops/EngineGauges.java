@@ -4,6 +4,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.minikafka.partition.LogStats;
 import io.minikafka.partition.Partition;
 import io.minikafka.topic.Topic;
+import java.time.Instant;
 import java.util.List;
 import java.util.function.DoubleSupplier;
 import java.util.function.Supplier;
@@ -55,6 +56,11 @@ public record EngineGauges(
     meters.gauge(MeterNames.TOPICS, () -> topics.get().size());
     meters.gauge(MeterNames.PARTITIONS, () -> partitions(topics.get()).count());
     meters.gauge(MeterNames.OFFLINE_PARTITIONS, () -> offline(topics.get()));
+  }
+
+  public static void registerCertificateExpiry(MeterRegistry registry, Supplier<Instant> expiry) {
+    new Meters(registry)
+        .gauge(MeterNames.TLS_CERTIFICATE_EXPIRY, () -> (double) expiry.get().getEpochSecond());
   }
 
   /** Partitions that take no appends. */

@@ -74,6 +74,11 @@ public enum MeterNames {
       "",
       "Clients refused for invalid or missing credentials.",
       "protocol"),
+  TLS_CERTIFICATE_EXPIRY(
+      "tls.certificate.expiry.timestamp",
+      Kind.GAUGE,
+      "seconds",
+      "Unix time of the earliest expiry in the served certificate chain. Only with TLS."),
   IN_FLIGHT_BYTES("in.flight", Kind.GAUGE, "bytes", "Bytes of requests and responses in flight."),
   HTTP_CONNECTIONS("http.connections", Kind.GAUGE, "", "Open connections of the HTTP port."),
   HTTP_CONNECTIONS_REFUSED(

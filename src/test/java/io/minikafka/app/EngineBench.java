@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -42,7 +43,9 @@ final class EngineBench implements AutoCloseable {
     registry = new SimpleMeterRegistry();
     Engine engine =
         new Engine(
-            settings, new Assembly.Around("test", vertx, disk, registry, List.of()), fatal::add);
+            settings,
+            new Assembly.Around("test", vertx, disk, registry, List.of(), Optional.empty()),
+            fatal::add);
     engines.add(engine);
     return engine;
   }

@@ -45,7 +45,7 @@ final class Ladder {
           rung("codec"),
           rung("text"),
           rung("record").on(WORDS),
-          rung("protocol").on(WORDS).using("javax.crypto."),
+          rung("protocol").on(WORDS).using("javax.crypto.", "javax.net.ssl."),
           rung("storage").on(WORDS),
           rung("kafkabatch")
               .on(WORDS)
@@ -83,7 +83,7 @@ final class Ladder {
           broker("broker.offsets").on("broker.groups"),
           broker("broker.wire").on("broker.api", "broker.data", "broker.topics"),
           broker("broker").on("broker"),
-          rung("net.http").on(ROOT).using("io.vertx.core.", "io.netty."),
+          rung("net.http").on(ROOT).using("javax.net.ssl.", "io.vertx.core.", "io.netty."),
           rung("net.memory").on("codec", "broker.api").using("io.netty."),
           rung("net")
               .on(STORE)
@@ -132,8 +132,8 @@ final class Ladder {
                   "ops")
               .using(CDI)
               .using("io.smallrye.config.", "io.vertx.core.", "io.micrometer.core.")
-              .using("org.jboss.logmanager.", "com.sun.management."),
-          rung("client").on(WORDS).on("record", "protocol"),
+              .using("org.jboss.logmanager.", "javax.net.ssl.", "com.sun.management."),
+          rung("client").on(WORDS).on("record", "protocol").using("javax.net.ssl."),
           rung("bench.model").on(FORMATS).using("org.HdrHistogram.", "com.sun.management."),
           rung("bench.output")
               .on("text", "bench.model")
@@ -147,7 +147,9 @@ final class Ladder {
           rung("bench.report").on("bench.model", "bench.output").using("org.knowm.xchart."),
           cli("cli.output"),
           cli("cli.option").on("cli.output"),
-          cli("cli.command").on("cli.output", "cli.option"),
+          cli("cli.command")
+              .on("cli.output", "cli.option")
+              .using("javax.net.ssl.", "io.netty.handler.ssl."),
           cli("cli.topic").on(CLI_SHARED),
           cli("cli.group").on(CLI_SHARED),
           cli("cli.log").on(CLI_SHARED).on("log", "storage", "kafkabatch"),

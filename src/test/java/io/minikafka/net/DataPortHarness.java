@@ -7,6 +7,7 @@ import io.minikafka.broker.api.BrokerLimits;
 import io.minikafka.it.BufferLeaks;
 import io.minikafka.net.memory.NetMemory;
 import io.minikafka.partition.FlushPolicy;
+import io.minikafka.security.TestCertificate;
 import io.minikafka.topic.Topic;
 import io.netty.util.concurrent.EventExecutor;
 import io.vertx.core.Vertx;
@@ -18,11 +19,14 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -53,6 +57,10 @@ public abstract class DataPortHarness {
   protected NetMemory memory;
   protected DataServer server;
   protected int port;
+  TestCertificate ca;
+
+  /** Serves new connections if {@link #usesTls}. */
+  volatile SSLContext tls;
 
   private final ExecutorService worker = Executors.newFixedThreadPool(2);
   private final List<WireClient> clients = new ArrayList<>();
@@ -114,11 +122,27 @@ public abstract class DataPortHarness {
     return FlushPolicy.NONE;
   }
 
+  boolean usesTls() {
+    return false;
+  }
+
+  private SSLEngine newEngine() {
+    SSLEngine engine = tls.createSSLEngine();
+    engine.setUseClientMode(false);
+    engine.setWantClientAuth(true);
+    return engine;
+  }
+
   @BeforeEach
   void startPort() throws Exception {
     memory = new NetMemory(settings().totalInFlightBytes(), requestHeapBytes());
     broker = new TestBroker(directory, policy(), limits(), timers, worker, memory, observed);
     server = new DataServer(vertx, settings(), memory, broker.data, protocols(), CLOCK, () -> 8123);
+    if (usesTls()) {
+      ca = TestCertificate.ca(directory, "ca", TestCertificate.EC);
+      tls = ca.issue("broker", 1).context(ca);
+      server.withTls(Optional.of(this::newEngine));
+    }
     port = server.start().get(20, TimeUnit.SECONDS);
     broker.boundTo(port);
   }
@@ -144,7 +168,10 @@ public abstract class DataPortHarness {
     return keep(new WireClient(settings().host(), port, receiveBytes));
   }
 
-  private WireClient keep(WireClient client) {
+  private WireClient keep(WireClient client) throws IOException {
+    if (usesTls()) {
+      client.startTls(tls);
+    }
     clients.add(client);
     return client;
   }

@@ -402,7 +402,7 @@ class FrameDecoderTest {
 
   @Test
   void whereOthersWaitLittleIsReadSinceItIsHeld() {
-    RecvByteBufAllocator.Handle reads = new FrameReads(decoder).newHandle();
+    RecvByteBufAllocator.Handle reads = new FrameReads(decoder, false).newHandle();
     gate.plenty = true;
     ByteBuf usual = reads.allocate(channel.alloc());
     gate.plenty = false;

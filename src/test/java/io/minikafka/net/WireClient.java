@@ -8,12 +8,14 @@ import java.net.Socket;
 import java.net.SocketException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import javax.net.ssl.SSLContext;
 
 /** A client that knows nothing but bytes. One thread. */
 final class WireClient implements Closeable {
   private static final int TIMEOUT_MS = 20_000;
 
-  private final Socket socket = new Socket();
+  private final Socket tcp = new Socket();
+  private Socket socket = tcp;
 
   WireClient(String host, int port) throws IOException {
     socket.setTcpNoDelay(true);
@@ -26,6 +28,10 @@ final class WireClient implements Closeable {
     socket.setReceiveBufferSize(receiveBytes);
     socket.setSoTimeout(TIMEOUT_MS);
     socket.connect(new InetSocketAddress(host, port), TIMEOUT_MS);
+  }
+
+  void startTls(SSLContext context) throws IOException {
+    socket = context.getSocketFactory().createSocket(tcp, "localhost", tcp.getPort(), true);
   }
 
   /** An answer, cut into its parts. */
@@ -93,6 +99,6 @@ final class WireClient implements Closeable {
 
   @Override
   public void close() throws IOException {
-    socket.close();
+    tcp.close();
   }
 }

@@ -3,7 +3,9 @@ package io.minikafka.net;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.minikafka.client.Tls;
 import io.minikafka.protocol.ErrorCode;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -30,11 +32,11 @@ class WrongProtocolTest extends DataPortHarness {
 
   @Test
   void tlsClientIsClosedWithANamedReason() throws Exception {
-    assertTrue(connect().send(Wire.hex("16 03 01 02 00 01")).isClosed());
+    assertPlaintextThenClosed(connect().send(Wire.hex("16 03 01 02 00 01")));
     assertEquals(List.of("tls client"), observed.refused);
     // A valid native length with an invalid API, then the reverse.
-    assertTrue(connect().send(Wire.hex("16 03 01 00")).send(Wire.hex("f8 01")).isClosed());
-    assertTrue(connect().send(Wire.hex("16 03 01 07 03 01")).isClosed());
+    assertPlaintextThenClosed(connect().send(Wire.hex("16 03 01 00")).send(Wire.hex("f8 01")));
+    assertPlaintextThenClosed(connect().send(Wire.hex("16 03 01 07 03 01")));
     assertEquals(List.of("tls client", "tls client", "tls client"), observed.refused);
   }
 
@@ -42,6 +44,15 @@ class WrongProtocolTest extends DataPortHarness {
   void nativeFrameWhoseLengthLooksLikeTlsIsServed() throws Exception {
     byte[] frame = Wire.body().str("t").raw(new byte[0x010316 - 11]).frame(2, 0, 1);
     assertEquals(ErrorCode.UNKNOWN_TOPIC.code(), connect().ask(frame).error());
+  }
+
+  @Test
+  void javaClientReportsThatThePortIsPlaintext() {
+    TlsTest.assertFails(port, Tls.system(), "does not use TLS");
+  }
+
+  private static void assertPlaintextThenClosed(WireClient client) throws IOException {
+    assertEquals('H', client.socket().getInputStream().readAllBytes()[0]);
   }
 
   private static byte[] ascii(String text) {

@@ -3,6 +3,7 @@ package io.minikafka.ops;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.minikafka.PartitionId;
 import io.minikafka.topic.Topic;
+import java.time.Instant;
 import java.util.List;
 import java.util.UUID;
 
@@ -13,6 +14,7 @@ final class OneOfEach {
   private OneOfEach() {}
 
   static void register(MeterRegistry registry) {
+    EngineGauges.registerCertificateExpiry(registry, () -> Instant.EPOCH);
     MetricsObserver observer = new MetricsObserver(registry);
     observer.onRequest("FETCH", 1, 2, 1000);
     observer.onConnectionRefused("idle");

@@ -68,6 +68,9 @@ public interface BrokerSettings {
   /** Authentication and authorization. */
   SecuritySettings security();
 
+  /** TLS on both ports. */
+  TlsSettings tls();
+
   /** Bounds of the HTTP port. */
   HttpSettings http();
 

@@ -12,10 +12,14 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.nio.channels.Channels;
+import java.nio.channels.ReadableByteChannel;
 import java.nio.channels.SocketChannel;
+import java.nio.channels.WritableByteChannel;
 
 /**
  * A bare connection: frames out, frames in, nothing else. Blocking; one thread, but {@link #close}
@@ -25,10 +29,14 @@ public final class RawLink implements AutoCloseable {
   public static final int SOCKET_BUFFER_BYTES = 4 << 20;
 
   private final SocketChannel channel;
+  private ReadableByteChannel source;
+  private WritableByteChannel sink;
   private ByteBuffer in;
 
   public RawLink(SocketChannel channel, int initialBufferBytes) {
     this.channel = channel;
+    this.source = channel;
+    this.sink = channel;
     this.in = direct(initialBufferBytes).limit(0);
   }
 
@@ -46,8 +54,17 @@ public final class RawLink implements AutoCloseable {
     }
   }
 
-  /** Does nothing without credentials. */
-  void authenticate(ClientSettings client) {
+  /** Runs the TLS and SASL handshakes that the settings ask for. */
+  void authenticate(ClientSettings client) throws IOException {
+    if (client.tls().isPresent()) {
+      Socket secure =
+          client
+              .tls()
+              .get()
+              .handshake(channel.socket(), client.server(), client.connectTimeoutMs());
+      source = Channels.newChannel(secure.getInputStream());
+      sink = Channels.newChannel(secure.getOutputStream());
+    }
     if (client.credentials().isPresent()) {
       SaslClient.authenticate(
           request -> call(Authenticate.V1, request),
@@ -78,7 +95,7 @@ public final class RawLink implements AutoCloseable {
 
   public void write(ByteBuffer frames) throws IOException {
     while (frames.hasRemaining()) {
-      channel.write(frames);
+      sink.write(frames);
     }
   }
 
@@ -127,7 +144,7 @@ public final class RawLink implements AutoCloseable {
     while (in.remaining() < bytes) {
       int end = in.limit();
       in.mark().limit(in.capacity()).position(end);
-      int read = channel.read(in);
+      int read = source.read(in);
       int filled = in.position();
       in.limit(filled).reset();
       if (read < 0) {

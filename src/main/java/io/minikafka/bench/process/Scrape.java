@@ -2,11 +2,14 @@ package io.minikafka.bench.process;
 
 import io.minikafka.bench.model.Usage;
 import io.minikafka.client.ServerAddress;
+import io.minikafka.client.Tls;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
+import java.net.Socket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.util.Optional;
 import java.util.OptionalDouble;
 
 /** Asks a broker's HTTP port. Stateless; any thread. */
@@ -18,8 +21,8 @@ final class Scrape {
   private Scrape() {}
 
   /** What the broker's process has used. */
-  static Usage usage(ServerAddress http) throws IOException {
-    return usage(get(http, "/q/metrics"));
+  static Usage usage(ServerAddress http, Optional<Tls> tls) throws IOException {
+    return usage(metrics(http, tls));
   }
 
   static Usage usage(String metrics) {
@@ -27,8 +30,9 @@ final class Scrape {
   }
 
   /** Of a series without labels; empty if the broker does not tell it. */
-  static OptionalDouble metric(ServerAddress http, String name) throws IOException {
-    return value(get(http, "/q/metrics"), name);
+  static OptionalDouble metric(ServerAddress http, Optional<Tls> tls, String name)
+      throws IOException {
+    return value(metrics(http, tls), name);
   }
 
   static boolean isReady(ServerAddress http) {
@@ -38,6 +42,23 @@ final class Scrape {
     } catch (IOException e) {
       // Not open yet, or not ready.
       return false;
+    }
+  }
+
+  private static String metrics(ServerAddress http, Optional<Tls> tls) throws IOException {
+    if (tls.isEmpty()) {
+      return get(http, "/q/metrics");
+    }
+    // HttpsURLConnection would ignore the configured server name.
+    try (Socket tcp = new Socket(http.host(), http.port())) {
+      Socket secure = tls.get().handshake(tcp, http, TIMEOUT_MS);
+      secure.setSoTimeout(TIMEOUT_MS);
+      secure
+          .getOutputStream()
+          .write(
+              ("GET /q/metrics HTTP/1.0\r\nHost: " + http + "\r\n\r\n")
+                  .getBytes(StandardCharsets.UTF_8));
+      return new String(secure.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     }
   }
 

@@ -77,12 +77,14 @@ public final class Target {
   }
 
   public Usage usage() throws IOException {
-    return http.isPresent() ? Scrape.usage(http.get()) : Usage.unknown();
+    return http.isPresent() ? Scrape.usage(http.get(), client.tls()) : Usage.unknown();
   }
 
   /** Of a series without labels; empty if it is not known. */
   public OptionalDouble metric(String name) throws IOException {
-    return http.isPresent() ? Scrape.metric(http.get(), name) : OptionalDouble.empty();
+    return http.isPresent()
+        ? Scrape.metric(http.get(), client.tls(), name)
+        : OptionalDouble.empty();
   }
 
   /** How long its threads have run; to ask for it disturbs it as little as can be. */

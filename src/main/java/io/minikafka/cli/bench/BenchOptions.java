@@ -5,6 +5,7 @@ import io.minikafka.bench.model.Effort;
 import io.minikafka.cli.option.BrokerOption;
 import io.minikafka.cli.option.CredentialsOption;
 import io.minikafka.cli.option.DurationConverter;
+import io.minikafka.cli.option.TlsOption;
 import io.minikafka.client.ServerAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -35,6 +36,7 @@ final class BenchOptions {
   @Nullable ServerAddress admin;
 
   @Mixin CredentialsOption credentials = new CredentialsOption();
+  @Mixin TlsOption tls = new TlsOption();
 
   @Option(
       names = "--out",

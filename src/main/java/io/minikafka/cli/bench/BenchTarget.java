@@ -7,6 +7,7 @@ import io.minikafka.bench.process.Programs;
 import io.minikafka.bench.process.Target;
 import io.minikafka.cli.command.AdminOption;
 import io.minikafka.cli.option.CredentialsOption;
+import io.minikafka.cli.option.TlsOption;
 import io.minikafka.client.ClientSettings;
 import io.minikafka.client.ServerAddress;
 import java.io.IOException;
@@ -16,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParameterException;
 
 /** The broker of a run: the one that was named, one that is started and ended, or none. */
 record BenchTarget(Optional<Target> target, Optional<Programs> programs) implements AutoCloseable {
@@ -29,12 +31,19 @@ record BenchTarget(Optional<Target> target, Optional<Programs> programs) impleme
     if (named != null) {
       ClientSettings.Builder client = ClientSettings.builder(named);
       options.credentials.get().ifPresent(client::credentials);
+      options.tls.get().ifPresent(client::tls);
       Target target =
           Target.running(
               client,
               Optional.ofNullable(options.admin),
-              (http, topic) -> remove(http, topic, options.credentials));
+              (http, topic) -> remove(http, topic, options.credentials, options.tls));
       return new BenchTarget(Optional.of(target), programs);
+    }
+    if (options.settings.containsKey("minikafka.tls.cert-file")
+        || spec.commandLine().getParseResult().hasMatchedOption("--tls")
+        || spec.commandLine().getParseResult().hasMatchedOption("--ca-file")) {
+      throw new ParameterException(
+          spec.commandLine(), "to measure TLS, start a broker and name it with --broker");
     }
     if (plan.startsPrograms() && programs.isEmpty()) {
       throw new IOException(
@@ -68,13 +77,15 @@ record BenchTarget(Optional<Target> target, Optional<Programs> programs) impleme
   }
 
   private static void remove(ServerAddress http, String topic) throws IOException {
-    remove(http, topic, new CredentialsOption());
+    remove(http, topic, new CredentialsOption(), new TlsOption());
   }
 
-  private static void remove(ServerAddress http, String topic, CredentialsOption credentials)
+  private static void remove(
+      ServerAddress http, String topic, CredentialsOption credentials, TlsOption tls)
       throws IOException {
     AdminOption admin = new AdminOption();
     admin.credentials = credentials;
+    admin.tls = tls;
     admin.address = http;
     admin.call(stub -> stub.delete(TopicServiceDeleteRequest.newBuilder().setName(topic).build()));
   }

@@ -21,6 +21,7 @@ import io.minikafka.admin.v1.TopicServiceGrpc;
 import io.minikafka.admin.v1.UserServiceGrpc;
 import io.minikafka.cli.option.BrokerOption;
 import io.minikafka.cli.option.CredentialsOption;
+import io.minikafka.cli.option.TlsOption;
 import io.minikafka.cli.option.WholeNumber;
 import io.minikafka.client.Admin;
 import io.minikafka.client.AuthenticationException;
@@ -28,6 +29,8 @@ import io.minikafka.client.ClientSettings;
 import io.minikafka.client.Credentials;
 import io.minikafka.client.MinikafkaException;
 import io.minikafka.client.ServerAddress;
+import io.minikafka.client.Tls;
+import io.minikafka.client.TlsException;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;
@@ -35,6 +38,7 @@ import java.net.UnknownHostException;
 import java.nio.channels.UnresolvedAddressException;
 import java.util.Base64;
 import java.util.Iterator;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -72,6 +76,7 @@ public final class AdminOption {
   int timeoutSeconds = 30;
 
   @Mixin public CredentialsOption credentials = new CredentialsOption();
+  @Mixin public TlsOption tls = new TlsOption();
 
   /**
    * Makes one call.
@@ -170,8 +175,13 @@ public final class AdminOption {
   }
 
   private ManagedChannel channel() {
-    return ManagedChannelBuilder.forTarget("dns:///" + address)
-        .usePlaintext()
+    String target = "dns:///" + address;
+    Optional<Tls> secure = tls.get();
+    ManagedChannelBuilder<?> builder =
+        secure.isPresent()
+            ? TlsChannels.builder(target, secure.get(), tls.serverName())
+            : ManagedChannelBuilder.forTarget(target).usePlaintext();
+    return builder
         .intercept(credentials.get().map(AdminOption::basic).stream().toList())
         .maxInboundMessageSize(MAX_ANSWER_BYTES)
         .build();
@@ -201,6 +211,11 @@ public final class AdminOption {
       return new CallFailedException(description == null ? reason : description, reason, refusal);
     }
     boolean dropped = !answered && !isOfConnecting(refusal) && DROPPED.contains(status.getCode());
+    Optional<String> tlsError = dropped ? tlsError(refusal) : Optional.empty();
+    if (tlsError.isPresent()) {
+      return new CallFailedException(
+          tlsError.get() + Failures.TLS_HINT, CallFailedException.NO_CONNECTION, refusal);
+    }
     if (dropped && isDataPort()) {
       return new CallFailedException(
           "%s is the broker's data port; --admin needs its HTTP port (8080 by default)"
@@ -230,14 +245,21 @@ public final class AdminOption {
     };
   }
 
+  private Optional<String> tlsError(StatusRuntimeException refusal) {
+    if (tls.get().isPresent()) {
+      return TlsException.from(address, refusal).map(Throwable::getMessage);
+    }
+    return TlsChannels.speaksTls(address, PROBE_MS)
+        ? Optional.of(address + " speaks TLS; enable TLS in the client")
+        : Optional.empty();
+  }
+
   /** The data port just drops a gRPC connection, so only a handshake can identify it. */
   private boolean isDataPort() {
+    ClientSettings.Builder builder = ClientSettings.builder(address);
+    tls.get().ifPresent(builder::tls);
     ClientSettings settings =
-        ClientSettings.builder(address)
-            .connectTimeoutMs(PROBE_MS)
-            .requestTimeoutMs(PROBE_MS)
-            .outageMs(PROBE_MS)
-            .build();
+        builder.connectTimeoutMs(PROBE_MS).requestTimeoutMs(PROBE_MS).outageMs(PROBE_MS).build();
     try (Admin probe = Admin.open(settings)) {
       probe.server();
       return true;

@@ -11,6 +11,7 @@ import io.minikafka.client.CommitRefusedException;
 import io.minikafka.client.ConnectionException;
 import io.minikafka.client.MinikafkaException;
 import io.minikafka.client.ServerException;
+import io.minikafka.client.TlsException;
 import io.minikafka.protocol.ErrorCode;
 import io.minikafka.text.Printable;
 import java.io.IOException;
@@ -42,6 +43,8 @@ import picocli.CommandLine.UnmatchedArgumentException;
 public final class Failures {
   /** Set (to anything) to see where an error came from. */
   private static final String TRACE = "MINIKAFKA_TRACE";
+
+  static final String TLS_HINT = " (check --tls, --ca-file and the other TLS options)";
 
   private static final String CREDENTIALS_HINT =
       " (check --user and --password-file, or MINIKAFKA_USER and MINIKAFKA_PASSWORD)";
@@ -212,6 +215,7 @@ public final class Failures {
       case AuthenticationException _ -> message + CREDENTIALS_HINT;
       case CallFailedException call when call.code() == Status.Code.UNAUTHENTICATED ->
           message + CREDENTIALS_HINT;
+      case TlsException _ -> message + TLS_HINT;
       case ConnectionException lost ->
           lost.getMessage()
               + " (is the broker running? set --broker to its data port, 9092 by default)";

@@ -28,6 +28,7 @@ public final class BrokerOption {
   int timeoutSeconds = 10;
 
   @Mixin CredentialsOption credentials = new CredentialsOption();
+  @Mixin TlsOption tls = new TlsOption();
 
   public ClientSettings settings() {
     return settings(timeoutMs());
@@ -45,6 +46,7 @@ public final class BrokerOption {
   private ClientSettings settings(int outageMs) {
     ClientSettings.Builder builder = ClientSettings.builder(address);
     credentials.get().ifPresent(builder::credentials);
+    tls.get().ifPresent(builder::tls);
     return builder
         .clientName("minikafka-cli")
         .connectTimeoutMs(timeoutMs())

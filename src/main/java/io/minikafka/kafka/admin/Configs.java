@@ -123,7 +123,13 @@ final class Configs {
           .ifPresent(name -> configs.add(config(name, key, synonyms(key, TopicSettings.NONE))));
     }
     options.readOnly().forEach(config -> configs.add(readOnly(config)));
-    String listener = "PLAINTEXT://" + Utils.formatAddress(node.host(), node.port());
+    String protocol =
+        options.readOnly().stream()
+            .filter(config -> config.name().equals("listeners"))
+            .map(config -> config.value().toString().replaceFirst(":.*", ""))
+            .findFirst()
+            .orElse("PLAINTEXT");
+    String listener = protocol + "://" + Utils.formatAddress(node.host(), node.port());
     configs.add(
         readOnly(
             new AdminOptions.ReadOnly(

@@ -15,9 +15,11 @@ import io.netty.handler.codec.http2.Http2ConnectionHandler;
 import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2RemoteFlowController;
 import io.netty.handler.codec.http2.Http2Stream;
+import io.netty.handler.ssl.SslHandler;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.function.Predicate;
+import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -101,6 +103,10 @@ final class HttpConnection extends ChannelDuplexHandler {
     sentNanos = awaitedSinceNanos;
     lookLater(ctx);
     ctx.fireChannelActive();
+    if (ctx.pipeline().get(SslHandler.class) != null) {
+      // It comes back after TLS, where the handshake does not look like a request and a response.
+      ctx.pipeline().remove(this);
+    }
   }
 
   @Override
@@ -121,10 +127,15 @@ final class HttpConnection extends ChannelDuplexHandler {
   }
 
   private void comeBack(Channel channel) {
-    if (channel.isActive()) {
+    ChannelHandlerContext tls = channel.pipeline().context(SslHandler.class);
+    if (!channel.isActive()) {
+      leave();
+    } else if (tls == null) {
       channel.pipeline().addFirst(this);
     } else {
-      leave();
+      // A client that does not read must not delay the close.
+      ((SslHandler) tls.handler()).setCloseNotifyFlushTimeoutMillis(1);
+      channel.pipeline().addAfter(tls.name(), null, this);
     }
   }
 
@@ -138,7 +149,7 @@ final class HttpConnection extends ChannelDuplexHandler {
   /** That the other side is gone, or has reset, is no news. */
   @Override
   public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-    if (cause instanceof IOException) {
+    if (cause instanceof IOException || cause.getCause() instanceof SSLException) {
       ctx.close();
     } else {
       ctx.fireExceptionCaught(cause);

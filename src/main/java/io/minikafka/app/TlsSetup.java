@@ -1,0 +1,123 @@
+package io.minikafka.app;
+
+import io.micrometer.core.instrument.MeterRegistry;
+import io.minikafka.app.settings.BrokerSettings;
+import io.minikafka.app.settings.TlsSettings;
+import io.minikafka.ops.EngineGauges;
+import io.quarkus.tls.CertificateUpdatedEvent;
+import io.quarkus.tls.TlsConfigurationRegistry;
+import io.quarkus.vertx.http.HttpServerOptionsCustomizer;
+import io.quarkus.vertx.http.HttpsServerStart;
+import io.vertx.core.Vertx;
+import io.vertx.core.http.ClientAuth;
+import io.vertx.core.http.HttpServerOptions;
+import jakarta.enterprise.event.Event;
+import jakarta.enterprise.event.ObservesAsync;
+import jakarta.inject.Singleton;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.Optional;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLEngine;
+
+/**
+ * Switches both ports to TLS and follows the certificate files. Polls, because Kubernetes swaps
+ * symlinks to update a Secret.
+ */
+@Singleton
+public class TlsSetup implements HttpServerOptionsCustomizer {
+  private static final long POLL_MS = 1000;
+
+  private final TlsSettings settings;
+  private final TlsConfigurationRegistry registry;
+  private final Event<CertificateUpdatedEvent> updates;
+  private final Vertx vertx;
+  private volatile Optional<TlsFiles> files = Optional.empty();
+
+  TlsSetup(
+      BrokerSettings settings,
+      TlsConfigurationRegistry registry,
+      Event<CertificateUpdatedEvent> updates,
+      Vertx vertx) {
+    this.settings = settings.tls();
+    this.registry = registry;
+    this.updates = updates;
+    this.vertx = vertx;
+  }
+
+  /** Why the TLS settings contradict each other; empty if they do not. */
+  public static Optional<String> error(BrokerSettings settings) {
+    TlsSettings tls = settings.tls();
+    if (tls.certFile().isPresent() != tls.keyFile().isPresent()) {
+      return Optional.of("minikafka.tls.cert-file and minikafka.tls.key-file must be set together");
+    }
+    if (tls.clientCaFile().isPresent()
+        && (tls.certFile().isEmpty() || !settings.security().enabled())) {
+      return Optional.of(
+          "minikafka.tls.client-ca-file needs minikafka.tls.cert-file and minikafka.security.enabled=true; otherwise clients without a certificate would have full access");
+    }
+    return Optional.empty();
+  }
+
+  /** Call before Quarkus boots: replaces its HTTP listener with an HTTPS listener on that port. */
+  public static void prepare(BrokerSettings settings) {
+    if (settings.tls().certFile().isPresent()) {
+      System.setProperty("quarkus.http.ssl-port", "${quarkus.http.port}");
+      System.setProperty("quarkus.http.insecure-requests", "disabled");
+      System.setProperty("quarkus.http.tls-configuration-name", TlsFiles.NAME);
+      // The default of 20,480 cached sessions does not fit a small heap.
+      System.getProperties().putIfAbsent("javax.net.ssl.sessionCacheSize", "128");
+      System.getProperties().putIfAbsent("jdk.tls.rejectClientInitiatedRenegotiation", "true");
+    }
+  }
+
+  /** Loads the files before any port opens. Returns the data port's engines; empty without TLS. */
+  Optional<Supplier<SSLEngine>> start(MeterRegistry meters) {
+    if (settings.certFile().isEmpty()) {
+      return Optional.empty();
+    }
+    try {
+      var loaded =
+          new TlsFiles(
+              Path.of(settings.certFile().get()),
+              Path.of(settings.keyFile().orElseThrow()),
+              settings.clientCaFile().map(Path::of),
+              InstantSource.system());
+      registry.register(TlsFiles.NAME, loaded);
+      EngineGauges.registerCertificateExpiry(meters, loaded::expiry);
+      files = Optional.of(loaded);
+      return Optional.of(loaded::newEngine);
+    } catch (IOException e) {
+      throw new StartRefused("cannot enable TLS (minikafka.tls.*): " + e.getMessage(), e);
+    }
+  }
+
+  /** Not earlier: the HTTPS server would miss an update. */
+  void httpsOpened(@ObservesAsync HttpsServerStart event) {
+    files.ifPresent(this::pollLater);
+  }
+
+  private void pollLater(TlsFiles polled) {
+    vertx.setTimer(
+        POLL_MS,
+        _ -> vertx.executeBlocking(() -> reload(polled)).onComplete(_ -> pollLater(polled)));
+  }
+
+  private boolean reload(TlsFiles polled) {
+    boolean changed = polled.reload();
+    if (changed) {
+      updates.fire(new CertificateUpdatedEvent(TlsFiles.NAME, polled));
+    }
+    return changed;
+  }
+
+  /** Quarkus fixes its own client-auth setting at build time. */
+  @Override
+  public void customizeHttpsServer(HttpServerOptions options) {
+    if (settings.clientCaFile().isPresent()) {
+      // Not REQUIRED: probes, Prometheus and clients with a password have no certificate.
+      options.setClientAuth(ClientAuth.REQUEST);
+    }
+  }
+}

@@ -1,0 +1,74 @@
+package io.minikafka.cli.option;
+
+import io.minikafka.client.Tls;
+import java.nio.file.Path;
+import java.util.Optional;
+import picocli.CommandLine.Option;
+
+/**
+ * How a command uses TLS. The variables differ from the broker's MINIKAFKA_TLS_CERT_FILE and
+ * MINIKAFKA_TLS_KEY_FILE, because commands also run in its pod.
+ */
+public final class TlsOption {
+  @Option(
+      names = "--tls",
+      order = 97,
+      fallbackValue = "true",
+      defaultValue = "${env:MINIKAFKA_TLS:-false}",
+      description = "Use TLS; implied by the other TLS options. Default: $MINIKAFKA_TLS.")
+  boolean enabled;
+
+  @Option(
+      names = "--ca-file",
+      order = 97,
+      paramLabel = "FILE",
+      defaultValue = "${env:MINIKAFKA_CA_FILE:-}",
+      description =
+          "PEM file with the CAs to trust for TLS. Default: $MINIKAFKA_CA_FILE or the JVM's CAs.")
+  String caFile = "";
+
+  @Option(
+      names = "--client-cert-file",
+      order = 97,
+      paramLabel = "FILE",
+      defaultValue = "${env:MINIKAFKA_CLIENT_CERT_FILE:-}",
+      description = "PEM client certificate for mTLS. Default: $MINIKAFKA_CLIENT_CERT_FILE.")
+  String certFile = "";
+
+  @Option(
+      names = "--client-key-file",
+      order = 97,
+      paramLabel = "FILE",
+      defaultValue = "${env:MINIKAFKA_CLIENT_KEY_FILE:-}",
+      description =
+          "PEM key for mTLS. Default: $MINIKAFKA_CLIENT_KEY_FILE or the certificate's file.")
+  String keyFile = "";
+
+  @Option(
+      names = "--tls-server-name",
+      order = 97,
+      paramLabel = "NAME",
+      defaultValue = "${env:MINIKAFKA_TLS_SERVER_NAME:-}",
+      description =
+          "Name to expect in the broker's certificate. Default: $MINIKAFKA_TLS_SERVER_NAME or the host.")
+  String serverName = "";
+
+  /** Empty for plaintext. */
+  public Optional<Tls> get() {
+    if (certFile.isEmpty() && !keyFile.isEmpty()) {
+      throw new IllegalArgumentException("--client-key-file needs --client-cert-file");
+    }
+    if (!enabled && caFile.isEmpty() && certFile.isEmpty() && serverName.isEmpty()) {
+      return Optional.empty();
+    }
+    Tls tls = caFile.isEmpty() ? Tls.system() : Tls.trusting(Path.of(caFile));
+    if (!certFile.isEmpty()) {
+      tls = tls.withCertificate(Path.of(certFile), Path.of(keyFile.isEmpty() ? certFile : keyFile));
+    }
+    return Optional.of(serverName.isEmpty() ? tls : tls.withServerName(serverName));
+  }
+
+  public Optional<String> serverName() {
+    return Optional.of(serverName).filter(name -> !name.isEmpty());
+  }
+}

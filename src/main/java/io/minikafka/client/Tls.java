@@ -1,0 +1,132 @@
+package io.minikafka.client;
+
+import io.minikafka.protocol.Pem;
+import java.io.IOException;
+import java.net.Socket;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.Objects;
+import java.util.Optional;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLSocket;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How a client uses TLS. The broker's certificate and host name are always verified. Files are PEM
+ * and are read for each connection, so they can be rotated. Immutable.
+ */
+public final class Tls {
+  private final @Nullable SSLContext context;
+  private final @Nullable Path caFile;
+  private final @Nullable Identity identity;
+  private final @Nullable String serverName;
+
+  private record Identity(Path certFile, Path keyFile) {
+    KeyManager[] load() throws IOException {
+      Pem chain = Pem.read(certFile);
+      Optional<String> invalid = chain.validityError(Instant.now());
+      if (invalid.isPresent()) {
+        throw new IOException(invalid.get());
+      }
+      return chain.identity(Pem.read(keyFile)).getKeyManagers();
+    }
+  }
+
+  private Tls(
+      @Nullable SSLContext context,
+      @Nullable Path caFile,
+      @Nullable Identity identity,
+      @Nullable String serverName) {
+    this.context = context;
+    this.caFile = caFile;
+    this.identity = identity;
+    this.serverName = serverName;
+  }
+
+  /** Trusts the CAs of the JVM's trust store. */
+  public static Tls system() {
+    return new Tls(null, null, null, null);
+  }
+
+  /** Trusts only the CAs in this file. */
+  public static Tls trusting(Path caFile) {
+    return new Tls(null, Objects.requireNonNull(caFile), null, null);
+  }
+
+  /** Takes trust and keys from a context, for example one built from PKCS #12 stores. */
+  public static Tls of(SSLContext context) {
+    return new Tls(Objects.requireNonNull(context), null, null, null);
+  }
+
+  /** Authenticates with a client certificate (mTLS). The key must not be encrypted. */
+  public Tls withCertificate(Path certFile, Path keyFile) {
+    if (context != null) {
+      throw new IllegalStateException("An SSLContext has its own keys");
+    }
+    return new Tls(null, caFile, new Identity(certFile, keyFile), serverName);
+  }
+
+  /**
+   * Expects this name in the broker's certificate instead of the address's host, as a tunnel needs.
+   */
+  public Tls withServerName(String name) {
+    return new Tls(context, caFile, identity, name);
+  }
+
+  /**
+   * Loads the files into a context, which also suits the broker's HTTP port.
+   *
+   * @throws TlsException if a file is unusable
+   */
+  public SSLContext context() {
+    if (context != null) {
+      return context;
+    }
+    try {
+      SSLContext loaded = SSLContext.getInstance("TLS");
+      loaded.init(
+          identity == null ? null : identity.load(),
+          caFile == null ? null : Pem.read(caFile).trust().getTrustManagers(),
+          null);
+      return loaded;
+    } catch (IOException | GeneralSecurityException e) {
+      throw new TlsException("cannot use TLS: " + e.getMessage(), e);
+    }
+  }
+
+  /**
+   * Runs the handshake on a connected socket. Closing that socket never blocks; closing the result
+   * can.
+   */
+  public Socket handshake(Socket connected, ServerAddress server, int timeoutMs)
+      throws IOException {
+    var socket =
+        (SSLSocket)
+            context()
+                .getSocketFactory()
+                .createSocket(
+                    connected,
+                    serverName == null ? server.host() : serverName,
+                    server.port(),
+                    true);
+    SSLParameters parameters = socket.getSSLParameters();
+    parameters.setEndpointIdentificationAlgorithm("HTTPS");
+    socket.setSSLParameters(parameters);
+    socket.setSoTimeout(timeoutMs);
+    socket.startHandshake();
+    socket.setSoTimeout(0);
+    try {
+      // The JDK skips this for a certificate that is trusted directly, such as a self-signed one.
+      ((X509Certificate) socket.getSession().getPeerCertificates()[0]).checkValidity();
+    } catch (CertificateException e) {
+      throw new SSLException(e);
+    }
+    return socket;
+  }
+}

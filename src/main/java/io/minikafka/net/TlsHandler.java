@@ -1,0 +1,108 @@
+package io.minikafka.net;
+
+import io.netty.buffer.AbstractByteBufAllocator;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.ssl.NotSslRecordException;
+import io.netty.handler.ssl.SslHandler;
+import java.util.List;
+import java.util.function.BiConsumer;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLException;
+
+/** Terminates TLS for one data port connection and reports failed handshakes. Event loop only. */
+final class TlsHandler extends SslHandler {
+  /** Content type "handshake" and major version 3. */
+  private static final int HANDSHAKE_RECORD = 0x1603;
+
+  private static final byte[] PROTOCOL_VERSION_ALERT = {0x15, 3, 3, 0, 2, 2, 70};
+
+  /** A closed connection no longer counts toward the limit, so it must not linger. */
+  private static final long CLOSE_TIMEOUT_MS = 100;
+
+  private final BiConsumer<CloseReason, String> refuse;
+  private boolean recognized;
+
+  /**
+   * @param refuse closes the connection and logs the advice
+   */
+  TlsHandler(SSLEngine engine, BiConsumer<CloseReason, String> refuse) {
+    super(engine);
+    this.refuse = refuse;
+    setCloseNotifyFlushTimeoutMillis(CLOSE_TIMEOUT_MS);
+  }
+
+  @Override
+  public void handlerAdded(ChannelHandlerContext context) throws Exception {
+    context.channel().config().setAllocator(new UnpooledHeap(context.alloc()));
+    super.handlerAdded(context);
+  }
+
+  @Override
+  protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
+    if (!recognized) {
+      if (in.readableBytes() < Short.BYTES) {
+        return;
+      }
+      if (in.getShort(in.readerIndex()) != HANDSHAKE_RECORD) {
+        refusePlaintext(context, in);
+        return;
+      }
+      recognized = true;
+    }
+    try {
+      super.decode(context, in, out);
+    } catch (SSLException e) {
+      in.skipBytes(in.readableBytes());
+      Throwable cause = e;
+      while (cause.getCause() != null) {
+        cause = cause.getCause();
+      }
+      // The message of NotSslRecordException can quote what the client sent.
+      refuse.accept(
+          CloseReason.TLS_FAILED,
+          e instanceof NotSslRecordException ? "Invalid TLS record." : cause + ".");
+    }
+  }
+
+  private void refusePlaintext(ChannelHandlerContext context, ByteBuf in) {
+    boolean kafka = in.getByte(in.readerIndex()) == 0;
+    in.skipBytes(in.readableBytes());
+    // Kafka's Java client would read an alert as a length and allocate 336 MiB.
+    if (!kafka) {
+      var _ = context.writeAndFlush(Unpooled.wrappedBuffer(PROTOCOL_VERSION_ALERT));
+    }
+    var _ = context.close();
+    refuse.accept(
+        CloseReason.PLAINTEXT_CLIENT, "The data port uses TLS. Enable TLS in the client.");
+  }
+
+  /**
+   * Encryption uses short-lived heap buffers. Pooling them would pin 4 MiB of heap per event loop.
+   */
+  private static final class UnpooledHeap extends AbstractByteBufAllocator {
+    private final ByteBufAllocator pool;
+
+    UnpooledHeap(ByteBufAllocator pool) {
+      super(true);
+      this.pool = pool;
+    }
+
+    @Override
+    protected ByteBuf newHeapBuffer(int capacity, int maxCapacity) {
+      return Unpooled.buffer(capacity, maxCapacity);
+    }
+
+    @Override
+    protected ByteBuf newDirectBuffer(int capacity, int maxCapacity) {
+      return pool.directBuffer(capacity, maxCapacity);
+    }
+
+    @Override
+    public boolean isDirectBufferPooled() {
+      return pool.isDirectBufferPooled();
+    }
+  }
+}

@@ -1,0 +1,147 @@
+package io.minikafka.net;
+
+import io.minikafka.net.memory.NetMemory;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
+import io.netty.channel.ChannelPromise;
+import io.netty.util.ReferenceCountUtil;
+import java.io.IOException;
+import java.lang.System.Logger.Level;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+
+/**
+ * Feeds responses to the {@link TlsHandler} one chunk at a time, in place of sendfile. Records stay
+ * in their files until the socket has taken the previous chunk, so a slow reader holds one chunk of
+ * memory. Event loop only.
+ */
+final class TlsWriter extends ChannelOutboundHandlerAdapter {
+  private static final System.Logger LOG = System.getLogger(TlsWriter.class.getName());
+  private static final int CHUNK_BYTES = 64_000;
+
+  /** One TLS record, for when memory is short. */
+  private static final int SMALL_CHUNK_BYTES = 16_000;
+
+  /** Then the other connections of the event loop get their turn. */
+  private static final int CHUNKS_PER_TURN = 8;
+
+  private final NetMemory memory;
+  private final Queue<Part> parts = new ArrayDeque<>();
+
+  /** Bytes of the first part that are already copied. */
+  private int copied;
+
+  private long queuedBytes;
+  private long sentBytes;
+  private boolean sending;
+
+  /**
+   * @param content a {@link ByteBuf} or a {@link SliceRegion}
+   */
+  private record Part(Object content, int length, ChannelPromise promise) {}
+
+  TlsWriter(NetMemory memory) {
+    this.memory = memory;
+  }
+
+  /** Plaintext bytes that the socket has taken. */
+  long sentBytes() {
+    return sentBytes;
+  }
+
+  @Override
+  public void write(ChannelHandlerContext context, Object content, ChannelPromise promise) {
+    int length = (int) ResponseEncoder.bytesOf(content);
+    parts.add(new Part(content, length, promise));
+    queuedBytes += length;
+  }
+
+  @Override
+  public void flush(ChannelHandlerContext context) {
+    if (!sending) {
+      send(context);
+    }
+  }
+
+  private void send(ChannelHandlerContext context) {
+    sending = true;
+    for (int chunks = 1; !parts.isEmpty(); chunks++) {
+      ChannelFuture sent = sendChunk(context);
+      if (!sent.isDone() || chunks == CHUNKS_PER_TURN) {
+        sent.addListener(_ -> context.executor().execute(() -> send(context)));
+        return;
+      }
+    }
+    sending = false;
+  }
+
+  private ChannelFuture sendChunk(ChannelHandlerContext context) {
+    int length =
+        (int)
+            Math.min(
+                queuedBytes,
+                memory.isShort() || memory.hasManyAnswers() ? SMALL_CHUNK_BYTES : CHUNK_BYTES);
+    List<Part> finished = new ArrayList<>();
+    ByteBuf chunk = null;
+    ChannelFuture sent;
+    memory.addAnswers(length);
+    try {
+      chunk = context.alloc().directBuffer(length, length);
+      fill(chunk, finished);
+      sent = context.writeAndFlush(chunk);
+    } catch (IOException | RuntimeException | OutOfMemoryError e) {
+      LOG.log(Level.WARNING, "Closing a connection: cannot send a response", e);
+      ReferenceCountUtil.release(chunk);
+      sent = context.newFailedFuture(e);
+    }
+    return sent.addListener(
+        done -> {
+          memory.releaseAnswers(length);
+          if (done.isSuccess()) {
+            sentBytes += length;
+            finished.forEach(part -> part.promise.trySuccess());
+          } else {
+            failAll(finished, done.cause());
+          }
+        });
+  }
+
+  private void fill(ByteBuf chunk, List<Part> finished) throws IOException {
+    do {
+      Part part = parts.element();
+      int length = Math.min(chunk.writableBytes(), part.length - copied);
+      if (part.content instanceof SliceRegion region) {
+        region.copyTo(chunk, copied, length);
+      } else {
+        chunk.writeBytes((ByteBuf) part.content, length);
+      }
+      copied += length;
+      queuedBytes -= length;
+      if (copied == part.length) {
+        finished.add(removeFirst());
+      }
+    } while (chunk.isWritable());
+  }
+
+  private Part removeFirst() {
+    Part part = parts.remove();
+    ReferenceCountUtil.release(part.content);
+    queuedBytes -= part.length - copied;
+    copied = 0;
+    return part;
+  }
+
+  /** {@link Answers} closes the connection when a write fails. */
+  private void failAll(List<Part> failed, Throwable cause) {
+    while (!parts.isEmpty()) {
+      failed.add(removeFirst());
+    }
+    failed.stream()
+        .filter(part -> !part.promise.isVoid())
+        .forEach(part -> part.promise.tryFailure(cause));
+  }
+}

@@ -1,0 +1,242 @@
+package io.minikafka.protocol;
+
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.security.AlgorithmParameters;
+import java.security.GeneralSecurityException;
+import java.security.KeyFactory;
+import java.security.KeyStore;
+import java.security.PrivateKey;
+import java.security.PublicKey;
+import java.security.Signature;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
+import java.security.interfaces.ECKey;
+import java.security.spec.PKCS8EncodedKeySpec;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.TrustManagerFactory;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the PEM certificates and keys of brokers and clients. Errors name the file and never quote
+ * its content.
+ */
+public final class Pem {
+  private static final int MAX_BYTES = 1 << 20;
+  private static final Pattern BLOCK =
+      Pattern.compile("-----BEGIN ([A-Z0-9 ]+)-----(.*?)(-----END \\1-----|\\z)", Pattern.DOTALL);
+
+  // DER tags, and the parts of the AlgorithmIdentifier of RSA and EC keys.
+  private static final int INTEGER = 0x02;
+  private static final int OCTET_STRING = 0x04;
+  private static final int SEQUENCE = 0x30;
+  private static final byte[] RSA_ALGORITHM = HexFormat.of().parseHex("06092a864886f70d0101010500");
+  private static final byte[] EC_ALGORITHM = HexFormat.of().parseHex("06072a8648ce3d0201");
+
+  private final Path file;
+  private final String text;
+
+  private Pem(Path file, String text) {
+    this.file = file;
+    this.text = text;
+  }
+
+  public static Pem read(Path file) throws IOException {
+    byte[] bytes;
+    try (InputStream in = Files.newInputStream(file)) {
+      bytes = in.readNBytes(MAX_BYTES + 1);
+    } catch (NoSuchFileException e) {
+      throw new IOException(file + " does not exist", e);
+    } catch (IOException e) {
+      throw new IOException(
+          "cannot read %s: %s"
+              .formatted(
+                  file, e instanceof AccessDeniedException ? "permission denied" : e.getMessage()),
+          e);
+    }
+    if (bytes.length > MAX_BYTES) {
+      throw new IOException(file + " is too large for a PEM file");
+    }
+    // PEM is ASCII, so dropping zero bytes also decodes the UTF-16 that PowerShell writes.
+    return new Pem(file, new String(bytes, StandardCharsets.ISO_8859_1).replace("\0", ""));
+  }
+
+  /** The certificates in file order; at least one. */
+  public List<X509Certificate> certificates() throws IOException {
+    List<X509Certificate> found = new ArrayList<>();
+    try {
+      for (MatchResult block : blocks("CERTIFICATE")) {
+        found.add(
+            (X509Certificate)
+                CertificateFactory.getInstance("X.509")
+                    .generateCertificate(new ByteArrayInputStream(decode(block))));
+      }
+    } catch (CertificateException e) {
+      throw new IOException(file + " has a malformed certificate", e);
+    }
+    return found;
+  }
+
+  /** Why the first certificate is not valid at that time; empty if it is. */
+  public Optional<String> validityError(Instant now) throws IOException {
+    X509Certificate leaf = certificates().getFirst();
+    Instant from = leaf.getNotBefore().toInstant();
+    Instant until = leaf.getNotAfter().toInstant();
+    if (now.isAfter(until)) {
+      return Optional.of("the certificate in %s expired at %s".formatted(file, until));
+    }
+    return now.isBefore(from)
+        ? Optional.of("the certificate in %s is not valid before %s".formatted(file, from))
+        : Optional.empty();
+  }
+
+  /** Trusts the certificates of this file and no others. */
+  public TrustManagerFactory trust() throws IOException {
+    try {
+      KeyStore store = emptyStore();
+      for (X509Certificate certificate : certificates()) {
+        store.setCertificateEntry("ca" + store.size(), certificate);
+      }
+      var factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+      factory.init(store);
+      return factory;
+    } catch (GeneralSecurityException e) {
+      throw new IOException("cannot use %s: %s".formatted(file, e.getMessage()), e);
+    }
+  }
+
+  /** Presents the certificate chain of this file, whose first certificate must match the key. */
+  public KeyManagerFactory identity(Pem key) throws IOException {
+    List<X509Certificate> chain = certificates();
+    PrivateKey secret =
+        key.privateKey(chain.getFirst().getPublicKey())
+            .orElseThrow(
+                () ->
+                    new IOException(
+                        "the key in %s does not match the first certificate in %s"
+                            .formatted(key.file, file)));
+    try {
+      KeyStore store = emptyStore();
+      store.setKeyEntry("key", secret, new char[0], chain.toArray(X509Certificate[]::new));
+      var factory = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
+      factory.init(store, new char[0]);
+      return factory;
+    } catch (GeneralSecurityException e) {
+      throw new IOException("cannot use %s: %s".formatted(file, e.getMessage()), e);
+    }
+  }
+
+  /** It stays in memory, where the key derivation of PKCS #12 would only cost time. */
+  private static KeyStore emptyStore() throws GeneralSecurityException, IOException {
+    KeyStore store = KeyStore.getInstance("JKS");
+    store.load(null, null);
+    return store;
+  }
+
+  private Optional<PrivateKey> privateKey(PublicKey expected) throws IOException {
+    MatchResult block = blocks("PRIVATE KEY").getFirst();
+    if (block.group().contains("ENCRYPTED")) {
+      throw new IOException("the key in " + file + " is encrypted; decrypt it with openssl pkey");
+    }
+    String algorithm =
+        switch (expected.getAlgorithm()) {
+          case "RSA" -> "SHA256withRSA";
+          case "EC" -> "SHA256withECDSA";
+          case "EdDSA", "Ed25519", "Ed448" -> "EdDSA";
+          default ->
+              throw new IOException(
+                  "%s: %s keys are not supported; use RSA, EC or EdDSA"
+                      .formatted(file, expected.getAlgorithm()));
+        };
+    try {
+      byte[] encoded =
+          block.group(1).equals("PRIVATE KEY") ? decode(block) : toPkcs8(decode(block), expected);
+      PrivateKey key =
+          KeyFactory.getInstance(expected.getAlgorithm())
+              .generatePrivate(new PKCS8EncodedKeySpec(encoded));
+      Signature signature = Signature.getInstance(algorithm);
+      signature.initSign(key);
+      signature.update(expected.getEncoded());
+      byte[] signed = signature.sign();
+      signature.initVerify(expected);
+      signature.update(expected.getEncoded());
+      return signature.verify(signed) ? Optional.of(key) : Optional.empty();
+    } catch (GeneralSecurityException otherTypeOrSize) {
+      return Optional.empty();
+    }
+  }
+
+  /** The JDK reads only PKCS #8, but cert-manager writes PKCS #1 and SEC 1 keys by default. */
+  private static byte[] toPkcs8(byte[] key, PublicKey expected)
+      throws GeneralSecurityException, IOException {
+    byte[] algorithm = der(SEQUENCE, RSA_ALGORITHM);
+    if (expected instanceof ECKey ec) {
+      AlgorithmParameters curve = AlgorithmParameters.getInstance("EC");
+      curve.init(ec.getParams());
+      algorithm = der(SEQUENCE, EC_ALGORITHM, curve.getEncoded());
+    }
+    return der(SEQUENCE, der(INTEGER, new byte[1]), algorithm, der(OCTET_STRING, key));
+  }
+
+  private static byte[] der(int tag, byte[]... parts) {
+    int length = Arrays.stream(parts).mapToInt(part -> part.length).sum();
+    var out = new ByteArrayOutputStream();
+    out.write(tag);
+    if (length > 0xff) {
+      out.write(0x82);
+      out.write(length >> 8);
+    } else if (length > 0x7f) {
+      out.write(0x81);
+    }
+    out.write(length);
+    Arrays.stream(parts).forEach(out::writeBytes);
+    return out.toByteArray();
+  }
+
+  private List<MatchResult> blocks(String label) throws IOException {
+    List<MatchResult> found =
+        BLOCK.matcher(text).results().filter(block -> block.group(1).endsWith(label)).toList();
+    if (found.isEmpty()) {
+      throw new IOException("%s has no PEM block -----BEGIN %s-----".formatted(file, label));
+    }
+    return found;
+  }
+
+  private byte[] decode(MatchResult block) throws IOException {
+    if (block.group(3).isEmpty()) {
+      throw new IOException(file + " is truncated");
+    }
+    try {
+      return Base64.getMimeDecoder().decode(block.group(2));
+    } catch (IllegalArgumentException e) {
+      throw new IOException(file + " has invalid Base64", e);
+    }
+  }
+
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof Pem pem && text.equals(pem.text);
+  }
+
+  @Override
+  public int hashCode() {
+    return text.hashCode();
+  }
+}

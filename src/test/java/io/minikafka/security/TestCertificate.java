@@ -1,0 +1,70 @@
+package io.minikafka.security;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.minikafka.protocol.Pem;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.time.Instant;
+import javax.net.ssl.SSLContext;
+import org.junit.jupiter.api.Assumptions;
+
+/** A certificate and key made by openssl. The test is skipped if openssl is not installed. */
+public record TestCertificate(Path cert, Path key) {
+  public static final String EC = "ec -pkeyopt ec_paramgen_curve:P-256";
+
+  /** A self-signed CA. */
+  public static TestCertificate ca(Path dir, String name, String keyType) throws IOException {
+    openssl(
+        dir,
+        "req -x509 -nodes -newkey %2$s -subj /CN=%1$s -keyout %1$s.key -out %1$s.crt -days 90"
+            .formatted(name, keyType));
+    return new TestCertificate(dir.resolve(name + ".crt"), dir.resolve(name + ".key"));
+  }
+
+  /** Valid for localhost and 127.0.0.1; with 0 days it has expired. */
+  public TestCertificate issue(String name, int days) throws IOException {
+    Path dir = cert.getParent();
+    Files.writeString(dir.resolve("names"), "subjectAltName=DNS:localhost,IP:127.0.0.1");
+    openssl(
+        dir,
+        "req -nodes -newkey %2$s -subj /CN=%1$s -keyout %1$s.key -out request".formatted(name, EC));
+    openssl(
+        dir,
+        "x509 -req -in request -CA %s -CAkey %s -CAcreateserial -extfile names -days %d -out %s.crt"
+            .formatted(cert.getFileName(), key.getFileName(), days, name));
+    return new TestCertificate(dir.resolve(name + ".crt"), dir.resolve(name + ".key"));
+  }
+
+  public Instant expiry() throws IOException {
+    return Pem.read(cert).certificates().getFirst().getNotAfter().toInstant();
+  }
+
+  /** Presents this certificate, valid or not, and trusts the CA. */
+  public SSLContext context(TestCertificate ca) throws IOException, GeneralSecurityException {
+    SSLContext context = SSLContext.getInstance("TLS");
+    context.init(
+        Pem.read(cert).identity(Pem.read(key)).getKeyManagers(),
+        Pem.read(ca.cert).trust().getTrustManagers(),
+        null);
+    return context;
+  }
+
+  public static void openssl(Path dir, String arguments) throws IOException {
+    Process process;
+    try {
+      process =
+          new ProcessBuilder(("openssl " + arguments).split(" "))
+              .directory(dir.toFile())
+              .redirectErrorStream(true)
+              .start();
+    } catch (IOException e) {
+      process = Assumptions.abort("openssl is not installed");
+    }
+    String output = new String(process.getInputStream().readAllBytes(), UTF_8);
+    assertEquals(0, process.onExit().join().exitValue(), output);
+  }
+}
