@@ -1,5 +1,6 @@
 package io.minikafka.cli;
 
+import io.minikafka.cli.backup.BackupCommand;
 import io.minikafka.cli.bench.BenchCommand;
 import io.minikafka.cli.broker.BrokerCommand;
 import io.minikafka.cli.broker.ConnectionsCommand;
@@ -36,6 +37,7 @@ public final class Commands {
     all.put("produce", ProduceCommand.class);
     all.put("consume", ConsumeCommand.class);
     all.put("offsets", OffsetsCommand.class);
+    all.put("backup", BackupCommand.class);
     all.put("bench", BenchCommand.class);
     all.put("broker", BrokerCommand.class);
     all.put("connections", ConnectionsCommand.class);

@@ -3,6 +3,8 @@ package io.minikafka.log;
 import io.minikafka.EngineObserver;
 import io.minikafka.PartitionId;
 import io.minikafka.Timers;
+import io.minikafka.log.backup.DirectorySnapshot;
+import io.minikafka.log.backup.Restore;
 import io.minikafka.log.compact.LogCleaner;
 import io.minikafka.log.file.CheckpointEntry;
 import io.minikafka.log.file.CheckpointFile;
@@ -27,6 +29,7 @@ import io.minikafka.log.state.LogContext;
 import io.minikafka.log.state.OpenLog;
 import io.minikafka.log.state.ProducerRegistry;
 import io.minikafka.log.state.Unflushed;
+import io.minikafka.partition.Backup;
 import io.minikafka.partition.FlushPolicy;
 import io.minikafka.partition.MetaStore;
 import io.minikafka.partition.PartitionStore;
@@ -34,12 +37,14 @@ import io.minikafka.partition.PartitionStores;
 import io.minikafka.partition.StoreSettings;
 import io.minikafka.storage.DirectorySettings;
 import io.minikafka.storage.Disk;
+import io.minikafka.storage.NewerVersionException;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.Collection;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -120,6 +125,9 @@ public final class LogDirectory implements PartitionStores {
       int metaFormat = LocalMeta.storedFormat(disk, LogFiles.meta(data));
       CheckpointFile file = new CheckpointFile(disk, data);
       CheckpointFile.Loaded loaded = file.load();
+      if (disk.exists(LogFiles.backupLinks(data))) {
+        disk.deleteTree(LogFiles.backupLinks(data));
+      }
       forceNames(disk, data);
       for (String problem : loaded.problems()) {
         around.observer().onStranger(data.toString(), problem);
@@ -131,6 +139,11 @@ public final class LogDirectory implements PartitionStores {
       directory.housekeeper.start();
       opened = true;
       return directory;
+    } catch (NewerVersionException e) {
+      if (new Restore(disk, data).isIncomplete()) {
+        throw new IOException("it holds an incomplete restore; run 'backup restore' again", e);
+      }
+      throw e;
     } finally {
       if (!opened) {
         lock.close();
@@ -319,19 +332,15 @@ public final class LogDirectory implements PartitionStores {
     context.producers().forgetTopics(topicId::equals);
     Path directory = LogFiles.topic(data, topicId);
     if (disk.exists(directory)) {
-      deleteAll(directory);
+      disk.deleteTree(directory);
       context.forceDirectory(data, "the deletion of topic " + topicId);
     }
     checkpointer.soon();
   }
 
-  private void deleteAll(Path path) throws IOException {
-    if (disk.isDirectory(path)) {
-      for (String name : disk.list(path)) {
-        deleteAll(path.resolve(name));
-      }
-    }
-    disk.delete(path);
+  @Override
+  public Backup backup(Map<UUID, String> topics) throws IOException {
+    return new DirectorySnapshot(context, topics, checkpointer::entry).take(openLogs(), meta);
   }
 
   @Override

@@ -3,6 +3,7 @@ package io.minikafka.partition;
 import io.minikafka.PartitionId;
 import java.io.Closeable;
 import java.io.IOException;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -37,6 +38,15 @@ public interface PartitionStores extends Closeable {
    * still being sent to a reader stay readable until it has them.
    */
   void deleteTopic(UUID topicId) throws IOException;
+
+  /**
+   * Takes a snapshot of all stores and the metadata. At most one backup may be open.
+   *
+   * @param topics the names of all topics; none may change during this call
+   */
+  default Backup backup(Map<UUID, String> topics) throws IOException {
+    throw new IOException("this storage does not support backups");
+  }
 
   /** Topics of which there is, or was lately, anything here; whether they exist is not known. */
   Set<UUID> topicsFound() throws IOException;

@@ -71,6 +71,21 @@ public interface Disk {
   /** Deletes a file or an empty directory. It is no error if it is not there. */
   void delete(Path path) throws IOException;
 
+  /** Deletes a file, or a directory with all that it contains. */
+  default void deleteTree(Path path) throws IOException {
+    if (isDirectory(path)) {
+      for (String name : list(path)) {
+        deleteTree(path.resolve(name));
+      }
+    }
+    delete(path);
+  }
+
+  /** Creates a hard link to a file. */
+  default void link(Path file, Path link) throws IOException {
+    throw new IOException("hard links are not supported");
+  }
+
   void forceDirectory(Path directory) throws IOException;
 
   /**

@@ -164,6 +164,15 @@ public final class LocalDisk implements Disk {
   }
 
   @Override
+  public void link(Path file, Path link) throws IOException {
+    try {
+      Files.createLink(link, Files.isSymbolicLink(file) ? file.toRealPath() : file);
+    } catch (IOException e) {
+      throw classify(file, e);
+    }
+  }
+
+  @Override
   public void delete(Path path) throws IOException {
     try {
       Files.deleteIfExists(path);

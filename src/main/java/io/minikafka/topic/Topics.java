@@ -4,6 +4,7 @@ import io.minikafka.Names;
 import io.minikafka.PartitionId;
 import io.minikafka.TopicPartition;
 import io.minikafka.partition.AppendResult.Reason;
+import io.minikafka.partition.Backup;
 import io.minikafka.partition.Cleanup;
 import io.minikafka.partition.CleanupPolicy;
 import io.minikafka.partition.FlushPolicy;
@@ -364,6 +365,20 @@ public final class Topics {
               }
             });
     return answer;
+  }
+
+  /** Takes a snapshot between two topic changes, so that its catalog matches its logs. */
+  public CompletableFuture<Result<Backup>> backup() {
+    return change(_ -> CompletableFuture.completedFuture(takeSnapshot()));
+  }
+
+  private Result<Backup> takeSnapshot() {
+    try {
+      return Result.done(
+          stores.backup(topics().stream().collect(Collectors.toMap(Topic::id, Topic::name))));
+    } catch (IOException e) {
+      return Result.refused(ErrorCode.STORAGE_FAILED, "cannot take a snapshot: " + e.getMessage());
+    }
   }
 
   private CompletableFuture<Result<Integer>> forget(List<UUID> gone) {

@@ -65,7 +65,11 @@ class EveryServiceTest extends TopicServiceBench {
 
   /** Calls that change something and cannot be tried: why not. */
   private static final Map<String, String> CANNOT_BE_TRIED =
-      Map.of("LogService/Flush", "forcing what is written changes nothing that anybody sees");
+      Map.of(
+          "BackupService/Create",
+          "a backup only reads",
+          "LogService/Flush",
+          "forcing what is written changes nothing that anybody sees");
 
   /** What requests cannot do without; a name before a dot is that of a choice. */
   private static final Map<String, Set<String>> NEEDED =

@@ -62,7 +62,9 @@ final class Ladder {
           rung("log.repair")
               .on(BELOW_LOG)
               .on("log.file", "log.segment", "log.state", "log.write", "log.compact"),
+          rung("log.backup").on(BELOW_LOG).on("log.file", "log.segment", "log.state"),
           rung("log")
+              .on("log.backup")
               .on(BELOW_LOG)
               .on("log.file", "log.segment", "log.recovery", "log.state")
               .on("log.read", "log.write", "log.compact", "log.repair"),
@@ -153,6 +155,7 @@ final class Ladder {
           cli("cli.topic").on(CLI_SHARED),
           cli("cli.group").on(CLI_SHARED),
           cli("cli.log").on(CLI_SHARED).on("log", "storage", "kafkabatch"),
+          cli("cli.backup").on(CLI_SHARED).on("log.backup", "storage", "partition"),
           cli("cli.produce").on(CLI_SHARED),
           cli("cli.consume").on(CLI_SHARED),
           cli("cli.broker").on(CLI_SHARED),

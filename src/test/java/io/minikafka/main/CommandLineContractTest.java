@@ -64,6 +64,7 @@ class CommandLineContractTest {
           "acl create a --producer --topic t",
           "acl delete a --all",
           "acl list",
+          "backup create target/unreachable.backup",
           "broker info",
           "connections list",
           "connections close 1");
@@ -74,6 +75,8 @@ class CommandLineContractTest {
           "",
           "topic",
           "group lst",
+          "backup create -",
+          "backup restore x",
           "help srve",
           "topic help craete",
           "topic create",
@@ -302,7 +305,9 @@ class CommandLineContractTest {
     Set<String> missing = new TreeSet<>(commands().toList());
     missing.removeIf(command -> RIGHT_LINES.stream().anyMatch(line -> line.startsWith(command)));
     missing.removeIf(command -> command.startsWith("bench "));
-    assertEquals(Set.of("completion", "log check", "log dump", "serve"), missing);
+    assertEquals(
+        Set.of("backup restore", "backup verify", "completion", "log check", "log dump", "serve"),
+        missing);
   }
 
   @Test

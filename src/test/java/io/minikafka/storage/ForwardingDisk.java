@@ -49,6 +49,11 @@ public abstract class ForwardingDisk implements Disk {
   }
 
   @Override
+  public void link(Path file, Path link) throws IOException {
+    disk.link(file, link);
+  }
+
+  @Override
   public void rename(Path from, Path to) throws IOException {
     disk.rename(from, to);
   }

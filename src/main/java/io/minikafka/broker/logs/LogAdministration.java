@@ -9,6 +9,7 @@ import io.minikafka.broker.api.Paging;
 import io.minikafka.broker.data.Locator;
 import io.minikafka.broker.data.Locator.Target;
 import io.minikafka.broker.data.ParkedFetches;
+import io.minikafka.partition.Backup;
 import io.minikafka.partition.Durability;
 import io.minikafka.partition.PartitionStore;
 import io.minikafka.partition.Repair;
@@ -57,6 +58,7 @@ public final class LogAdministration {
   private final LogRepairs repairs;
   private final Semaphore verifications = new Semaphore(MAX_VERIFICATIONS);
   private final Semaphore tails = new Semaphore(MAX_TAILS);
+  private final Semaphore backups = new Semaphore(1);
 
   /**
    * What is needed from the surroundings.
@@ -126,6 +128,14 @@ public final class LogAdministration {
                     around.timers,
                     () -> topics.partition(target.partition().id()).isPresent(),
                     tails::release));
+  }
+
+  /** Streams an archive of all logs and metadata. */
+  public Result<Feed<Backup.Chunk>> backup(Caller caller) {
+    return backups.tryAcquire()
+        ? Result.done(
+            new BackupFeed(caller, topics.backup(), worker, around.timers, backups::release))
+        : Result.refused(ErrorCode.LIMIT_REACHED, "another backup is running; retry when it ends");
   }
 
   private static <T> Result<T> acquire(Result<T> found, Semaphore permits, String limit) {

@@ -119,6 +119,13 @@ public final class AdminOption {
     return call(AclServiceGrpc::newBlockingStub, request);
   }
 
+  /** Streams from any service, without a deadline, until {@code each} returns false. */
+  public <S extends AbstractStub<S>, T> void stream(
+      Function<Channel, S> service, Function<S, Iterator<T>> request, Predicate<T> each)
+      throws IOException {
+    parts(false, service, request, each);
+  }
+
   /** Streams from the log service, without a deadline, until {@code each} returns false. */
   public <T> void logParts(
       Function<LogServiceGrpc.LogServiceBlockingStub, Iterator<T>> request, Predicate<T> each)

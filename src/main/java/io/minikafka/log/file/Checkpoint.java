@@ -66,7 +66,7 @@ public record Checkpoint(int version, long number, boolean clean, List<Checkpoin
         field("entries", list(ENTRY), Checkpoint::entries));
   }
 
-  ByteBuffer encode() {
+  public ByteBuffer encode() {
     return ENVELOPE.withVersion(version).encode(clean ? FLAG_CLEAN : 0, body(version, clean), this);
   }
 

@@ -70,6 +70,11 @@ public final class LogFiles {
     return data.resolve("reserve");
   }
 
+  /** The snapshot of a running backup. */
+  public static Path backupLinks(Path data) {
+    return data.resolve("backup-links" + TEMPORARY);
+  }
+
   public static Path meta(Path data) {
     return data.resolve("meta");
   }

@@ -206,27 +206,25 @@ public final class LogRepair {
   private RepairResult endAnew(
       RepairPlanner planner, Window window, RepairAction action, long offset) throws IOException {
     RepairResult result;
+    // The same lock order as in a backup.
+    log.segmentsLock().lock();
     log.appendLock().lock();
     try {
       result =
           flusher.afterForcingAll(
               () -> {
-                log.segmentsLock().lock();
-                try {
-                  // As it is now that nothing moves any more.
-                  return switch (planner.plan(action, offset)) {
-                    case Outcome.Refused(RepairResult.Refused why) -> why;
-                    case Outcome.Planned(RepairPlan plan) -> endAnew(window, plan);
-                  };
-                } finally {
-                  log.segmentsLock().unlock();
-                }
+                // As it is now that nothing moves any more.
+                return switch (planner.plan(action, offset)) {
+                  case Outcome.Refused(RepairResult.Refused why) -> why;
+                  case Outcome.Planned(RepairPlan plan) -> endAnew(window, plan);
+                };
               });
       onNewEnd.run();
     } catch (DiskFullException | OpenFileLimitException e) {
       return noRoom(e);
     } finally {
       log.appendLock().unlock();
+      log.segmentsLock().unlock();
     }
     if (result instanceof RepairResult.Done(var repair)) {
       log.listener().onRepaired(repair.end());

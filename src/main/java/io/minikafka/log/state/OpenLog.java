@@ -396,7 +396,10 @@ public final class OpenLog {
     return appendLock;
   }
 
-  /** Held by whoever removes sealed segments, or puts another in their place. */
+  /**
+   * Held by whoever removes sealed segments, or puts another in their place. Never acquire it while
+   * holding an {@link #appendLock}.
+   */
   public ReentrantLock segmentsLock() {
     return segmentsLock;
   }

@@ -1,0 +1,28 @@
+package io.minikafka.cli.backup;
+
+import io.minikafka.cli.command.BaseCommand;
+import io.minikafka.log.backup.ArchiveReader;
+import java.io.IOException;
+import java.io.InputStream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+@Command(
+    name = "verify",
+    description = "Check that an archive is complete and unaltered. Needs no broker.",
+    footer = {"", "Examples:", "  minikafka backup verify monday.backup"})
+final class BackupVerifyCommand extends BaseCommand {
+  @Mixin ArchiveParameter archive;
+
+  @Override
+  public Integer call() throws IOException {
+    try (InputStream in = archive.open();
+        ArchiveReport report = new ArchiveReport(out(), err(), output.isJson())) {
+      ArchiveReader reader = new ArchiveReader(report);
+      reader.read(in);
+      reader.finish();
+      report.printSummary("Verified", archive.file);
+      return report.hasProblems() ? 1 : 0;
+    }
+  }
+}

@@ -1,0 +1,177 @@
+package io.minikafka.log.backup;
+
+import io.minikafka.log.file.Checkpoint;
+import io.minikafka.log.file.LogFiles;
+import io.minikafka.partition.Backup;
+import io.minikafka.partition.FormatVersion;
+import io.minikafka.storage.AtomicFile;
+import io.minikafka.storage.Disk;
+import io.minikafka.storage.DiskFile;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Extracts an archive into an empty directory, all or nothing.
+ *
+ * <p>The directory may be a mount point, which cannot be renamed into place. Instead, a placeholder
+ * checkpoint with the highest format version keeps every broker release out, and one rename
+ * replaces it when everything else is durable.
+ */
+public final class Restore {
+  private static final String STAGED_CHECKPOINT = "checkpoint.restored";
+
+  /** What a new volume, or a restore that was killed at its very start, contains. */
+  private static final Set<String> IGNORED = Set.of("lost+found", "lock", "checkpoint.tmp");
+
+  private final Disk disk;
+  private final Path data;
+
+  public Restore(Disk disk, Path data) {
+    this.disk = disk;
+    this.data = data.toAbsolutePath().normalize();
+  }
+
+  /** Whether a restore into the directory began and did not finish. */
+  public boolean isIncomplete() throws IOException {
+    Path checkpoint = LogFiles.checkpoint(data);
+    return disk.isRegularFile(checkpoint)
+        && AtomicFile.read(disk, checkpoint).equals(Optional.of(placeholder()));
+  }
+
+  /** Durable when this returns. On failure, everything extracted is removed. */
+  public void run(InputStream archive, ArchiveReader.Listener progress) throws IOException {
+    if (disk.exists(data) && !disk.isDirectory(data)) {
+      throw new IOException(data + " is not a directory");
+    }
+    disk.createDirectories(data);
+    // Also checked before locking, to leave no lock file in a directory that is refused.
+    requireEmpty();
+    try (var _ = disk.lock(LogFiles.lock(data))) {
+      requireEmpty();
+      try {
+        deleteExtracted();
+        AtomicFile.replace(disk, LogFiles.checkpoint(data), placeholder());
+        extract(archive, progress);
+      } catch (IOException | RuntimeException e) {
+        rollBack(e);
+        throw e;
+      }
+      disk.rename(data.resolve(STAGED_CHECKPOINT), LogFiles.checkpoint(data));
+      disk.forceDirectory(data);
+    }
+  }
+
+  private void requireEmpty() throws IOException {
+    boolean retry = isIncomplete();
+    for (String name : disk.list(data)) {
+      if (!IGNORED.contains(name) && !(retry && (isExtracted(name) || name.equals("checkpoint")))) {
+        throw new IOException(
+            "%s is not empty: it contains '%s'; nothing was changed".formatted(data, name));
+      }
+    }
+  }
+
+  private void extract(InputStream archive, ArchiveReader.Listener progress) throws IOException {
+    try (Extractor extractor = new Extractor()) {
+      ArchiveReader reader = new ArchiveReader(extractor, progress);
+      reader.read(archive);
+      reader.finish();
+      extractor.finish();
+    }
+  }
+
+  private void rollBack(Exception cause) {
+    try {
+      deleteExtracted();
+      disk.delete(LogFiles.checkpoint(data));
+      disk.delete(LogFiles.lock(data));
+    } catch (IOException e) {
+      cause.addSuppressed(e);
+    }
+  }
+
+  private void deleteExtracted() throws IOException {
+    for (String name : disk.list(data)) {
+      if (isExtracted(name)) {
+        disk.deleteTree(data.resolve(name));
+      }
+    }
+    disk.forceDirectory(data);
+  }
+
+  private static boolean isExtracted(String name) {
+    return name.equals("meta")
+        || name.equals(STAGED_CHECKPOINT)
+        || LogFiles.topicId(name).isPresent();
+  }
+
+  private static ByteBuffer placeholder() {
+    return new Checkpoint(0xffff, 1, false, List.of()).encode();
+  }
+
+  private final class Extractor implements ArchiveReader.Listener, Closeable {
+    private Path directory = data;
+    private @Nullable DiskFile output;
+    private long position;
+
+    @Override
+    public void onManifest(Backup.Manifest manifest) throws IOException {
+      if (manifest.formatVersion() > FormatVersion.LATEST) {
+        throw new IOException(
+            "the archive has data format version %d and this build supports up to %d; use a newer minikafka"
+                .formatted(manifest.formatVersion(), FormatVersion.LATEST));
+      }
+    }
+
+    @Override
+    public void onFile(String path) throws IOException {
+      finishFile();
+      Path file = data.resolve(path.equals("checkpoint") ? STAGED_CHECKPOINT : path);
+      Path parent = Objects.requireNonNull(file.getParent());
+      if (!parent.equals(directory)) {
+        disk.forceDirectory(directory);
+        disk.createDirectories(parent);
+        directory = parent;
+      }
+      output = disk.open(file, Disk.Mode.CREATE);
+      position = 0;
+    }
+
+    @Override
+    public void onData(ByteBuffer bytes) throws IOException {
+      int length = bytes.remaining();
+      Objects.requireNonNull(output).write(bytes, position);
+      position += length;
+    }
+
+    void finish() throws IOException {
+      finishFile();
+      disk.forceDirectory(directory);
+      if (!disk.exists(data.resolve(STAGED_CHECKPOINT))) {
+        throw new IOException("the archive is corrupt: it has no checkpoint");
+      }
+    }
+
+    private void finishFile() throws IOException {
+      if (output != null) {
+        output.force();
+        output.close();
+      }
+    }
+
+    @Override
+    public void close() throws IOException {
+      if (output != null) {
+        output.close();
+      }
+    }
+  }
+}

@@ -1,0 +1,127 @@
+package io.minikafka.log.backup;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.minikafka.log.file.CheckpointFile;
+import io.minikafka.log.file.LogFiles;
+import io.minikafka.partition.Backup;
+import io.minikafka.partition.FormatVersion;
+import io.minikafka.sim.SimDisk;
+import io.minikafka.storage.NewerVersionException;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+
+class RestoreTest {
+  private static final Path DATA = Path.of("/data");
+  private static final List<String> PATHS =
+      List.of(new UUID(1, 2) + "/0/" + LogFiles.logName(0), "meta/topics", "checkpoint");
+  private static final byte[] ARCHIVE = archive(FormatVersion.LATEST, PATHS);
+
+  @Test
+  void refusesEveryTruncationAndEveryAlteredByte() throws IOException {
+    for (int i = 0; i < ARCHIVE.length; i++) {
+      assertRefused(Arrays.copyOf(ARCHIVE, i), "truncated");
+      byte[] altered = ARCHIVE.clone();
+      altered[i] ^= 1;
+      assertRefused(altered, "archive");
+    }
+    assertRefused(Arrays.copyOf(ARCHIVE, ARCHIVE.length + 1), "data follows its end");
+  }
+
+  @Test
+  void refusesAnArchiveThatLostAWholeFrame() throws IOException {
+    int endFrame = 9;
+    int lastDataFrame = 9 + "checkpoint".length();
+    byte[] shorter = Arrays.copyOf(ARCHIVE, ARCHIVE.length - lastDataFrame);
+    System.arraycopy(
+        ARCHIVE, ARCHIVE.length - endFrame, shorter, shorter.length - endFrame, endFrame);
+    assertRefused(shorter, "checksum mismatch");
+  }
+
+  @Test
+  void refusesForeignPathsAndNewerFormats() throws IOException {
+    for (String path : List.of("../x", "/x", "meta/..", "meta/../../x", "lock", "")) {
+      assertRefused(archive(1, List.of(path)), "invalid path");
+    }
+    assertRefused(archive(1, List.of("meta/topics")), "no checkpoint");
+    assertRefused(archive(FormatVersion.LATEST + 1, PATHS), "newer minikafka");
+  }
+
+  @Test
+  void neverOverwritesData() throws IOException {
+    SimDisk disk = volume(1);
+    restore(disk, ARCHIVE);
+    IOException refusal = assertThrows(IOException.class, () -> restore(disk, new byte[0]));
+    assertTrue(refusal.getMessage().contains("is not empty"));
+    assertComplete(disk);
+  }
+
+  @Test
+  void powerLossAtAnyStepLeavesNoUsablePartialDirectory() throws IOException {
+    SimDisk whole = volume(0);
+    restore(whole, ARCHIVE);
+    long operations = whole.operations();
+    whole.powerLoss();
+    assertComplete(whole);
+    for (int seed = 0; seed < 20; seed++) {
+      for (long step = volume(seed).operations() + 1; step < operations; step++) {
+        SimDisk disk = volume(seed);
+        disk.stopBefore(step);
+        assertThrows(Throwable.class, () -> restore(disk, ARCHIVE));
+        disk.powerLoss();
+        if (new Restore(disk, DATA).isIncomplete()) {
+          assertThrows(NewerVersionException.class, new CheckpointFile(disk, DATA)::load);
+          restore(disk, ARCHIVE);
+        } else if (!disk.exists(LogFiles.checkpoint(DATA))) {
+          assertEquals(List.of(), disk.filesEnding(".log"));
+          restore(disk, ARCHIVE);
+        }
+        assertComplete(disk);
+      }
+    }
+  }
+
+  private static void assertRefused(byte[] archive, String message) throws IOException {
+    SimDisk disk = volume(1);
+    IOException refusal = assertThrows(IOException.class, () -> restore(disk, archive));
+    assertTrue(refusal.getMessage().contains(message), refusal::getMessage);
+    assertEquals(List.of("lost+found"), disk.list(DATA));
+    assertEquals(0, disk.openFiles());
+  }
+
+  private static void assertComplete(SimDisk disk) throws IOException {
+    for (String path : PATHS) {
+      assertArrayEquals(path.getBytes(UTF_8), disk.bytes(DATA.resolve(path)));
+    }
+  }
+
+  private static SimDisk volume(long seed) throws IOException {
+    SimDisk disk = new SimDisk(seed);
+    disk.createDirectories(DATA.resolve("lost+found"));
+    return disk;
+  }
+
+  private static void restore(SimDisk disk, byte[] archive) throws IOException {
+    new Restore(disk, DATA).run(new ByteArrayInputStream(archive), new ArchiveReader.Listener() {});
+  }
+
+  /** Each file contains its own path. */
+  private static byte[] archive(int format, List<String> paths) {
+    ArchiveWriter writer = new ArchiveWriter(new Backup.Manifest(format, 0, 1, 1, 100));
+    for (String path : paths) {
+      writer.file(path);
+      writer.data(UTF_8.encode(path));
+    }
+    writer.end();
+    return writer.drain().array();
+  }
+}
