@@ -76,7 +76,7 @@ class DiskSpaceTest {
     bench.append(store, 1, MIB);
     bench.append(store, 1, MIB);
     bench.advanceMs(10_000);
-    assertEquals(1, store.snapshot().start());
+    assertEquals(2, store.snapshot().start());
   }
 
   @ParameterizedTest

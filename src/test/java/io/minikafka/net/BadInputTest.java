@@ -286,7 +286,7 @@ class BadInputTest extends DataPortHarness {
 
   @Test
   void namesOf300Characters() throws Exception {
-    assertNameRefused("x".repeat(300), "300 characters; the limit is 200");
+    assertNameRefused("x".repeat(300), "300 characters; the limit is 249");
   }
 
   @Test

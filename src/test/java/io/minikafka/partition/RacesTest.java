@@ -84,13 +84,13 @@ class RacesTest {
         ExecutorService threads = Executors.newFixedThreadPool(3)) {
       Partition partition = partition(store, FlushPolicy.NONE, worker);
       for (int p = 0; p < 3; p++) {
-        CheckedBatch batch = Bench.batch(1);
         threads.execute(
             () ->
                 guarded(
                     () -> {
                       for (int i = 0; i < offers; i++) {
-                        partition.append(batch, Durability.TOPIC, result -> answered.countDown());
+                        partition.append(
+                            Bench.batch(1), Durability.TOPIC, result -> answered.countDown());
                       }
                     }));
       }

@@ -93,8 +93,9 @@ class TrimRacesTest {
             bench,
             LogBench.retention(1000, -1, 10_000),
             log -> ((PartitionLog) log).housekeep(bench.millis));
-    bench.advanceMs(31_000);
     assertInstanceOf(ReadResult.Entries.class, store.read(8, 1000, true, 9));
+    bench.advanceMs(31_000);
+    assertEquals(9, store.snapshot().start(), "all records expired, and the log ends at 9");
   }
 
   @Test
