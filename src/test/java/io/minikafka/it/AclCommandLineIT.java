@@ -76,6 +76,7 @@ class AclCommandLineIT {
     ok("admin", "acl delete alice --all");
     fails("admin", "acl delete alice --all", "no ACL matches");
     fails("admin", "acl create alice --operation raed --topic t", "'raed', must be one of");
+    assertTrue(broker.process.output().contains("ACL deleted by 'admin' at 127.0.0.1"));
     assertTrue(
         broker.process.output().contains("Denied 'alice' at 127.0.0.1: DESCRIBE topic 'orders'"));
   }
