@@ -135,9 +135,8 @@ public class BrokerNode implements NodeStatus, BrokerAccess {
   }
 
   // The line is what a person, or the script that started the broker, waits for.
-  @SuppressWarnings("SystemOut")
   private void announce(Engine made) {
-    System.out.println(
+    print(
         new StartLine(
             version,
             made.port(),
@@ -146,6 +145,15 @@ public class BrokerNode implements NodeStatus, BrokerAccess {
             settings.log().flushPolicy().text(),
             made.recovery().orElseThrow(),
             made.groups()));
+  }
+
+  @SuppressWarnings("SystemOut") // Scripts wait for these lines, so text mode prints them bare.
+  private static void print(Object line) {
+    if (ConfigProvider.getConfig().getValue("quarkus.log.console.json.enabled", Boolean.class)) {
+      LOG.log(Level.INFO, line);
+    } else {
+      System.out.println(line);
+    }
   }
 
   private void storageFailed(String reason) {
@@ -167,13 +175,12 @@ public class BrokerNode implements NodeStatus, BrokerAccess {
     engine.ifPresent(Engine::stop);
   }
 
-  @SuppressWarnings("SystemOut") // Where the start line went.
   void stop(@Observes ShutdownEvent event) {
     engine.ifPresent(Engine::stop);
     if (httpOpened && Ending.reason().isEmpty()) {
       engine.ifPresent(
           stopped ->
-              System.out.println(
+              print(
                   new StopLine(
                       version,
                       settings.dataDir().toAbsolutePath().normalize(),

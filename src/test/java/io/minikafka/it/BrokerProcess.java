@@ -76,7 +76,7 @@ public final class BrokerProcess implements AutoCloseable {
   }
 
   /** Starts a broker and does not wait: it recovers, or will not start at all. */
-  static BrokerProcess launch(Path dataDir, String... flags) throws IOException {
+  public static BrokerProcess launch(Path dataDir, String... flags) throws IOException {
     return launch(FreePorts.next(), FreePorts.next(), List.of(), dataDir, flags);
   }
 
