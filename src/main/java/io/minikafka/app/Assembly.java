@@ -132,7 +132,9 @@ final class Assembly {
     this.partitionMeters =
         new PartitionMeters(
             around.registry, metered("metrics.max-partitions", settings.metrics().maxPartitions()));
-    this.parkedFetches = new ParkedFetches(settings.net().maxParkedFetches());
+    this.parkedFetches =
+        new ParkedFetches(
+            settings.net().maxParkedFetches(), budget.bytes(MemoryBudget.Share.FETCH_SESSIONS));
     this.httpConnections =
         new HttpConnections(EngineSettings.http(settings), threads.timers(), observers);
     this.memory =

@@ -18,11 +18,13 @@ record MemoryBudget(long heapBytes) {
     /** Topics and open partitions; sized so that a 128 MiB heap holds 10,000 partitions. */
     METADATA(38),
     /** The key map of the running compaction. */
-    COMPACTION(14),
+    COMPACTION(11),
     /** Group members and committed offsets. */
     GROUPS(10),
     /** Decoded requests, parked fetches and responses of the data port. */
     REQUESTS(8),
+    /** Incremental fetch sessions; a 128 MiB heap holds 10,000 subscribed partitions. */
+    FETCH_SESSIONS(3),
     /** Open connections of the data port. */
     CONNECTIONS(5),
     /** Per-partition and per-group time series. */

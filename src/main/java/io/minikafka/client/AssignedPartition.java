@@ -5,6 +5,7 @@ import io.minikafka.PartitionId;
 import io.minikafka.TopicPartition;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,6 +38,7 @@ final class AssignedPartition {
   private int lastEpoch;
   private long batchEnd;
   private OptionalLong highWatermark = OptionalLong.empty();
+  private @Nullable Set<AssignedPartition> changes;
 
   /** Assigned by hand. */
   AssignedPartition(TopicPartition partition) {
@@ -53,6 +55,22 @@ final class AssignedPartition {
     int version = seat.topicId().equals(TopicInfo.NO_ID) ? 0 : 1;
     this.topic =
         new TopicInfo(partition.topic(), seat.topicId(), Names.MAX_PARTITIONS, false, version);
+  }
+
+  /** It adds itself to this set whenever the way to fetch it changes. */
+  void reportChangesTo(@Nullable Set<AssignedPartition> set) {
+    changes = set;
+  }
+
+  private void changed() {
+    if (changes != null) {
+      changes.add(this);
+    }
+  }
+
+  /** Whether it can be fetched without a lookup. */
+  boolean isKnown() {
+    return resolved && !doubted && topic != null;
   }
 
   /** Whether a group gave it. */
@@ -84,6 +102,7 @@ final class AssignedPartition {
   }
 
   void setPaused(boolean paused) {
+    changed();
     this.paused = paused;
   }
 
@@ -97,6 +116,7 @@ final class AssignedPartition {
   }
 
   void learn(TopicInfo info) {
+    changed();
     offline = false;
     topic = info;
     doubted = false;
@@ -104,6 +124,7 @@ final class AssignedPartition {
 
   /** The server does not know the topic by what was learnt of it. */
   void doubt() {
+    changed();
     doubted = true;
   }
 
@@ -126,6 +147,7 @@ final class AssignedPartition {
   }
 
   void seek(StartPoint point) {
+    changed();
     start = point;
     resolved = false;
     atCommitted = false;
@@ -184,6 +206,7 @@ final class AssignedPartition {
 
   /** The server does not serve it for now: not to be asked for before that time. */
   void holdBack(long untilNanos) {
+    changed();
     heldBack = true;
     heldUntilNanos = untilNanos;
   }
@@ -211,6 +234,7 @@ final class AssignedPartition {
   }
 
   private void askFromPosition() {
+    changed();
     fetchOffset = position;
     lastEpoch = 0;
     // It may lie inside a compacted batch; the first marker will tell.
@@ -238,6 +262,7 @@ final class AssignedPartition {
 
   /** The answer to the last fetch reaches so far. */
   void fetched(AnswerOutline outline) {
+    changed();
     fetchOffset = outline.endOffset();
     lastEpoch = outline.lastEpoch();
     batchEnd = outline.batchEnd();

@@ -8,7 +8,7 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * What this client asks, in words that do not depend on the version of the protocol; one
- * implementation a version. Immutable; any thread; nothing blocks.
+ * implementation a version. Any thread; nothing blocks.
  *
  * <p>Futures fail with a {@link MinikafkaException} (perhaps wrapped by the future) and complete on
  * the connection's reader thread.
@@ -41,6 +41,9 @@ sealed interface Dialect permits Version0, Version1 {
   }
 
   Sent<ProduceReceipt> produce(ProducerBatch batch, Durability durability, int timeoutMs);
+
+  /** Call without a lock after {@link #produce}, and again when its batch completes. */
+  default void sendQueued() {}
 
   /** Answers in the order of the question. */
   CompletableFuture<List<FetchAnswer>> fetch(FetchQuestion question, int timeoutMs);

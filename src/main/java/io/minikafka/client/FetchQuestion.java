@@ -7,7 +7,7 @@ import java.util.UUID;
 /**
  * One long poll over many partitions.
  *
- * @param partitions at least one; the answers come in the same order
+ * @param partitions in a fetch session, only those that are new or have changed
  */
 record FetchQuestion(int maxWaitMs, int minBytes, int maxBytes, List<Part> partitions) {
 

@@ -1,9 +1,12 @@
 package io.minikafka.client;
 
 import io.minikafka.Timers;
+import io.minikafka.protocol.ErrorCode;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -21,9 +24,6 @@ final class Fetcher {
   /** Until a partition a group gave, and the server does not know, is asked for again. */
   private static final long UNKNOWN_PAUSE_NANOS = 200_000_000;
 
-  /** Who asks for so few bytes gets one entry, which the server checks before. */
-  private static final int CHECKED_BYTES = 1;
-
   // Constant after construction.
   private final ConsumerSettings settings;
   private final Timers timers;
@@ -32,10 +32,11 @@ final class Fetcher {
   private final Doorbell doorbell;
 
   // The using thread's alone.
-  private List<AssignedPartition> assigned = List.of();
+  private Set<AssignedPartition> assigned = Set.of();
+  private final FetchSet fetchSet;
   private final Inbox inbox = new Inbox();
   private final List<CompletableFuture<?>> abandoned = new ArrayList<>();
-  private @Nullable Asked<List<FetchAnswer>> fetch;
+  private @Nullable InFlight fetch;
   private @Nullable Asked<OffsetLookup.Findings> question;
   private @Nullable CompletableFuture<Session> connecting;
   private boolean failing;
@@ -48,18 +49,19 @@ final class Fetcher {
     this.link = link;
     this.lookup = lookup;
     this.doorbell = doorbell;
+    this.fetchSet = new FetchSet(settings);
   }
 
   /** Something asked, and the partitions as they were then. */
   private record Asked<T>(
-      CompletableFuture<T> answer,
-      Connection connection,
-      List<AssignedPartition> partitions,
-      List<Integer> generations) {}
+      CompletableFuture<T> answer, Connection connection, List<AssignedPartition> partitions) {}
+
+  private record InFlight(CompletableFuture<FetchSet.Response> answer, Connection connection) {}
 
   void assign(List<AssignedPartition> partitions, boolean added) {
-    assigned = partitions;
-    inbox.retain(partitions);
+    assigned = new LinkedHashSet<>(partitions);
+    fetchSet.assign(partitions);
+    inbox.retain(assigned);
     if (added) {
       abandonFetch();
     }
@@ -67,7 +69,7 @@ final class Fetcher {
 
   /** A long poll without the resumed partition would delay its records. */
   void resumed(AssignedPartition state) {
-    if (fetch != null && !fetch.answer().isDone() && !fetch.partitions().contains(state)) {
+    if (fetch != null && !fetch.answer().isDone() && !fetchSet.wasFetched(state)) {
       abandonFetch();
     }
   }
@@ -115,7 +117,7 @@ final class Fetcher {
 
   /** Takes what has come, if there is room; true if that changed anything. */
   private boolean acceptAnswer() {
-    Asked<List<FetchAnswer>> done = fetch;
+    InFlight done = fetch;
     if (done == null || !done.answer().isDone() || !inbox.isEmpty()) {
       return false;
     }
@@ -126,17 +128,30 @@ final class Fetcher {
     inbox.dropPaused();
     fetch = null;
     if (done.answer().isCompletedExceptionally()) {
+      fetchSet.restart();
       failedToAsk(Failures.of(done.answer().exceptionNow()), done.connection());
       return true;
     }
+    FetchSet.Response response = done.answer().resultNow();
+    List<FetchSet.Slot> slots;
+    try {
+      slots = fetchSet.received(response);
+    } catch (ConnectionException e) {
+      failedToAsk(e, done.connection());
+      return true;
+    }
     failing = false;
-    List<FetchAnswer> answers = done.answer().resultNow();
-    for (int i = 0; i < answers.size(); i++) {
-      AssignedPartition state = done.partitions().get(i);
-      if (state.generation() == done.generations().get(i)
+    for (int i = 0; i < slots.size(); i++) {
+      AssignedPartition state = slots.get(i).state();
+      FetchAnswer answer = response.answers().get(i);
+      if (answer.error() == ErrorCode.NONE) {
+        // Even if the records are dropped: a session reports each high watermark only once.
+        state.highWatermark(answer.highWatermark());
+      }
+      if (state.generation() == slots.get(i).generation()
           && !state.isPaused()
           && assigned.contains(state)) {
-        accept(state, answers.get(i));
+        accept(state, answer);
       }
     }
     // The next fetch is under way while this answer is decoded.
@@ -168,7 +183,6 @@ final class Fetcher {
   }
 
   private void acceptEntries(AssignedPartition state, FetchAnswer answer) {
-    state.highWatermark(answer.highWatermark());
     if (answer.entries().length() == 0) {
       return;
     }
@@ -292,9 +306,10 @@ final class Fetcher {
   private void askForUnknown(Session session) {
     long nowNanos = timers.nanoTime();
     List<AssignedPartition> unknown = new ArrayList<>();
-    for (AssignedPartition state : assigned) {
-      boolean isKnown = state.isResolved() && !state.isDoubted() && state.topic().isPresent();
-      if (!isKnown && !state.isHeldBack(nowNanos) && !(state.isOffline() && state.isPaused())) {
+    for (AssignedPartition state : fetchSet.pending()) {
+      if (!state.isKnown()
+          && !state.isHeldBack(nowNanos)
+          && !(state.isOffline() && state.isPaused())) {
         unknown.add(state);
       }
     }
@@ -306,7 +321,7 @@ final class Fetcher {
       unknown.removeIf(AssignedPartition::isOffline);
     }
     CompletableFuture<OffsetLookup.Findings> answer = lookup.ask(unknown);
-    question = new Asked<>(answer, session.connection(), unknown, List.of());
+    question = new Asked<>(answer, session.connection(), unknown);
     answer.whenComplete((found, thrown) -> doorbell.ring());
   }
 
@@ -316,38 +331,19 @@ final class Fetcher {
     if (fetch != null || abandoned.size() >= MAX_ABANDONED) {
       return false;
     }
-    List<FetchQuestion.Part> parts = new ArrayList<>();
-    List<AssignedPartition> asked = new ArrayList<>();
-    List<Integer> generations = new ArrayList<>();
-    for (AssignedPartition state : assigned) {
-      TopicInfo topic = state.topic().orElse(null);
-      boolean readable =
-          state.isResolved()
-              && !state.isDoubted()
-              && !state.isPaused()
-              && !inbox.hasFailed(state)
-              && !state.isHeldBack(timers.nanoTime());
-      if (topic != null && readable) {
-        parts.add(
-            new FetchQuestion.Part(
-                state.partition(),
-                topic.id(),
-                state.fetchOffset(),
-                state.lastEpoch(),
-                state.isSuspect() ? CHECKED_BYTES : settings.partitionMaxBytes()));
-        asked.add(state);
-        generations.add(state.generation());
-      }
-    }
-    if (parts.isEmpty()) {
+    long nowNanos = timers.nanoTime();
+    CompletableFuture<FetchSet.Response> answer =
+        fetchSet.send(
+            session,
+            state ->
+                state.isKnown()
+                    && !state.isPaused()
+                    && !inbox.hasFailed(state)
+                    && !state.isHeldBack(nowNanos));
+    if (answer == null) {
       return false;
     }
-    FetchQuestion longPoll =
-        new FetchQuestion(
-            settings.fetchMaxWaitMs(), settings.fetchMinBytes(), settings.fetchMaxBytes(), parts);
-    int timeoutMs = settings.fetchMaxWaitMs() + settings.client().requestTimeoutMs();
-    CompletableFuture<List<FetchAnswer>> answer = session.dialect().fetch(longPoll, timeoutMs);
-    fetch = new Asked<>(answer, session.connection(), asked, generations);
+    fetch = new InFlight(answer, session.connection());
     answer.whenComplete((answers, thrown) -> doorbell.ring());
     return answer.isDone();
   }
@@ -356,6 +352,7 @@ final class Fetcher {
   void abandonFetch() {
     if (fetch != null) {
       abandoned.add(fetch.answer());
+      fetchSet.restart();
       fetch = null;
     }
   }

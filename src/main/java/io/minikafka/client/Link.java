@@ -358,7 +358,10 @@ final class Link implements AutoCloseable {
                   connection,
                   settings.requestTimeoutMs(),
                   serves(answer, Api.PRODUCE, 2),
-                  serves(answer, Api.INIT_PRODUCER, 1)),
+                  serves(answer, Api.INIT_PRODUCER, 1),
+                  serves(answer, Api.FETCH, 2),
+                  new ProduceCombiner(
+                      connection, serves(answer, Api.PRODUCE, 3), answer.maxFrame())),
               new ServerDescription(
                   1, answer.clusterId(), answer.serverVersion(), answer.maxFrame())));
     } catch (AuthenticationException e) {

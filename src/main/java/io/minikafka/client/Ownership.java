@@ -39,6 +39,9 @@ final class Ownership {
   /** Granted, but of topics whose names are not known yet. */
   private List<PartitionId> nameless = List.of();
 
+  /** Whether held and granted are known to be equal, which saves comparing them in every poll. */
+  private boolean settled;
+
   private boolean joined;
   private boolean lost;
   private boolean mustReport;
@@ -158,6 +161,7 @@ final class Ownership {
     assignment = list.assignment();
     generation = list.generation();
     granted = now;
+    settled = false;
     nameless = List.copyOf(rest);
     needsList = false;
     if (news) {
@@ -203,6 +207,7 @@ final class Ownership {
   private void lose() {
     lost = true;
     losses++;
+    settled = false;
     granted = Map.of();
     nameless = List.of();
     needsList = true;
@@ -265,6 +270,9 @@ final class Ownership {
     if (lost) {
       return new Changes(List.copyOf(held.values()), List.of(), List.of());
     }
+    if (settled) {
+      return new Changes(List.of(), List.of(), List.of());
+    }
     List<Seat> gone = new ArrayList<>();
     List<Seat> revoked = new ArrayList<>();
     List<Seat> added = new ArrayList<>();
@@ -281,6 +289,7 @@ final class Ownership {
         added.add(seat);
       }
     }
+    settled = gone.isEmpty() && revoked.isEmpty() && added.isEmpty();
     return new Changes(gone, revoked, added);
   }
 
@@ -297,6 +306,7 @@ final class Ownership {
 
   /** These are dropped or let go; the next heartbeat, at once, says so. */
   synchronized void letGo(List<Seat> seats) {
+    settled = false;
     seats.forEach(seat -> held.remove(seat.partition(), seat));
     if (held.isEmpty()) {
       lost = false;
@@ -306,6 +316,7 @@ final class Ownership {
   }
 
   synchronized void takeUp(List<Seat> seats) {
+    settled = false;
     seats.forEach(seat -> held.put(seat.partition(), seat));
   }
 

@@ -57,6 +57,9 @@ final class PartitionQueue {
     /** A batch was sealed: keyless records may move on. */
     void sealed(PartitionQueue queue);
 
+    /** The queue has got its first undelivered record, or has delivered its last. */
+    void setActive(PartitionQueue queue, boolean isActive);
+
     /** The server does not know the topic as this producer does. */
     void stale(TopicInfo topic);
 
@@ -175,10 +178,12 @@ final class PartitionQueue {
   }
 
   /** Sends as much as may be under way; asks for a session if there is none. */
+  @SuppressWarnings("FutureReturnValueIgnored") // The callback handles both outcomes.
   void pump() {
     while (true) {
       ProducerBatch batch;
       Sent<ProduceReceipt> sent;
+      Dialect dialect;
       lock.lock();
       try {
         if (sealed.isEmpty()
@@ -193,6 +198,7 @@ final class PartitionQueue {
         if (!underWay.maySendOn(session.connection()) || !prepareFirst(session.dialect())) {
           return;
         }
+        dialect = session.dialect();
         batch = sealed.remove();
         if (!batch.isSettled()) {
           settleIfItCannotBeSaid(batch, session.dialect());
@@ -223,7 +229,12 @@ final class PartitionQueue {
         Sent<ProduceReceipt> question = sent;
         question
             .answer()
-            .whenComplete((receipt, thrown) -> answered(batch, question, receipt, thrown));
+            .whenComplete(
+                (receipt, thrown) -> {
+                  answered(batch, question, receipt, thrown);
+                  dialect.sendQueued();
+                });
+        dialect.sendQueued();
       }
     }
     if (owner.hasEnded()) {
@@ -285,7 +296,7 @@ final class PartitionQueue {
   /** Whether the connection ended before it took the batch. */
   private static boolean wasNotTaken(Sent<ProduceReceipt> sent) {
     return sent.answer().isCompletedExceptionally()
-        && !sent.exchange().mayHaveBeenSent()
+        && !sent.mayHaveBeenSent()
         && Failures.of(sent.answer().exceptionNow()) instanceof ConnectionException;
   }
 
@@ -328,6 +339,9 @@ final class PartitionQueue {
     ProducerBatch batch =
         new ProducerBatch(topic, partition, owner.takeBuilder(recordBytes), mostRecords);
     open = batch;
+    if (newest == null) {
+      owner.setActive(this, true);
+    }
     newest = batch;
     int lingerMs = owner.settings().lingerMs();
     if (lingerMs > 0) {
@@ -392,7 +406,7 @@ final class PartitionQueue {
         MinikafkaException why =
             thrown == null ? new ConnectionException("no response", null) : Failures.of(thrown);
         if (batch.hasSequence()) {
-          if (question.exchange().mayHaveBeenSent()) {
+          if (question.mayHaveBeenSent()) {
             batch.unanswered(why);
           }
           underWay.retry(batch, why);
@@ -506,6 +520,7 @@ final class PartitionQueue {
         delivering = false;
         if (newest == batch) {
           newest = null;
+          owner.setActive(this, false);
         }
       } finally {
         lock.unlock();

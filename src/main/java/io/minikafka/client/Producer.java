@@ -6,9 +6,11 @@ import io.minikafka.record.BatchBuilder;
 import io.minikafka.record.Entry;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -65,6 +67,10 @@ public final class Producer implements AutoCloseable {
   private final Owner owner = new Owner();
   private final Map<String, TopicQueues> queues = new ConcurrentHashMap<>();
   private final ArrayBlockingQueue<BatchBuilder> spare = new ArrayBlockingQueue<>(SPARE_BUILDERS);
+
+  /** The queues with undelivered records. Guarded by itself. */
+  private final Set<PartitionQueue> active = new LinkedHashSet<>();
+
   private final AtomicBoolean connecting = new AtomicBoolean();
   private final AtomicLong producerId = new AtomicLong(Sequencer.NO_ID);
 
@@ -87,7 +93,7 @@ public final class Producer implements AutoCloseable {
             settings.maxBufferedBytes(),
             settings.whenFull() == ProducerSettings.WhenFull.BLOCK,
             settings.maxBlockMs(),
-            () -> allQueues().forEach(PartitionQueue::stopLingering));
+            () -> activeQueues().forEach(PartitionQueue::stopLingering));
   }
 
   /** Returns at once; the first record connects. */
@@ -254,8 +260,14 @@ public final class Producer implements AutoCloseable {
 
   private CompletableFuture<Void> flushed() {
     List<CompletableFuture<Void>> all = new ArrayList<>();
-    allQueues().forEach(queue -> all.add(queue.flush()));
+    activeQueues().forEach(queue -> all.add(queue.flush()));
     return CompletableFuture.allOf(all.toArray(CompletableFuture[]::new));
+  }
+
+  private List<PartitionQueue> activeQueues() {
+    synchronized (active) {
+      return List.copyOf(active);
+    }
   }
 
   private List<PartitionQueue> allQueues() {
@@ -392,6 +404,17 @@ public final class Producer implements AutoCloseable {
       TopicQueues topic = queues.get(partition.topic());
       if (topic != null) {
         topic.sealed(partition.partition());
+      }
+    }
+
+    @Override
+    public void setActive(PartitionQueue queue, boolean isActive) {
+      synchronized (active) {
+        if (isActive) {
+          active.add(queue);
+        } else {
+          active.remove(queue);
+        }
       }
     }
 

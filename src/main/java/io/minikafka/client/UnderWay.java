@@ -145,7 +145,7 @@ final class UnderWay {
     } else if (question.answer().isDone()
         && Failures.of(question.answer().exceptionNow()) instanceof ServerException refusal) {
       return settle(batch, refusal);
-    } else if (question.exchange().mayHaveBeenSent()) {
+    } else if (question.mayHaveBeenSent()) {
       batch.settleUnknown("was sent but got no response", why);
     } else if (batch.behind() instanceof UnknownOutcomeException earlier) {
       batch.settle(

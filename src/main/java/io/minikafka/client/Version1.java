@@ -1,5 +1,6 @@
 package io.minikafka.client;
 
+import io.minikafka.PartitionId;
 import io.minikafka.codec.Bytes;
 import io.minikafka.protocol.CreateTopic;
 import io.minikafka.protocol.ErrorCode;
@@ -16,7 +17,12 @@ import java.util.concurrent.CompletableFuture;
 
 /** Version 1: topics by id, receipts, times, headers. */
 record Version1(
-    Connection connection, int requestTimeoutMs, boolean hasProduceV2, boolean hasIdempotence)
+    Connection connection,
+    int requestTimeoutMs,
+    boolean hasProduceV2,
+    boolean hasIdempotence,
+    boolean hasFetchSessions,
+    ProduceCombiner combiner)
     implements Dialect {
   /** Plain records (no kind), markers, attributed records, gaps: what the reader understands. */
   private static final int KINDS_READ =
@@ -112,21 +118,43 @@ record Version1(
             0,
             durability.code(),
             Bytes.of(batch.version1()));
-    return Sent.of(
-        batch.precedingBytes() > batch.wireBytes()
-            ? connection.call(
-                Produce.V2, new Produce.RequestV2(batch.precedingBytes(), request), timeoutMs)
-            : connection.call(Produce.V1, request, timeoutMs),
-        answer ->
-            new ProduceReceipt(
-                answer.baseOffset(),
-                answer.durable(),
-                answer.appendTime(),
-                Durability.of(answer.reached())));
+    return combiner.add(new Produce.RequestV2(batch.precedingBytes(), request), timeoutMs);
+  }
+
+  @Override
+  public void sendQueued() {
+    combiner.sendQueued();
   }
 
   @Override
   public CompletableFuture<List<FetchAnswer>> fetch(FetchQuestion question, int timeoutMs) {
+    Fetch.Request request = request(question);
+    return connection
+        .call(Fetch.V1, request, timeoutMs)
+        .answer()
+        .thenApply(response -> answers(request.partitions(), response.answers()));
+  }
+
+  /** Sequence 0 starts a session, and its results are in request order. */
+  CompletableFuture<FetchSet.Response> fetchInSession(
+      int sequence, FetchQuestion question, List<PartitionId> forgotten, int timeoutMs) {
+    Fetch.Request request = request(question);
+    return connection
+        .call(Fetch.V2, new Fetch.RequestV2(sequence, request, forgotten), timeoutMs)
+        .answer()
+        .thenApply(
+            response ->
+                new FetchSet.Response(
+                    response.session(),
+                    response.answers().stream()
+                        .map(one -> new PartitionId(one.topic(), one.partition()))
+                        .toList(),
+                    sequence == 0
+                        ? answers(request.partitions(), response.answers())
+                        : response.answers().stream().map(Version1::answer).toList()));
+  }
+
+  private static Fetch.Request request(FetchQuestion question) {
     List<Fetch.Partition> parts = new ArrayList<>(question.partitions().size());
     for (FetchQuestion.Part part : question.partitions()) {
       parts.add(
@@ -137,30 +165,29 @@ record Version1(
               part.lastEpoch(),
               part.maxBytes()));
     }
-    Fetch.Request request =
-        new Fetch.Request(
-            question.maxWaitMs(), question.minBytes(), question.maxBytes(), KINDS_READ, parts);
-    return connection
-        .call(Fetch.V1, request, timeoutMs)
-        .answer()
-        .thenApply(response -> answers(parts, response));
+    return new Fetch.Request(
+        question.maxWaitMs(), question.minBytes(), question.maxBytes(), KINDS_READ, parts);
   }
 
-  private static List<FetchAnswer> answers(List<Fetch.Partition> asked, Fetch.Response response) {
+  private static FetchAnswer answer(Fetch.Answer answer) {
+    return new FetchAnswer(
+        ErrorCode.of(answer.error()),
+        answer.highWatermark(),
+        answer.logStart(),
+        answer.from(),
+        answer.to(),
+        Dialect.inMemory(answer.entries()));
+  }
+
+  private static List<FetchAnswer> answers(
+      List<Fetch.Partition> asked, List<Fetch.Answer> received) {
     List<FetchAnswer> answers = new ArrayList<>(asked.size());
-    boolean matches = response.answers().size() == asked.size();
+    boolean matches = received.size() == asked.size();
     for (int i = 0; matches && i < asked.size(); i++) {
-      Fetch.Answer answer = response.answers().get(i);
+      Fetch.Answer answer = received.get(i);
       Fetch.Partition part = asked.get(i);
       matches = answer.topic().equals(part.topic()) && answer.partition() == part.partition();
-      answers.add(
-          new FetchAnswer(
-              ErrorCode.of(answer.error()),
-              answer.highWatermark(),
-              answer.logStart(),
-              answer.from(),
-              answer.to(),
-              Dialect.inMemory(answer.entries())));
+      answers.add(answer(answer));
     }
     if (!matches) {
       throw new ConnectionException("the fetch response lists the wrong partitions", null);

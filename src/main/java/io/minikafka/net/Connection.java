@@ -257,7 +257,7 @@ final class Connection extends ChannelInboundHandlerAdapter
     if (request.heapBytes > 0) {
       memory.releaseHeap(request.heapBytes);
     }
-    memory.release(request.bytes);
+    memory.release(request.bytes + request.batchBytes);
     if (!closed) {
       resumeLater();
       closeIfDone();

@@ -9,6 +9,7 @@ import io.minikafka.protocol.Call;
 import io.minikafka.protocol.Calls;
 import io.minikafka.protocol.ErrorCode;
 import io.minikafka.protocol.Frames;
+import io.minikafka.protocol.Produce;
 import java.net.SocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -68,6 +69,16 @@ public final class NativeProtocol implements WireProtocol {
         && call.api() != Api.AUTHENTICATE) {
       done.accept(Reply.failure(session.authentication().refuseRequest("native")));
       return;
+    }
+    if (call.api() == Api.PRODUCE && call.version() == 3 && body.remaining() >= Integer.BYTES) {
+      long batches = Integer.toUnsignedLong(body.getInt(body.position()));
+      if (batches > Produce.MAX_BATCHES) {
+        String message =
+            "%d batches in one request; the limit is %d".formatted(batches, Produce.MAX_BATCHES);
+        done.accept(Reply.failure(ErrorCode.INVALID_REQUEST, message));
+        return;
+      }
+      request.countBatches(batches);
     }
     if (!request.reserveHeap(heapBytes(call, body), call.api() == Api.FETCH)) {
       String message =

@@ -23,6 +23,9 @@ public final class Request {
   /** Memory counted while the response waits for earlier ones; 0 unless it waits. */
   long queuedBytes;
 
+  /** Memory counted by {@link #countBatches}. */
+  long batchBytes;
+
   long heapBytes;
   boolean largeResponse;
   boolean ordered;
@@ -59,6 +62,14 @@ public final class Request {
     boolean reserved = wanted == 0 || connection.memory.tryReserveHeap(wanted, mayPark);
     heapBytes += reserved ? wanted : 0;
     return reserved;
+  }
+
+  /**
+   * Counts the heap of many batches like a larger frame, so that producers wait instead of failing.
+   */
+  void countBatches(long batches) {
+    batchBytes = batches * OVERHEAD_BYTES;
+    connection.memory.addToFrames(batchBytes);
   }
 
   /** Starts an ordered request after the earlier ones have completed, unless the client is gone. */

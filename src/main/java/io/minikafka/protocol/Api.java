@@ -7,8 +7,8 @@ import java.util.Optional;
 public enum Api {
   CREATE_TOPIC(1, 0, 1),
   METADATA(2, 0, 1),
-  PRODUCE(3, 0, 2),
-  FETCH(4, 0, 1),
+  PRODUCE(3, 0, 3),
+  FETCH(4, 0, 2),
   LIST_OFFSETS(5, 0, 1),
   OFFSET_COMMIT(6, 0, 1),
   OFFSET_FETCH(7, 0, 1),

@@ -14,8 +14,10 @@ public final class Calls {
           Produce.V0,
           Produce.V1,
           Produce.V2,
+          Produce.V3,
           Fetch.V0,
           Fetch.V1,
+          Fetch.V2,
           ListOffsets.V0,
           ListOffsets.V1,
           OffsetCommit.V0,
@@ -32,7 +34,7 @@ public final class Calls {
           InitProducer.V1,
           Authenticate.V1);
 
-  private static final Call<?, ?>[][] TABLE = new Call<?, ?>[256][3];
+  private static final Call<?, ?>[][] TABLE = new Call<?, ?>[256][4];
 
   static {
     ALL.forEach(call -> TABLE[call.api().code()][call.version()] = call);

@@ -2,7 +2,9 @@ package io.minikafka.protocol;
 
 import static io.minikafka.codec.Field.field;
 
+import io.minikafka.PartitionId;
 import io.minikafka.codec.Blob;
+import io.minikafka.codec.Codec;
 import io.minikafka.codec.Codecs;
 import io.minikafka.codec.Messages;
 import java.util.List;
@@ -59,6 +61,44 @@ public final class Fetch {
       long to,
       Blob entries) {}
 
+  /**
+   * A fetch in the connection's session. The request lists only new and changed partitions.
+   *
+   * @param sequence 0 starts a session; each later request adds 1
+   */
+  public record RequestV2(int sequence, Request request, List<PartitionId> forgotten) {}
+
+  /**
+   * The partitions with something to report.
+   *
+   * @param session false if the next request must have sequence 0
+   */
+  public record ResponseV2(boolean session, List<Answer> answers) {}
+
+  private static final Codec<List<Partition>> PARTITIONS =
+      Codecs.list(
+          Messages.of(
+              Partition::new,
+              field("topic", Codecs.ID, Partition::topic),
+              field("partition", Codecs.U32, Partition::partition),
+              field("offset", Codecs.U64, Partition::offset),
+              field("lastEpoch", Codecs.U32, Partition::lastEpoch),
+              field("maxBytes", Codecs.U32, Partition::maxBytes)));
+
+  private static final Codec<List<Answer>> ANSWERS =
+      Codecs.list(
+          Messages.of(
+              Answer::new,
+              field("topic", Codecs.ID, Answer::topic),
+              field("partition", Codecs.U32, Answer::partition),
+              field("error", Codecs.U16, Answer::error),
+              field("highWatermark", Codecs.U64, Answer::highWatermark),
+              field("logStart", Codecs.U64, Answer::logStart),
+              field("epoch", Codecs.U32, Answer::epoch),
+              field("from", Codecs.U64, Answer::from),
+              field("to", Codecs.U64, Answer::to),
+              field("entries", Codecs.BLOB, Answer::entries)));
+
   public static final Call<RequestV0, ResponseV0> V0 =
       new Call<>(
           Api.FETCH,
@@ -101,34 +141,30 @@ public final class Fetch {
               field("minBytes", Codecs.U32, Request::minBytes),
               field("maxBytes", Codecs.U32, Request::maxBytes),
               field("kinds", Codecs.U32, Request::kinds),
-              field(
-                  "partitions",
-                  Codecs.list(
-                      Messages.of(
-                          Partition::new,
-                          field("topic", Codecs.ID, Partition::topic),
-                          field("partition", Codecs.U32, Partition::partition),
-                          field("offset", Codecs.U64, Partition::offset),
-                          field("lastEpoch", Codecs.U32, Partition::lastEpoch),
-                          field("maxBytes", Codecs.U32, Partition::maxBytes))),
-                  Request::partitions)),
+              field("partitions", PARTITIONS, Request::partitions)),
+          Messages.of(Response::new, field("answers", ANSWERS, Response::answers)));
+
+  public static final Call<RequestV2, ResponseV2> V2 =
+      new Call<>(
+          Api.FETCH,
+          2,
           Messages.of(
-              Response::new,
-              field(
-                  "answers",
-                  Codecs.list(
-                      Messages.of(
-                          Answer::new,
-                          field("topic", Codecs.ID, Answer::topic),
-                          field("partition", Codecs.U32, Answer::partition),
-                          field("error", Codecs.U16, Answer::error),
-                          field("highWatermark", Codecs.U64, Answer::highWatermark),
-                          field("logStart", Codecs.U64, Answer::logStart),
-                          field("epoch", Codecs.U32, Answer::epoch),
-                          field("from", Codecs.U64, Answer::from),
-                          field("to", Codecs.U64, Answer::to),
-                          field("entries", Codecs.BLOB, Answer::entries))),
-                  Response::answers)));
+              (sequence, maxWaitMs, minBytes, maxBytes, kinds, partitions, forgotten) ->
+                  new RequestV2(
+                      sequence,
+                      new Request(maxWaitMs, minBytes, maxBytes, kinds, partitions),
+                      forgotten),
+              field("sequence", Codecs.U32, RequestV2::sequence),
+              field("maxWaitMs", Codecs.U32, v2 -> v2.request().maxWaitMs()),
+              field("minBytes", Codecs.U32, v2 -> v2.request().minBytes()),
+              field("maxBytes", Codecs.U32, v2 -> v2.request().maxBytes()),
+              field("kinds", Codecs.U32, v2 -> v2.request().kinds()),
+              field("partitions", PARTITIONS, v2 -> v2.request().partitions()),
+              field("forgotten", Codecs.list(PartitionNames.ID), RequestV2::forgotten)),
+          Messages.of(
+              ResponseV2::new,
+              field("session", Codecs.BOOL, ResponseV2::session),
+              field("answers", ANSWERS, ResponseV2::answers)));
 
   private Fetch() {}
 }

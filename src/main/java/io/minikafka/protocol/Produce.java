@@ -5,10 +5,14 @@ import static io.minikafka.codec.Field.field;
 import io.minikafka.codec.Bytes;
 import io.minikafka.codec.Codecs;
 import io.minikafka.codec.Messages;
+import java.util.List;
 import java.util.UUID;
 
-/** API 3. Appends one batch to one partition. */
+/** API 3. Appends one batch to one partition or, in version 3, many batches. */
 public final class Produce {
+  /** The most batches in a version 3 request. */
+  public static final int MAX_BATCHES = 1024;
+
   /**
    * @param count records in {@code records}; unsigned
    * @param records plain entries with any offsets; the broker assigns them
@@ -45,6 +49,15 @@ public final class Produce {
       int epoch,
       int reached,
       boolean duplicate) {}
+
+  /** Batches for any partitions, handled like consecutive version 2 requests. */
+  public record RequestV3(List<RequestV2> batches) {}
+
+  /** One result for each batch, in request order. */
+  public record ResponseV3(List<BatchResult> results) {}
+
+  /** With an {@link ErrorCode} the response is all zeros; without one the message is empty. */
+  public record BatchResult(int error, String message, Response response) {}
 
   public static final Call<RequestV0, ResponseV0> V0 =
       new Call<>(
@@ -94,6 +107,49 @@ public final class Produce {
               field("durability", Codecs.U8, v2 -> v2.request().durability()),
               field("batch", Codecs.BYTES, v2 -> v2.request().batch())),
           V1.response());
+
+  public static final Call<RequestV3, ResponseV3> V3 =
+      new Call<>(
+          Api.PRODUCE,
+          3,
+          Messages.of(
+              RequestV3::new, field("batches", Codecs.list(V2.request()), RequestV3::batches)),
+          Messages.of(
+              ResponseV3::new,
+              field(
+                  "results",
+                  Codecs.list(
+                      Messages.of(
+                          (error,
+                              message,
+                              baseOffset,
+                              durable,
+                              logStart,
+                              appendTime,
+                              epoch,
+                              reached,
+                              duplicate) ->
+                              new BatchResult(
+                                  error,
+                                  message,
+                                  new Response(
+                                      baseOffset,
+                                      durable,
+                                      logStart,
+                                      appendTime,
+                                      epoch,
+                                      reached,
+                                      duplicate)),
+                          field("error", Codecs.U16, BatchResult::error),
+                          field("message", Codecs.STR, BatchResult::message),
+                          field("baseOffset", Codecs.U64, r -> r.response().baseOffset()),
+                          field("durable", Codecs.U64, r -> r.response().durable()),
+                          field("logStart", Codecs.U64, r -> r.response().logStart()),
+                          field("appendTime", Codecs.I64, r -> r.response().appendTime()),
+                          field("epoch", Codecs.U32, r -> r.response().epoch()),
+                          field("reached", Codecs.U8, r -> r.response().reached()),
+                          field("duplicate", Codecs.BOOL, r -> r.response().duplicate()))),
+                  ResponseV3::results)));
 
   private Produce() {}
 }

@@ -185,7 +185,7 @@ public class FakeBroker implements BrokerAccess {
                         logTimers,
                         () -> Instant.ofEpochMilli(1_000),
                         0,
-                        new ParkedFetches(10),
+                        new ParkedFetches(10, 0),
                         coordinator::partitionCut)),
                 new BrokerAdministration(
                     FACTS,

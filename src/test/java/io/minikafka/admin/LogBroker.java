@@ -153,7 +153,7 @@ public class LogBroker implements BrokerAccess {
                         timers,
                         () -> now,
                         0,
-                        new ParkedFetches(10),
+                        new ParkedFetches(10, 0),
                         coordinator::partitionCut)),
                 new BrokerAdministration(
                     FakeBroker.FACTS,

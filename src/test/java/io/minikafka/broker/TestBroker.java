@@ -42,6 +42,7 @@ import java.util.concurrent.TimeUnit;
 /** The broker's own part, over {@link FileStores}, with what surrounds it in the test's hands. */
 public final class TestBroker implements AutoCloseable {
   public static final int NODE = 7;
+  public static final int FETCH_SESSION_BYTES = 64 << 10;
   public static final String CLUSTER = "cluster";
 
   public final FileStores stores;
@@ -68,7 +69,7 @@ public final class TestBroker implements AutoCloseable {
       EngineObserver observer)
       throws Exception {
     stores = new FileStores(directory);
-    parkedFetches = new ParkedFetches(limits.maxParkedFetches());
+    parkedFetches = new ParkedFetches(limits.maxParkedFetches(), FETCH_SESSION_BYTES);
     StoreSettings store = new StoreSettings(1 << 20, Long.MAX_VALUE, 4096, -1, -1, policy, 1000);
     Partition.Surroundings around =
         new Partition.Surroundings(

@@ -1,5 +1,6 @@
 package io.minikafka.protocol;
 
+import io.minikafka.PartitionId;
 import io.minikafka.codec.BufferSink;
 import io.minikafka.codec.Bytes;
 import io.minikafka.codec.Codec;
@@ -127,6 +128,32 @@ final class FrameExamples {
             9,
             new Produce.RequestV2(65536, new Produce.Request(ID, 1, 3, 2, Bytes.EMPTY))),
         response(Produce.V2, 9, new Produce.Response(1000, 1002, 990, TIME + 100, 3, 2, false)),
+        request(
+            Produce.V3,
+            9,
+            new Produce.RequestV3(
+                List.of(
+                    new Produce.RequestV2(65536, new Produce.Request(ID, 1, 3, 2, Bytes.EMPTY))))),
+        response(
+            Produce.V3,
+            9,
+            new Produce.ResponseV3(
+                List.of(
+                    new Produce.BatchResult(
+                        0, "", new Produce.Response(1000, 1002, 990, TIME + 100, 3, 2, false))))),
+        request(
+            Fetch.V2,
+            10,
+            new Fetch.RequestV2(
+                7,
+                new Fetch.Request(
+                    500, 1, 1 << 20, 0x13, List.of(new Fetch.Partition(ID, 1, 1000, 3, 65536))),
+                List.of(new PartitionId(ID, 2)))),
+        response(
+            Fetch.V2,
+            10,
+            new Fetch.ResponseV2(
+                true, List.of(new Fetch.Answer(ID, 1, 0, 1000, 990, 3, 0, 0, Bytes.EMPTY)))),
         request(
             Fetch.V1,
             10,

@@ -160,6 +160,34 @@ class DataPortAuthorizationTest {
   }
 
   @Test
+  void fetchSessionFollowsRevocationAndANewGrant() throws Exception {
+    grant("read topic hidden");
+    try (var alice = kafkaLogin(broker.port(), "alice");
+        var admin = kafkaLogin(broker.port(), "admin")) {
+      FetchResponseData end = admin.call(hidden.fetch(0), 13);
+      var request = hidden.fetch(DataRequests.fetched(end, 0).highWatermark());
+      FetchResponseData response = alice.call(request.setSessionEpoch(0), 13);
+      request.setSessionId(response.sessionId()).setTopics(List.of());
+      grant();
+      // The partition is idle, so the revocation is noticed only by the periodic check.
+      do {
+        response =
+            alice.call(
+                request
+                    .setSessionEpoch(request.sessionEpoch() + 1)
+                    .setMinBytes(1)
+                    .setMaxWaitMs(100),
+                13);
+        assertEquals(0, response.errorCode());
+      } while (response.responses().isEmpty());
+      assertEquals(Errors.TOPIC_AUTHORIZATION_FAILED, error(response));
+      grant("read topic hidden");
+      assertEquals(
+          Errors.NONE, error(alice.call(request.setSessionEpoch(request.sessionEpoch() + 1), 13)));
+    }
+  }
+
+  @Test
   void errorsDoNotRevealWhetherATopicExists() throws Exception {
     grant("all group *", "all transactional_id *");
     try (var wire = kafkaLogin(broker.port(), "alice")) {

@@ -3,6 +3,7 @@ package io.minikafka.broker.data;
 import io.minikafka.partition.AppendResult;
 import io.minikafka.partition.Durability;
 import io.minikafka.partition.Partition;
+import io.minikafka.partition.Wakeups;
 import io.minikafka.record.CheckedBatch;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,6 +32,14 @@ final class Burst {
   }
 
   void drain() {
+    if (undrained.size() > 1) {
+      Wakeups.batch(this::drainAll);
+    } else {
+      drainAll();
+    }
+  }
+
+  private void drainAll() {
     bytes = 0;
     // An acknowledgement may lead to the next request, hence to the next offer, while this runs.
     while (!undrained.isEmpty()) {

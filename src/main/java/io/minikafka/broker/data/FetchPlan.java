@@ -13,6 +13,11 @@ interface FetchPlan<R> {
   /** The partitions whose progress may complete the fetch. */
   List<Partition> watched();
 
+  /** Grows whenever a partition that is not {@link #watched} wakes the fetch. */
+  default long signals() {
+    return 0;
+  }
+
   /** Whether reading now may wait for a disk, or is too much for an event loop. */
   boolean mayBlock();
 

@@ -3,6 +3,7 @@ package io.minikafka.broker.data;
 import io.minikafka.Timers.Timer;
 import io.minikafka.broker.api.Reply;
 import io.minikafka.partition.Partition;
+import io.minikafka.partition.Wakeups;
 import io.minikafka.protocol.ErrorCode;
 import java.lang.System.Logger.Level;
 import java.util.List;
@@ -98,7 +99,7 @@ final class FetchRun<R> {
 
   /** Changes whenever something becomes visible: no high watermark ever falls. */
   private long visible() {
-    long sum = 0;
+    long sum = plan.signals();
     for (Partition partition : watched) {
       sum += partition.highWatermark();
     }
@@ -223,7 +224,7 @@ final class FetchRun<R> {
   /** Something of what it watches became visible. Any thread. */
   void wake() {
     if (woken.compareAndSet(false, true)) {
-      session.peer().execute(this::onWoken);
+      Wakeups.run(() -> session.peer().execute(this::onWoken));
     }
   }
 

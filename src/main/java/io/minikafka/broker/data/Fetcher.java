@@ -59,7 +59,12 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
       int maxBytes,
       long overheadBytes,
       Sharing sharing,
-      boolean expandKafkaBatches) {}
+      boolean expandKafkaBatches) {
+    long waitNanos(DataPlane data) {
+      long waitMs = Math.min(Integer.toUnsignedLong(maxWaitMs), data.limits().maxFetchWaitMs());
+      return minBytes == 0 ? 0 : TimeUnit.MILLISECONDS.toNanos(waitMs);
+    }
+  }
 
   /** How the partitions of a fetch share its bytes. */
   public enum Sharing {
@@ -139,16 +144,24 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
       Limits limits,
       FetchEncoder encoder,
       Consumer<Reply<List<PartitionData>>> done) {
-    long waitMs =
-        limits.minBytes == 0 || positions.isEmpty()
-            ? 0
-            : Math.min(
-                Integer.toUnsignedLong(limits.maxWaitMs), session.data().limits().maxFetchWaitMs());
-    Fetcher fetcher = new Fetcher(session, positions, limits, encoder);
-    new FetchRun<>(fetcher, session, TimeUnit.MILLISECONDS.toNanos(waitMs), done).start();
+    long totalMaxBytes = 0;
+    for (Position at : positions) {
+      totalMaxBytes += at.maxBytes;
+    }
+    Fetcher fetcher =
+        new Fetcher(session, positions, limits, encoder, session.nextRotation(), totalMaxBytes);
+    long waitNanos = positions.isEmpty() ? 0 : limits.waitNanos(session.data());
+    new FetchRun<>(fetcher, session, waitNanos, done).start();
   }
 
-  private Fetcher(Session session, List<Position> positions, Limits limits, FetchEncoder encoder) {
+  /** Positions may be added between reads; {@code totalMaxBytes} includes their limits. */
+  Fetcher(
+      Session session,
+      List<Position> positions,
+      Limits limits,
+      FetchEncoder encoder,
+      int rotation,
+      long totalMaxBytes) {
     this.data = session.data();
     this.access = session.access();
     this.positions = positions;
@@ -156,15 +169,11 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
     this.converts = !encoder.equals(FetchEncoder.STORED);
     this.firstEntryOfEach = limits.sharing == Sharing.FIRST_ENTRY_OF_EACH;
     this.limits = limits;
-    this.rotation = session.nextRotation();
+    this.rotation = rotation;
     long asked = Math.min(Integer.toUnsignedLong(limits.maxBytes), data.limits().maxFetchBytes());
     this.budget = (int) Math.clamp(data.limits().maxFrameBytes() - limits.overheadBytes, 0, asked);
-    long most = 0;
-    for (Position at : positions) {
-      most += at.maxBytes(budget);
-    }
     // Never wait for more than the response can hold.
-    most = Math.max(1, Math.min(most, budget));
+    long most = Math.max(1, Math.min(totalMaxBytes, budget));
     this.minBytes = Math.min(Integer.toUnsignedLong(limits.minBytes), most);
   }
 

@@ -11,7 +11,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  *
  * <p>Nothing is lost: a fetch is entered here before it looks at its partitions for the last time
  * before it waits, and a partition makes records visible before it calls {@link #wake}. Whichever
- * comes second sees the other. While nobody waits, waking is one volatile read.
+ * comes second sees the other. A fetch in a {@link FetchSession} is woken through that session.
  *
  * <p>Any thread.
  */
@@ -23,7 +23,7 @@ public final class ParkedFetches {
   private static final int LEAST_SHARE = 16;
 
   private final int limit;
-  private final AtomicInteger parked = new AtomicInteger();
+  private final Set<FetchRun<?>> parked = ConcurrentHashMap.newKeySet();
   private final AtomicInteger places = new AtomicInteger();
 
   /** Sets are never empty; they change only inside the map's atomic operations. */
@@ -31,31 +31,37 @@ public final class ParkedFetches {
 
   private volatile boolean stopped;
 
-  public ParkedFetches(int limit) {
+  final FetchSessions sessions;
+
+  /** {@code sessionBytes} limits the heap of all fetch sessions. */
+  public ParkedFetches(int limit, long sessionBytes) {
+    this.sessions = new FetchSessions(sessionBytes);
     this.limit = limit;
   }
 
   /** Records of the partition became visible. */
   public void wake(Partition partition) {
-    if (parked.get() > 0) {
+    sessions.of(partition).forEach(entry -> entry.signal(FetchRun::wake));
+    if (places.get() > 0) {
       waiting(partition).forEach(FetchRun::wake);
     }
   }
 
   /** The partition is gone, or cannot be read any more: the answers say so. */
   public void wakeForGood(Partition partition) {
+    sessions.of(partition).forEach(entry -> entry.signal(FetchRun::finish));
     waiting(partition).forEach(FetchRun::finish);
   }
 
   /** Answers all that wait with what is there, and lets nothing wait any more: the broker stops. */
   public void stop() {
     stopped = true;
-    byPartition.values().forEach(fetches -> fetches.forEach(FetchRun::finish));
+    parked.forEach(FetchRun::finish);
   }
 
   /** Fetches that wait now. */
   public int count() {
-    return parked.get();
+    return parked.size();
   }
 
   int limit() {
@@ -77,7 +83,7 @@ public final class ParkedFetches {
       places.addAndGet(-taken);
       return false;
     }
-    parked.incrementAndGet();
+    parked.add(fetch);
     for (Partition partition : fetch.watched()) {
       byPartition.compute(
           partition,
@@ -102,7 +108,7 @@ public final class ParkedFetches {
             return fetches.isEmpty() ? null : fetches;
           });
     }
-    parked.decrementAndGet();
+    parked.remove(fetch);
     places.addAndGet(-placesOf(fetch));
   }
 

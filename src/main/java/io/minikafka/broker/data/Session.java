@@ -22,6 +22,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One client's connection as the broker sees it: who calls, what it has waiting, and the produces
@@ -54,6 +55,8 @@ public final class Session {
 
   /** Counted by the fetches: how many have a place in {@link ParkedFetches}. */
   int parkedFetches;
+
+  @Nullable FetchSession fetchSession;
 
   private int rotation;
   private boolean held;
@@ -149,6 +152,7 @@ public final class Session {
     authentication.close();
     burst.drain();
     List.copyOf(waiting).forEach(FetchRun::abandon);
+    FetchSession.of(this).ifPresent(FetchSession::close);
     groupCalls.forEach(GroupCall::abandon);
     if (inGroups) {
       data.clients().gone(caller);

@@ -5,6 +5,8 @@ import static io.minikafka.security.Operation.READ;
 import io.minikafka.broker.api.Reply;
 import io.minikafka.broker.data.DataPlane;
 import io.minikafka.broker.data.FetchEncoder;
+import io.minikafka.broker.data.FetchSession;
+import io.minikafka.broker.data.FetchSession.PartitionKey;
 import io.minikafka.broker.data.Fetcher;
 import io.minikafka.broker.data.Fetcher.Limits;
 import io.minikafka.broker.data.Fetcher.PartitionData;
@@ -18,7 +20,7 @@ import java.util.List;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 
-/** API 4: translates both versions to and from {@link Fetcher}. */
+/** API 4: translates every version to and from {@link Fetcher}. */
 final class FetchHandler {
   /** Entry kinds that cannot be converted for a client. */
   private static final int REQUIRED_KINDS = 1 << Entry.KIND_MARKER | 1 << Entry.KIND_ATTRIBUTED;
@@ -35,17 +37,10 @@ final class FetchHandler {
   }
 
   void fetch(Fetch.Request request, Session session, Consumer<Reply<Fetch.Response>> done) {
-    if ((request.kinds() & REQUIRED_KINDS) != REQUIRED_KINDS) {
-      String message =
-          "kinds is %#x; bits 0 (batch header) and 1 (attributed record) must be set"
-              .formatted(request.kinds());
-      done.accept(Reply.failure(ErrorCode.INVALID_REQUEST, message));
+    if (rejects(request, done)) {
       return;
     }
     List<Fetch.Partition> asked = request.partitions();
-    if (data.limits().rejects(asked.size(), V1_PARTITION_BYTES, done)) {
-      return;
-    }
     List<Position> positions = new ArrayList<>(asked.size());
     for (Fetch.Partition one : asked) {
       var located = data.locator().locate(session.access(), READ, one.topic(), one.partition());
@@ -55,19 +50,85 @@ final class FetchHandler {
     Fetcher.fetch(
         session,
         positions,
-        new Limits(
-            request.maxWaitMs(),
-            request.minBytes(),
-            request.maxBytes(),
-            overhead,
-            Fetcher.Sharing.ROTATING,
-            (request.kinds() & (1 << Entry.KIND_KAFKA_BATCH)) == 0),
-        (request.kinds() & 1 << Entry.KIND_GAP) != 0
-            ? FetchEncoder.STORED
-            : (entries, partition, from) -> GapRemoval.copy(entries, data.pool()),
+        limits(request, overhead),
+        encoder(request),
         reply ->
             done.accept(
-                reply.map(all -> new Fetch.Response(zip(asked, all, FetchHandler::version1)))));
+                reply.map(
+                    all ->
+                        new Fetch.Response(
+                            zip(asked, all, (one, got) -> version1(key(one), got))))));
+  }
+
+  void fetchVersion2(
+      Fetch.RequestV2 incremental, Session session, Consumer<Reply<Fetch.ResponseV2>> done) {
+    Fetch.Request request = incremental.request();
+    if (rejects(request, done)) {
+      return;
+    }
+    boolean full = incremental.sequence() == 0;
+    FetchSession fetches =
+        full ? FetchSession.open(session) : FetchSession.of(session).orElse(null);
+    var updates =
+        request.partitions().stream()
+            .map(
+                one ->
+                    new FetchSession.Update(
+                        key(one), one.offset(), one.lastEpoch(), one.maxBytes()))
+            .toList();
+    List<PartitionKey> forgotten =
+        full
+            ? List.of()
+            : incremental.forgotten().stream()
+                .map(id -> new PartitionKey(id.topicId(), "", id.partition()))
+                .toList();
+    if (fetches != null
+        && fetches.expects(incremental.sequence())
+        && fetches.update(updates, forgotten)) {
+      fetches.fetch(
+          key -> data.locator().locate(session.access(), READ, key.topicId(), key.partition()),
+          limits(request, fetches.responseBytes()),
+          encoder(request),
+          reply -> done.accept(reply.map(FetchHandler::version2)));
+    } else if (full) {
+      fetch(
+          request,
+          session,
+          reply -> done.accept(reply.map(all -> new Fetch.ResponseV2(false, all.answers()))));
+    } else {
+      done.accept(Reply.answer(new Fetch.ResponseV2(false, List.of())));
+    }
+  }
+
+  private <R> boolean rejects(Fetch.Request request, Consumer<Reply<R>> done) {
+    if ((request.kinds() & REQUIRED_KINDS) != REQUIRED_KINDS) {
+      String message =
+          "kinds is %#x; bits 0 (batch header) and 1 (attributed record) must be set"
+              .formatted(request.kinds());
+      done.accept(Reply.failure(ErrorCode.INVALID_REQUEST, message));
+      return true;
+    }
+    return data.limits().rejects(request.partitions().size(), V1_PARTITION_BYTES, done);
+  }
+
+  private static Limits limits(Fetch.Request request, long overheadBytes) {
+    return new Limits(
+        request.maxWaitMs(),
+        request.minBytes(),
+        request.maxBytes(),
+        overheadBytes,
+        Fetcher.Sharing.ROTATING,
+        (request.kinds() & (1 << Entry.KIND_KAFKA_BATCH)) == 0);
+  }
+
+  private FetchEncoder encoder(Fetch.Request request) {
+    return (request.kinds() & (1 << Entry.KIND_GAP)) != 0
+        ? FetchEncoder.STORED
+        : (entries, _, _) -> GapRemoval.copy(entries, data.pool());
+  }
+
+  private static PartitionKey key(Fetch.Partition asked) {
+    return new PartitionKey(asked.topic(), "", asked.partition());
   }
 
   void fetchVersion0(
@@ -100,9 +161,14 @@ final class FetchHandler {
                 reply.map(all -> new Fetch.ResponseV0(zip(asked, all, FetchHandler::version0)))));
   }
 
-  private static Fetch.Answer version1(Fetch.Partition asked, PartitionData got) {
+  private static Fetch.ResponseV2 version2(List<FetchSession.Change> changes) {
+    return new Fetch.ResponseV2(
+        true, changes.stream().map(change -> version1(change.key(), change.data())).toList());
+  }
+
+  private static Fetch.Answer version1(PartitionKey asked, PartitionData got) {
     return new Fetch.Answer(
-        asked.topic(),
+        asked.topicId(),
         asked.partition(),
         got.error().code(),
         got.highWatermark(),

@@ -41,6 +41,7 @@ record NativeRules(Access access, Topics topics) {
       case Produce.RequestV2 r -> topic(WRITE, r.request().topic());
       case Produce.Request r -> topic(WRITE, r.topic());
       case Produce.RequestV0 r -> access.check(WRITE, TOPIC, r.topic());
+      case Produce.RequestV3 _, Fetch.RequestV2 _ -> PER_TOPIC;
       case Fetch.Request _, Fetch.RequestV0 _, ListOffsets.Request _, Metadata.Request _ ->
           PER_TOPIC;
       case ListOffsets.RequestV0 r -> access.check(DESCRIBE, TOPIC, r.topic());

@@ -17,6 +17,8 @@ import io.minikafka.topic.Refusal;
 import io.minikafka.topic.Result;
 import io.minikafka.topic.Topics;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /** APIs 3 and 12: translates every version to and from {@link Appender}. */
@@ -25,12 +27,17 @@ final class ProduceHandler {
   private static final List<Durability> DURABILITIES =
       List.of(Durability.TOPIC, Durability.WRITTEN, Durability.FLUSHED);
 
+  private static final Produce.Response NOT_APPENDED =
+      new Produce.Response(0, 0, 0, 0, 0, 0, false);
+
+  private final Topics topics;
   private final Locator locator;
   private final ProducerIds ids;
 
   ProduceHandler(Topics topics, ProducerIds ids) {
     this.locator = new Locator(topics);
     this.ids = ids;
+    this.topics = topics;
   }
 
   void initProducer(Consumer<Reply<InitProducer.Response>> done) {
@@ -54,6 +61,52 @@ final class ProduceHandler {
   void produceVersion2(
       Produce.RequestV2 request, Session session, Consumer<Reply<Produce.Response>> done) {
     produce(request.request(), Integer.toUnsignedLong(request.precedingBytes()), session, done);
+  }
+
+  void produceVersion3(
+      Produce.RequestV3 request, Session session, Consumer<Reply<Produce.ResponseV3>> done) {
+    var results = new Produce.BatchResult[request.batches().size()];
+    if (results.length == 0) {
+      done.accept(Reply.answer(new Produce.ResponseV3(List.of())));
+    }
+    var remaining = new AtomicInteger(results.length);
+    var rules = new NativeRules(session.access(), topics);
+    for (int i = 0; i < results.length; i++) {
+      int index = i;
+      Consumer<Reply<Produce.Response>> completed =
+          reply -> {
+            results[index] = result(reply);
+            if (remaining.decrementAndGet() == 0) {
+              done.accept(Reply.answer(new Produce.ResponseV3(List.of(results))));
+            }
+          };
+      Produce.RequestV2 batch = request.batches().get(i);
+      Optional<Refusal> denial =
+          rules.access().isUnrestricted() ? Optional.empty() : rules.check(Produce.V2, batch);
+      if (denial.isPresent()) {
+        completed.accept(Reply.failure(denial.get()));
+      } else {
+        produceVersion2(batch, session, completed);
+      }
+    }
+  }
+
+  private static Produce.BatchResult result(Reply<Produce.Response> reply) {
+    return switch (reply) {
+      case Reply.Answer<Produce.Response>(var response) -> new Produce.BatchResult(0, "", response);
+      case Reply.Failure<?>(ErrorCode code, String message) ->
+          new Produce.BatchResult(code.code(), message, NOT_APPENDED);
+      case Reply.Abandoned<?> _ -> result(Reply.internalError());
+    };
+  }
+
+  /** The error under which the request metrics count the response. */
+  static int firstError(Produce.ResponseV3 response) {
+    return response.results().stream()
+        .mapToInt(Produce.BatchResult::error)
+        .filter(error -> error != 0)
+        .findFirst()
+        .orElse(0);
   }
 
   private void produce(

@@ -65,8 +65,10 @@ public final class RequestDispatcher {
     on(Produce.V0, produce::produceVersion0);
     on(Produce.V1, produce::produce);
     on(Produce.V2, produce::produceVersion2);
+    on(Produce.V3, produce::produceVersion3);
     on(Fetch.V0, fetch::fetchVersion0);
     on(Fetch.V1, fetch::fetch);
+    on(Fetch.V2, fetch::fetchVersion2);
     on(ListOffsets.V0, offsets::rangeVersion0);
     on(ListOffsets.V1, offsets::offsets);
     on(OffsetCommit.V0, commits::commitVersion0);
@@ -142,7 +144,9 @@ public final class RequestDispatcher {
           .onRequest(
               call.api().name(),
               call.version(),
-              reply.error().code(),
+              reply instanceof Reply.Answer<?>(Produce.ResponseV3 many)
+                  ? ProduceHandler.firstError(many)
+                  : reply.error().code(),
               data.timers().nanoTime() - began);
       done.accept(reply);
     }

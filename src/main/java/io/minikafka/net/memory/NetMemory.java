@@ -228,6 +228,11 @@ public final class NetMemory implements BufferPool {
     return frame.isSmall() ? small : large;
   }
 
+  /** Counts more for a received frame, even beyond the limit: later frames then wait. */
+  public void addToFrames(long bytes) {
+    frames.addAndGet(bytes);
+  }
+
   /** Gives back what frames took. */
   public void release(long bytes) {
     frames.addAndGet(-bytes);

@@ -1,6 +1,7 @@
 package io.minikafka.kafka.compat;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import java.util.List;
 import org.apache.kafka.common.Uuid;
@@ -134,7 +135,7 @@ abstract class FetchScenarios extends Scenarios {
   void fetchSessionsAreOptional() throws Exception {
     createTopic(1);
     FetchResponseData full = wire.call(fetchRequest(0).setSessionEpoch(0), 12);
-    assertEquals(differs(true, false), full.sessionId() != 0);
+    assertNotEquals(0, full.sessionId());
     FetchResponseData unknown =
         wire.call(fetchRequest(0).setSessionId(12345).setSessionEpoch(1), 12);
     assertError(Errors.FETCH_SESSION_ID_NOT_FOUND, unknown.errorCode());

@@ -1,0 +1,378 @@
+package io.minikafka.broker.data;
+
+import static io.minikafka.security.Operation.READ;
+import static io.minikafka.security.ResourceType.TOPIC;
+
+import io.minikafka.broker.api.Reply;
+import io.minikafka.broker.data.Fetcher.PartitionData;
+import io.minikafka.broker.data.Fetcher.Position;
+import io.minikafka.broker.data.Locator.Target;
+import io.minikafka.partition.Partition;
+import io.minikafka.partition.PartitionStore;
+import io.minikafka.protocol.ErrorCode;
+import io.minikafka.security.Access;
+import io.minikafka.topic.Result;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.SequencedSet;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The partitions that one connection fetches, kept between requests so that a fetch reads only
+ * those with something to report. Used on the connection's thread; entries are signalled from any.
+ *
+ * <p>Only requests move offsets, so records that a client drops are sent again. An entry leaves the
+ * ready set only if it is idle while registered with its partition, so no wake-up is lost.
+ */
+public final class FetchSession {
+  /** The estimated heap of an entry with its key and map nodes, without the topic name. */
+  static final int ENTRY_BYTES = 336;
+
+  /** At most what an entry adds to a response, without records and the topic name. */
+  private static final int RESPONSE_BYTES = 64;
+
+  /** Retention, storage failures and ACL changes send no signal, so they are checked this often. */
+  private static final long SWEEP_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  private static final long UNREPORTED = -1;
+
+  /** A partition as the client names it: the topic's name is empty, or its id is zero. */
+  public record PartitionKey(UUID topicId, String topic, int partition) {}
+
+  /** Adds a partition or changes its position; see {@link Position} for the fields. */
+  public record Update(PartitionKey key, long offset, int lastEpoch, int maxBytes) {}
+
+  /** A partition to include in the response, and the offset at which it was read. */
+  public record Change(PartitionKey key, long offset, PartitionData data) {}
+
+  private final Session connection;
+  private final DataPlane data;
+  private final FetchSessions all;
+  private final int id;
+  private final Map<PartitionKey, Entry> entries = new HashMap<>();
+
+  /** Least recently served first, so that byte limits starve no partition. */
+  private final SequencedSet<Entry> ready = new LinkedHashSet<>();
+
+  private final Queue<Entry> signalled = new ConcurrentLinkedQueue<>();
+  private final AtomicLong signals = new AtomicLong();
+  private volatile @Nullable FetchRun<?> inFlight;
+  private int nextEpoch;
+  private long nameBytes;
+  private long totalMaxBytes;
+  private long sweptNanos;
+
+  private FetchSession(Session connection) {
+    this.connection = connection;
+    this.data = connection.data();
+    this.all = data.parkedFetches().sessions;
+    this.id = all.nextId();
+    this.sweptNanos = data.timers().nanoTime();
+  }
+
+  /** Starts an empty session, which replaces the connection's previous one. */
+  public static FetchSession open(Session connection) {
+    of(connection).ifPresent(FetchSession::close);
+    FetchSession opened = new FetchSession(connection);
+    connection.fetchSession = opened;
+    return opened;
+  }
+
+  public static Optional<FetchSession> of(Session connection) {
+    return Optional.ofNullable(connection.fetchSession);
+  }
+
+  public boolean isEmpty() {
+    return entries.isEmpty();
+  }
+
+  public int id() {
+    return id;
+  }
+
+  /** Whether this is the number of the next request, and the previous one has completed. */
+  public boolean expects(int epoch) {
+    return epoch == nextEpoch && inFlight == null;
+  }
+
+  /** Whether the partitions so far were given by topic name instead of id. */
+  public boolean usesNames() {
+    return nameBytes > 0;
+  }
+
+  /** Applies a request. Returns false, and closes the session, if it would become too large. */
+  public boolean update(List<Update> updates, List<PartitionKey> forgotten) {
+    long addedBytes = 0;
+    for (Update update : updates) {
+      addedBytes += entries.containsKey(update.key) ? 0 : ENTRY_BYTES + update.key.topic.length();
+    }
+    if (!all.tryReserve(addedBytes)) {
+      close();
+      return false;
+    }
+    long reservedBytes = heapBytes() + addedBytes;
+    updates.forEach(this::put);
+    forgotten.forEach(this::remove);
+    all.release(reservedBytes - heapBytes());
+    if (responseBytes() > data.limits().maxFrameBytes() / 2) {
+      close();
+      return false;
+    }
+    nextEpoch = nextEpoch % Integer.MAX_VALUE + 1;
+    return true;
+  }
+
+  private void put(Update update) {
+    Entry entry = entries.get(update.key);
+    if (entry == null) {
+      entry = new Entry(update.key);
+      entries.put(update.key, entry);
+      nameBytes += update.key.topic.length();
+    }
+    totalMaxBytes +=
+        Integer.toUnsignedLong(update.maxBytes) - Integer.toUnsignedLong(entry.maxBytes);
+    entry.offset = update.offset;
+    entry.lastEpoch = update.lastEpoch;
+    entry.maxBytes = update.maxBytes;
+    ready.add(entry);
+  }
+
+  private void remove(PartitionKey key) {
+    Entry entry = entries.remove(key);
+    if (entry != null) {
+      entry.bind(null);
+      ready.remove(entry);
+      nameBytes -= key.topic.length();
+      totalMaxBytes -= Integer.toUnsignedLong(entry.maxBytes);
+    }
+  }
+
+  private long heapBytes() {
+    return (long) ENTRY_BYTES * entries.size() + nameBytes;
+  }
+
+  /** The largest size of a response without its records. */
+  public long responseBytes() {
+    return RESPONSE_BYTES * (entries.size() + 1L) + nameBytes;
+  }
+
+  /** Frees the session. A fetch in flight stops waiting. */
+  public void close() {
+    if (equals(connection.fetchSession)) {
+      connection.fetchSession = null;
+    }
+    all.release(heapBytes());
+    List.copyOf(entries.keySet()).forEach(this::remove);
+    FetchRun<?> run = inFlight;
+    if (run != null) {
+      run.finish();
+    }
+  }
+
+  /**
+   * Like {@link Fetcher#fetch}, but replies only with partitions that are new, or have records, an
+   * error, or another high watermark or log start. The first reply is in request order.
+   *
+   * @param locate finds and authorizes a partition that is new or had an error
+   */
+  public void fetch(
+      Function<PartitionKey, Result<Target>> locate,
+      Fetcher.Limits limits,
+      FetchEncoder encoder,
+      Consumer<Reply<List<Change>>> done) {
+    Access access = connection.access();
+    long nowNanos = data.timers().nanoTime();
+    if (nowNanos - sweptNanos >= SWEEP_NANOS) {
+      sweptNanos = nowNanos;
+      entries.values().stream().filter(entry -> !entry.isIdle(access)).forEach(ready::add);
+    }
+    takeSignalled(_ -> {});
+    ready.removeIf(entry -> entry.isIdle(access));
+    Plan plan = new Plan(limits, encoder);
+    for (Entry entry : ready) {
+      Target known = entry.reportedHighWatermark == UNREPORTED ? null : entry.target;
+      Result<Target> located = known == null ? locate.apply(entry.key) : Result.done(known);
+      if (known == null) {
+        entry.bind(located instanceof Result.Done<Target>(var found) ? found : null);
+      }
+      plan.add(entry, located);
+    }
+    FetchRun<List<PartitionData>> run =
+        new FetchRun<>(
+            plan,
+            connection,
+            entries.isEmpty() ? 0 : limits.waitNanos(data),
+            reply -> {
+              inFlight = null;
+              done.accept(reply.map(plan::changes));
+            });
+    inFlight = run;
+    run.start();
+  }
+
+  private void takeSignalled(Consumer<Entry> newlyReady) {
+    for (Entry entry = signalled.poll(); entry != null; entry = signalled.poll()) {
+      entry.queued = false;
+      if (entry.target != null && ready.add(entry)) {
+        newlyReady.accept(entry);
+      }
+    }
+  }
+
+  /** One partition of the session. */
+  final class Entry {
+    private final PartitionKey key;
+    private @Nullable Target target;
+    private long offset;
+    private int lastEpoch;
+    private int maxBytes;
+    private long reportedHighWatermark = UNREPORTED;
+    private long reportedStart;
+
+    /** Limits the queue. Two threads may both add the entry, which is harmless. */
+    private volatile boolean queued;
+
+    private Entry(PartitionKey key) {
+      this.key = key;
+    }
+
+    /** The partition has changed; the fetch in flight, if any, is passed on. Any thread. */
+    void signal(Consumer<FetchRun<?>> wake) {
+      if (!queued) {
+        queued = true;
+        signalled.add(this);
+      }
+      signals.incrementAndGet();
+      FetchRun<?> run = inFlight;
+      if (run != null) {
+        wake.accept(run);
+      }
+    }
+
+    private void bind(@Nullable Target found) {
+      if (target != null) {
+        all.unregister(target.partition(), this);
+      }
+      target = found;
+      if (found != null) {
+        all.register(found.partition(), this);
+      }
+    }
+
+    /** Whether a read would tell the client nothing new. */
+    private boolean isIdle(Access access) {
+      if (target == null || offset != reportedHighWatermark) {
+        return false;
+      }
+      Partition partition = target.partition();
+      PartitionStore.Snapshot now = partition.snapshot();
+      return offset == partition.highWatermark()
+          && now.readable()
+          && now.start() == reportedStart
+          && Integer.compareUnsigned(lastEpoch, now.epoch()) <= 0
+          && data.topics().partition(partition.id()).isPresent()
+          && access.allows(READ, TOPIC, target.topic().name());
+    }
+
+    /** Notes a result and returns whether the client needs it. */
+    private boolean report(PartitionData read) {
+      boolean failed = read.error() != ErrorCode.NONE;
+      boolean changed =
+          read.highWatermark() != reportedHighWatermark || read.logStart() != reportedStart;
+      reportedHighWatermark = failed ? UNREPORTED : read.highWatermark();
+      reportedStart = read.logStart();
+      return failed || changed || read.records().length() > 0 || read.to() > offset;
+    }
+  }
+
+  /** One fetch of the ready set. It grows between reads, on the connection's thread. */
+  private final class Plan implements FetchPlan<List<PartitionData>> {
+    private final List<Entry> included = new ArrayList<>();
+    private final List<Position> positions = new ArrayList<>();
+    private final Fetcher fetcher;
+
+    Plan(Fetcher.Limits limits, FetchEncoder encoder) {
+      fetcher = new Fetcher(connection, positions, limits, encoder, 0, totalMaxBytes);
+    }
+
+    void add(Entry entry, Result<Target> located) {
+      included.add(entry);
+      positions.add(new Position(located, entry.offset, entry.lastEpoch, entry.maxBytes));
+    }
+
+    private void addSignalled() {
+      takeSignalled(entry -> add(entry, Result.done(Objects.requireNonNull(entry.target))));
+    }
+
+    List<Change> changes(List<PartitionData> results) {
+      List<Change> changes = new ArrayList<>(results.size());
+      for (int i = 0; i < results.size(); i++) {
+        Entry entry = included.get(i);
+        PartitionData read = results.get(i);
+        if (read.records().length() > 0) {
+          ready.addLast(entry);
+        }
+        if (entry.report(read)) {
+          changes.add(new Change(entry.key, entry.offset, read));
+        } else {
+          read.records().release();
+        }
+      }
+      return changes;
+    }
+
+    @Override
+    public List<Partition> watched() {
+      return List.of();
+    }
+
+    @Override
+    public long signals() {
+      return signals.get();
+    }
+
+    @Override
+    public boolean mayBlock() {
+      addSignalled();
+      return fetcher.mayBlock();
+    }
+
+    @Override
+    public boolean worthReading() {
+      addSignalled();
+      return fetcher.worthReading();
+    }
+
+    @Override
+    public Attempt<List<PartitionData>> read() {
+      return fetcher.read();
+    }
+
+    @Override
+    public boolean isForWorker() {
+      return fetcher.isForWorker();
+    }
+
+    @Override
+    public void onResponse(List<PartitionData> response) {
+      fetcher.onResponse(response);
+    }
+
+    @Override
+    public void discard(List<PartitionData> response) {
+      fetcher.discard(response);
+    }
+  }
+}

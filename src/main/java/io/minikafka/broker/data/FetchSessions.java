@@ -1,0 +1,57 @@
+package io.minikafka.broker.data;
+
+import io.minikafka.partition.Partition;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** The entries of all fetch sessions by partition, and the heap that they use. Any thread. */
+final class FetchSessions {
+  private final long limitBytes;
+  private final AtomicLong usedBytes = new AtomicLong();
+  private final AtomicInteger lastId = new AtomicInteger();
+  private final Map<Partition, List<FetchSession.Entry>> byPartition = new ConcurrentHashMap<>();
+
+  FetchSessions(long limitBytes) {
+    this.limitBytes = limitBytes;
+  }
+
+  int nextId() {
+    return lastId.updateAndGet(id -> id % Integer.MAX_VALUE + 1);
+  }
+
+  boolean tryReserve(long bytes) {
+    long most = limitBytes - bytes;
+    return usedBytes.getAndUpdate(used -> used <= most ? used + bytes : used) <= most;
+  }
+
+  void release(long bytes) {
+    usedBytes.addAndGet(-bytes);
+  }
+
+  void register(Partition partition, FetchSession.Entry entry) {
+    byPartition.compute(
+        partition,
+        (_, entries) -> {
+          List<FetchSession.Entry> grown = entries == null ? new CopyOnWriteArrayList<>() : entries;
+          grown.add(entry);
+          return grown;
+        });
+  }
+
+  void unregister(Partition partition, FetchSession.Entry entry) {
+    byPartition.computeIfPresent(
+        partition,
+        (_, entries) -> {
+          entries.remove(entry);
+          return entries.isEmpty() ? null : entries;
+        });
+  }
+
+  List<FetchSession.Entry> of(Partition partition) {
+    return byPartition.getOrDefault(partition, List.of());
+  }
+}
