@@ -330,7 +330,7 @@ class EngineTest {
   @Test
   void aDirectoryOfANewerVersionIsToldInOneLine() throws Exception {
     ByteBuffer checkpoint = ByteBuffer.allocate(24).order(ByteOrder.LITTLE_ENDIAN);
-    checkpoint.put("MKC1".getBytes(StandardCharsets.US_ASCII)).putShort((short) 2).position(20);
+    checkpoint.put("MKC1".getBytes(StandardCharsets.US_ASCII)).putShort((short) 3).position(20);
     CRC32C crc = new CRC32C();
     crc.update(checkpoint.array(), 0, 20);
     checkpoint.putInt((int) crc.getValue());
@@ -339,7 +339,7 @@ class EngineTest {
     StartRefused refused = assertThrows(StartRefused.class, () -> bench.engine(settings()).start());
     assertEquals(
         ("the data directory %s was written by a newer minikafka and was not touched: %s has version"
-                + " 2, this broker knows version 1; start the newer version, or choose another"
+                + " 3, this broker knows version 2; start the newer version, or choose another"
                 + " directory with --data-dir")
             .formatted(data(), data().resolve("checkpoint")),
         refused.getMessage());
