@@ -253,6 +253,11 @@ public class FakeBroker implements BrokerAccess {
     state = new State.Serving((ControlPlane) nothing);
   }
 
+  @Override
+  public boolean requiresAuthentication() {
+    return false;
+  }
+
   FakeConnections connections() {
     return connections;
   }
