@@ -7,6 +7,7 @@ import io.vertx.core.net.SSLOptions;
 import io.vertx.core.net.TrustOptions;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.time.Instant;
@@ -59,9 +60,9 @@ final class TlsFiles extends BaseTlsConfiguration {
 
   private Content read() throws IOException {
     return new Content(
-        Pem.read(certFile),
-        Pem.read(keyFile),
-        clientCaFile.isPresent() ? Pem.read(clientCaFile.get()) : null);
+        Pem.read(certFile, Files::newInputStream),
+        Pem.read(keyFile, Files::newInputStream),
+        clientCaFile.isPresent() ? Pem.read(clientCaFile.get(), Files::newInputStream) : null);
   }
 
   private static Loaded load(Content content) throws IOException {

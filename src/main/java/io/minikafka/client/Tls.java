@@ -3,6 +3,7 @@ package io.minikafka.client;
 import io.minikafka.protocol.Pem;
 import java.io.IOException;
 import java.net.Socket;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.cert.CertificateException;
@@ -29,12 +30,12 @@ public final class Tls {
 
   private record Identity(Path certFile, Path keyFile) {
     KeyManager[] load() throws IOException {
-      Pem chain = Pem.read(certFile);
+      Pem chain = Pem.read(certFile, Files::newInputStream);
       Optional<String> invalid = chain.validityError(Instant.now());
       if (invalid.isPresent()) {
         throw new IOException(invalid.get());
       }
-      return chain.identity(Pem.read(keyFile)).getKeyManagers();
+      return chain.identity(Pem.read(keyFile, Files::newInputStream)).getKeyManagers();
     }
   }
 
@@ -92,7 +93,7 @@ public final class Tls {
       SSLContext loaded = SSLContext.getInstance("TLS");
       loaded.init(
           identity == null ? null : identity.load(),
-          caFile == null ? null : Pem.read(caFile).trust().getTrustManagers(),
+          caFile == null ? null : Pem.read(caFile, Files::newInputStream).trust().getTrustManagers(),
           null);
       return loaded;
     } catch (IOException | GeneralSecurityException e) {

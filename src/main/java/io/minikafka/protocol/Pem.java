@@ -58,9 +58,12 @@ public final class Pem {
     this.text = text;
   }
 
-  public static Pem read(Path file) throws IOException {
+  /** Supplied by the caller, because this package does not access the file system. */
+public interface Opener { InputStream open(Path file) throws IOException; }
+
+public static Pem read(Path file, Opener opener) throws IOException {
     byte[] bytes;
-    try (InputStream in = Files.newInputStream(file)) {
+    try (InputStream in = opener.open(file)) {
       bytes = in.readNBytes(MAX_BYTES + 1);
     } catch (NoSuchFileException e) {
       throw new IOException(file + " does not exist", e);
