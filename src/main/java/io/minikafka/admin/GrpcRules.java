@@ -5,6 +5,7 @@ import static io.minikafka.security.Operation.ALTER_CONFIGS;
 import static io.minikafka.security.Operation.CREATE;
 import static io.minikafka.security.Operation.DELETE;
 import static io.minikafka.security.Operation.DESCRIBE;
+import static io.minikafka.security.Operation.DESCRIBE_CONFIGS;
 import static io.minikafka.security.Operation.READ;
 import static io.minikafka.security.Operation.WRITE;
 import static io.minikafka.security.ResourceType.GROUP;
@@ -32,6 +33,8 @@ import io.minikafka.admin.v1.LogServiceRepairPartitionRequest;
 import io.minikafka.admin.v1.LogServiceTailRequest;
 import io.minikafka.admin.v1.LogServiceVerifyRequest;
 import io.minikafka.admin.v1.PartitionOffset;
+import io.minikafka.admin.v1.QuotaServiceListRequest;
+import io.minikafka.admin.v1.QuotaServiceSetRequest;
 import io.minikafka.admin.v1.TopicPartitions;
 import io.minikafka.admin.v1.TopicServiceAddPartitionsRequest;
 import io.minikafka.admin.v1.TopicServiceCreateRequest;
@@ -102,6 +105,8 @@ record GrpcRules(Access access, ControlPlane controls) {
           access.checkCluster(ALTER);
       case Message r when r.getDescriptorForType().getFullName().startsWith("grpc.reflection.") ->
           Optional.empty();
+      case QuotaServiceListRequest _ -> access.checkCluster(DESCRIBE_CONFIGS);
+      case QuotaServiceSetRequest _ -> access.checkCluster(ALTER_CONFIGS);
       default ->
           access.checkSuperUser(
               request

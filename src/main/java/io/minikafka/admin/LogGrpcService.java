@@ -16,11 +16,15 @@ import io.minikafka.admin.v1.LogServiceTailRequest;
 import io.minikafka.admin.v1.LogServiceTailResponse;
 import io.minikafka.admin.v1.LogServiceVerifyRequest;
 import io.minikafka.admin.v1.LogServiceVerifyResponse;
+import io.minikafka.broker.ControlPlane;
+import io.minikafka.broker.api.Feed;
 import io.minikafka.broker.logs.AppendedRecord;
 import io.minikafka.broker.logs.LogAdministration;
 import io.minikafka.broker.logs.SegmentPage;
 import io.minikafka.partition.Durability;
+import io.minikafka.protocol.ErrorCode;
 import io.minikafka.record.Partitioner;
+import io.minikafka.security.Throttle;
 import io.minikafka.topic.Refusal;
 import io.minikafka.topic.Result;
 import io.quarkus.grpc.GrpcService;
@@ -73,12 +77,27 @@ public class LogGrpcService implements LogService {
 
   @Override
   public Uni<LogServiceAppendResponse> append(LogServiceAppendRequest request) {
-    return ask(
-        (logs, caller) -> append(logs, caller, request),
+    return calls.ask(
+        (controls, caller) -> appendWithinQuota(controls, caller, request),
         records ->
             LogServiceAppendResponse.newBuilder()
                 .addAllRecords(records.stream().map(LogMessages::appended).toList())
                 .build());
+  }
+
+  /** Refused instead of delayed: waiting calls would hold their records on the heap. */
+  private static CompletableFuture<Result<List<AppendedRecord>>> appendWithinQuota(
+      ControlPlane controls, Caller caller, LogServiceAppendRequest request) {
+    Throttle throttle = controls.security().quotas().produce();
+    int delayMs = throttle.delayMs(caller.principal());
+    if (delayMs > 0) {
+      return refused(
+          Refusal.of(
+              ErrorCode.THROTTLED,
+              "The produce quota is exceeded; retry in %d ms".formatted(delayMs)));
+    }
+    throttle.charge(caller.principal(), request.getSerializedSize());
+    return append(controls.logs(), caller, request);
   }
 
   private static CompletableFuture<Result<List<AppendedRecord>>> append(
@@ -189,8 +208,15 @@ public class LogGrpcService implements LogService {
                     tail ->
                         controls
                             .logs()
-                            .tail(caller, request.getTopic(), request.getPartition(), tail)),
-        item -> TailMessages.item(item, maxBytes));
+                            .tail(caller, request.getTopic(), request.getPartition(), tail))
+                .<Feed<LogServiceTailResponse>>map(
+                    feed ->
+                        new ThrottledFeed<>(
+                            feed,
+                            item -> TailMessages.item(item, maxBytes),
+                            controls.security().quotas().fetch(),
+                            caller.principal())),
+        Function.identity());
   }
 
   private static <T> CompletableFuture<Result<T>> refused(Refusal refusal) {

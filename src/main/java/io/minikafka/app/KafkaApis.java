@@ -7,6 +7,7 @@ import io.minikafka.kafka.admin.AdminApis;
 import io.minikafka.kafka.data.DataApis;
 import io.minikafka.kafka.group.GroupApis;
 import io.minikafka.kafka.security.AclHandler;
+import io.minikafka.kafka.security.ClientQuotasHandler;
 import io.minikafka.kafka.security.ScramCredentialsHandler;
 
 /** Collects the handlers of the Kafka protocol. Loaded when the first Kafka client connects. */
@@ -20,6 +21,7 @@ final class KafkaApis {
     GroupApis.register(table, broker);
     ScramCredentialsHandler.register(table, broker);
     AclHandler.register(table, broker);
+    ClientQuotasHandler.register(table, broker);
     return table;
   }
 }

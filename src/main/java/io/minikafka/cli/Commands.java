@@ -10,6 +10,7 @@ import io.minikafka.cli.group.LagCommand;
 import io.minikafka.cli.log.LogCommand;
 import io.minikafka.cli.produce.ProduceCommand;
 import io.minikafka.cli.security.AclCommand;
+import io.minikafka.cli.security.QuotaCommand;
 import io.minikafka.cli.security.UserCommand;
 import io.minikafka.cli.topic.OffsetsCommand;
 import io.minikafka.cli.topic.TopicCommand;
@@ -43,6 +44,7 @@ public final class Commands {
     all.put("connections", ConnectionsCommand.class);
     all.put("user", UserCommand.class);
     all.put("acl", AclCommand.class);
+    all.put("quota", QuotaCommand.class);
     all.put("completion", CompletionCommand.class);
     return Collections.unmodifiableSequencedMap(all);
   }

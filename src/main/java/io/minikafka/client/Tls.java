@@ -93,7 +93,9 @@ public final class Tls {
       SSLContext loaded = SSLContext.getInstance("TLS");
       loaded.init(
           identity == null ? null : identity.load(),
-          caFile == null ? null : Pem.read(caFile, Files::newInputStream).trust().getTrustManagers(),
+          caFile == null
+              ? null
+              : Pem.read(caFile, Files::newInputStream).trust().getTrustManagers(),
           null);
       return loaded;
     } catch (IOException | GeneralSecurityException e) {

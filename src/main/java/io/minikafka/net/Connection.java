@@ -17,10 +17,12 @@ import io.netty.handler.ssl.SslHandler;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.time.Instant;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -76,7 +78,9 @@ final class Connection extends ChannelInboundHandlerAdapter
   /** Of the last request; −1 before the first. */
   private int version = -1;
 
-  private boolean slowed;
+  /** A quota and a partition can both pause it. */
+  private final Set<Pressure> slowedBy = new HashSet<>();
+
   private boolean congested;
   private boolean resuming;
   private boolean stopping;
@@ -210,13 +214,12 @@ final class Connection extends ChannelInboundHandlerAdapter
 
   @Override
   public void slowDown(Pressure pressure) {
-    if (!slowed) {
-      slowed = true;
+    if (slowedBy.add(pressure)) {
       pressure.whenRelieved(
           () ->
               execute(
                   () -> {
-                    slowed = false;
+                    slowedBy.remove(pressure);
                     resumeLater();
                   }));
     }
@@ -233,7 +236,10 @@ final class Connection extends ChannelInboundHandlerAdapter
 
   @Override
   public boolean takesNone() {
-    return stopping || slowed || answers.isBlocked() || largeResponses >= MAX_LARGE_RESPONSES;
+    return stopping
+        || !slowedBy.isEmpty()
+        || answers.isBlocked()
+        || largeResponses >= MAX_LARGE_RESPONSES;
   }
 
   @Override

@@ -87,6 +87,9 @@ public final class NativeProtocol implements WireProtocol {
       done.accept(Reply.failure(ErrorCode.LIMIT_REACHED, message));
       return;
     }
+    if (call.api() == Api.PRODUCE) {
+      session.chargeProduce(body.remaining());
+    }
     Q decoded;
     try {
       // Version 0 ignores trailing bytes.

@@ -6,7 +6,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.AlgorithmParameters;
@@ -59,9 +58,11 @@ public final class Pem {
   }
 
   /** Supplied by the caller, because this package does not access the file system. */
-public interface Opener { InputStream open(Path file) throws IOException; }
+  public interface Opener {
+    InputStream open(Path file) throws IOException;
+  }
 
-public static Pem read(Path file, Opener opener) throws IOException {
+  public static Pem read(Path file, Opener opener) throws IOException {
     byte[] bytes;
     try (InputStream in = opener.open(file)) {
       bytes = in.readNBytes(MAX_BYTES + 1);

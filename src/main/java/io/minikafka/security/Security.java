@@ -22,6 +22,7 @@ public final class Security {
   private final Options options;
   private final @Nullable Authorizer authorizer;
   private final Users users;
+  private final Quotas quotas;
 
   /** Null if disabled, so that an open broker starts without loading cryptography. */
   private final @Nullable Authenticator authenticator;
@@ -49,6 +50,7 @@ public final class Security {
     this.options = options;
     this.authorizer = options.enabled() ? new Authorizer(surroundings) : null;
     this.users = new Users(surroundings);
+    this.quotas = new Quotas(surroundings);
     this.authenticator =
         options.enabled() ? new Authenticator(users, options.useCommonName(), surroundings) : null;
   }
@@ -60,6 +62,11 @@ public final class Security {
   /** Whether the principal is exempt from ACLs. */
   public boolean isSuperUser(String principal) {
     return principal.equals(ADMIN) || options.superUsers().contains(principal);
+  }
+
+  /** They also apply to an open broker, whose clients are all anonymous. */
+  public Quotas quotas() {
+    return quotas;
   }
 
   public Users users() {

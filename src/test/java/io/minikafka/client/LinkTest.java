@@ -283,7 +283,10 @@ class LinkTest {
         String failure = failure(link.session());
 
         assertEquals(
-            server.address() + " is not a minikafka data port: it speaks " + reply.getValue(),
+            server.address()
+                + (reply.getValue().equals("TLS")
+                    ? " speaks TLS; enable TLS in the client"
+                    : " is not a minikafka data port: it speaks " + reply.getValue()),
             failure);
         assertEquals(1, server.received(Api.HELLO).size());
       }

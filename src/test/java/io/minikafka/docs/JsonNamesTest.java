@@ -10,6 +10,7 @@ import io.minikafka.admin.v1.AclServiceProto;
 import io.minikafka.admin.v1.BrokerServiceProto;
 import io.minikafka.admin.v1.GroupServiceProto;
 import io.minikafka.admin.v1.LogServiceProto;
+import io.minikafka.admin.v1.QuotaServiceProto;
 import io.minikafka.admin.v1.TopicServiceProto;
 import io.minikafka.admin.v1.UserServiceProto;
 import java.io.IOException;
@@ -33,6 +34,7 @@ class JsonNamesTest {
           AclServiceProto.getDescriptor(),
           GroupServiceProto.getDescriptor(),
           LogServiceProto.getDescriptor(),
+          QuotaServiceProto.getDescriptor(),
           UserServiceProto.getDescriptor());
 
   /** Calls that write a field of that name. */

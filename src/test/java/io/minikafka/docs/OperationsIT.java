@@ -11,6 +11,7 @@ import grpc.health.v1.HealthOuterClass;
 import io.minikafka.admin.v1.BrokerServiceProto;
 import io.minikafka.admin.v1.GroupServiceProto;
 import io.minikafka.admin.v1.LogServiceProto;
+import io.minikafka.admin.v1.QuotaServiceProto;
 import io.minikafka.admin.v1.TopicServiceProto;
 import io.minikafka.admin.v1.UserServiceProto;
 import io.minikafka.docs.Grpcurl.Request;
@@ -53,6 +54,7 @@ class OperationsIT {
           TopicServiceProto.getDescriptor(),
           GroupServiceProto.getDescriptor(),
           LogServiceProto.getDescriptor(),
+          QuotaServiceProto.getDescriptor(),
           UserServiceProto.getDescriptor());
 
   /** What only looks is asked again until it sees what others bring about. */

@@ -306,4 +306,41 @@ class TlsIT {
                 "minikafka_tls_certificate_expiry_timestamp_seconds "
                     + (double) second.expiry().getEpochSecond()));
   }
+
+  @Test
+  void quotaOfACertificateAppliesToGrpcAndToNobodyElse() throws Exception {
+    String topic = topic("quota", true);
+    String append = "log append " + topic + " --value " + "x".repeat(100);
+    output(cli("quota set CN=alice --produce 1 --fetch 1MiB", login(false)));
+    try {
+      assertTrue(
+          output(cli("quota list --output json", login(false)))
+              .contains("\"fetchBytesPerSecond\":1048576"));
+      output(cli(append, login(true)));
+      assertFails("quota is exceeded", cli(append, login(true)));
+      output(cli(append, login(false)));
+      assertTrue(output(cli("log tail " + topic + " 0", login(true))).contains("xxx"));
+    } finally {
+      output(cli("quota delete CN=alice", login(false)));
+    }
+    output(cli(append, login(true)));
+  }
+
+  @Test
+  void incompleteSettingsPreventTheStart() throws Exception {
+    String cert = "-Dminikafka.tls.cert-file=" + alice.cert();
+    String otherKey = "-Dminikafka.tls.key-file=" + ca.key();
+    assertStartFails("must be set together", otherKey);
+    assertStartFails(
+        "security.enabled=true", cert, otherKey, "-Dminikafka.tls.client-ca-file=" + ca.cert());
+    assertStartFails("does not match", cert, otherKey);
+  }
+
+  private static void assertStartFails(String expected, String... flags) throws Exception {
+    try (var refused = BrokerProcess.launch(Files.createTempDirectory(dir, "refused"), flags)) {
+      assertNotEquals(0, refused.exitCode());
+      assertTrue(refused.output().contains(expected), refused.output());
+      assertEquals(1, refused.output().lines().count(), refused.output());
+    }
+  }
 }

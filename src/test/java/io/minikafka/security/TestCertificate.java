@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.minikafka.protocol.Pem;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.time.Instant;
@@ -41,14 +40,20 @@ public record TestCertificate(Path cert, Path key) {
   }
 
   public Instant expiry() throws IOException {
-    return Pem.read(cert, Files::newInputStream).certificates().getFirst().getNotAfter().toInstant();
+    return Pem.read(cert, Files::newInputStream)
+        .certificates()
+        .getFirst()
+        .getNotAfter()
+        .toInstant();
   }
 
   /** Presents this certificate, valid or not, and trusts the CA. */
   public SSLContext context(TestCertificate ca) throws IOException, GeneralSecurityException {
     SSLContext context = SSLContext.getInstance("TLS");
     context.init(
-        Pem.read(cert, Files::newInputStream).identity(Pem.read(key, Files::newInputStream)).getKeyManagers(),
+        Pem.read(cert, Files::newInputStream)
+            .identity(Pem.read(key, Files::newInputStream))
+            .getKeyManagers(),
         Pem.read(ca.cert, Files::newInputStream).trust().getTrustManagers(),
         null);
     return context;

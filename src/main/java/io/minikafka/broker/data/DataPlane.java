@@ -39,6 +39,7 @@ public record DataPlane(
 
   /** Completes every parked request and parks no more: the broker is shutting down. */
   public void stop() {
+    security.quotas().stop();
     parkedFetches.stop();
     var _ = coordinator.stop();
   }

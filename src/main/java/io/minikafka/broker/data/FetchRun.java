@@ -8,6 +8,7 @@ import io.minikafka.protocol.ErrorCode;
 import java.lang.System.Logger.Level;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -77,7 +78,15 @@ final class FetchRun<R> {
 
   void start() {
     session.waits(this);
-    read();
+    if (session.fetchDelayMs() == 0) {
+      read();
+      return;
+    }
+    // Only the fetch waits: a native connection also carries heartbeats and commits.
+    CompletableFuture<Void> delay =
+        session.fetchThrottle().afterDelay(session.caller().principal());
+    timer = () -> delay.cancel(false);
+    var _ = delay.thenRunAsync(() -> session.read(this), session.peer());
   }
 
   private void read() {
@@ -215,6 +224,7 @@ final class FetchRun<R> {
   /** Only what is answered counts as fetched, not what was read while waiting for more. */
   private void answerWith(FetchPlan.Attempt<R> attempt) {
     if (attempt.bytes() > 0) {
+      session.fetchThrottle().charge(session.caller().principal(), attempt.bytes());
       data.observer().onFetched(attempt.records(), attempt.bytes());
       plan.onResponse(attempt.response());
     }

@@ -171,6 +171,11 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
     this.limits = limits;
     this.rotation = rotation;
     long asked = Math.min(Integer.toUnsignedLong(limits.maxBytes), data.limits().maxFetchBytes());
+    long quota = session.fetchThrottle().rate(session.caller().principal());
+    if (quota > 0) {
+      // Half a second's worth, so that the delay it causes stays far below request timeouts.
+      asked = Math.min(asked, Math.ceilDiv(quota, 2));
+    }
     this.budget = (int) Math.clamp(data.limits().maxFrameBytes() - limits.overheadBytes, 0, asked);
     // Never wait for more than the response can hold.
     long most = Math.max(1, Math.min(totalMaxBytes, budget));

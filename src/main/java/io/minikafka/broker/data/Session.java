@@ -9,6 +9,7 @@ import io.minikafka.group.GroupEvent;
 import io.minikafka.group.GroupResult;
 import io.minikafka.security.Access;
 import io.minikafka.security.Authentication;
+import io.minikafka.security.Throttle;
 import io.minikafka.topic.Result;
 import java.util.ArrayDeque;
 import java.util.HashSet;
@@ -163,6 +164,27 @@ public final class Session {
   /** Takes the name the client gave itself. */
   public void introduce(String clientName) {
     caller = new Caller(caller.connection(), caller.principal(), clientName, caller.host());
+  }
+
+  /**
+   * Counts a produce request against the quota. Returns for how many ms the connection is paused.
+   */
+  public int chargeProduce(long bytes) {
+    Throttle throttle = data.security().quotas().produce();
+    int delayMs = throttle.charge(caller.principal(), bytes);
+    if (delayMs > 0) {
+      pauseUntil(throttle.afterDelay(caller.principal()));
+    }
+    return delayMs;
+  }
+
+  /** For how many ms the quota delays the next fetch. */
+  public int fetchDelayMs() {
+    return fetchThrottle().delayMs(caller.principal());
+  }
+
+  Throttle fetchThrottle() {
+    return data.security().quotas().fetch();
   }
 
   /** Reads no further request until the future completes. */

@@ -15,6 +15,7 @@ import io.minikafka.admin.v1.AclServiceGrpc;
 import io.minikafka.admin.v1.BrokerServiceGrpc;
 import io.minikafka.admin.v1.GroupServiceGrpc;
 import io.minikafka.admin.v1.LogServiceGrpc;
+import io.minikafka.admin.v1.QuotaServiceGrpc;
 import io.minikafka.admin.v1.TopicServiceDescribeRequest;
 import io.minikafka.admin.v1.TopicServiceDescribeResponse;
 import io.minikafka.admin.v1.TopicServiceGrpc;
@@ -108,6 +109,11 @@ public final class AdminOption {
   public <T> T broker(Function<BrokerServiceGrpc.BrokerServiceBlockingStub, T> request)
       throws IOException {
     return call(BrokerServiceGrpc::newBlockingStub, request);
+  }
+
+  public <T> T quotas(Function<QuotaServiceGrpc.QuotaServiceBlockingStub, T> request)
+      throws IOException {
+    return call(QuotaServiceGrpc::newBlockingStub, request);
   }
 
   public <T> T users(Function<UserServiceGrpc.UserServiceBlockingStub, T> request)

@@ -235,7 +235,7 @@ final class FetchHandler implements KafkaHandler<FetchRequestData> {
                   .setAbortedTransactions(
                       request.isolationLevel() == READ_COMMITTED ? List.of() : null));
     }
-    return response;
+    return response.setThrottleTimeMs(call.session().fetchDelayMs());
   }
 
   private static FetchResponseData.PartitionData partition(Change change) {

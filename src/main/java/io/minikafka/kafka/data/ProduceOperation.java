@@ -94,6 +94,7 @@ final class ProduceOperation {
         request.transactionalId() != null
             && call.access().denies(WRITE, TRANSACTIONAL_ID, request.transactionalId());
     request.topicData().forEach(data -> operation.add(data, idDenied));
+    operation.response.setThrottleTimeMs(call.session().chargeProduce(operation.bytes));
     operation.proceed();
   }
 

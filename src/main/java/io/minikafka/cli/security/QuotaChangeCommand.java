@@ -1,0 +1,43 @@
+package io.minikafka.cli.security;
+
+import io.minikafka.admin.v1.Quota;
+import io.minikafka.admin.v1.QuotaServiceSetRequest;
+import io.minikafka.cli.command.ChangeCommand;
+import java.io.IOException;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+
+/** Changes the quota of one user, or the default. */
+abstract class QuotaChangeCommand extends ChangeCommand {
+  @Parameters(
+      arity = "0..1",
+      paramLabel = "USER",
+      description = "User name or certificate subject.")
+  String user = "";
+
+  @Option(
+      names = "--default",
+      description = "Change the default, which applies to each user without a rate of their own.")
+  boolean isDefault;
+
+  abstract QuotaServiceSetRequest.Builder rates();
+
+  @Override
+  public Integer call() throws IOException {
+    if (isDefault != user.isEmpty()) {
+      throw new ParameterException(spec.commandLine(), "give either USER or --default");
+    }
+    var request = rates().setUser(user).setIsDefault(isDefault).setValidateOnly(dryRun).build();
+    Quota quota = admin.quotas(stub -> stub.set(request)).getQuota();
+    printResult(
+        QuotaListCommand.json(quota).put("dryRun", dryRun),
+        "%s %s: produce %s, fetch %s"
+            .formatted(
+                isDefault ? "the default quota" : "the quota of " + quota.getUser(),
+                dryRun ? "would be" : "is now",
+                QuotaListCommand.rate(quota.getProduceBytesPerSecond()),
+                QuotaListCommand.rate(quota.getFetchBytesPerSecond())));
+    return 0;
+  }
+}

@@ -1,0 +1,52 @@
+package io.minikafka.cli.security;
+
+import io.minikafka.admin.v1.Quota;
+import io.minikafka.admin.v1.QuotaServiceListRequest;
+import io.minikafka.cli.command.AdminCommand;
+import io.minikafka.cli.output.Formats;
+import io.minikafka.cli.output.JsonObject;
+import io.minikafka.cli.output.Table;
+import java.io.IOException;
+import java.util.List;
+import picocli.CommandLine.Command;
+
+@Command(
+    name = "list",
+    description = "List quotas.",
+    footer = {"", "Examples:", "  minikafka quota list", "  minikafka quota list --output json"})
+final class QuotaListCommand extends AdminCommand {
+  @Override
+  public Integer call() throws IOException {
+    List<Quota> quotas =
+        admin
+            .quotas(stub -> stub.list(QuotaServiceListRequest.getDefaultInstance()))
+            .getQuotasList();
+    printList(quotas, QuotaListCommand::json, QuotaListCommand::table, "there are no quotas");
+    return 0;
+  }
+
+  static JsonObject json(Quota quota) {
+    long produce = quota.getProduceBytesPerSecond();
+    long fetch = quota.getFetchBytesPerSecond();
+    return new JsonObject()
+        .putNonEmpty("user", quota.getUser())
+        .put("isDefault", quota.getIsDefault())
+        .putIf(produce > 0, "produceBytesPerSecond", produce)
+        .putIf(fetch > 0, "fetchBytesPerSecond", fetch);
+  }
+
+  static String rate(long bytesPerSecond) {
+    return bytesPerSecond == 0 ? "unset" : Formats.size(bytesPerSecond) + "/s";
+  }
+
+  private static Table table(List<Quota> quotas) {
+    Table table = new Table("USER", "PRODUCE", "FETCH");
+    quotas.forEach(
+        quota ->
+            table.row(
+                quota.getIsDefault() ? "(default)" : quota.getUser(),
+                rate(quota.getProduceBytesPerSecond()),
+                rate(quota.getFetchBytesPerSecond())));
+    return table;
+  }
+}

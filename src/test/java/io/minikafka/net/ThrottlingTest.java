@@ -1,0 +1,61 @@
+package io.minikafka.net;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.minikafka.Caller;
+import io.minikafka.security.Quotas;
+import java.util.Optional;
+import java.util.OptionalLong;
+import org.junit.jupiter.api.Test;
+
+/** The clock stands still, so only the test ends a delay. */
+class ThrottlingTest extends DataPortHarness {
+  private static final byte[] RECORD = Wire.record(0, 1234, "k", new byte[3000]);
+
+  private void limit(long produce, long fetch) {
+    broker
+        .data
+        .security()
+        .quotas()
+        .alter(
+            Caller.BROKER,
+            new Quotas.Change(Optional.empty(), OptionalLong.of(produce), OptionalLong.of(fetch)),
+            false)
+        .join();
+  }
+
+  @Test
+  void producerIsPausedUntilItIsWithinItsQuota() throws Exception {
+    var partition = create("t", 1).partitions().getFirst();
+    limit(1000, 0);
+    WireClient client =
+        connect().send(Requests.produce0(1, "t", 0, RECORD), Requests.produce0(2, "t", 0, RECORD));
+    assertEquals(0, client.read().error());
+    assertTrue(advanceUntil("the second append", () -> partition.highWatermark() == 2) >= 2000);
+    assertEquals(0, client.read().error());
+  }
+
+  @Test
+  void fetchIsShortenedThenDelayedWhileOtherRequestsPass() throws Exception {
+    create("t", 1);
+    WireClient client = connect();
+    client.ask(Requests.produce0(1, "t", 0, RECORD, RECORD, RECORD));
+    limit(0, 1000);
+    assertEquals(
+        1, client.ask(Requests.fetch0(2, 0, "t", 0, 1, 1 << 20)).bytes().length / RECORD.length);
+    assertEquals(
+        4,
+        client
+            .send(Requests.fetch0(3, 0, "t", 0, 2, 1 << 20), Requests.hello(4))
+            .read()
+            .correlationId());
+    timers.advanceMs(3000);
+    assertEquals(1, client.read().bytes().length / RECORD.length);
+    // A shutdown ends the delay.
+    client.send(Requests.fetch0(5, 0, "t", 0, 2, 1 << 20), Requests.hello(6)).read();
+    broker.data.stop();
+    timers.advanceMs(1000);
+    assertEquals(5, client.read().correlationId());
+  }
+}
