@@ -12,7 +12,7 @@ import picocli.CommandLine.Command;
     showDefaultValues = true,
     sortOptions = false,
     scope = CommandLine.ScopeType.INHERIT,
-    subcommands = {CompareWithKafka.class, PerfToolsCommand.class})
+    subcommands = {CompareWithKafka.class, ComparePartitions.class, PerfToolsCommand.class})
 final class KafkaBench {
   private KafkaBench() {}
 
@@ -21,6 +21,6 @@ final class KafkaBench {
       throw new IllegalStateException(
           "Debug logging would slow Kafka's clients; start with src/bench/kafka/run");
     }
-    System.exit(new CommandLine(new KafkaBench()).execute(args));
+    System.exit(new CommandLine(new KafkaBench()).setCaseInsensitiveEnumValuesAllowed(true).execute(args));
   }
 }

@@ -1,5 +1,8 @@
 package io.minikafka.bench;
 
+import io.minikafka.bench.model.RecordValues;
+import java.util.HashMap;
+import java.util.stream.IntStream;
 import io.minikafka.bench.load.Pipe;
 import io.minikafka.bench.model.ProduceShape;
 import java.nio.ByteBuffer;
@@ -14,33 +17,37 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.WakeupException;
 
-/** A pipe through Kafka's clients; {@code linger.ms} is 0. */
+/** A pipe through Kafka's clients. */
 final class KafkaPipe implements Pipe {
   private static final Duration POLL = Duration.ofSeconds(1);
   private static final int FETCH_BYTES = 1 << 20;
 
   private final KafkaProducer<byte[], byte[]> producer;
   private final KafkaConsumer<byte[], byte[]> consumer;
-  private final TopicPartition partition;
+  private final String topic;
+private final List<TopicPartition> partitions;
+private final boolean keyed;
+private long sent;
 
+/** One partition, with {@code linger.ms=0}. */
   KafkaPipe(KafkaClients clients, String topic, ProduceShape shape) {
     this.producer = clients.pipe(shape);
     this.consumer = clients.consumer(FETCH_BYTES, ConsumerConfig.DEFAULT_FETCH_MAX_WAIT_MS);
-    this.partition = new TopicPartition(topic, 0);
+    this.topic = topic; this.partitions = List.of(new TopicPartition(topic, 0)); this.keyed = false;}
+
+/** Keyed records over all partitions, with default client settings. */
+KafkaPipe(KafkaClients clients, String topic, int partitions) { this.producer = clients.producer(new HashMap<>()); this.consumer = clients.consumer(new HashMap<>()); this.topic = topic; this.partitions = IntStream.range(0, partitions).mapToObj(i -> new TopicPartition(topic, i)).toList(); this.keyed = true;
   }
 
   @Override
   public void open() {
-    consumer.assign(List.of(partition));
-    consumer.seekToEnd(List.of(partition));
-    consumer.position(partition);
-    producer.partitionsFor(partition.topic());
+    if (consumer.assignment().isEmpty()) { consumer.assign(partitions); consumer.seekToEnd(partitions); partitions.forEach(consumer::position); producer.partitionsFor(topic); }
   }
 
   @Override
   public void send(byte[] value, Answer answer) {
     producer.send(
-        new ProducerRecord<>(partition.topic(), partition.partition(), null, value),
+        keyed ? new ProducerRecord<>(topic, RecordValues.key(sent++), value) : new ProducerRecord<>(topic, 0, null, value),
         (metadata, why) -> {
           if (why == null) {
             answer.acknowledged();

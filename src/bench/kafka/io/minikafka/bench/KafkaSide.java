@@ -1,5 +1,7 @@
 package io.minikafka.bench;
 
+import java.util.HashMap;
+import io.minikafka.bench.load.Subject;
 import io.minikafka.bench.load.Crew;
 import io.minikafka.bench.load.Load;
 import io.minikafka.bench.load.Pipe;
@@ -19,7 +21,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalDouble;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.Stream;
 
@@ -63,8 +64,16 @@ final class KafkaSide implements Side {
   }
 
   static KafkaSide start(Path parent, String heap) throws IOException, InterruptedException {
-    return new KafkaSide(
-        KafkaNode.start(parent, CONFIG, List.of((heap + " " + GC_OPTIONS).split(" +"))), heap);
+return start(parent, heap, CONFIG);}
+
+/** Keeps Kafka's socket buffer sizes. Only topic deletion is faster than by default. */
+static KafkaSide startWithDefaults(Path parent) throws IOException, InterruptedException {
+Map<String, String> config = new HashMap<>(CONFIG);
+config.keySet().removeIf(key -> key.startsWith("socket."));
+return start(parent, DEFAULT_HEAP, config);}
+
+private static KafkaSide start(Path parent, String heap, Map<String, String> config) throws IOException, InterruptedException {
+return new KafkaSide(KafkaNode.start(parent, config, List.of((heap + " " + GC_OPTIONS).split(" +"))), heap);
   }
 
   String bootstrap() {
@@ -109,6 +118,9 @@ final class KafkaSide implements Side {
     return new KafkaPipe(clients, create(1, point.policy()), point.shape());
   }
 
+Subject subject() { return new Subject(system(), KafkaClients.NAME, partitions -> { String topic = create(partitions, Policy.NONE);
+return new Subject.Topic(() -> new KafkaPipe(clients, topic, partitions), this::removeTopics); }, this::usage); }
+
   private String create(int partitions, Policy policy) throws IOException, InterruptedException {
     count++;
     String topic = "compare-" + count;
@@ -146,13 +158,7 @@ final class KafkaSide implements Side {
   /** Nothing that can be asked from outside counts what it allocates. */
   @Override
   public Usage usage() {
-    OptionalDouble cpuNanos =
-        node.handle()
-            .info()
-            .totalCpuDuration()
-            .map(time -> OptionalDouble.of(time.toNanos()))
-            .orElse(OptionalDouble.empty());
-    return new Usage(cpuNanos, OptionalDouble.empty());
+return Usage.ofProcess(node.handle().pid());
   }
 
   @Override

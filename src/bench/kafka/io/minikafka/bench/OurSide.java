@@ -115,7 +115,7 @@ final class OurSide implements Side {
     made.clear();
   }
 
-  private static void remove(ServerAddress http, String topic) {
+  static void remove(ServerAddress http, String topic) {
     ManagedChannel channel =
         ManagedChannelBuilder.forAddress(http.host(), http.port()).usePlaintext().build();
     try {

@@ -1,5 +1,6 @@
 package io.minikafka.bench;
 
+import io.minikafka.bench.run.PartitionsRun;
 import io.minikafka.bench.floor.FloorResult;
 import io.minikafka.bench.floor.Floors;
 import io.minikafka.bench.model.Column;
@@ -41,6 +42,9 @@ public final class Bench {
 
   /** Small enough that the broker treats none of the tail experiment's old data as cached. */
   private static final long HOT_BYTES = 4 << 20;
+
+/** The keyed workload is its own JIT warm-up. */
+private static final int PARTITIONS_WARM_UP_FACTOR = 20;
 
   private final Effort effort;
   private final Conditions conditions;
@@ -89,7 +93,7 @@ public final class Bench {
   }
 
   public void run(List<Point> points) throws IOException, InterruptedException {
-    if (target.isPresent()) {
+    if (target.isPresent() && !points.stream().allMatch(Point.Partitions.class::isInstance)) {
       output.begins(0, points.size(), "warming up");
       WarmUp.throughput(effort, target.get());
     }
@@ -136,6 +140,7 @@ public final class Bench {
           compared(point, ProduceRun.measure(produce, effort, target.orElseThrow()));
       case Point.Consume consume -> compared(point, consumers.orElseThrow().measure(consume));
       case Point.Latency latency -> latency(latency);
+case Point.Partitions partitions -> partitions(partitions);
       case Point.Idle idle -> idle(idle);
       case Point.Parked parked -> isolated(broker -> ParkedRun.measure(parked, effort, broker));
       case Point.Tail tail ->
@@ -162,6 +167,12 @@ public final class Bench {
     output.samples(tag + "-ack", samples.acknowledged());
     return List.of(row);
   }
+
+private List<Row.Builder> partitions(Point.Partitions point) throws IOException, InterruptedException {
+Target broker = target.orElseThrow();
+Effort divided = new Effort(effort.reps(), effort.perRep(), PARTITIONS_WARM_UP_FACTOR * effort.warmUpNanos(), effort.latencyNanos() / effort.reps());
+return PartitionsRun.measure(point, divided, List.of(PartitionsRun.nativeSubject(broker, broker::usage)));
+}
 
   private List<Row.Builder> idle(Point.Idle point) throws IOException, InterruptedException {
     return isolated(

@@ -15,6 +15,7 @@ public enum Experiment {
   LATENCY,
   FLUSH,
   SCALING,
+  PARTITIONS,
   FLOOR,
   IDLE,
   PARKED,
@@ -50,7 +51,7 @@ public enum Experiment {
               List.of(4 << 10, 16 << 10, 64 << 10, 256 << 10, 1 << 20, 4 << 20),
               List.of(1, 4));
       case LATENCY -> latency();
-      case FLOOR, IDLE, PARKED, TAIL, START -> nothing();
+      case PARTITIONS, FLOOR, IDLE, PARKED, TAIL, START -> nothing();
     };
   }
 
@@ -64,7 +65,7 @@ public enum Experiment {
       case SCALING -> produce(List.of(RAW), small, List.of(100), ONE, List.of(1, 2), NO_FLUSH);
       case CONSUME -> consume(small, List.of(64 << 10), List.of(1, 2));
       case LATENCY -> latency();
-      case FLOOR, IDLE, PARKED, TAIL, START -> nothing();
+      case PARTITIONS, FLOOR, IDLE, PARKED, TAIL, START -> nothing();
     };
   }
 

@@ -46,6 +46,7 @@ public record Plan(List<Point> points, List<String> leftOut) {
       case FLUSH -> together(List.of(produce(experiment.title(), axes), groupCommit(axes)));
       case CONSUME -> new Plan(consume(axes), List.of());
       case LATENCY -> new Plan(latency(axes, quick), List.of());
+case PARTITIONS -> new Plan((quick ? List.of(16) : Point.Partitions.COUNTS).stream().<Point>map(Point.Partitions::new).toList(), List.of());
       case FLOOR -> new Plan(floors(quick), List.of());
       case IDLE ->
           of(new Point.Idle(IdleConnections.most(quick ? 50 : IDLE_CONNECTIONS), quick ? 4 : BUSY));
@@ -77,7 +78,7 @@ public record Plan(List<Point> points, List<String> leftOut) {
 
   private static boolean needsBroker(Point point) {
     return switch (point) {
-      case Point.Produce _, Point.Consume _, Point.Latency _ -> true;
+      case Point.Produce _, Point.Consume _, Point.Latency _, Point.Partitions _ -> true;
       // These have none, or one of their own.
       case Point.Floor _, Point.Idle _, Point.Parked _, Point.Tail _, Point.Start _ -> false;
     };

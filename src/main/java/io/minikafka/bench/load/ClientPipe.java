@@ -1,5 +1,7 @@
 package io.minikafka.bench.load;
 
+import io.minikafka.bench.model.RecordValues;
+import io.minikafka.TopicPartition;
 import io.minikafka.bench.model.Lane;
 import io.minikafka.bench.model.ProduceShape;
 import io.minikafka.client.Ack;
@@ -27,11 +29,16 @@ public final class ClientPipe implements Pipe {
 
   private final Producer producer;
   private final Consumer consumer;
-  private final Lane lane;
+private final String topic;
+private final List<TopicPartition> partitions;
+private final boolean keyed;
+private long sent;
   private volatile Durability reached = Durability.TOPIC_POLICY;
 
   public ClientPipe(ClientSettings client, Lane lane, ProducerSettings producer) {
-    this.lane = lane;
+this(client, List.of(lane), producer, false);}
+
+private ClientPipe(ClientSettings client, List<Lane> lanes, ProducerSettings producer, boolean keyed) {this.topic = lanes.getFirst().topic(); this.partitions = lanes.stream().map(Lane::topicPartition).toList(); this.keyed = keyed;
     this.consumer = Consumer.open(ConsumerSettings.builder(client).build());
     this.producer = Producer.open(producer);
   }
@@ -50,16 +57,15 @@ public final class ClientPipe implements Pipe {
     return new ClientPipe(client, lane, producer.build());
   }
 
-  @Override
-  public void open() {
-    consumer.assign(List.of(lane.topicPartition()));
-    consumer.position(lane.topicPartition());
-    producer.partitionCount(lane.topic());
+/** Keyed records over all partitions of a topic, with default client settings. */
+public static ClientPipe keyed(ClientSettings client, List<Lane> lanes) { return new ClientPipe(client, lanes, ProducerSettings.builder(client).build(), true); }
+
+@Override public void open() { if (consumer.assignment().isEmpty()) { consumer.assign(partitions); consumer.endOffsets(partitions).forEach(consumer::seek); producer.partitionCount(topic); }
   }
 
   @Override
   public void send(byte[] value, Answer answer) {
-    ProducerRecord record = ProducerRecord.of(lane.topic(), value).inPartition(lane.partition());
+    ProducerRecord record = keyed ? ProducerRecord.of(topic, RecordValues.key(sent++), value) : ProducerRecord.of(topic, value).inPartition(partitions.getFirst().partition());
     producer.send(
         record,
         new SendCallback() {

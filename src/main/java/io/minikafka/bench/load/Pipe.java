@@ -5,11 +5,11 @@ import java.nio.ByteBuffer;
 import java.util.function.Consumer;
 
 /**
- * A producer and a consumer of one partition: what latency is measured through. The sender's calls
+ * A producer and a consumer of one topic: what latency is measured through. The sender's calls
  * come from one thread, the reader's from another, {@link #close} when both are over.
  */
 public interface Pipe extends AutoCloseable {
-  /** Connects both ends; the consumer stands behind the last record. */
+  /** Connects both ends and puts the consumer at the log end. A second call does nothing. */
   void open() throws IOException;
 
   /** Sends one record and does not wait. */

@@ -5,7 +5,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Random;
 
-/** The records that are sent: values of one length, bytes that do not compress, no keys. */
+/** The records that are sent: values of one length, bytes that do not compress. */
 public final class RecordValues {
   private static final long SEED = 20260926;
 
@@ -35,4 +35,7 @@ public final class RecordValues {
   public static long entryBytes(int recordBytes) {
     return BatchBuilder.entryBytes(null, new byte[recordBytes], List.of());
   }
+
+/** A distinct key for each sequence number, scrambled so that every partitioner sees random keys. */
+public static byte[] key(long sequence) { return ByteBuffer.allocate(Long.BYTES).putLong(sequence * 0x9E3779B97F4A7C15L).array(); }
 }
