@@ -21,7 +21,7 @@ public final class KafkaProtocol implements WireProtocol {
   private static final System.Logger LOG = System.getLogger(KafkaProtocol.class.getName());
 
   /** The shortest request has an API key, a version, a correlation id and a null client id. */
-  private static final Framing FRAMING = new Framing(ByteOrder.BIG_ENDIAN, 2 + 2 + 4 + 2);
+  private static final Framing FRAMING = new Framing(ByteOrder.BIG_ENDIAN, 2 + 2 + 4 + 2, true);
 
   private static final long LOG_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
 

@@ -24,6 +24,7 @@ final class Admission implements FrameDecoder.Gate {
   private final Client client;
 
   private boolean held;
+private long backlogBytes;
 
   /** The connection. */
   interface Client {
@@ -56,6 +57,7 @@ final class Admission implements FrameDecoder.Gate {
 
   /** The connection has closed. */
   void end() {
+memory.releaseBacklog(backlogBytes);
     if (held) {
       memory.connectionPaused(false);
     }
@@ -115,6 +117,10 @@ final class Admission implements FrameDecoder.Gate {
   public boolean othersWait() {
     return memory.isContended();
   }
+
+@Override public boolean reserveBacklog(int bytes) {
+if (client.mustAuthenticate() || !memory.tryReserveBacklog(bytes)) { client.close(CloseReason.REQUEST_LIMIT); return false; }
+backlogBytes += bytes; return true; }
 
   @Override
   public void clientGone() {

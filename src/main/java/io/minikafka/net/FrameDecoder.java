@@ -1,5 +1,7 @@
 package io.minikafka.net;
 
+import io.netty.channel.ChannelOption;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.minikafka.net.WireProtocol.Framing;
 import io.minikafka.record.BatchMarker;
 import io.netty.buffer.ByteBuf;
@@ -23,8 +25,8 @@ import org.jspecify.annotations.Nullable;
  * no more than two and a half times, or to eight times while the gate has plenty. What is only
  * announced takes no memory.
  *
- * <p>What is held is one read, and little where memory is short ({@link FrameReads}). When its
- * client has ended a socket is read from in spite of that; if that is much it is over.
+ * <p>What is held is one read, and little where memory is short ({@link FrameReads}). When the
+ * client disconnects, epoll reads the rest of the socket even while paused. If the protocol has one-way requests, that backlog is decoded before the connection closes; otherwise it is dropped.
  *
  * <p>On the connection's event loop only. Whoever gets a frame owns it.
  */
@@ -54,6 +56,8 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
   private @Nullable Framing framing;
   private boolean decoding;
   private boolean ended;
+private boolean endOfInput;
+private boolean hasBacklog;
 
   /** Bytes of the length field that have come. */
   private int lengthBytes;
@@ -105,6 +109,9 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
 
     /** Whether others wait for memory, so that what comes now will be held. */
     boolean othersWait();
+
+/** Reserves memory, until the connection closes, for input read after a disconnect. */
+default boolean reserveBacklog(int bytes) { return false; }
 
     /** The client has ended while what it sent was held; nothing more is decoded. */
     void clientGone();
@@ -179,7 +186,12 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
       frame.release();
       frame = null;
     }
+if (endOfInput && context != null) { var _ = context.close(); }
   }
+
+@Override public void userEventTriggered(ChannelHandlerContext socket, Object event) {
+if (event instanceof ChannelInputShutdownEvent) { endOfInput = true; if (!held || ended) { gate.clientGone(); } } else { socket.fireUserEventTriggered(event); }
+}
 
   @Override
   public void handlerAdded(ChannelHandlerContext added) {
@@ -197,7 +209,7 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
       decodeOrKeep(context, next);
     } while (!held && !ended && !unread.isEmpty());
     context.fireChannelReadComplete();
-    if (!held && !ended) {
+if (!held && endOfInput) { gate.clientGone(); } else if (!held && !ended) {
       context.channel().config().setAutoRead(true);
     }
   }
@@ -214,7 +226,7 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
       bytes.release();
       frame.writerIndex(frame.writerIndex() + read);
       endIfWhole(socket, frame);
-    } else if (held && !unread.isEmpty() && heldBytes() + bytes.capacity() > MOST_HELD_BYTES) {
+    } else if (held && !mayHold(bytes.capacity())) {
       bytes.release();
       end();
       gate.clientGone();
@@ -224,6 +236,14 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
       decodeOrKeep(socket, bytes);
     }
   }
+
+private boolean mayHold(int bytes) {
+if (unread.isEmpty() || (!hasBacklog && heldBytes() + bytes <= MOST_HELD_BYTES)) { return true; }
+hasBacklog = true;
+return hasOneWayRequests() && gate.reserveBacklog(bytes);
+}
+
+private boolean hasOneWayRequests() { return framing != null && framing.oneWayRequests(); }
 
   private long heldBytes() {
     return unread.stream().mapToLong(ByteBuf::capacity).sum();
@@ -286,6 +306,7 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
   private void hold(ChannelHandlerContext socket) {
     held = true;
     socket.channel().config().setAutoRead(false);
+if (hasOneWayRequests()) { socket.channel().config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true); }
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.minikafka.app;
 
+import io.vertx.core.VertxOptions;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.minikafka.Caller;
 import io.minikafka.app.settings.BrokerSettings;
@@ -23,7 +24,7 @@ import java.util.stream.Stream;
 final class EngineBench implements AutoCloseable {
   private static final long LIMIT_S = 30;
 
-  private final Vertx vertx = Vertx.vertx();
+  private final Vertx vertx = Vertx.vertx(new VertxOptions().setPreferNativeTransport(true));
   private final List<Engine> engines = new ArrayList<>();
 
   final SteeredDisk disk = new SteeredDisk();

@@ -1,5 +1,9 @@
 package io.minikafka.net;
 
+import java.nio.ByteOrder;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -40,6 +44,8 @@ class FrameDecoderTest {
     boolean plenty;
     boolean othersWait;
     int gone;
+long backlogLeft;
+Framing framing = NativeProtocol.FRAMING;
     private boolean one;
 
     void letInOne() {
@@ -48,8 +54,9 @@ class FrameDecoderTest {
 
     @Override
     public Framing framing(int firstFour, int fifth) {
-      return NativeProtocol.FRAMING;
-    }
+      return framing;}
+
+@Override public boolean reserveBacklog(int bytes) { backlogLeft -= bytes; return backlogLeft >= 0; }
 
     @Override
     public int admit(int frameBytes, int hereBytes) {
@@ -416,4 +423,17 @@ class FrameDecoderTest {
     little.release();
     least.release();
   }
+
+@ParameterizedTest @CsvSource({"1000000, 4", "0, 0"})
+void backlogOfADisconnectedClientIsDecodedIfItFits(long backlogBytes, int expectedFrames) {
+gate.framing = new Framing(ByteOrder.LITTLE_ENDIAN, 1, true); gate.backlogLeft = backlogBytes; gate.open = false;
+for (int i = 0; i < 4; i++) { feed(frame(new byte[100_000])); }
+channel.pipeline().fireUserEventTriggered(ChannelInputShutdownEvent.INSTANCE);
+assertEquals(expectedFrames == 0, gate.gone > 0);
+
+gate.open = true; decoder.resume();
+
+for (int i = 0; i < expectedFrames; i++) { assertEquals(100_000, next().length); }
+assertEquals(0, next().length); assertTrue(gate.gone > 0);
+}
 }

@@ -56,6 +56,8 @@ public final class NetMemory implements BufferPool {
 
   private final AtomicLong answers = new AtomicLong();
 
+  private final AtomicLong backlog = new AtomicLong();
+
   /** Of frames, how much is for slow ones. */
   private final AtomicLong slowFrames = new AtomicLong();
 
@@ -325,4 +327,10 @@ public final class NetMemory implements BufferPool {
     addAnswers(bytes);
     return new PooledLoan(this, buffer.writerIndex(bytes), bytes);
   }
+
+/** Reserves memory for the unread input of a client that has disconnected, or returns false. It is counted apart from frames, because only admitting frames can free it. */
+public boolean tryReserveBacklog(long bytes) { long limit = limitBytes / 2;
+return backlog.getAndUpdate(used -> used + bytes <= limit ? used + bytes : used) + bytes <= limit; }
+
+public void releaseBacklog(long bytes) { backlog.addAndGet(-bytes); }
 }

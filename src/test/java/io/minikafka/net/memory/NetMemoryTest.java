@@ -385,4 +385,7 @@ class NetMemoryTest {
     other.end();
     assertEquals(0, memory.usedBytes());
   }
+
+@Test void backlogIsLimitedToHalfAndReleased() { NetMemory limited = new NetMemory(1000, 1000);
+assertTrue(limited.tryReserveBacklog(500)); assertFalse(limited.tryReserveBacklog(1)); limited.releaseBacklog(500); assertTrue(limited.tryReserveBacklog(500)); }
 }
