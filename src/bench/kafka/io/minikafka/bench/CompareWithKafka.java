@@ -118,7 +118,12 @@ final class CompareWithKafka implements Callable<Integer> {
           lines.add("  - minikafka, topic: flush.policy=" + latency.policy().title());
           lines.add("  - minikafka, producer: " + OurSide.pipeSettings(ANYWHERE, latency.shape()));
         }
-        case Point.Floor _, Point.Idle _, Point.Parked _, Point.Tail _, Point.Start _, Point.Partitions _ ->
+        case Point.Floor _,
+            Point.Idle _,
+            Point.Parked _,
+            Point.Tail _,
+            Point.Start _,
+            Point.Partitions _ ->
             throw new AssertionError(point);
       }
     }

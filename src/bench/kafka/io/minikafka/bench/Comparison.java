@@ -97,7 +97,12 @@ final class Comparison {
             compare(produce, Alternation.ofProducers(produce, sides, pointEffort));
         case Point.Consume consume -> consume(consume, pointEffort);
         case Point.Latency latency -> latency(latency);
-        case Point.Floor _, Point.Idle _, Point.Parked _, Point.Tail _, Point.Start _, Point.Partitions _ ->
+        case Point.Floor _,
+            Point.Idle _,
+            Point.Parked _,
+            Point.Tail _,
+            Point.Start _,
+            Point.Partitions _ ->
             throw new AssertionError(point);
       }
       for (Side side : sides) {

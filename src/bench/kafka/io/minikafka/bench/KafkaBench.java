@@ -21,6 +21,7 @@ final class KafkaBench {
       throw new IllegalStateException(
           "Debug logging would slow Kafka's clients; start with src/bench/kafka/run");
     }
-    System.exit(new CommandLine(new KafkaBench()).setCaseInsensitiveEnumValuesAllowed(true).execute(args));
+    System.exit(
+        new CommandLine(new KafkaBench()).setCaseInsensitiveEnumValuesAllowed(true).execute(args));
   }
 }

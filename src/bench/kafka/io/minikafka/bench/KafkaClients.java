@@ -2,10 +2,10 @@ package io.minikafka.bench;
 
 import io.minikafka.bench.load.Subject;
 import io.minikafka.bench.load.Throughput;
-import java.io.IOException;
 import io.minikafka.bench.model.Policy;
 import io.minikafka.bench.model.ProduceShape;
 import io.minikafka.bench.model.RecordValues;
+import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,7 +26,7 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
  * batches under way, the same wait for a full batch, the same fetches.
  */
 final class KafkaClients {
-static final String NAME = "kafka-clients";
+  static final String NAME = "kafka-clients";
 
   /** The default of both clients: where a schedule sends, nothing should wait for memory. */
   private static final long DEFAULT_BUFFER_BYTES = 32L << 20;
@@ -103,9 +103,10 @@ static final String NAME = "kafka-clients";
   }
 
   KafkaConsumer<byte[], byte[]> consumer(int fetchBytes, int maxWaitMs) {
-return consumer(consumerSettings(fetchBytes, maxWaitMs));}
+    return consumer(consumerSettings(fetchBytes, maxWaitMs));
+  }
 
-KafkaConsumer<byte[], byte[]> consumer(Map<String, Object> settings) {
+  KafkaConsumer<byte[], byte[]> consumer(Map<String, Object> settings) {
     settings.put(ConsumerConfig.BOOTSTRAP_SERVERS_CONFIG, bootstrap);
     return new KafkaConsumer<>(settings, new ByteArrayDeserializer(), new ByteArrayDeserializer());
   }
@@ -133,14 +134,27 @@ KafkaConsumer<byte[], byte[]> consumer(Map<String, Object> settings) {
     }
   }
 
-Subject subject(String system, Throughput.BrokerUsage usage) { return new Subject(system, NAME, this::createKeyedTopic, usage); }
+  Subject subject(String system, Throughput.BrokerUsage usage) {
+    return new Subject(system, NAME, this::createKeyedTopic, usage);
+  }
 
-private Subject.Topic createKeyedTopic(int partitions) throws IOException, InterruptedException {
-String topic = "bench-" + System.currentTimeMillis();
-try { create(topic, partitions, Map.of()); } catch (ExecutionException e) { throw new IOException("cannot create topic " + topic, e); }
-return new Subject.Topic(() -> new KafkaPipe(this, topic, partitions), () -> {
-try { delete(topic); } catch (ExecutionException e) { throw new IOException("cannot delete topic " + topic, e); } });
-}
+  private Subject.Topic createKeyedTopic(int partitions) throws IOException, InterruptedException {
+    String topic = "bench-" + System.currentTimeMillis();
+    try {
+      create(topic, partitions, Map.of());
+    } catch (ExecutionException e) {
+      throw new IOException("cannot create topic " + topic, e);
+    }
+    return new Subject.Topic(
+        () -> new KafkaPipe(this, topic, partitions),
+        () -> {
+          try {
+            delete(topic);
+          } catch (ExecutionException e) {
+            throw new IOException("cannot delete topic " + topic, e);
+          }
+        });
+  }
 
   private Admin admin() {
     return Admin.create(Map.of("bootstrap.servers", bootstrap));

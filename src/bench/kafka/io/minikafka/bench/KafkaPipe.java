@@ -1,14 +1,14 @@
 package io.minikafka.bench;
 
-import io.minikafka.bench.model.RecordValues;
-import java.util.HashMap;
-import java.util.stream.IntStream;
 import io.minikafka.bench.load.Pipe;
 import io.minikafka.bench.model.ProduceShape;
+import io.minikafka.bench.model.RecordValues;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -25,29 +25,45 @@ final class KafkaPipe implements Pipe {
   private final KafkaProducer<byte[], byte[]> producer;
   private final KafkaConsumer<byte[], byte[]> consumer;
   private final String topic;
-private final List<TopicPartition> partitions;
-private final boolean keyed;
-private long sent;
+  private final List<TopicPartition> partitions;
+  private final boolean keyed;
+  private long sent;
 
-/** One partition, with {@code linger.ms=0}. */
+  /** One partition, with {@code linger.ms=0}. */
   KafkaPipe(KafkaClients clients, String topic, ProduceShape shape) {
     this.producer = clients.pipe(shape);
     this.consumer = clients.consumer(FETCH_BYTES, ConsumerConfig.DEFAULT_FETCH_MAX_WAIT_MS);
-    this.topic = topic; this.partitions = List.of(new TopicPartition(topic, 0)); this.keyed = false;}
+    this.topic = topic;
+    this.partitions = List.of(new TopicPartition(topic, 0));
+    this.keyed = false;
+  }
 
-/** Keyed records over all partitions, with default client settings. */
-KafkaPipe(KafkaClients clients, String topic, int partitions) { this.producer = clients.producer(new HashMap<>()); this.consumer = clients.consumer(new HashMap<>()); this.topic = topic; this.partitions = IntStream.range(0, partitions).mapToObj(i -> new TopicPartition(topic, i)).toList(); this.keyed = true;
+  /** Keyed records over all partitions, with default client settings. */
+  KafkaPipe(KafkaClients clients, String topic, int partitions) {
+    this.producer = clients.producer(new HashMap<>());
+    this.consumer = clients.consumer(new HashMap<>());
+    this.topic = topic;
+    this.partitions =
+        IntStream.range(0, partitions).mapToObj(i -> new TopicPartition(topic, i)).toList();
+    this.keyed = true;
   }
 
   @Override
   public void open() {
-    if (consumer.assignment().isEmpty()) { consumer.assign(partitions); consumer.seekToEnd(partitions); partitions.forEach(consumer::position); producer.partitionsFor(topic); }
+    if (consumer.assignment().isEmpty()) {
+      consumer.assign(partitions);
+      consumer.seekToEnd(partitions);
+      partitions.forEach(consumer::position);
+      producer.partitionsFor(topic);
+    }
   }
 
   @Override
   public void send(byte[] value, Answer answer) {
     producer.send(
-        keyed ? new ProducerRecord<>(topic, RecordValues.key(sent++), value) : new ProducerRecord<>(topic, 0, null, value),
+        keyed
+            ? new ProducerRecord<>(topic, RecordValues.key(sent++), value)
+            : new ProducerRecord<>(topic, 0, null, value),
         (metadata, why) -> {
           if (why == null) {
             answer.acknowledged();

@@ -1,10 +1,9 @@
 package io.minikafka.bench;
 
-import java.util.HashMap;
-import io.minikafka.bench.load.Subject;
 import io.minikafka.bench.load.Crew;
 import io.minikafka.bench.load.Load;
 import io.minikafka.bench.load.Pipe;
+import io.minikafka.bench.load.Subject;
 import io.minikafka.bench.model.Effort;
 import io.minikafka.bench.model.Limit;
 import io.minikafka.bench.model.Point;
@@ -19,6 +18,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
@@ -64,16 +64,20 @@ final class KafkaSide implements Side {
   }
 
   static KafkaSide start(Path parent, String heap) throws IOException, InterruptedException {
-return start(parent, heap, CONFIG);}
+    return start(parent, heap, CONFIG);
+  }
 
-/** Keeps Kafka's socket buffer sizes. Only topic deletion is faster than by default. */
-static KafkaSide startWithDefaults(Path parent) throws IOException, InterruptedException {
-Map<String, String> config = new HashMap<>(CONFIG);
-config.keySet().removeIf(key -> key.startsWith("socket."));
-return start(parent, DEFAULT_HEAP, config);}
+  /** Keeps Kafka's socket buffer sizes. Only topic deletion is faster than by default. */
+  static KafkaSide startWithDefaults(Path parent) throws IOException, InterruptedException {
+    Map<String, String> config = new HashMap<>(CONFIG);
+    config.keySet().removeIf(key -> key.startsWith("socket."));
+    return start(parent, DEFAULT_HEAP, config);
+  }
 
-private static KafkaSide start(Path parent, String heap, Map<String, String> config) throws IOException, InterruptedException {
-return new KafkaSide(KafkaNode.start(parent, config, List.of((heap + " " + GC_OPTIONS).split(" +"))), heap);
+  private static KafkaSide start(Path parent, String heap, Map<String, String> config)
+      throws IOException, InterruptedException {
+    return new KafkaSide(
+        KafkaNode.start(parent, config, List.of((heap + " " + GC_OPTIONS).split(" +"))), heap);
   }
 
   String bootstrap() {
@@ -118,8 +122,17 @@ return new KafkaSide(KafkaNode.start(parent, config, List.of((heap + " " + GC_OP
     return new KafkaPipe(clients, create(1, point.policy()), point.shape());
   }
 
-Subject subject() { return new Subject(system(), KafkaClients.NAME, partitions -> { String topic = create(partitions, Policy.NONE);
-return new Subject.Topic(() -> new KafkaPipe(clients, topic, partitions), this::removeTopics); }, this::usage); }
+  Subject subject() {
+    return new Subject(
+        system(),
+        KafkaClients.NAME,
+        partitions -> {
+          String topic = create(partitions, Policy.NONE);
+          return new Subject.Topic(
+              () -> new KafkaPipe(clients, topic, partitions), this::removeTopics);
+        },
+        this::usage);
+  }
 
   private String create(int partitions, Policy policy) throws IOException, InterruptedException {
     count++;
@@ -158,7 +171,7 @@ return new Subject.Topic(() -> new KafkaPipe(clients, topic, partitions), this::
   /** Nothing that can be asked from outside counts what it allocates. */
   @Override
   public Usage usage() {
-return Usage.ofProcess(node.handle().pid());
+    return Usage.ofProcess(node.handle().pid());
   }
 
   @Override

@@ -1,6 +1,5 @@
 package io.minikafka.bench;
 
-import io.minikafka.bench.run.PartitionsRun;
 import io.minikafka.bench.floor.FloorResult;
 import io.minikafka.bench.floor.Floors;
 import io.minikafka.bench.model.Column;
@@ -19,6 +18,7 @@ import io.minikafka.bench.run.ConsumeRun;
 import io.minikafka.bench.run.IdleRun;
 import io.minikafka.bench.run.LatencyRun;
 import io.minikafka.bench.run.ParkedRun;
+import io.minikafka.bench.run.PartitionsRun;
 import io.minikafka.bench.run.ProduceRun;
 import io.minikafka.bench.run.StartRun;
 import io.minikafka.bench.run.TailRun;
@@ -43,8 +43,8 @@ public final class Bench {
   /** Small enough that the broker treats none of the tail experiment's old data as cached. */
   private static final long HOT_BYTES = 4 << 20;
 
-/** The keyed workload is its own JIT warm-up. */
-private static final int PARTITIONS_WARM_UP_FACTOR = 20;
+  /** The keyed workload is its own JIT warm-up. */
+  private static final int PARTITIONS_WARM_UP_FACTOR = 20;
 
   private final Effort effort;
   private final Conditions conditions;
@@ -140,7 +140,7 @@ private static final int PARTITIONS_WARM_UP_FACTOR = 20;
           compared(point, ProduceRun.measure(produce, effort, target.orElseThrow()));
       case Point.Consume consume -> compared(point, consumers.orElseThrow().measure(consume));
       case Point.Latency latency -> latency(latency);
-case Point.Partitions partitions -> partitions(partitions);
+      case Point.Partitions partitions -> partitions(partitions);
       case Point.Idle idle -> idle(idle);
       case Point.Parked parked -> isolated(broker -> ParkedRun.measure(parked, effort, broker));
       case Point.Tail tail ->
@@ -168,11 +168,18 @@ case Point.Partitions partitions -> partitions(partitions);
     return List.of(row);
   }
 
-private List<Row.Builder> partitions(Point.Partitions point) throws IOException, InterruptedException {
-Target broker = target.orElseThrow();
-Effort divided = new Effort(effort.reps(), effort.perRep(), PARTITIONS_WARM_UP_FACTOR * effort.warmUpNanos(), effort.latencyNanos() / effort.reps());
-return PartitionsRun.measure(point, divided, List.of(PartitionsRun.nativeSubject(broker, broker::usage)));
-}
+  private List<Row.Builder> partitions(Point.Partitions point)
+      throws IOException, InterruptedException {
+    Target broker = target.orElseThrow();
+    Effort divided =
+        new Effort(
+            effort.reps(),
+            effort.perRep(),
+            PARTITIONS_WARM_UP_FACTOR * effort.warmUpNanos(),
+            effort.latencyNanos() / effort.reps());
+    return PartitionsRun.measure(
+        point, divided, List.of(PartitionsRun.nativeSubject(broker, broker::usage)));
+  }
 
   private List<Row.Builder> idle(Point.Idle point) throws IOException, InterruptedException {
     return isolated(

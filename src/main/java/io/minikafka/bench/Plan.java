@@ -46,7 +46,11 @@ public record Plan(List<Point> points, List<String> leftOut) {
       case FLUSH -> together(List.of(produce(experiment.title(), axes), groupCommit(axes)));
       case CONSUME -> new Plan(consume(axes), List.of());
       case LATENCY -> new Plan(latency(axes, quick), List.of());
-case PARTITIONS -> new Plan((quick ? List.of(16) : Point.Partitions.COUNTS).stream().<Point>map(Point.Partitions::new).toList(), List.of());
+      case PARTITIONS ->
+          new Plan(
+              (quick ? List.of(16) : Point.Partitions.COUNTS)
+                  .stream().<Point>map(Point.Partitions::new).toList(),
+              List.of());
       case FLOOR -> new Plan(floors(quick), List.of());
       case IDLE ->
           of(new Point.Idle(IdleConnections.most(quick ? 50 : IDLE_CONNECTIONS), quick ? 4 : BUSY));

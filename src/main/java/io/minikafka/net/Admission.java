@@ -24,7 +24,7 @@ final class Admission implements FrameDecoder.Gate {
   private final Client client;
 
   private boolean held;
-private long backlogBytes;
+  private long backlogBytes;
 
   /** The connection. */
   interface Client {
@@ -57,7 +57,7 @@ private long backlogBytes;
 
   /** The connection has closed. */
   void end() {
-memory.releaseBacklog(backlogBytes);
+    memory.releaseBacklog(backlogBytes);
     if (held) {
       memory.connectionPaused(false);
     }
@@ -118,9 +118,15 @@ memory.releaseBacklog(backlogBytes);
     return memory.isContended();
   }
 
-@Override public boolean reserveBacklog(int bytes) {
-if (client.mustAuthenticate() || !memory.tryReserveBacklog(bytes)) { client.close(CloseReason.REQUEST_LIMIT); return false; }
-backlogBytes += bytes; return true; }
+  @Override
+  public boolean reserveBacklog(int bytes) {
+    if (client.mustAuthenticate() || !memory.tryReserveBacklog(bytes)) {
+      client.close(CloseReason.REQUEST_LIMIT);
+      return false;
+    }
+    backlogBytes += bytes;
+    return true;
+  }
 
   @Override
   public void clientGone() {

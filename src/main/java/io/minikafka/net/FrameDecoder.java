@@ -1,13 +1,13 @@
 package io.minikafka.net;
 
-import io.netty.channel.ChannelOption;
-import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.minikafka.net.WireProtocol.Framing;
 import io.minikafka.record.BatchMarker;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
 import java.nio.ByteOrder;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
  * announced takes no memory.
  *
  * <p>What is held is one read, and little where memory is short ({@link FrameReads}). When the
- * client disconnects, epoll reads the rest of the socket even while paused. If the protocol has one-way requests, that backlog is decoded before the connection closes; otherwise it is dropped.
+ * client disconnects, epoll reads the rest of the socket even while paused. If the protocol has
+ * one-way requests, that backlog is decoded before the connection closes; otherwise it is dropped.
  *
  * <p>On the connection's event loop only. Whoever gets a frame owns it.
  */
@@ -56,8 +57,8 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
   private @Nullable Framing framing;
   private boolean decoding;
   private boolean ended;
-private boolean endOfInput;
-private boolean hasBacklog;
+  private boolean endOfInput;
+  private boolean hasBacklog;
 
   /** Bytes of the length field that have come. */
   private int lengthBytes;
@@ -110,8 +111,10 @@ private boolean hasBacklog;
     /** Whether others wait for memory, so that what comes now will be held. */
     boolean othersWait();
 
-/** Reserves memory, until the connection closes, for input read after a disconnect. */
-default boolean reserveBacklog(int bytes) { return false; }
+    /** Reserves memory, until the connection closes, for input read after a disconnect. */
+    default boolean reserveBacklog(int bytes) {
+      return false;
+    }
 
     /** The client has ended while what it sent was held; nothing more is decoded. */
     void clientGone();
@@ -186,12 +189,22 @@ default boolean reserveBacklog(int bytes) { return false; }
       frame.release();
       frame = null;
     }
-if (endOfInput && context != null) { var _ = context.close(); }
+    if (endOfInput && context != null) {
+      var _ = context.close();
+    }
   }
 
-@Override public void userEventTriggered(ChannelHandlerContext socket, Object event) {
-if (event instanceof ChannelInputShutdownEvent) { endOfInput = true; if (!held || ended) { gate.clientGone(); } } else { socket.fireUserEventTriggered(event); }
-}
+  @Override
+  public void userEventTriggered(ChannelHandlerContext socket, Object event) {
+    if (event instanceof ChannelInputShutdownEvent) {
+      endOfInput = true;
+      if (!held || ended) {
+        gate.clientGone();
+      }
+    } else {
+      socket.fireUserEventTriggered(event);
+    }
+  }
 
   @Override
   public void handlerAdded(ChannelHandlerContext added) {
@@ -209,7 +222,9 @@ if (event instanceof ChannelInputShutdownEvent) { endOfInput = true; if (!held |
       decodeOrKeep(context, next);
     } while (!held && !ended && !unread.isEmpty());
     context.fireChannelReadComplete();
-if (!held && endOfInput) { gate.clientGone(); } else if (!held && !ended) {
+    if (!held && endOfInput) {
+      gate.clientGone();
+    } else if (!held && !ended) {
       context.channel().config().setAutoRead(true);
     }
   }
@@ -237,13 +252,17 @@ if (!held && endOfInput) { gate.clientGone(); } else if (!held && !ended) {
     }
   }
 
-private boolean mayHold(int bytes) {
-if (unread.isEmpty() || (!hasBacklog && heldBytes() + bytes <= MOST_HELD_BYTES)) { return true; }
-hasBacklog = true;
-return hasOneWayRequests() && gate.reserveBacklog(bytes);
-}
+  private boolean mayHold(int bytes) {
+    if (unread.isEmpty() || (!hasBacklog && heldBytes() + bytes <= MOST_HELD_BYTES)) {
+      return true;
+    }
+    hasBacklog = true;
+    return hasOneWayRequests() && gate.reserveBacklog(bytes);
+  }
 
-private boolean hasOneWayRequests() { return framing != null && framing.oneWayRequests(); }
+  private boolean hasOneWayRequests() {
+    return framing != null && framing.oneWayRequests();
+  }
 
   private long heldBytes() {
     return unread.stream().mapToLong(ByteBuf::capacity).sum();
@@ -306,7 +325,9 @@ private boolean hasOneWayRequests() { return framing != null && framing.oneWayRe
   private void hold(ChannelHandlerContext socket) {
     held = true;
     socket.channel().config().setAutoRead(false);
-if (hasOneWayRequests()) { socket.channel().config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true); }
+    if (hasOneWayRequests()) {
+      socket.channel().config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
+    }
   }
 
   /**

@@ -7,11 +7,17 @@ import java.util.function.Consumer;
 
 /** A protocol of the data port. A connection is bound to one by its first five bytes. */
 public interface WireProtocol {
-  /** Frames start with a 32-bit length in this byte order; the length excludes itself.
-*
-* @param oneWayRequests whether some requests get no response, so that a client may disconnect right after sending them
-*/
-record Framing(ByteOrder order, int minFrameBytes, boolean oneWayRequests) { public Framing(ByteOrder order, int minFrameBytes) { this(order, minFrameBytes, false); } }
+  /**
+   * Frames start with a 32-bit length in this byte order; the length excludes itself.
+   *
+   * @param oneWayRequests whether some requests get no response, so that a client may disconnect
+   *     right after sending them
+   */
+  record Framing(ByteOrder order, int minFrameBytes, boolean oneWayRequests) {
+    public Framing(ByteOrder order, int minFrameBytes) {
+      this(order, minFrameBytes, false);
+    }
+  }
 
   Framing framing();
 

@@ -140,6 +140,23 @@ public enum SettingKey {
       defaults -> String.valueOf(defaults.timestamps().afterMaxMs()),
       "How far in the future a Kafka producer's timestamp may be under CreateTime."),
 
+  // Kafka's fsync limits. They can only make flush.policy stricter.
+  FLUSH_MS(
+      "flush.ms",
+      Unit.MS,
+      0,
+      Long.MAX_VALUE,
+      String.valueOf(Long.MAX_VALUE),
+      "Any value below the default (2^63-1) raises flush.policy to at least interval and caps"
+          + " flush.interval.ms. 0 raises it to commit."),
+  FLUSH_MESSAGES(
+      "flush.messages",
+      Unit.COUNT,
+      1,
+      Long.MAX_VALUE,
+      String.valueOf(Long.MAX_VALUE),
+      "Any value below the default (2^63-1) raises flush.policy to commit."),
+
   // The rest are validated and stored so that topic definitions written for Kafka work unchanged.
   COMPRESSION_TYPE(
       "compression.type",
@@ -256,13 +273,9 @@ public enum SettingKey {
 
   /** What to say to an unknown name. */
   public static String unknownError(String key) {
-    if (key.equals("flush.ms") || key.equals("flush.messages")) {
-      return key
-          + " is not supported; use flush.policy (commit, interval or none) and flush.interval.ms";
-    }
     String known =
         Arrays.stream(values())
-            .filter(SettingKey::hasEffect)
+            .filter(SettingKey::isPrimary)
             .map(SettingKey::key)
             .collect(Collectors.joining(", "));
     return "unknown topic config '%s'; valid configs: %s".formatted(Echo.of(key), known);
@@ -291,9 +304,9 @@ public enum SettingKey {
     };
   }
 
-  /** False for the settings that are only stored. */
-  public boolean hasEffect() {
-    return compareTo(COMPRESSION_TYPE) < 0;
+  /** False for the settings that are only stored, or that act through another setting. */
+  public boolean isPrimary() {
+    return compareTo(FLUSH_MS) < 0;
   }
 
   /** Whether the value is a comma-separated list. */

@@ -98,16 +98,16 @@ public final class TopicSettings {
     return values;
   }
 
-  /** The effective settings in table order. Those without effect are listed only if set. */
+  /** The effective settings in table order. Those that are not primary are listed only if set. */
   public List<InForce> inForce(PartitionSettings defaults) {
     PartitionSettings effective = over(defaults);
     return Arrays.stream(SettingKey.values())
-        .filter(key -> key.hasEffect() || values.containsKey(key))
+        .filter(key -> key.isPrimary() || values.containsKey(key))
         .map(
             key ->
                 new InForce(
                     key,
-                    key.hasEffect() ? key.defaultIn(effective) : value(key, defaults),
+                    key.isPrimary() ? key.defaultIn(effective) : value(key, defaults),
                     values.containsKey(key) ? Source.TOPIC : Source.BROKER_DEFAULT))
         .toList();
   }
@@ -121,8 +121,11 @@ public final class TopicSettings {
             Math.toIntExact(number(SettingKey.INDEX_INTERVAL_BYTES, defaults)),
             number(SettingKey.RETENTION_BYTES, defaults),
             number(SettingKey.RETENTION_MS, defaults),
-            FlushPolicy.of(value(SettingKey.FLUSH_POLICY, defaults)).orElseThrow(),
-            number(SettingKey.FLUSH_INTERVAL_MS, defaults),
+            flushPolicy(defaults),
+            Math.clamp(
+                number(SettingKey.FLUSH_MS, defaults),
+                1,
+                number(SettingKey.FLUSH_INTERVAL_MS, defaults)),
             new Cleanup(
                 CleanupPolicy.of(value(SettingKey.CLEANUP_POLICY, defaults)).orElseThrow(),
                 number(SettingKey.DELETE_RETENTION_MS, defaults),
@@ -137,6 +140,23 @@ public final class TopicSettings {
             value(SettingKey.MESSAGE_TIMESTAMP_TYPE, defaults).equals("LogAppendTime"),
             number(SettingKey.MESSAGE_TIMESTAMP_BEFORE_MAX_MS, defaults),
             number(SettingKey.MESSAGE_TIMESTAMP_AFTER_MAX_MS, defaults)));
+  }
+
+  /** Whether flush.ms or flush.messages asks for an fsync before the response, even with acks=1. */
+  public boolean requiresFsync() {
+    String messages = values.get(SettingKey.FLUSH_MESSAGES);
+    return "0".equals(values.get(SettingKey.FLUSH_MS))
+        || (messages != null && Long.parseLong(messages) < Long.MAX_VALUE);
+  }
+
+  /** The weakest policy that satisfies flush.policy, flush.ms and flush.messages. */
+  private FlushPolicy flushPolicy(PartitionSettings defaults) {
+    long flushMs = number(SettingKey.FLUSH_MS, defaults);
+    if (requiresFsync()) {
+      return FlushPolicy.COMMIT;
+    }
+    FlushPolicy policy = FlushPolicy.of(value(SettingKey.FLUSH_POLICY, defaults)).orElseThrow();
+    return policy == FlushPolicy.NONE && flushMs < Long.MAX_VALUE ? FlushPolicy.INTERVAL : policy;
   }
 
   private long number(SettingKey key, PartitionSettings defaults) {

@@ -1,11 +1,11 @@
 package io.minikafka.app;
 
-import io.vertx.core.VertxOptions;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.minikafka.Caller;
 import io.minikafka.app.settings.BrokerSettings;
 import io.minikafka.topic.Result;
 import io.vertx.core.Vertx;
+import io.vertx.core.VertxOptions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -55,7 +55,16 @@ class PlanTest {
             .flatMap(experiment -> Plan.of(experiment, experiment.quick(), true).points().stream())
             .toList();
     assertEquals(
-        List.of("Produce", "Consume", "Latency", "Partitions", "Floor", "Idle", "Parked", "Tail", "Start"),
+        List.of(
+            "Produce",
+            "Consume",
+            "Latency",
+            "Partitions",
+            "Floor",
+            "Idle",
+            "Parked",
+            "Tail",
+            "Start"),
         quick.stream().map(point -> point.getClass().getSimpleName()).distinct().toList());
     assertTrue(quick.size() < 40, () -> quick.size() + " points");
   }

@@ -68,7 +68,18 @@ class BenchIT {
     // And another build beside this one, if there is one.
     assertTrue(rows.stream().anyMatch(row -> row.text(Column.EXPERIMENT).equals("start")));
     assertEquals(
-Map.ofEntries(Map.entry("produce", 8L),Map.entry("consume", 5L),Map.entry("latency", 3L),Map.entry("flush", 3L),Map.entry("scaling", 2L),Map.entry("partitions-latency", 1L),Map.entry("partitions-rate", 1L),Map.entry("idle", 2L),Map.entry("parked", 2L),Map.entry("tail", 2L),Map.entry("process", 1L)),
+        Map.ofEntries(
+            Map.entry("produce", 8L),
+            Map.entry("consume", 5L),
+            Map.entry("latency", 3L),
+            Map.entry("flush", 3L),
+            Map.entry("scaling", 2L),
+            Map.entry("partitions-latency", 1L),
+            Map.entry("partitions-rate", 1L),
+            Map.entry("idle", 2L),
+            Map.entry("parked", 2L),
+            Map.entry("tail", 2L),
+            Map.entry("process", 1L)),
         counts);
     for (Row row : rows) {
       assertNoneEmpty(row, OF_EVERY_ROW);

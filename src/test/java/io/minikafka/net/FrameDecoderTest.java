@@ -1,9 +1,5 @@
 package io.minikafka.net;
 
-import java.nio.ByteOrder;
-import io.netty.channel.socket.ChannelInputShutdownEvent;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -17,6 +13,8 @@ import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.RecvByteBufAllocator;
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
+import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -24,6 +22,8 @@ import java.util.Objects;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 @ExtendWith(BufferLeaks.class)
 class FrameDecoderTest {
@@ -44,8 +44,8 @@ class FrameDecoderTest {
     boolean plenty;
     boolean othersWait;
     int gone;
-long backlogLeft;
-Framing framing = NativeProtocol.FRAMING;
+    long backlogLeft;
+    Framing framing = NativeProtocol.FRAMING;
     private boolean one;
 
     void letInOne() {
@@ -54,9 +54,14 @@ Framing framing = NativeProtocol.FRAMING;
 
     @Override
     public Framing framing(int firstFour, int fifth) {
-      return framing;}
+      return framing;
+    }
 
-@Override public boolean reserveBacklog(int bytes) { backlogLeft -= bytes; return backlogLeft >= 0; }
+    @Override
+    public boolean reserveBacklog(int bytes) {
+      backlogLeft -= bytes;
+      return backlogLeft >= 0;
+    }
 
     @Override
     public int admit(int frameBytes, int hereBytes) {
@@ -424,16 +429,25 @@ Framing framing = NativeProtocol.FRAMING;
     least.release();
   }
 
-@ParameterizedTest @CsvSource({"1000000, 4", "0, 0"})
-void backlogOfADisconnectedClientIsDecodedIfItFits(long backlogBytes, int expectedFrames) {
-gate.framing = new Framing(ByteOrder.LITTLE_ENDIAN, 1, true); gate.backlogLeft = backlogBytes; gate.open = false;
-for (int i = 0; i < 4; i++) { feed(frame(new byte[100_000])); }
-channel.pipeline().fireUserEventTriggered(ChannelInputShutdownEvent.INSTANCE);
-assertEquals(expectedFrames == 0, gate.gone > 0);
+  @ParameterizedTest
+  @CsvSource({"1000000, 4", "0, 0"})
+  void backlogOfADisconnectedClientIsDecodedIfItFits(long backlogBytes, int expectedFrames) {
+    gate.framing = new Framing(ByteOrder.LITTLE_ENDIAN, 1, true);
+    gate.backlogLeft = backlogBytes;
+    gate.open = false;
+    for (int i = 0; i < 4; i++) {
+      feed(frame(new byte[100_000]));
+    }
+    channel.pipeline().fireUserEventTriggered(ChannelInputShutdownEvent.INSTANCE);
+    assertEquals(expectedFrames == 0, gate.gone > 0);
 
-gate.open = true; decoder.resume();
+    gate.open = true;
+    decoder.resume();
 
-for (int i = 0; i < expectedFrames; i++) { assertEquals(100_000, next().length); }
-assertEquals(0, next().length); assertTrue(gate.gone > 0);
-}
+    for (int i = 0; i < expectedFrames; i++) {
+      assertEquals(100_000, next().length);
+    }
+    assertEquals(0, next().length);
+    assertTrue(gate.gone > 0);
+  }
 }

@@ -293,4 +293,33 @@ class TopicSettingsTest {
     String refusal = own.with(List.of(SettingChange.set("min.compaction.lag.ms", "6"))).toString();
     assertTrue(refusal.contains("must be at least min.compaction.lag.ms (6)"), refusal);
   }
+
+  @ParameterizedTest
+  @CsvSource({
+    "none, flush.messages, 1, commit, 1000",
+    "interval, flush.messages, 500, commit, 1000",
+    "none, flush.messages, 9223372036854775807, none, 1000",
+    "none, flush.ms, 0, commit, 1",
+    "none, flush.ms, 200, interval, 200",
+    "interval, flush.ms, 5000, interval, 1000",
+    "none, flush.ms, 9223372036854775807, none, 1000",
+    "commit, flush.ms, 5000, commit, 1000"
+  })
+  void kafkaFlushConfigsOnlyRaiseDurability(
+      String policy, String key, String value, String expectedPolicy, long expectedIntervalMs) {
+    var settings =
+        done(
+            TopicSettings.NONE.with(
+                List.of(
+                    SettingChange.set("flush.policy", policy),
+                    SettingChange.set("flush.interval.ms", "1000"),
+                    SettingChange.set(key, value))));
+
+    var store = settings.over(DEFAULTS).store();
+    assertEquals(expectedPolicy, store.flushPolicy().text());
+    assertEquals(expectedIntervalMs, store.flushIntervalMs());
+    assertEquals(
+        List.of(new InForce(key(key), value, Source.TOPIC)),
+        settings.inForce(DEFAULTS).stream().filter(line -> line.key() == key(key)).toList());
+  }
 }

@@ -1,9 +1,9 @@
 package io.minikafka.bench.load;
 
-import io.minikafka.bench.model.RecordValues;
 import io.minikafka.TopicPartition;
 import io.minikafka.bench.model.Lane;
 import io.minikafka.bench.model.ProduceShape;
+import io.minikafka.bench.model.RecordValues;
 import io.minikafka.client.Ack;
 import io.minikafka.client.ClientSettings;
 import io.minikafka.client.Consumer;
@@ -29,16 +29,21 @@ public final class ClientPipe implements Pipe {
 
   private final Producer producer;
   private final Consumer consumer;
-private final String topic;
-private final List<TopicPartition> partitions;
-private final boolean keyed;
-private long sent;
+  private final String topic;
+  private final List<TopicPartition> partitions;
+  private final boolean keyed;
+  private long sent;
   private volatile Durability reached = Durability.TOPIC_POLICY;
 
   public ClientPipe(ClientSettings client, Lane lane, ProducerSettings producer) {
-this(client, List.of(lane), producer, false);}
+    this(client, List.of(lane), producer, false);
+  }
 
-private ClientPipe(ClientSettings client, List<Lane> lanes, ProducerSettings producer, boolean keyed) {this.topic = lanes.getFirst().topic(); this.partitions = lanes.stream().map(Lane::topicPartition).toList(); this.keyed = keyed;
+  private ClientPipe(
+      ClientSettings client, List<Lane> lanes, ProducerSettings producer, boolean keyed) {
+    this.topic = lanes.getFirst().topic();
+    this.partitions = lanes.stream().map(Lane::topicPartition).toList();
+    this.keyed = keyed;
     this.consumer = Consumer.open(ConsumerSettings.builder(client).build());
     this.producer = Producer.open(producer);
   }
@@ -57,15 +62,26 @@ private ClientPipe(ClientSettings client, List<Lane> lanes, ProducerSettings pro
     return new ClientPipe(client, lane, producer.build());
   }
 
-/** Keyed records over all partitions of a topic, with default client settings. */
-public static ClientPipe keyed(ClientSettings client, List<Lane> lanes) { return new ClientPipe(client, lanes, ProducerSettings.builder(client).build(), true); }
+  /** Keyed records over all partitions of a topic, with default client settings. */
+  public static ClientPipe keyed(ClientSettings client, List<Lane> lanes) {
+    return new ClientPipe(client, lanes, ProducerSettings.builder(client).build(), true);
+  }
 
-@Override public void open() { if (consumer.assignment().isEmpty()) { consumer.assign(partitions); consumer.endOffsets(partitions).forEach(consumer::seek); producer.partitionCount(topic); }
+  @Override
+  public void open() {
+    if (consumer.assignment().isEmpty()) {
+      consumer.assign(partitions);
+      consumer.endOffsets(partitions).forEach(consumer::seek);
+      producer.partitionCount(topic);
+    }
   }
 
   @Override
   public void send(byte[] value, Answer answer) {
-    ProducerRecord record = keyed ? ProducerRecord.of(topic, RecordValues.key(sent++), value) : ProducerRecord.of(topic, value).inPartition(partitions.getFirst().partition());
+    ProducerRecord record =
+        keyed
+            ? ProducerRecord.of(topic, RecordValues.key(sent++), value)
+            : ProducerRecord.of(topic, value).inPartition(partitions.getFirst().partition());
     producer.send(
         record,
         new SendCallback() {

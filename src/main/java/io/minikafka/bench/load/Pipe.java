@@ -5,8 +5,8 @@ import java.nio.ByteBuffer;
 import java.util.function.Consumer;
 
 /**
- * A producer and a consumer of one topic: what latency is measured through. The sender's calls
- * come from one thread, the reader's from another, {@link #close} when both are over.
+ * A producer and a consumer of one topic: what latency is measured through. The sender's calls come
+ * from one thread, the reader's from another, {@link #close} when both are over.
  */
 public interface Pipe extends AutoCloseable {
   /** Connects both ends and puts the consumer at the log end. A second call does nothing. */

@@ -1,7 +1,7 @@
 package io.minikafka.bench.model;
 
-import java.util.List;
 import io.minikafka.Counted;
+import java.util.List;
 import java.util.Optional;
 
 /** One thing to be measured; gives a row, or two that were measured in alternation. Immutable. */
@@ -188,20 +188,33 @@ public sealed interface Point {
     }
   }
 
-/** Keyed records over many partitions, with every setting at its default. */
-record Partitions(int partitions, int recordBytes, int recordsPerSecond) implements Point {
-public static final List<Integer> COUNTS = List.of(1, 16, 100, 1_000);
-public static final int RECORD_BYTES = 1_000;
-public static final int RECORDS_PER_S = 5_000;
+  /** Keyed records over many partitions, with every setting at its default. */
+  record Partitions(int partitions, int recordBytes, int recordsPerSecond) implements Point {
+    public static final List<Integer> COUNTS = List.of(1, 16, 100, 1_000);
+    public static final int RECORD_BYTES = 1_000;
+    public static final int RECORDS_PER_S = 5_000;
 
-public Partitions(int partitions) { this(partitions, RECORD_BYTES, RECORDS_PER_S); }
+    public Partitions(int partitions) {
+      this(partitions, RECORD_BYTES, RECORDS_PER_S);
+    }
 
-public ProduceShape shape() { return new ProduceShape(recordBytes, 1, ProduceShape.CLIENTS_IN_FLIGHT); }
+    public ProduceShape shape() {
+      return new ProduceShape(recordBytes, 1, ProduceShape.CLIENTS_IN_FLIGHT);
+    }
 
-@Override public String inWords() { return "partitions: keyed %d B records into %s".formatted(recordBytes, Counted.of(partitions, "partition")); }
+    @Override
+    public String inWords() {
+      return "partitions: keyed %d B records into %s"
+          .formatted(recordBytes, Counted.of(partitions, "partition"));
+    }
 
-@Override public Row.Builder row() { return newRow("partitions").count(Column.RECORD_BYTES, recordBytes).count(Column.PARTITIONS, partitions); }
-}
+    @Override
+    public Row.Builder row() {
+      return newRow("partitions")
+          .count(Column.RECORD_BYTES, recordBytes)
+          .count(Column.PARTITIONS, partitions);
+    }
+  }
 
   /** From the launch of a broker until it is ready. */
   record Start(int starts) implements Point {

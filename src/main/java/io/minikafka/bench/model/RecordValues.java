@@ -36,6 +36,10 @@ public final class RecordValues {
     return BatchBuilder.entryBytes(null, new byte[recordBytes], List.of());
   }
 
-/** A distinct key for each sequence number, scrambled so that every partitioner sees random keys. */
-public static byte[] key(long sequence) { return ByteBuffer.allocate(Long.BYTES).putLong(sequence * 0x9E3779B97F4A7C15L).array(); }
+  /**
+   * A distinct key for each sequence number, scrambled so that every partitioner sees random keys.
+   */
+  public static byte[] key(long sequence) {
+    return ByteBuffer.allocate(Long.BYTES).putLong(sequence * 0x9E3779B97F4A7C15L).array();
+  }
 }

@@ -1,9 +1,9 @@
 package io.minikafka.bench.model;
 
-import java.time.Duration;
 import com.sun.management.OperatingSystemMXBean;
 import com.sun.management.ThreadMXBean;
 import java.lang.management.ManagementFactory;
+import java.time.Duration;
 import java.util.OptionalDouble;
 
 /**
@@ -50,10 +50,15 @@ public record Usage(OptionalDouble cpuNanos, OptionalDouble allocatedBytes) {
         : OptionalDouble.empty();
   }
 
-/** The CPU time of another process on this machine. */
-public static Usage ofProcess(long pid) {
-long nanos = ProcessHandle.of(pid).flatMap(process -> process.info().totalCpuDuration()).map(Duration::toNanos).orElse(-1L);
-return new Usage(known(nanos), OptionalDouble.empty());}
+  /** The CPU time of another process on this machine. */
+  public static Usage ofProcess(long pid) {
+    long nanos =
+        ProcessHandle.of(pid)
+            .flatMap(process -> process.info().totalCpuDuration())
+            .map(Duration::toNanos)
+            .orElse(-1L);
+    return new Usage(known(nanos), OptionalDouble.empty());
+  }
 
   public static Usage ofThisProcess() {
     OptionalDouble cpuNanos =

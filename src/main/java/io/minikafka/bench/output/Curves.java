@@ -1,6 +1,5 @@
 package io.minikafka.bench.output;
 
-import java.util.function.Function;
 import static io.minikafka.bench.model.Column.*;
 
 import io.minikafka.bench.model.ClientKind;
@@ -11,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Function;
 
 /**
  * The curves of rows: which figure over which axis, a series for each setting of the others. Drawn
@@ -54,18 +54,25 @@ public final class Curves {
       charts.add(chart(own, "scaling", client, PRODUCERS, MB_PER_S, List.of(BATCH_RECORDS)));
     }
     charts.add(latency(rows));
-charts.add(partitions(rows, "latency", "p50", SCHEDULED_P50_US, "median latency (µs)"));
-charts.add(partitions(rows, "latency", "p99", SCHEDULED_P99_US, "p99 latency (µs)"));
-charts.add(partitions(rows, "rate", "rate", RECORDS_PER_S, "top rate (records/s)"));
-charts.add(partitions(rows, "rate", "cpu", Column.BROKER_CPU_US, "broker CPU per record (µs)"));
+    charts.add(partitions(rows, "latency", "p50", SCHEDULED_P50_US, "median latency (µs)"));
+    charts.add(partitions(rows, "latency", "p99", SCHEDULED_P99_US, "p99 latency (µs)"));
+    charts.add(partitions(rows, "rate", "rate", RECORDS_PER_S, "top rate (records/s)"));
+    charts.add(partitions(rows, "rate", "cpu", Column.BROKER_CPU_US, "broker CPU per record (µs)"));
     return charts.stream().filter(chart -> !chart.series().isEmpty()).toList();
   }
 
   private static Chart chart(
       List<Row> rows, String experiment, String client, Column x, Column y, List<Column> settings) {
-return new Chart(experiment + "-" + client, experiment + ", " + client, x.title(), y.title(), series(rows, experiment, x, y, row -> name(row, settings)));}
+    return new Chart(
+        experiment + "-" + client,
+        experiment + ", " + client,
+        x.title(),
+        y.title(),
+        series(rows, experiment, x, y, row -> name(row, settings)));
+  }
 
-private static Map<String, Series> series(List<Row> rows, String experiment, Column x, Column y, Function<Row, String> label) {
+  private static Map<String, Series> series(
+      List<Row> rows, String experiment, Column x, Column y, Function<Row, String> label) {
     Map<String, TreeMap<Double, Double>> points = new LinkedHashMap<>();
     for (Row row : rows) {
       boolean isGroup = row.text(GROUP).equals("1");
@@ -80,19 +87,23 @@ private static Map<String, Series> series(List<Row> rows, String experiment, Col
             series.put(name, new Series(List.copyOf(curve.keySet()), List.copyOf(curve.values())));
           }
         });
-return series;
+    return series;
   }
 
-private static Chart partitions(List<Row> rows, String kind, String name, Column y, String yTitle) {
-// A short run can measure no CPU time, which a logarithmic axis cannot show.
-List<Row> positive = rows.stream().filter(row -> row.number(y).orElse(0) > 0).toList();
-Map<String, Series> series = series(positive, "partitions-" + kind, Column.PARTITIONS, y, Curves::subject);
-return new Chart("partitions-" + name, "keyed records", "partitions", yTitle, series);
-}
+  private static Chart partitions(
+      List<Row> rows, String kind, String name, Column y, String yTitle) {
+    // A short run can measure no CPU time, which a logarithmic axis cannot show.
+    List<Row> positive = rows.stream().filter(row -> row.number(y).orElse(0) > 0).toList();
+    Map<String, Series> series =
+        series(positive, "partitions-" + kind, Column.PARTITIONS, y, Curves::subject);
+    return new Chart("partitions-" + name, "keyed records", "partitions", yTitle, series);
+  }
 
-private static String subject(Row row) {
-return (row.text(CLIENT).equals("api") ? "native client" : row.text(CLIENT)) + " on " + row.text(SYSTEM);
-}
+  private static String subject(Row row) {
+    return (row.text(CLIENT).equals("api") ? "native client" : row.text(CLIENT))
+        + " on "
+        + row.text(SYSTEM);
+  }
 
   private static void put(TreeMap<Double, Double> curve, Row row, Column x, Column y) {
     if (row.number(x).isPresent() && row.number(y).isPresent()) {

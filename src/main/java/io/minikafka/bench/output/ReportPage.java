@@ -210,7 +210,19 @@ public final class ReportPage {
   private static List<Column> columns(String experiment) {
     return switch (experiment) {
       case "latency", "tail" -> LATENCY;
-case "partitions-latency" -> List.of(SYSTEM, CLIENT, PARTITIONS, RATE_PER_S, DURABILITY, SCHEDULED_P50_US, SCHEDULED_P99_US, KAFKA_RATIO, KAFKA_P99_RATIO, BROKER_CPU_US, BROKER_ALLOCATED_BYTES);
+      case "partitions-latency" ->
+          List.of(
+              SYSTEM,
+              CLIENT,
+              PARTITIONS,
+              RATE_PER_S,
+              DURABILITY,
+              SCHEDULED_P50_US,
+              SCHEDULED_P99_US,
+              KAFKA_RATIO,
+              KAFKA_P99_RATIO,
+              BROKER_CPU_US,
+              BROKER_ALLOCATED_BYTES);
       case "floor" -> FLOORS;
       case "process", "start" -> PROCESS;
       case "idle", "parked" -> IDLE;

@@ -117,9 +117,12 @@ public final class Target {
 
   /** Creates a topic with a new name and returns its partitions. */
   public List<Lane> createTopic(int partitions, Policy policy) throws IOException {
-return createTopic(partitions,         Map.of("flush.policy", policy.title(), "retention.bytes", "" + RETENTION_BYTES));}
+    return createTopic(
+        partitions,
+        Map.of("flush.policy", policy.title(), "retention.bytes", "" + RETENTION_BYTES));
+  }
 
-public List<Lane> createTopic(int partitions, Map<String, String> config) throws IOException {
+  public List<Lane> createTopic(int partitions, Map<String, String> config) throws IOException {
     String name = topicPrefix + ++topics;
     try (Admin admin = Admin.open(client)) {
       Optional<UUID> created = admin.createTopic(name, partitions, config).id();

@@ -102,8 +102,10 @@ public final class LatencyRun {
     return shape.work((samples.scheduled().count() - before) / shape.batchRecords(), nanos);
   }
 
-/** Records received, including those of the warm-up. */
-long received() { return received; }
+  /** Records received, including those of the warm-up. */
+  long received() {
+    return received;
+  }
 
   private void send(long send, long dueNanos, long sentNanos) throws IOException {
     check();

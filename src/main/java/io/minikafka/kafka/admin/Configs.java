@@ -73,6 +73,8 @@ final class Configs {
           case FILE_DELETE_DELAY_MS -> "log.segment.delete.delay.ms";
           case FLUSH_POLICY,
               FLUSH_INTERVAL_MS,
+              FLUSH_MS,
+              FLUSH_MESSAGES,
               LEADER_REPLICATION_THROTTLED_REPLICAS,
               FOLLOWER_REPLICATION_THROTTLED_REPLICAS,
               REMOTE_STORAGE_ENABLE ->

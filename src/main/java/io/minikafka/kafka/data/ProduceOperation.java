@@ -264,7 +264,8 @@ final class ProduceOperation {
       }
       pending.incrementAndGet();
       // acks=all follows the topic's flush.policy, which is an fsync by default.
-      Durability durability = acks == -1 ? Durability.TOPIC : Durability.WRITTEN;
+      boolean byTopic = acks == -1 || target.topic().entry().own().requiresFsync();
+      Durability durability = byTopic ? Durability.TOPIC : Durability.WRITTEN;
       Appender.append(
           call.session(),
           Result.done(target),

@@ -328,9 +328,17 @@ public final class NetMemory implements BufferPool {
     return new PooledLoan(this, buffer.writerIndex(bytes), bytes);
   }
 
-/** Reserves memory for the unread input of a client that has disconnected, or returns false. It is counted apart from frames, because only admitting frames can free it. */
-public boolean tryReserveBacklog(long bytes) { long limit = limitBytes / 2;
-return backlog.getAndUpdate(used -> used + bytes <= limit ? used + bytes : used) + bytes <= limit; }
+  /**
+   * Reserves memory for the unread input of a client that has disconnected, or returns false. It is
+   * counted apart from frames, because only admitting frames can free it.
+   */
+  public boolean tryReserveBacklog(long bytes) {
+    long limit = limitBytes / 2;
+    return backlog.getAndUpdate(used -> used + bytes <= limit ? used + bytes : used) + bytes
+        <= limit;
+  }
 
-public void releaseBacklog(long bytes) { backlog.addAndGet(-bytes); }
+  public void releaseBacklog(long bytes) {
+    backlog.addAndGet(-bytes);
+  }
 }

@@ -51,7 +51,7 @@ class TopicApisTest extends AdminFixture {
     "bad, 1, 4, retention.ms, 1, INVALID_REPLICATION_FACTOR",
     "bad, 1, 1, retention.ms, x, INVALID_CONFIG",
     "bad, 1, 1, retention.ms, , INVALID_CONFIG",
-    "bad, 1, 1, flush.ms, 1, INVALID_CONFIG",
+    "bad, 1, 1, flush.ms, -1, INVALID_CONFIG",
     "bad, 1, 1, remote.storage.enable, true, INVALID_CONFIG",
     "bad, 1, 1, leader.replication.throttled.replicas, 1, INVALID_CONFIG",
     "__debezium-heartbeat.db, 1, 1, retention.ms, 0, NONE",

@@ -11,6 +11,8 @@ import io.minikafka.app.EmbeddedBroker;
 import io.minikafka.kafka.DataRequests;
 import io.minikafka.kafka.KafkaWire;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,6 +31,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class DataApisTest {
   private static final List<String> CODECS = List.of("none", "gzip", "snappy", "lz4", "zstd");
@@ -219,5 +223,43 @@ class DataApisTest {
     var twice = topic.listOffsets(-1);
     twice.topics().getFirst().partitions().add(new ListOffsetsPartition());
     assertEquals(Errors.INVALID_REQUEST, error(twice, 11));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"none, 100", "gzip, 100", "none, 1000"})
+  void acksZeroRequestsSurviveADisconnectWhilePaused(String codec, int valueBytes)
+      throws Exception {
+    var topic = DataRequests.create(broker, "gone-" + codec + valueBytes, 1);
+    int count = 50;
+    byte[] produce =
+        KafkaWire.frame(topic.produce(0, batch(codec, "x".repeat(valueBytes))), 13, -1);
+    try (var producer = new Socket(InetAddress.getLoopbackAddress(), broker.port())) {
+      producer.setSoTimeout(60_000);
+      var out = producer.getOutputStream();
+      // A request that waits for a parked fetch pauses the connection.
+      out.write(KafkaWire.frame(topic.fetch(0).setMinBytes(1).setMaxWaitMs(300), 18, 1));
+      out.write(KafkaWire.frame(topic.listOffsets(-1), 7, 2));
+      for (int i = 0; i < count; i++) {
+        out.write(produce);
+      }
+      producer.shutdownOutput();
+      producer.getInputStream().readAllBytes();
+    }
+    broker.awaitGauge("minikafka.in.flight", 0);
+
+    assertEquals(
+        count, produced(wire.call(topic.produce(-1, batch("none", "last")), 13), 0).baseOffset());
+  }
+
+  @Test
+  void flushMessagesMakesAcksOneWaitForTheFsync() throws IOException {
+    var topic = DataRequests.create(broker, "fsynced", 1, "flush.messages", "1");
+    for (int end = 1; end <= 20; end++) {
+      wire.send(topic.produce(1, batch("none", "x")), 13);
+      wire.send(topic.listOffsets(-1), 7);
+      wire.receive();
+      // The end offset moves only after the fsync.
+      assertEquals(end, listed(wire.receive()).offset());
+    }
   }
 }

@@ -386,6 +386,12 @@ class NetMemoryTest {
     assertEquals(0, memory.usedBytes());
   }
 
-@Test void backlogIsLimitedToHalfAndReleased() { NetMemory limited = new NetMemory(1000, 1000);
-assertTrue(limited.tryReserveBacklog(500)); assertFalse(limited.tryReserveBacklog(1)); limited.releaseBacklog(500); assertTrue(limited.tryReserveBacklog(500)); }
+  @Test
+  void backlogIsLimitedToHalfAndReleased() {
+    NetMemory limited = new NetMemory(1000, 1000);
+    assertTrue(limited.tryReserveBacklog(500));
+    assertFalse(limited.tryReserveBacklog(1));
+    limited.releaseBacklog(500);
+    assertTrue(limited.tryReserveBacklog(500));
+  }
 }
