@@ -122,6 +122,22 @@ class ManyPartitionsTest {
   }
 
   @Test
+  void anAppendThatRacesWithTheNextFetchAlwaysWakesIt() {
+    broker.createTopic("race", 3, "flush.policy", "none");
+    var settings =
+        ConsumerSettings.builder(client).reset(ResetPolicy.EARLIEST).fetchMaxWaitMs(60_000);
+    try (var producer = Producer.open(ProducerSettings.builder(client).build());
+        var consumer = Consumer.open(settings.build())) {
+      consumer.assign(IntStream.range(0, 3).mapToObj(i -> new TopicPartition("race", i)).toList());
+      for (int i = 0; i < 600; i++) {
+        var ack = producer.send(ProducerRecord.of("race", new byte[1]).inPartition(i % 3));
+        assertEquals(1, consumer.poll(Duration.ofSeconds(50)).size());
+        assertEquals(i / 3, ack.join().offset());
+      }
+    }
+  }
+
+  @Test
   void aConsumerMissesNothingAcrossSeeksPausesAndARestart() throws Exception {
     produce(true, () -> {});
     var settings =
