@@ -20,6 +20,12 @@ public interface EngineObserver {
   /** One group commit: {@code logs} logs were made durable by one forcer step. */
   default void onForce(int logs, long nanos) {}
 
+  /** A frame of this size was written to the journal and fsynced. */
+  default void onJournalCommit(long bytes) {}
+
+  /** The journal had no space for a commit round, so its logs fsync their own segments. */
+  default void onJournalFull() {}
+
   /** An acknowledgement was given {@code nanos} after its batch was offered. */
   default void onAcknowledged(PartitionId partition, boolean durable, long nanos) {}
 

@@ -248,6 +248,7 @@ final class Assembly {
     return new EngineGauges(
         directory().toString(),
         () -> logs.directoryStats().unflushedBytes(),
+        () -> logs.directoryStats().journalBytes(),
         this::usableBytes,
         this::capacityBytes,
         () -> logs.directoryStats().pinnedBytes(),

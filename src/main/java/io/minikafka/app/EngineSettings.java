@@ -79,7 +79,8 @@ final class EngineSettings {
         storage.compactionBytesPerSecond(),
         storage.reservedDiskBytes(),
         budget.bytes(Share.PRODUCERS),
-        storage.producerIdExpirationMs());
+        storage.producerIdExpirationMs(),
+        storage.journalBytes());
   }
 
   static BrokerLimits limits(BrokerSettings settings) {

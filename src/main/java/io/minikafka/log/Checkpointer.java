@@ -140,6 +140,37 @@ final class Checkpointer implements LogContext.Checkpoints {
     }
   }
 
+  @Override
+  public void writeWithTopic(OpenLog log) throws IOException {
+    for (OpenLog other : logs.get()) {
+      if (other.id().topicId().equals(log.id().topicId())) {
+        other.willBeWritten();
+      }
+    }
+    write();
+  }
+
+  /** Makes builds that do not know the journal refuse both checkpoints. */
+  synchronized void requireJournal() throws IOException {
+    file.setJournalInUse(true);
+    while (file.hasStaleVersion()) {
+      write();
+    }
+  }
+
+  /** The journal is gone. With the last checkpoint, older builds accept the directory again. */
+  synchronized void releaseJournal() throws IOException {
+    file.setJournalInUse(false);
+    if (file.hasStaleVersion()) {
+      write(false);
+    }
+  }
+
+  /** Adds the journal's evidence for a log that is not open yet. */
+  synchronized void raiseDurable(PartitionId id, long durable) {
+    entries.computeIfPresent(id, (_, entry) -> entry.durableTo(durable));
+  }
+
   /**
    * The last one; nothing is written after it.
    *

@@ -9,6 +9,7 @@ package io.minikafka.log;
  * @param pinnedBytes handed to readers that have not given them back
  * @param pinnedSlices in how many pieces
  * @param openSealedSegments sealed segments that hold a descriptor
+ * @param journalBytes what a restart after a crash would replay
  */
 public record DirectoryStats(
     int logs,
@@ -16,4 +17,5 @@ public record DirectoryStats(
     long unflushedBytes,
     long pinnedBytes,
     long pinnedSlices,
-    int openSealedSegments) {}
+    int openSealedSegments,
+    long journalBytes) {}

@@ -16,6 +16,8 @@ import io.minikafka.log.file.ProducerSnapshotFile;
 import io.minikafka.log.file.Quarantine;
 import io.minikafka.log.file.Reserve;
 import io.minikafka.log.file.UnrecognizedFiles;
+import io.minikafka.log.journal.Journal;
+import io.minikafka.log.journal.JournalReplay;
 import io.minikafka.log.read.ProducerReplay;
 import io.minikafka.log.recovery.LogRecovery;
 import io.minikafka.log.recovery.RecoveredLog;
@@ -25,6 +27,7 @@ import io.minikafka.log.segment.OpenSegments;
 import io.minikafka.log.segment.Pins;
 import io.minikafka.log.state.BatchWriter;
 import io.minikafka.log.state.GroupCommitter;
+import io.minikafka.log.state.JournalCommitter;
 import io.minikafka.log.state.LogContext;
 import io.minikafka.log.state.OpenLog;
 import io.minikafka.log.state.ProducerRegistry;
@@ -85,6 +88,10 @@ public final class LogDirectory implements PartitionStores {
   private final UnrecognizedFiles strangers;
   private final LogRecovery recoverer;
   private final CleanEnd cleanEnd;
+  private final JournalCommitter journal;
+
+  /** Partitions whose journal entries could not be replayed, with the cause. */
+  private final Map<PartitionId, String> unreplayed;
 
   private final ConcurrentHashMap<PartitionId, PartitionLog> logs = new ConcurrentHashMap<>();
 
@@ -243,6 +250,30 @@ public final class LogDirectory implements PartitionStores {
                 around.worker(),
                 committer));
     this.housekeeper = new Housekeeper(context, logs::values);
+    this.unreplayed = replayJournal();
+    checkpointFile.setJournalInUse(!unreplayed.isEmpty());
+    this.journal =
+        new JournalCommitter(
+            context,
+            unreplayed.isEmpty() ? settings.journalBytes() : 0,
+            checkpointer::requireJournal);
+  }
+
+  private Map<PartitionId, String> replayJournal() throws IOException {
+    JournalReplay.Result result = new JournalReplay(disk, data, reserve, around.worker()).run();
+    result.durable().forEach(checkpointer::raiseDurable);
+    for (String problem : result.corruption()) {
+      around
+          .observer()
+          .onStranger(
+              data.toString(),
+              problem
+                  + "; recovery reports the offsets that are known to be missing, and after a power failure any partition may also lack its last acknowledged records");
+    }
+    if (!result.failures().isEmpty()) {
+      cleanEnd.spoil();
+    }
+    return result.failures();
   }
 
   @Override
@@ -259,7 +290,14 @@ public final class LogDirectory implements PartitionStores {
     try {
       Optional<CheckpointEntry> known = checkpointer.entry(id);
       RecoveredLog recovered =
-          recoverer.recover(id, known, cleanEnd.holdsFor(id), storeSettings.indexIntervalBytes());
+          unreplayed.containsKey(id)
+              ? recoverer.offline(
+                  id,
+                  known,
+                  "journal replay failed (%s); fix the cause and restart the broker, which runs without the journal until then"
+                      .formatted(unreplayed.get(id)))
+              : recoverer.recover(
+                  id, known, cleanEnd.holdsFor(id), storeSettings.indexIntervalBytes());
       OpenLog open = new OpenLog(LogFiles.partition(data, id), recovered, storeSettings, context);
       ProducerReplay.run(open);
       if (!cleanEnd.holdsFor(id) && storeSettings.flushPolicy() != FlushPolicy.COMMIT) {
@@ -267,7 +305,7 @@ public final class LogDirectory implements PartitionStores {
         open.producers().allowGaps();
         context.producers().changed();
       }
-      PartitionLog log = new PartitionLog(open, meta, cleaner, () -> onClosed(open));
+      PartitionLog log = new PartitionLog(open, meta, cleaner, journal, () -> onClosed(open));
       logs.put(id, log);
       if (context.committer().hasFailed()) {
         // Whoever took the logs offline may not have seen this one.
@@ -371,7 +409,8 @@ public final class LogDirectory implements PartitionStores {
         context.unflushed().bytes(),
         context.pins().bytes(),
         context.pins().slices(),
-        context.openSegments().count());
+        context.openSegments().count(),
+        journal.usedBytes());
   }
 
   private void retryForce(GroupCommitter.Forceable log) {
@@ -391,11 +430,18 @@ public final class LogDirectory implements PartitionStores {
     housekeeper.end();
     cleaner.end();
     try {
+      journal.close();
       context.producers().close();
+      // Read first: a log whose last fsync fails reports that before it is removed.
+      boolean allClosed = logs.isEmpty();
       if (context.committer().hasFailed()) {
         return;
       }
-      checkpointer.writeLast(logs.isEmpty() && cleanEnd.mayBeMarked(checkpointer.ids()));
+      if (allClosed && unreplayed.isEmpty()) {
+        Journal.delete(disk, data);
+        checkpointer.releaseJournal();
+      }
+      checkpointer.writeLast(allClosed && cleanEnd.mayBeMarked(checkpointer.ids()));
       if (!checkpointer.hasEndedClean()) {
         cleanEnd.sayItIsNot("a log is offline, or was not opened and closed");
       }

@@ -5,10 +5,12 @@ import io.minikafka.PartitionId;
 import io.minikafka.kafkabatch.Compression;
 import io.minikafka.kafkabatch.KafkaRecords;
 import io.minikafka.log.file.DamageRange;
+import io.minikafka.log.file.JournalManifest;
 import io.minikafka.log.file.LogFiles;
 import io.minikafka.log.file.OffsetRange;
 import io.minikafka.log.file.PartitionListing;
 import io.minikafka.log.file.UnrecognizedFiles;
+import io.minikafka.log.journal.JournalReader;
 import io.minikafka.log.recovery.Leftovers;
 import io.minikafka.log.segment.EntryCursor;
 import io.minikafka.log.segment.Found;
@@ -95,6 +97,18 @@ public final class OfflineLog {
       }
     }
     return found;
+  }
+
+  /** Describes the corrupt parts of the journal; empty if the data directory has no journal. */
+  public static Optional<List<String>> checkJournal(Disk disk, Path data) {
+    try {
+      Optional<JournalManifest> manifest = JournalManifest.load(disk, data);
+      return manifest.isEmpty()
+          ? Optional.empty()
+          : Optional.of(JournalReader.read(disk, data, manifest.get(), (_, _) -> {}));
+    } catch (IOException e) {
+      return Optional.of(List.of("cannot read the journal: " + e.getMessage()));
+    }
   }
 
   /**

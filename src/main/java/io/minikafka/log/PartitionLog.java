@@ -12,6 +12,7 @@ import io.minikafka.log.repair.LogRepair;
 import io.minikafka.log.repair.LogScrub;
 import io.minikafka.log.segment.ActiveSegment;
 import io.minikafka.log.segment.SealedSegment;
+import io.minikafka.log.state.JournalCommitter;
 import io.minikafka.log.state.LogState;
 import io.minikafka.log.state.OpenLog;
 import io.minikafka.log.state.ProducerRegistry;
@@ -76,12 +77,17 @@ public final class PartitionLog implements PartitionStore {
   /**
    * @param onClosed runs once, when all files are closed or left to their readers
    */
-  PartitionLog(OpenLog log, MetaStore meta, LogCleaner cleaner, Runnable onClosed) {
+  PartitionLog(
+      OpenLog log,
+      MetaStore meta,
+      LogCleaner cleaner,
+      JournalCommitter journal,
+      Runnable onClosed) {
     this.cleaner = cleaner;
     this.log = log;
     this.kafkaBatches = new KafkaBatchFlag(log, meta);
     this.writer = new LogWriter(log, kafkaBatches);
-    this.flusher = new LogFlusher(log, this::onSealedForced);
+    this.flusher = new LogFlusher(log, journal, this::onSealedForced);
     this.compactor = new LogCompactor(log);
     this.repair = new LogRepair(log, writer, flusher, compactor, () -> ProducerReplay.run(log));
     this.reader = new LogReader(log);

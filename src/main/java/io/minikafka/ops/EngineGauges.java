@@ -15,6 +15,7 @@ import java.util.stream.Stream;
  *
  * @param directory the data directory, as people know it
  * @param unflushedBytes written to it and not yet forced
+ * @param journalBytes that a restart after a crash would replay
  * @param usableBytes that can still be written to it; may wait for the disk
  * @param capacityBytes the size of its volume
  * @param pinnedBytes that readers hold
@@ -26,6 +27,7 @@ import java.util.stream.Stream;
 public record EngineGauges(
     String directory,
     DoubleSupplier unflushedBytes,
+    DoubleSupplier journalBytes,
     DoubleSupplier usableBytes,
     DoubleSupplier capacityBytes,
     DoubleSupplier pinnedBytes,
@@ -42,6 +44,7 @@ public record EngineGauges(
   public void register(MeterRegistry registry, Supplier<List<Topic>> topics) {
     Meters meters = new Meters(registry);
     meters.gauge(MeterNames.UNFLUSHED_BYTES, unflushedBytes, directory);
+    meters.gauge(MeterNames.JOURNAL_USED_BYTES, journalBytes, directory);
     meters.gauge(MeterNames.DISK_USABLE_BYTES, usableBytes, directory);
     meters.gauge(MeterNames.DISK_USED_BYTES, () -> usedBytes(topics.get()), directory);
     meters.gauge(MeterNames.DISK_CAPACITY_BYTES, capacityBytes, directory);

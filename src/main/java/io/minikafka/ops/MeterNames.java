@@ -24,6 +24,19 @@ public enum MeterNames {
           + "worker thread."),
   WRITE_FAILURES("write.failures", Kind.COUNTER, "", "Writes that failed.", "cause"),
   FORCE("force", Kind.TIMER, "seconds", "Duration of one group commit fsync."),
+  JOURNAL_WRITTEN_BYTES(
+      "journal.written", Kind.COUNTER, "bytes", "Bytes committed to the shared journal."),
+  JOURNAL_FULL(
+      "journal.full",
+      Kind.COUNTER,
+      "",
+      "Group commits that fsynced each segment because the journal was full."),
+  JOURNAL_USED_BYTES(
+      "journal.used",
+      Kind.GAUGE,
+      "bytes",
+      "Journal bytes that a restart after a crash would replay.",
+      "directory"),
   FORCED_LOGS(
       "forced.logs",
       Kind.COUNTER,

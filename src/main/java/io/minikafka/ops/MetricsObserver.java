@@ -29,6 +29,8 @@ public class MetricsObserver implements EngineObserver {
   private final Counter writesFailed;
   private final Timer force;
   private final Counter forcedLogs;
+  private final Counter journalBytes;
+  private final Counter journalFull;
   private final Timer acknowledgedWritten;
   private final Timer acknowledgedFlushed;
   private final Counter fetchedRecords;
@@ -77,6 +79,8 @@ public class MetricsObserver implements EngineObserver {
     writesFailed = meters.counter(MeterNames.WRITE_FAILURES, "error");
     force = meters.timer(MeterNames.FORCE);
     forcedLogs = meters.counter(MeterNames.FORCED_LOGS);
+    journalBytes = meters.counter(MeterNames.JOURNAL_WRITTEN_BYTES);
+    journalFull = meters.counter(MeterNames.JOURNAL_FULL);
     acknowledgedWritten = meters.timer(MeterNames.ACKNOWLEDGEMENT, "written");
     acknowledgedFlushed = meters.timer(MeterNames.ACKNOWLEDGEMENT, "flushed");
     fetchedRecords = meters.counter(MeterNames.FETCHED_RECORDS);
@@ -126,6 +130,16 @@ public class MetricsObserver implements EngineObserver {
   public void onForce(int logs, long nanos) {
     force.record(nanos, NANOSECONDS);
     forcedLogs.increment(logs);
+  }
+
+  @Override
+  public void onJournalCommit(long bytes) {
+    journalBytes.increment((double) bytes);
+  }
+
+  @Override
+  public void onJournalFull() {
+    journalFull.increment();
   }
 
   @Override

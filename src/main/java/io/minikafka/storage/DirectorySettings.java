@@ -21,6 +21,7 @@ package io.minikafka.storage;
  *     -1 to derive it from the size of the volume
  * @param producerStateBytes memory for the state of idempotent producers
  * @param producerExpirationMs idle time after which a partition forgets a producer
+ * @param journalBytes size limit of the shared journal; 0 disables it
  */
 public record DirectorySettings(
     long unflushedBytes,
@@ -38,8 +39,12 @@ public record DirectorySettings(
     long compactionBytesPerSecond,
     long reservedDiskBytes,
     long producerStateBytes,
-    long producerExpirationMs) {
-  /** Without a free-space reserve, and with 1 MiB of producer state that is kept for a day. */
+    long producerExpirationMs,
+    long journalBytes) {
+  /**
+   * Without a free-space reserve or a journal, and with 1 MiB of producer state that is kept for a
+   * day.
+   */
   public DirectorySettings(
       long unflushedBytes,
       int forcers,
@@ -70,6 +75,28 @@ public record DirectorySettings(
         compactionBytesPerSecond,
         0,
         1 << 20,
-        86_400_000);
+        86_400_000,
+        0);
+  }
+
+  public DirectorySettings withJournalBytes(long bytes) {
+    return new DirectorySettings(
+        unflushedBytes,
+        forcers,
+        dirtyForceIntervalMs,
+        retentionCheckIntervalMs,
+        checkpointIntervalMs,
+        openSealedSegments,
+        indexCacheBytes,
+        hotBytes,
+        descriptorLimit,
+        reservedDescriptors,
+        quarantineBytes,
+        compactionMemoryBytes,
+        compactionBytesPerSecond,
+        reservedDiskBytes,
+        producerStateBytes,
+        producerExpirationMs,
+        bytes);
   }
 }

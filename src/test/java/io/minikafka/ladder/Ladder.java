@@ -55,16 +55,19 @@ final class Ladder {
           rung("log.file").on(BELOW_LOG),
           rung("log.segment").on(BELOW_LOG).on("log.file"),
           rung("log.recovery").on(BELOW_LOG).on("log.file", "log.segment"),
-          rung("log.state").on(BELOW_LOG).on("log.file", "log.segment", "log.recovery"),
+          rung("log.journal").on(BELOW_LOG).on("log.file"),
+          rung("log.state")
+              .on(BELOW_LOG)
+              .on("log.journal", "log.file", "log.segment", "log.recovery"),
           rung("log.read").on(BELOW_LOG).on("log.file", "log.segment", "log.state"),
-          rung("log.write").on(BELOW_LOG).on("log.file", "log.segment", "log.state"),
+          rung("log.write").on(BELOW_LOG).on("log.journal", "log.file", "log.segment", "log.state"),
           rung("log.compact").on(BELOW_LOG).on("log.file", "log.segment", "log.state"),
           rung("log.repair")
               .on(BELOW_LOG)
               .on("log.file", "log.segment", "log.state", "log.write", "log.compact"),
           rung("log.backup").on(BELOW_LOG).on("log.file", "log.segment", "log.state"),
           rung("log")
-              .on("log.backup")
+              .on("log.backup", "log.journal")
               .on(BELOW_LOG)
               .on("log.file", "log.segment", "log.recovery", "log.state")
               .on("log.read", "log.write", "log.compact", "log.repair"),

@@ -187,7 +187,8 @@ public final class LogBench implements AutoCloseable {
             0,
             reservedDiskBytes,
             MIB,
-            86_400_000);
+            86_400_000,
+            0);
     directory = openDirectory();
     return this;
   }

@@ -32,6 +32,6 @@ final class OneOfEach {
 
   static EngineGauges gauges() {
     return new EngineGauges(
-        "/data", () -> 1, () -> 2, () -> 9, () -> 3, () -> 4, () -> 5, () -> 0.5, () -> 6);
+        "/data", () -> 1, () -> 7, () -> 2, () -> 9, () -> 3, () -> 4, () -> 5, () -> 0.5, () -> 6);
   }
 }

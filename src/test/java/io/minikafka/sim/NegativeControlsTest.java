@@ -44,6 +44,16 @@ class NegativeControlsTest {
     finds("REFUSED) is in the log", Stack.local(), Lie.CUT);
   }
 
+  @Test
+  void journalWithoutFsyncIsFound() {
+    finds("lost after POWER_LOSS", Stack.local(JournalFaults::withoutFsync));
+  }
+
+  @Test
+  void journalThatIsTrimmedTooFarIsFound() {
+    finds("lost after POWER_LOSS", Stack.local(JournalFaults::trimmingTooMuch));
+  }
+
   private static Stack broken(UnaryOperator<PartitionStore> fault) {
     return ChangedStores.stack(Stack.local(), fault);
   }

@@ -32,19 +32,20 @@ interface Stack {
   static Stack local(UnaryOperator<Disk> change) {
     DirectorySettings settings =
         new DirectorySettings(
-            20_000,
-            2,
-            5_000,
-            3_000,
-            500,
-            4,
-            2_000,
-            64 << 10,
-            Integer.MAX_VALUE,
-            100,
-            10_000,
-            300,
-            0);
+                20_000,
+                2,
+                5_000,
+                3_000,
+                500,
+                4,
+                2_000,
+                64 << 10,
+                Integer.MAX_VALUE,
+                100,
+                10_000,
+                300,
+                0)
+            .withJournalBytes(16 << 10);
     return process ->
         LogDirectory.open(
             process.directory,

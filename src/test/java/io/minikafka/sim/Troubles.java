@@ -34,7 +34,7 @@ final class Troubles {
     switch (next) {
       case FULL -> disk.limitFreeBytes(random.nextInt(6000));
       case FEW_FILES -> disk.limitOpenFiles(disk.openFiles() + random.nextInt(3));
-      case FORCE_FAILED -> disk.failNextForce(random.nextInt(4) == 0 ? "" : "log");
+      case FORCE_FAILED -> disk.failNextForce(random.nextInt(2) == 0 ? "" : "log");
       case NONE -> {}
     }
   }

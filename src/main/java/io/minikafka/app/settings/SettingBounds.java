@@ -86,6 +86,7 @@ public final class SettingBounds {
               s -> s.group().offsetsSegmentBytes()),
           row("group.rebalances-kept", 0, 10_000, s -> s.group().rebalancesKept()),
           row("storage.unflushed-bytes", MIB, Long.MAX_VALUE, s -> s.storage().unflushedBytes()),
+          row("storage.journal-bytes", 0, Long.MAX_VALUE, s -> s.storage().journalBytes()),
           row("storage.forcers", 1, 64, s -> s.storage().forcers()),
           row(
               "storage.dirty-force-interval-ms",

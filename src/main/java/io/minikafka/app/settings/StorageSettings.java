@@ -13,6 +13,10 @@ public interface StorageSettings {
   @WithDefault("268435456")
   long unflushedBytes();
 
+  /** Size limit of the shared journal, capped at a sixteenth of the volume. 0 disables it. */
+  @WithDefault("268435456")
+  long journalBytes();
+
   /**
    * Threads that force files. More: more logs are forced side by side, on devices that can. Less:
    * fewer, larger forces.

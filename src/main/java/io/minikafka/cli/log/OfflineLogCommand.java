@@ -56,6 +56,7 @@ abstract class OfflineLogCommand extends BaseCommand {
           "no partition logs in %s; expected a data, topic or partition directory"
               .formatted(directory));
     }
+    OfflineLog.checkJournal(disk, logs.getFirst().data()).ifPresent(this::reportJournal);
     for (OfflineLog.Location log : logs) {
       try {
         OfflineLog.walk(disk, log.data(), log.id(), step -> visit(log.id(), step));
@@ -81,6 +82,16 @@ abstract class OfflineLogCommand extends BaseCommand {
                 Counted.of(logs.size(), "partition"),
                 findings == 0 ? "no problems found" : Counted.of(findings, "finding")));
     return findings == 0 ? 0 : 1;
+  }
+
+  private void reportJournal(List<String> problems) {
+    err()
+        .println(
+            "The journal has not been replayed. After a power failure, segments may lack records that the next broker start restores.");
+    for (String problem : problems) {
+      findings++;
+      printResult(new JsonObject().put("type", "journal").put("cause", problem), problem);
+    }
   }
 
   private void visit(PartitionId id, Step step) {

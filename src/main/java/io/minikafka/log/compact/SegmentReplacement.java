@@ -73,6 +73,7 @@ public final class SegmentReplacement {
     boolean given = false;
     try {
       log.forcing(file::force);
+      log.forcing(() -> log.sync().fenceJournal(range.to()));
       log.segmentsLock().lock();
       try {
         if (!mayReplace()) {

@@ -22,7 +22,7 @@ import java.util.List;
  * whole.
  *
  * <pre>
- * u32 magic "MKC1" · u16 version · u16 flags (1 clean) · u64 number · u32 n · n × entry · u32 crc32c
+ * u32 magic "MKC1" · u16 version · u16 flags (1 clean, 2 journal) · u64 number · u32 n · n × entry · u32 crc32c
  * entry: id topic · u32 partition · u32 logEpoch · u64 start · u64 durable · u64 openOffset
  *        u64 end · u32 endPosition · u32 lastMarkerCrc
  * </pre>
@@ -31,11 +31,18 @@ import java.util.List;
  * @param number rises with each one written; 1 or more
  * @param clean whether it was the last thing its broker did: every log was forced and closed
  * @param entries one a log, in no order
+ * @param raisedForJournal the directory has version 1, but the file says 2 while a journal exists
  */
-public record Checkpoint(int version, long number, boolean clean, List<CheckpointEntry> entries) {
+public record Checkpoint(
+    int version,
+    long number,
+    boolean clean,
+    List<CheckpointEntry> entries,
+    boolean raisedForJournal) {
   private static final MetadataEnvelope ENVELOPE =
       new MetadataEnvelope("MKC1", FormatVersion.LATEST);
   private static final int FLAG_CLEAN = 1;
+  private static final int FLAG_RAISED_FOR_JOURNAL = 2;
 
   private static final Codec<CheckpointEntry> ENTRY =
       Messages.of(
@@ -59,22 +66,32 @@ public record Checkpoint(int version, long number, boolean clean, List<Checkpoin
           field("endPosition", U32, CheckpointEntry::endPosition),
           field("lastMarkerCrc", U32, CheckpointEntry::lastMarkerCrc));
 
-  private static Codec<Checkpoint> body(int version, boolean clean) {
+  public Checkpoint(int version, long number, boolean clean, List<CheckpointEntry> entries) {
+    this(version, number, clean, entries, false);
+  }
+
+  private static Codec<Checkpoint> body(int version, int flags) {
+    boolean clean = (flags & FLAG_CLEAN) != 0;
+    boolean raised = (flags & FLAG_RAISED_FOR_JOURNAL) != 0;
     return Messages.of(
-        (number, entries) -> new Checkpoint(version, number, clean, entries),
+        (number, entries) ->
+            new Checkpoint(
+                raised ? FormatVersion.INITIAL : version, number, clean, entries, raised),
         field("number", I64, Checkpoint::number),
         field("entries", list(ENTRY), Checkpoint::entries));
   }
 
   public ByteBuffer encode() {
-    return ENVELOPE.withVersion(version).encode(clean ? FLAG_CLEAN : 0, body(version, clean), this);
+    int flags = (clean ? FLAG_CLEAN : 0) | (raisedForJournal ? FLAG_RAISED_FOR_JOURNAL : 0);
+    return ENVELOPE
+        .withVersion(raisedForJournal ? FormatVersion.KAFKA : version)
+        .encode(flags, body(version, flags), this);
   }
 
   /** Throws {@link MalformedException} if the bytes are corrupt. */
   public static Checkpoint decode(Path file, ByteBuffer bytes) throws NewerVersionException {
     MetadataEnvelope.Contents contents = ENVELOPE.decode(file, bytes);
-    Checkpoint checkpoint =
-        body(contents.version(), (contents.flags() & FLAG_CLEAN) != 0).readAll(contents.body());
+    Checkpoint checkpoint = body(contents.version(), contents.flags()).readAll(contents.body());
     if (!checkpoint.entries.stream().allMatch(Checkpoint::isPossible)) {
       throw new MalformedException("an entry has a negative value");
     }

@@ -22,4 +22,17 @@ public record CheckpointEntry(
     long openOffset,
     long end,
     int endPosition,
-    int lastMarkerCrc) {}
+    int lastMarkerCrc) {
+  /** Raises the durable offset; only for a checkpoint without the clean mark. */
+  public CheckpointEntry durableTo(long offset) {
+    return new CheckpointEntry(
+        id,
+        logEpoch,
+        start,
+        Math.max(durable, offset),
+        openOffset,
+        Math.max(end, offset),
+        endPosition,
+        lastMarkerCrc);
+  }
+}

@@ -37,6 +37,9 @@ public final class CheckpointFile {
 
   // Written by load and write only.
   private long lastNumber;
+  private boolean journalInUse;
+  private boolean currentIsRaised;
+  private boolean previousIsRaised;
   private int formatVersion = FormatVersion.INITIAL;
 
   /** Whether {@code checkpoint} is worth being kept as the previous one. */
@@ -86,6 +89,7 @@ public final class CheckpointFile {
     currentIsValid = current.isPresent();
     Optional<Checkpoint> best = newer(newer(unfinished, before), current);
     lastNumber = best.map(Checkpoint::number).orElse(0L);
+    currentIsRaised = best.map(Checkpoint::raisedForJournal).orElse(false);
     best.ifPresent(found -> raiseFormat(found.version()));
     settle(best.isPresent() && best.equals(unfinished) ? unfinished : Optional.empty());
     boolean newest =
@@ -126,7 +130,8 @@ public final class CheckpointFile {
    * @param clean every log was forced and closed, and nothing will be written any more
    */
   public void write(Collection<CheckpointEntry> entries, boolean clean) throws IOException {
-    Checkpoint next = new Checkpoint(formatVersion, lastNumber + 1, clean, List.copyOf(entries));
+    Checkpoint next =
+        new Checkpoint(formatVersion, lastNumber + 1, clean, List.copyOf(entries), mustRaise());
     disk.delete(temporary);
     try (DiskFile out = disk.open(temporary, Disk.Mode.CREATE)) {
       out.write(next.encode(), 0);
@@ -134,6 +139,22 @@ public final class CheckpointFile {
     }
     lastNumber++;
     moveIntoPlace();
+    previousIsRaised = currentIsRaised;
+    currentIsRaised = next.raisedForJournal();
+  }
+
+  /** While set, checkpoints get a version that builds without the journal refuse. */
+  public void setJournalInUse(boolean inUse) {
+    journalInUse = inUse;
+  }
+
+  /** Whether either checkpoint on disk still disagrees with {@link #setJournalInUse}. */
+  public boolean hasStaleVersion() {
+    return currentIsRaised != mustRaise() || previousIsRaised != mustRaise();
+  }
+
+  private boolean mustRaise() {
+    return journalInUse && formatVersion == FormatVersion.INITIAL;
   }
 
   /** The version that was loaded, and that the next checkpoint gets. */

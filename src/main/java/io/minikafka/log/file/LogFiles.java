@@ -16,6 +16,7 @@ import java.util.stream.Stream;
  * <pre>
  * &lt;data&gt;/lock
  * &lt;data&gt;/checkpoint, checkpoint.previous, reserve
+ * &lt;data&gt;/journal, journal.0, journal.1
  * &lt;data&gt;/meta/&lt;name&gt;
  * &lt;data&gt;/quarantine/, set-aside/
  * &lt;data&gt;/&lt;topic id&gt;/&lt;partition&gt;/&lt;base offset, 20 digits&gt;.log, .index, .timeindex
@@ -73,6 +74,14 @@ public final class LogFiles {
   /** The snapshot of a running backup. */
   public static Path backupLinks(Path data) {
     return data.resolve("backup-links" + TEMPORARY);
+  }
+
+  public static Path journalManifest(Path data) {
+    return data.resolve("journal");
+  }
+
+  public static Path journal(Path data, int index) {
+    return data.resolve("journal." + index);
   }
 
   public static Path meta(Path data) {
@@ -136,6 +145,10 @@ public final class LogFiles {
             "checkpoint.previous",
             "checkpoint" + TEMPORARY,
             "reserve",
+            "journal",
+            "journal" + TEMPORARY,
+            "journal.0",
+            "journal.1",
             "meta",
             "quarantine",
             "set-aside")

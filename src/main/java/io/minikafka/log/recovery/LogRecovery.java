@@ -88,7 +88,8 @@ public final class LogRecovery {
     }
   }
 
-  private RecoveredLog offline(PartitionId id, Optional<CheckpointEntry> known, String reason) {
+  /** A log that can be neither read nor written; its files are not touched. */
+  public RecoveredLog offline(PartitionId id, Optional<CheckpointEntry> known, String reason) {
     observer.onOffline(id, reason);
     return new RecoveredLog(
         id,

@@ -52,6 +52,7 @@ final class NewEnd {
   private record Last(DiskFile file, int bytes, SegmentScan check, List<DamageRange> left) {}
 
   boolean make() throws IOException {
+    log.forcing(() -> log.sync().fenceJournal(Long.MAX_VALUE));
     Optional<Last> last = Optional.empty();
     boolean published = false;
     try {

@@ -21,6 +21,7 @@ public final class Gathering {
 
   private int came;
   private int answering;
+  private boolean urgent;
 
   /** How many seem to keep coming: grows at once, falls slowly. */
   private double crowd;
@@ -33,9 +34,14 @@ public final class Gathering {
     came += appends;
   }
 
+  /** Lets the next fsync begin at once. */
+  void skipWait() {
+    urgent = true;
+  }
+
   /** Whether a force is to begin now rather than at {@link #untilNanos}. */
   boolean isComplete(long nowNanos) {
-    return came >= Math.round(crowd / 2) || nowNanos - untilNanos >= 0;
+    return urgent || came >= Math.round(crowd / 2) || nowNanos - untilNanos >= 0;
   }
 
   /** When it begins at the latest. */
@@ -47,6 +53,7 @@ public final class Gathering {
   void begin() {
     answering = came;
     came = 0;
+    urgent = false;
   }
 
   /**

@@ -37,6 +37,11 @@ public final class GroupCommitter {
 
     /** Its own, for the committer alone. */
     Gathering gathering();
+
+    /** How many logs the last {@link #force} made durable. */
+    default int forcedLogs() {
+      return 1;
+    }
   }
 
   private final Executor executor;
@@ -82,6 +87,10 @@ public final class GroupCommitter {
    * @param appends how many wait for it
    */
   public void request(Forceable log, int appends) {
+    request(log, appends, false);
+  }
+
+  private void request(Forceable log, int appends, boolean urgent) {
     synchronized (this) {
       if (failed) {
         return;
@@ -90,6 +99,9 @@ public final class GroupCommitter {
       Gathering gathering = log.gathering();
       boolean isAwaited = !queue.add(log) && gathering.isComplete(now);
       gathering.come(appends);
+      if (urgent) {
+        gathering.skipWait();
+      }
       if (isAwaited || running >= forcers || underWay.contains(log)) {
         // Somebody is or will be at work who looks at the queue before it ends.
         return;
@@ -101,6 +113,11 @@ public final class GroupCommitter {
       running++;
     }
     executor.execute(this::drive);
+  }
+
+  /** Like {@link #request}, for appends that have already waited for others to join them. */
+  void requestNow(Forceable log) {
+    request(log, 0, true);
   }
 
   /** Sees to it that somebody looks again no later than that. */
@@ -149,7 +166,9 @@ public final class GroupCommitter {
     long began = timers.nanoTime();
     try {
       log.force();
-      observer.onForce(1, timers.nanoTime() - began);
+      if (log.forcedLogs() > 0) {
+        observer.onForce(log.forcedLogs(), timers.nanoTime() - began);
+      }
     } catch (OpenFileLimitException e) {
       retryLater.accept(log);
     } catch (IOException | RuntimeException | Error e) {

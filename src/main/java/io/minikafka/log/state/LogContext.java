@@ -93,5 +93,11 @@ public record LogContext(
      * @throws IOException nothing was written; if there was no room it may be tried again
      */
     void write() throws IOException;
+
+    /**
+     * Makes a log's epoch durable, with those of the other open partitions of its topic. One
+     * checkpoint for the first write to each would take quadratic time.
+     */
+    void writeWithTopic(OpenLog log) throws IOException;
   }
 }

@@ -59,6 +59,7 @@ public final class OpenLog {
   private final ProducerStates producers;
   private final IndexFiles indexFiles;
   private final KnownDamage damage;
+  private final SegmentSync sync;
 
   /** Counts created, renamed and deleted names: after each, and before anything relies on it. */
   private final AtomicLong names = new AtomicLong();
@@ -97,6 +98,7 @@ public final class OpenLog {
   public OpenLog(Path directory, RecoveredLog recovered, StoreSettings settings, LogContext context)
       throws IOException {
     this.id = recovered.id();
+    this.sync = new SegmentSync(id);
     this.directory = directory;
     this.context = context;
     this.producers = context.producers().of(id);
@@ -177,6 +179,10 @@ public final class OpenLog {
 
   public KnownDamage damage() {
     return damage;
+  }
+
+  public SegmentSync sync() {
+    return sync;
   }
 
   public LogState state() {

@@ -154,7 +154,7 @@ final class AppendAttempt {
       }
       ActiveSegment active = before.content().active();
       if (active != null) {
-        active.out().force();
+        log.sync().force(active.file());
       }
     } catch (IOException e) {
       log.context().committer().fail(log.id().toString(), e);

@@ -1,11 +1,13 @@
 package io.minikafka.log.write;
 
+import io.minikafka.log.journal.JournalEntry;
+import io.minikafka.log.journal.JournalFrame;
 import io.minikafka.log.segment.ActiveSegment;
-import io.minikafka.log.segment.LogSegment;
 import io.minikafka.log.segment.SealedSegment;
 import io.minikafka.log.state.Gathering;
-import io.minikafka.log.state.GroupCommitter;
 import io.minikafka.log.state.IoSupplier;
+import io.minikafka.log.state.JournalCommitter;
+import io.minikafka.log.state.JournalCommitter.Staged;
 import io.minikafka.log.state.LogState;
 import io.minikafka.log.state.OpenLog;
 import io.minikafka.partition.FlushPolicy;
@@ -14,6 +16,7 @@ import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
@@ -25,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * <p>{@link #force} by one thread at a time, which the lock enforces between a forcer and a close;
  * everything else by any thread.
  */
-public final class LogFlusher implements GroupCommitter.Forceable {
+public final class LogFlusher implements JournalCommitter.Member {
   private static final long NO_TIMER = Long.MAX_VALUE;
 
   private final OpenLog log;
@@ -49,11 +52,21 @@ public final class LogFlusher implements GroupCommitter.Forceable {
   private @Nullable IOException failure;
 
   private final Runnable onSealedForced;
+  private final JournalCommitter journal;
+  private final AtomicBoolean queued = new AtomicBoolean();
+
+  // Where the durable offset lies; written under the lock. The segment's name is durable, and all
+  // earlier segments are fsynced.
+  private volatile @Nullable ActiveSegment durableSegment;
+  private volatile int durablePosition;
 
   /**
    * @param onSealedForced called when sealed segments have become durable
    */
-  public LogFlusher(OpenLog log, Runnable onSealedForced) {
+  public LogFlusher(OpenLog log, JournalCommitter journal, Runnable onSealedForced) {
+    this.journal = journal;
+    this.durableSegment = log.state().content().active();
+    this.durablePosition = log.state().content().endPosition();
     this.log = log;
     this.onSealedForced = onSealedForced;
   }
@@ -64,7 +77,85 @@ public final class LogFlusher implements GroupCommitter.Forceable {
    * @param appends how many wait for it
    */
   public void request(int appends) {
-    log.context().committer().request(this, appends);
+    journal.request(this, appends, pendingBytes(log.state()));
+  }
+
+  /** The bytes that a journal entry would need; the maximum if the log has rolled. */
+  private int pendingBytes(LogState state) {
+    return state.content().active() == durableSegment
+        ? state.content().endPosition() - durablePosition
+        : Integer.MAX_VALUE;
+  }
+
+  @Override
+  public AtomicBoolean queued() {
+    return queued;
+  }
+
+  @Override
+  public @Nullable Staged stage(JournalFrame frame, int maxBytes) {
+    // A round must not wait for one log's fsync or repair.
+    if (!lock.tryLock()) {
+      return null;
+    }
+    Staged staged = null;
+    try {
+      staged = stageLocked(frame, maxBytes);
+      return staged;
+    } finally {
+      if (staged == null) {
+        lock.unlock();
+      }
+    }
+  }
+
+  private @Nullable Staged stageLocked(JournalFrame frame, int maxBytes) {
+    long covered = counted.get();
+    LogState taken = log.state();
+    ActiveSegment active = taken.content().active();
+    int bytes = pendingBytes(taken);
+    if (active == null
+        || bytes > maxBytes
+        || log.names() != forcedNames
+        || failure != null
+        || log.isClosed()
+        || taken.isOffline()) {
+      return null;
+    }
+    Staged staged = new Staged(this, log.sync(), active.file(), taken, covered);
+    if (staged.hasEntry()) {
+      try (var lease = active.file().use()) {
+        frame.add(
+            new JournalEntry(log.id(), active.baseOffset(), durablePosition, bytes, taken.end()),
+            lease.file());
+      } catch (IOException e) {
+        // The segment's own fsync decides whether the bytes are safe.
+        return null;
+      }
+    }
+    return staged;
+  }
+
+  @Override
+  public void release(Staged staged, boolean committed) {
+    try {
+      if (committed) {
+        publishDurable(staged.state(), staged.countedBytes());
+      }
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private void publishDurable(LogState taken, long covered) {
+    durableSegment = taken.content().active();
+    durablePosition = taken.content().endPosition();
+    if (taken.durable() < taken.end()) {
+      log.update(now -> now.withDurable(taken.end()));
+    }
+    // Also where an earlier force was faster than the counting.
+    counted.addAndGet(-covered);
+    log.context().unflushed().remove(covered);
   }
 
   @Override
@@ -148,7 +239,7 @@ public final class LogFlusher implements GroupCommitter.Forceable {
     }
   }
 
-  /** Without a lock held. */
+  @Override
   public void tell(long durable) {
     if (durable >= 0) {
       log.listener().onDurable(durable);
@@ -167,6 +258,9 @@ public final class LogFlusher implements GroupCommitter.Forceable {
     try {
       if (!log.state().isOffline()) {
         durable = forceLocked();
+      }
+      if (!log.context().committer().hasFailed()) {
+        log.sync().forceJournaled();
       }
     } finally {
       thenClosed.run();
@@ -206,7 +300,7 @@ public final class LogFlusher implements GroupCommitter.Forceable {
     long names = log.names();
     for (SealedSegment segment : unforced(taken)) {
       try {
-        force(segment);
+        log.sync().force(segment.file());
       } catch (NoSuchFileException e) {
         if (log.state().holds(segment.file())) {
           throw e;
@@ -224,15 +318,10 @@ public final class LogFlusher implements GroupCommitter.Forceable {
     }
     ActiveSegment active = taken.content().active();
     boolean rises = taken.durable() < taken.end();
-    if (rises) {
-      if (active != null && taken.content().endPosition() > 0) {
-        force(active);
-      }
-      log.update(now -> now.withDurable(taken.end()));
+    if (rises && active != null && taken.content().endPosition() > 0) {
+      log.sync().force(active.file());
     }
-    // Also where an earlier force was faster than the counting.
-    counted.addAndGet(-covered);
-    log.context().unflushed().remove(covered);
+    publishDurable(taken, covered);
     return rises ? taken.end() : -1;
   }
 
@@ -261,12 +350,6 @@ public final class LogFlusher implements GroupCommitter.Forceable {
       from--;
     }
     return from == sealed.size() ? List.of() : new ArrayList<>(sealed.subList(from, sealed.size()));
-  }
-
-  private static void force(LogSegment segment) throws IOException {
-    try (var lease = segment.file().use()) {
-      lease.file().force();
-    }
   }
 
   @Override

@@ -229,7 +229,7 @@ public final class LogWriter {
     if (!log.mayWriteInEpoch()) {
       log.willBeWritten();
       try {
-        log.context().checkpoints().write();
+        log.context().checkpoints().writeWithTopic(log);
       } catch (DiskFullException e) {
         throw explained(e);
       }

@@ -1,0 +1,85 @@
+package io.minikafka.log.file;
+
+import static io.minikafka.codec.Field.field;
+
+import io.minikafka.PartitionId;
+import io.minikafka.codec.Codec;
+import io.minikafka.codec.Codecs;
+import io.minikafka.codec.MalformedException;
+import io.minikafka.codec.Messages;
+import io.minikafka.storage.AtomicFile;
+import io.minikafka.storage.Disk;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Says which journal entries apply; see docs/FORMAT.md. Without this file there is no journal.
+ *
+ * @param salt starts every frame; clients do not know it, so a record value cannot pose as a frame
+ * @param firstSequence of the oldest frame that is still needed
+ * @param firstFile the file that starts with that frame, 0 or 1
+ */
+public record JournalManifest(long salt, long firstSequence, int firstFile, List<Fence> fences) {
+  private static final MetadataEnvelope ENVELOPE = new MetadataEnvelope("MKJ1", 1);
+  private static final Codec<Fence> FENCE =
+      Messages.of(
+          (topic, partition, sequence, offset) ->
+              new Fence(new PartitionId(topic, partition), sequence, offset),
+          field("topic", Codecs.ID, (Fence fence) -> fence.id().topicId()),
+          field("partition", Codecs.U32, (Fence fence) -> fence.id().partition()),
+          field("sequence", Codecs.I64, Fence::sequence),
+          field("offset", Codecs.I64, Fence::offset));
+  private static final Codec<JournalManifest> BODY =
+      Messages.of(
+          JournalManifest::new,
+          field("salt", Codecs.I64, JournalManifest::salt),
+          field("firstSequence", Codecs.I64, JournalManifest::firstSequence),
+          field("firstFile", Codecs.U32, JournalManifest::firstFile),
+          field("fences", Codecs.list(FENCE), JournalManifest::fences));
+
+  /**
+   * Cancels a partition's entries up to frame {@code sequence} in segments below {@code offset}.
+   */
+  public record Fence(PartitionId id, long sequence, long offset) {}
+
+  public static Optional<JournalManifest> load(Disk disk, Path data) throws IOException {
+    Path file = LogFiles.journalManifest(data);
+    if (!disk.exists(file)) {
+      return Optional.empty();
+    }
+    try {
+      return Optional.of(
+          BODY.readAll(ENVELOPE.decode(file, AtomicFile.read(disk, file).orElseThrow()).body()));
+    } catch (MalformedException e) {
+      throw new IOException(
+          "%s is corrupt (%s); deleting it lets the broker start, but after a power failure that can lose recently acknowledged records"
+              .formatted(file, e.getMessage()),
+          e);
+    }
+  }
+
+  /** Replaces the file atomically, using the reserve if the disk is full. */
+  public void save(Disk disk, Path data, Reserve reserve) throws IOException {
+    Path file = LogFiles.journalManifest(data);
+    reserve.runMakingRoom(
+        () -> reserve.run(() -> AtomicFile.replace(disk, file, ENVELOPE.encode(0, BODY, this))));
+  }
+
+  public JournalManifest withFences(List<Fence> added) {
+    List<Fence> all = new ArrayList<>(fences);
+    all.addAll(added);
+    return new JournalManifest(salt, firstSequence, firstFile, all);
+  }
+
+  /** Drops the first file; the other one starts with frame {@code sequence}. */
+  public JournalManifest trimmedTo(long sequence) {
+    return new JournalManifest(
+        salt,
+        sequence,
+        1 - firstFile,
+        fences.stream().filter(fence -> fence.sequence >= sequence).toList());
+  }
+}

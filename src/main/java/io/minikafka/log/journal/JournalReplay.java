@@ -1,0 +1,158 @@
+package io.minikafka.log.journal;
+
+import io.minikafka.PartitionId;
+import io.minikafka.log.file.JournalManifest;
+import io.minikafka.log.file.JournalManifest.Fence;
+import io.minikafka.log.file.LogFiles;
+import io.minikafka.log.file.Reserve;
+import io.minikafka.storage.Disk;
+import io.minikafka.storage.DiskFile;
+import io.minikafka.storage.OpenFileLimitException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
+
+/**
+ * Copies the journal into the segments, fsyncs them and deletes it, before any log is recovered. A
+ * crash at any point repeats the replay.
+ *
+ * <p>Bytes are written even if the segment seems to have them: after a failed fsync the page cache
+ * can hold data that the disk does not. No file is created. A segment's name is durable before its
+ * first entry, so a missing segment was deleted.
+ */
+public final class JournalReplay {
+  /** Concurrent fsyncs share file system commits. */
+  private static final int MAX_EXTRA_THREADS = 16;
+
+  private static final int SEGMENTS_PER_THREAD = 32;
+
+  private final Disk disk;
+  private final Path data;
+  private final Reserve reserve;
+  private final Executor executor;
+  private final Map<Segment, Optional<DiskFile>> open = new LinkedHashMap<>();
+  private final Map<PartitionId, Long> durable = new HashMap<>();
+  private final Map<PartitionId, String> failures = new ConcurrentHashMap<>();
+
+  private record Segment(PartitionId id, long base) {}
+
+  /**
+   * The outcome of a replay.
+   *
+   * @param durable the offset up to which the journal shows each partition to have been durable
+   * @param failures partitions that must stay offline; the journal is kept for them alone
+   * @param corruption descriptions of the parts of the journal that are lost
+   */
+  public record Result(
+      Map<PartitionId, Long> durable, Map<PartitionId, String> failures, List<String> corruption) {}
+
+  public JournalReplay(Disk disk, Path data, Reserve reserve, Executor executor) {
+    this.disk = disk;
+    this.data = data;
+    this.reserve = reserve;
+    this.executor = executor;
+  }
+
+  /** Call once. */
+  public Result run() throws IOException {
+    Optional<JournalManifest> manifest = JournalManifest.load(disk, data);
+    List<String> corruption = List.of();
+    if (manifest.isPresent()) {
+      try {
+        corruption = JournalReader.read(disk, data, manifest.get(), this::apply);
+      } finally {
+        syncAndClose();
+      }
+    }
+    if (failures.isEmpty()) {
+      Journal.delete(disk, data);
+    } else {
+      durable.keySet().removeAll(failures.keySet());
+      List<Fence> done =
+          durable.keySet().stream()
+              .map(id -> new Fence(id, Long.MAX_VALUE, Long.MAX_VALUE))
+              .toList();
+      manifest.orElseThrow().withFences(done).save(disk, data, reserve);
+    }
+    return new Result(durable, failures, corruption);
+  }
+
+  private void apply(JournalEntry entry, ByteBuffer bytes) {
+    if (failures.containsKey(entry.id())) {
+      return;
+    }
+    try {
+      Optional<DiskFile> file = file(new Segment(entry.id(), entry.segmentBase()));
+      if (file.isPresent()) {
+        reserve.runMakingRoom(() -> file.get().write(bytes.rewind(), entry.position()));
+      }
+      durable.put(entry.id(), entry.endOffset());
+    } catch (IOException e) {
+      failures.put(entry.id(), e.toString());
+    }
+  }
+
+  private Optional<DiskFile> file(Segment segment) throws IOException {
+    Optional<DiskFile> file = open.get(segment);
+    if (file == null) {
+      Path path = LogFiles.log(LogFiles.partition(data, segment.id), segment.base);
+      try {
+        file =
+            disk.isRegularFile(path)
+                ? Optional.of(disk.open(path, Disk.Mode.WRITE))
+                : Optional.empty();
+      } catch (OpenFileLimitException e) {
+        syncAndClose();
+        file = Optional.of(disk.open(path, Disk.Mode.WRITE));
+      }
+      open.put(segment, file);
+    }
+    return file;
+  }
+
+  private void syncAndClose() {
+    Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
+    open.forEach(
+        (segment, file) -> file.ifPresent(out -> tasks.add(() -> syncAndClose(segment.id, out))));
+    open.clear();
+    int count = tasks.size();
+    Semaphore finished = new Semaphore(0);
+    Runnable drain =
+        () -> {
+          for (Runnable task = tasks.poll(); task != null; task = tasks.poll()) {
+            try {
+              task.run();
+            } finally {
+              finished.release();
+            }
+          }
+        };
+    for (int i = 0; i < Math.min(count / SEGMENTS_PER_THREAD, MAX_EXTRA_THREADS); i++) {
+      executor.execute(drain);
+    }
+    drain.run();
+    finished.acquireUninterruptibly(count);
+  }
+
+  private void syncAndClose(PartitionId id, DiskFile file) {
+    // Stays a failure if an unchecked exception ends another thread's task.
+    String unfinished = "the fsync of %s did not finish".formatted(file);
+    failures.putIfAbsent(id, unfinished);
+    try (file) {
+      file.force();
+      failures.remove(id, unfinished);
+    } catch (IOException e) {
+      failures.put(id, e.toString());
+    }
+  }
+}

@@ -1,0 +1,280 @@
+package io.minikafka.log.state;
+
+import io.minikafka.log.file.Reserve;
+import io.minikafka.log.journal.Journal;
+import io.minikafka.log.journal.JournalFrame;
+import io.minikafka.log.segment.SegmentFile;
+import io.minikafka.partition.Wakeups;
+import io.minikafka.storage.DiskFullException;
+import io.minikafka.storage.OpenFileLimitException;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Makes many logs durable with one fsync: a round copies their pending bytes into the journal.
+ *
+ * <p>To the {@link GroupCommitter} this is one more log, so rounds run on its threads, one at a
+ * time. A log that the journal cannot take is passed on to fsync its own segment. The journal is
+ * created when two logs first wait together.
+ */
+public final class JournalCommitter implements GroupCommitter.Forceable {
+  /** Above this, writing the bytes twice costs more than the fsync that it saves. */
+  private static final int MAX_ENTRY_BYTES = 128 << 10;
+
+  /** A log that makes this many requests in a row has no other log to share an fsync with. */
+  private static final int LONE_REQUESTS = 16;
+
+  private static final int VOLUME_FRACTION = 16;
+  private static final long CREATE_RETRY_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+  /** A log that can take part in a round. All calls of a round come from one thread. */
+  public interface Member extends GroupCommitter.Forceable {
+    /** Set while the log waits for a round; only for the committer. */
+    AtomicBoolean queued();
+
+    /** Adds the pending bytes and holds off other flushes; null if it must fsync its segments. */
+    @Nullable Staged stage(JournalFrame frame, int maxBytes);
+
+    /** Ends what {@link #stage} began, and publishes the durable offset if {@code committed}. */
+    void release(Staged staged, boolean committed);
+
+    /** Notifies the waiting appends; called without locks. */
+    void tell(long durable);
+  }
+
+  /**
+   * One log's part of a round.
+   *
+   * @param state the state whose end becomes durable
+   * @param countedBytes what then no longer counts as unflushed
+   */
+  public record Staged(
+      Member member, SegmentSync sync, SegmentFile segment, LogState state, long countedBytes) {
+    public boolean hasEntry() {
+      return state.durable() < state.end();
+    }
+  }
+
+  private final LogContext context;
+  private final Reserve.Task beforeCreate;
+  private final long maxBytes;
+  private final int maxEntryBytes;
+  private final Gathering gathering = new Gathering();
+  private final Object commitLock = new Object();
+
+  // Guarded by queue.
+  private final ArrayDeque<Member> queue = new ArrayDeque<>();
+  private @Nullable Member lastRequester;
+  private int requestsInARow;
+
+  // Used by the running round.
+  private final List<Staged> staged = new ArrayList<>();
+  private final List<Member> bypassing = new ArrayList<>();
+  private int forcedLogs;
+
+  // Written under commitLock.
+  private @Nullable Journal journal;
+  private volatile @Nullable JournalTrimmer trimmer;
+  private long createAtNanos;
+  private boolean closed;
+
+  /**
+   * @param limitBytes of the journal; 0 disables it
+   * @param beforeCreate makes older builds refuse the directory
+   */
+  public JournalCommitter(LogContext context, long limitBytes, Reserve.Task beforeCreate)
+      throws IOException {
+    this.context = context;
+    this.beforeCreate = beforeCreate;
+    long bytes = Math.min(limitBytes, context.disk().totalBytes(context.data()) / VOLUME_FRACTION);
+    this.maxBytes = bytes < 4096 ? 0 : bytes;
+    this.maxEntryBytes = (int) Math.min(MAX_ENTRY_BYTES, maxBytes / 4);
+    this.createAtNanos = context.timers().nanoTime();
+  }
+
+  /**
+   * Requests a flush, through the journal if that is cheaper. Any thread; never blocks.
+   *
+   * @param pendingBytes an estimate
+   */
+  public void request(Member log, int appends, int pendingBytes) {
+    boolean shared = maxBytes > 0 && pendingBytes <= maxEntryBytes && enqueue(log);
+    context.committer().request(shared ? this : log, appends);
+  }
+
+  private boolean enqueue(Member log) {
+    synchronized (queue) {
+      requestsInARow = log.equals(lastRequester) ? Math.min(requestsInARow + 1, LONE_REQUESTS) : 1;
+      lastRequester = log;
+      if (requestsInARow < LONE_REQUESTS && !log.queued().getAndSet(true)) {
+        queue.add(log);
+      }
+      return log.queued().get();
+    }
+  }
+
+  private Member dequeue() {
+    synchronized (queue) {
+      Member log = queue.remove();
+      log.queued().set(false);
+      return log;
+    }
+  }
+
+  @Override
+  public void force() throws IOException {
+    int waiting;
+    synchronized (queue) {
+      waiting = queue.size();
+    }
+    forcedLogs = 0;
+    try {
+      synchronized (commitLock) {
+        if (waiting > 1 && trimmer == null && !closed) {
+          create();
+        }
+        Journal target = journal;
+        JournalTrimmer started = trimmer;
+        if (target != null && started != null && !closed) {
+          commit(target, started, waiting);
+        } else {
+          for (int i = 0; i < waiting; i++) {
+            bypassing.add(dequeue());
+          }
+        }
+      }
+      bypassing.forEach(context.committer()::requestNow);
+      if (forcedLogs > 0) {
+        Wakeups.batch(this::acknowledge);
+        context.checkpoints().soon();
+      }
+    } finally {
+      staged.clear();
+      bypassing.clear();
+    }
+  }
+
+  private void acknowledge() {
+    for (Staged part : staged) {
+      if (part.hasEntry()) {
+        part.member.tell(part.state.end());
+      }
+    }
+  }
+
+  private void create() throws IOException {
+    long now = context.timers().nanoTime();
+    if (now - createAtNanos < 0) {
+      return;
+    }
+    Journal target = journal;
+    if (target == null) {
+      long salt = (now * 0x9E3779B97F4A7C15L + context.wallClock().millis()) | 1;
+      target =
+          new Journal(
+              context.disk(),
+              context.data(),
+              context.reserve(),
+              context.freeSpace(),
+              maxBytes,
+              salt);
+      journal = target;
+    }
+    try {
+      beforeCreate.run();
+      target.create();
+      trimmer = new JournalTrimmer(context, target, commitLock, maxBytes / 2);
+    } catch (DiskFullException | OpenFileLimitException e) {
+      createAtNanos = now + CREATE_RETRY_NANOS;
+    }
+  }
+
+  private void commit(Journal target, JournalTrimmer started, int waiting) throws IOException {
+    boolean committed = false;
+    try {
+      fill(target.frame(), waiting);
+      committed = target.frame().isEmpty() || append(target, started);
+    } finally {
+      for (Staged part : staged) {
+        part.member.release(part, committed);
+        if (!committed) {
+          bypassing.add(part.member);
+        }
+      }
+    }
+  }
+
+  /** Takes only the logs that waited when the round began, so none is taken twice. */
+  private void fill(JournalFrame frame, int waiting) {
+    frame.clear();
+    for (int i = 0; i < waiting; i++) {
+      if (!frame.hasSpaceFor(maxEntryBytes)) {
+        context.committer().requestNow(this);
+        return;
+      }
+      Member log = dequeue();
+      Staged part = log.stage(frame, maxEntryBytes);
+      if (part == null) {
+        bypassing.add(log);
+      } else {
+        staged.add(part);
+      }
+    }
+  }
+
+  private boolean append(Journal target, JournalTrimmer started) throws IOException {
+    if (!target.allocate() && !(started.rotate() && target.allocate())) {
+      context.observer().onJournalFull();
+      return false;
+    }
+    long before = target.position();
+    long sequence = target.append();
+    for (Staged part : staged) {
+      if (part.hasEntry()) {
+        started.committed(part.sync, sequence, part.segment);
+        forcedLogs++;
+      }
+    }
+    context.observer().onJournalCommit(target.position() - before);
+    return true;
+  }
+
+  @Override
+  public int forcedLogs() {
+    return forcedLogs;
+  }
+
+  @Override
+  public Gathering gathering() {
+    return gathering;
+  }
+
+  /** Bytes that a restart after a crash would replay. */
+  public long usedBytes() {
+    JournalTrimmer started = trimmer;
+    return started == null ? 0 : started.usedBytes();
+  }
+
+  /** Closes the journal's files without deleting them. */
+  public void close() throws IOException {
+    synchronized (commitLock) {
+      closed = true;
+      if (trimmer != null) {
+        trimmer.stop();
+      }
+      if (journal != null) {
+        journal.close();
+      }
+    }
+  }
+
+  @Override
+  public String toString() {
+    return "the journal";
+  }
+}

@@ -1,0 +1,138 @@
+package io.minikafka.log.state;
+
+import io.minikafka.log.journal.Journal;
+import io.minikafka.log.segment.SegmentFile;
+import io.minikafka.storage.DiskFullException;
+import io.minikafka.storage.OpenFileLimitException;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Rotates the journal, fsyncs the segments that depend on the older file, and then frees that file.
+ *
+ * <p>The fsyncs run on the worker. They are paced to finish when the current file is half full or
+ * half as old as it may get, so that commits do not queue behind a burst of them.
+ */
+final class JournalTrimmer {
+  private static final long STEP_MS = 10;
+  private static final long RETRY_MS = 1000;
+
+  /** Lets other tasks use the worker in between. */
+  private static final int MAX_FSYNCS_PER_STEP = 32;
+
+  private final LogContext context;
+  private final Journal journal;
+  private final Object commitLock;
+  private final long fileBytes;
+  private final long maxAgeMs;
+
+  // Guarded by commitLock: the logs with entries in the current file, and its first frame.
+  private List<SegmentSync> logs = new ArrayList<>();
+  private long firstSequence = 1;
+
+  /** Bytes used in the older file; 0 when it is free. */
+  private volatile long olderBytes;
+
+  private volatile boolean stopped;
+
+  JournalTrimmer(LogContext context, Journal journal, Object commitLock, long fileBytes) {
+    this.context = context;
+    this.journal = journal;
+    this.commitLock = commitLock;
+    this.fileBytes = fileBytes;
+    this.maxAgeMs = context.settings().dirtyForceIntervalMs();
+  }
+
+  /** Records a committed entry; under the commit lock. */
+  void committed(SegmentSync log, long sequence, SegmentFile segment) {
+    if (log.journaled(journal, sequence, segment) < firstSequence) {
+      if (logs.isEmpty()) {
+        rotateAfter(maxAgeMs, firstSequence);
+      }
+      logs.add(log);
+    }
+  }
+
+  private void rotateAfter(long delayMs, long fileSequence) {
+    context.schedule(
+        delayMs,
+        () -> {
+          synchronized (commitLock) {
+            if (isRunning() && firstSequence == fileSequence && !rotate()) {
+              rotateAfter(RETRY_MS, fileSequence);
+            }
+          }
+        });
+  }
+
+  /** Returns false if the other file is not free or this one is empty; under the commit lock. */
+  boolean rotate() {
+    if (olderBytes > 0 || logs.isEmpty()) {
+      return false;
+    }
+    olderBytes = journal.position();
+    firstSequence = journal.rotate();
+    context.schedule(STEP_MS, new Pass(logs, firstSequence));
+    logs = new ArrayList<>();
+    return true;
+  }
+
+  long usedBytes() {
+    return olderBytes + journal.position();
+  }
+
+  void stop() {
+    stopped = true;
+  }
+
+  private boolean isRunning() {
+    return !stopped && !context.committer().hasFailed();
+  }
+
+  /** Frees one file, in steps. */
+  private final class Pass implements Runnable {
+    private final List<SegmentSync> dependents;
+    private final long endSequence;
+    private final long startNanos = context.timers().nanoTime();
+    private int done;
+
+    Pass(List<SegmentSync> dependents, long endSequence) {
+      this.dependents = dependents;
+      this.endSequence = endSequence;
+    }
+
+    @Override
+    public void run() {
+      try {
+        step();
+      } catch (DiskFullException | OpenFileLimitException e) {
+        // If it was a segment's fsync that failed, the retry reports that as fatal.
+        context.schedule(RETRY_MS, this);
+      } catch (IOException e) {
+        if (!stopped) {
+          context.committer().fail("journaled segments", e);
+        }
+      }
+    }
+
+    private void step() throws IOException {
+      double age = (context.timers().nanoTime() - startNanos) / 1e6 / maxAgeMs;
+      double progress = Math.min(1, 2 * Math.max(age, (double) journal.position() / fileBytes));
+      int due = (int) Math.ceil(progress * dependents.size());
+      for (int i = 0; i < MAX_FSYNCS_PER_STEP && done < due && isRunning(); i++) {
+        dependents.get(done).forceJournaled();
+        done++;
+      }
+      if (!isRunning()) {
+        return;
+      }
+      if (done == dependents.size()) {
+        journal.trim(endSequence);
+        olderBytes = 0;
+      } else {
+        context.schedule(done < due ? 0 : STEP_MS, this);
+      }
+    }
+  }
+}

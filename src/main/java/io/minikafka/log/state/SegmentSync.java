@@ -1,0 +1,87 @@
+package io.minikafka.log.state;
+
+import io.minikafka.PartitionId;
+import io.minikafka.log.file.JournalManifest.Fence;
+import io.minikafka.log.journal.Journal;
+import io.minikafka.log.segment.SegmentFile;
+import io.minikafka.storage.ForceFailedException;
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Fsyncs the segments of one log, and tracks which of them depends on the journal. Any thread.
+ *
+ * <p>Fsyncs run one at a time and a failure is remembered, because the kernel reports a write error
+ * to only one caller. Journal commits do not wait for them.
+ */
+public final class SegmentSync {
+  private final PartitionId id;
+
+  /** At most one: the first flush after a roll bypasses the journal. */
+  private final AtomicReference<@Nullable SegmentFile> journaled = new AtomicReference<>();
+
+  private volatile @Nullable Journal journal;
+  private volatile long lastSequence;
+
+  /** Guarded by this. */
+  private @Nullable IOException failure;
+
+  SegmentSync(PartitionId id) {
+    this.id = id;
+  }
+
+  /** Records a committed entry and returns the frame of the log's previous one, or 0. */
+  long journaled(Journal target, long sequence, SegmentFile segment) {
+    long previous = lastSequence;
+    journaled.set(segment);
+    lastSequence = sequence;
+    journal = target;
+    return previous;
+  }
+
+  public synchronized void force(SegmentFile segment) throws IOException {
+    throwIfFailed();
+    try (var lease = segment.use()) {
+      // Cleared first: this fsync may not cover an entry that is committed while it runs.
+      journaled.compareAndSet(segment, null);
+      try {
+        lease.file().force();
+      } catch (IOException e) {
+        failure = e;
+        throw e;
+      }
+    }
+  }
+
+  /** Makes the log independent of the journal entries committed before the call. */
+  public synchronized void forceJournaled() throws IOException {
+    throwIfFailed();
+    SegmentFile segment = journaled.get();
+    if (segment != null) {
+      try {
+        force(segment);
+      } catch (NoSuchFileException deleted) {
+        journaled.compareAndSet(segment, null);
+      }
+    }
+  }
+
+  /** Call before rewriting segments below an offset, so that no replay writes old bytes to them. */
+  public void fenceJournal(long offset) throws IOException {
+    Journal target = journal;
+    if (target != null) {
+      Fence fence = new Fence(id, lastSequence, offset);
+      forceJournaled();
+      target.fence(fence);
+    }
+  }
+
+  private void throwIfFailed() throws IOException {
+    if (failure != null) {
+      throw new ForceFailedException(
+          "fsync of %s failed: %s".formatted(id, failure.getMessage()), failure);
+    }
+  }
+}

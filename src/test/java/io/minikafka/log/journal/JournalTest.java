@@ -1,0 +1,173 @@
+package io.minikafka.log.journal;
+
+import static io.minikafka.log.journal.JournalFixture.DATA;
+import static io.minikafka.log.journal.JournalFixture.segment;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.minikafka.PartitionId;
+import io.minikafka.log.LogBench;
+import io.minikafka.log.OfflineLog;
+import io.minikafka.log.file.LogFiles;
+import io.minikafka.partition.PartitionStore;
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+class JournalTest {
+  private final JournalFixture f;
+
+  JournalTest() throws IOException {
+    f = new JournalFixture(1, disk -> disk);
+    f.rounds(1);
+    f.bench.disk.events.clear();
+  }
+
+  private long fsyncs(String suffix) {
+    return f.bench.disk.events.stream()
+        .filter(event -> event.startsWith("force") && event.endsWith(suffix))
+        .count();
+  }
+
+  private List<Integer> checkpointVersions() throws IOException {
+    return List.of(
+        (int) f.disk.bytes(LogFiles.checkpoint(DATA))[4],
+        (int) f.disk.bytes(LogFiles.previousCheckpoint(DATA))[4]);
+  }
+
+  /** A power failure that leaves only the first batch of log 0. */
+  private void loseUnsyncedBatches() throws IOException {
+    byte[] all = f.disk.bytes(segment(0));
+    f.disk.powerLoss();
+    f.disk.replace(
+        segment(0), Arrays.copyOf(all, all.length / (int) f.logs.getFirst().snapshot().end()));
+  }
+
+  @Test
+  void oneFsyncCoversAllPartitions() throws IOException {
+    f.rounds(1);
+    assertEquals(1, fsyncs(""));
+    f.logs.forEach(log -> assertEquals(3, log.snapshot().durable()));
+    assertEquals(0, f.bench.directory.directoryStats().unflushedBytes());
+  }
+
+  @Test
+  void bulkTrafficAndALonePartitionBypassTheJournal() throws IOException {
+    f.append(1, "x".repeat(3000));
+    assertEquals(1, fsyncs(".log"));
+    for (int i = 0; i < 20; i++) {
+      f.append(0, "");
+    }
+    assertEquals(6, fsyncs(".log"));
+  }
+
+  @Test
+  void aFullJournalFallsBackToSegments() throws IOException {
+    f.rounds(20);
+    assertTrue(f.fullRounds > 0);
+    assertEquals(
+        JournalFixture.JOURNAL_BYTES,
+        f.disk.size(LogFiles.journal(DATA, 0)) + f.disk.size(LogFiles.journal(DATA, 1)));
+    f.disk.powerLoss();
+    f.open();
+    f.assertHolds(0, 0, 22);
+  }
+
+  @Test
+  void anIdleJournalIsEmptiedAtASteadyPace() {
+    f.bench.advanceMs(30_000);
+    for (int i = 1; i <= 3; i++) {
+      f.bench.advanceMs(4_000);
+      assertEquals(i, fsyncs(".log"));
+    }
+    assertEquals(0, f.bench.directory.directoryStats().journalBytes());
+  }
+
+  @Test
+  void aFailedJournalFsyncIsFatal() throws IOException {
+    f.disk.failNextForce("journal.0");
+    f.rounds(1);
+    assertEquals(1, f.bench.fatal.size());
+    f.logs.forEach(log -> assertEquals(2, log.snapshot().durable()));
+  }
+
+  @Test
+  void aFailedBackgroundFsyncIsFatalAndKeepsTheJournal() throws IOException {
+    f.disk.failNextForce(".log");
+    f.bench.advanceMs(30_000);
+    f.bench.advanceMs(30_000);
+    assertEquals(1, f.bench.fatal.size());
+    f.close();
+    loseUnsyncedBatches();
+    f.open();
+    f.assertHolds(0, 0, 2);
+  }
+
+  @Test
+  void olderBuildsAreLockedOutOnlyUntilACleanShutdown() throws IOException {
+    assertEquals(List.of(2, 2), checkpointVersions());
+    f.disk.processKill();
+    f.open();
+    f.close();
+    assertEquals(List.of(1, 1), checkpointVersions());
+    f.open();
+    f.rounds(1);
+    assertEquals(List.of(2, 2), checkpointVersions());
+    f.close();
+    assertEquals(List.of(1, 1), checkpointVersions());
+    assertFalse(f.disk.list(DATA).toString().contains("journal"));
+  }
+
+  @Test
+  void aCorruptFrameIsReportedAndLaterFramesAreReplayed() throws IOException {
+    f.rounds(2);
+    loseUnsyncedBatches();
+    f.disk.damage(LogFiles.journal(DATA, 0), JournalFrame.LENGTH, new byte[] {-1, -1});
+    assertEquals(
+        Optional.of(List.of("journal frames 1 to 1 are corrupt")),
+        OfflineLog.checkJournal(f.disk, DATA));
+    f.open();
+    assertTrue(f.warnings.getFirst().startsWith("journal frames 1 to 1"));
+    assertEquals(1, f.logs.getFirst().damage().getFirst().from());
+    assertEquals(List.of("value 2", "value 3"), LogBench.readAll(f.logs.getFirst(), 2, 4096));
+  }
+
+  @Test
+  void aCorruptManifestStopsStartup() throws IOException {
+    f.disk.processKill();
+    f.disk.damage(LogFiles.journalManifest(DATA), 20, new byte[] {-1});
+    assertTrue(assertThrows(IOException.class, f::open).toString().contains("journal is corrupt"));
+  }
+
+  @Test
+  void aFailedReplayTakesOnePartitionOfflineUntilTheNextStart() throws IOException {
+    loseUnsyncedBatches();
+    byte[] lacking = f.disk.bytes(segment(0));
+    f.disk.failNextForce(segment(0).toString());
+    f.open();
+    assertTrue(f.logs.getFirst().snapshot().offline().contains("journal replay failed"));
+    f.append(1, "value 2");
+    f.close();
+    assertEquals(List.of(2, 2), checkpointVersions());
+    f.disk.replace(segment(0), lacking);
+    f.open();
+    f.assertHolds(0, 0, 2);
+    f.assertHolds(1, 0, 3);
+  }
+
+  @Test
+  void firstWritesToATopicShareOneCheckpoint() throws IOException {
+    List<PartitionId> ids = List.of(LogBench.ID, new PartitionId(LogBench.ID.topicId(), 1));
+    List<PartitionStore> logs =
+        List.of(f.bench.open(), f.bench.directory.open(ids.get(1), LogBench.storeSettings()));
+    for (int i = 0; i < 2; i++) {
+      f.bench.writeAs = ids.get(i);
+      f.bench.append(logs.get(i), "first");
+    }
+    assertEquals(1, fsyncs("checkpoint.tmp"));
+  }
+}
