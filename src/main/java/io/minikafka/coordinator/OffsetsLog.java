@@ -135,7 +135,13 @@ final class OffsetsLog {
       return switch (reason) {
         case DISK_FULL -> GroupReply.Cause.DISK_FULL;
         case SHUTTING_DOWN -> GroupReply.Cause.SHUTTING_DOWN;
-        case STORAGE_FAILED, DELETED, TOO_LARGE, KEYLESS, OUT_OF_ORDER_SEQUENCE, FENCED_PRODUCER ->
+        case STORAGE_FAILED,
+            DELETED,
+            TOO_LARGE,
+            KEYLESS,
+            OUT_OF_ORDER_SEQUENCE,
+            FENCED_PRODUCER,
+            INVALID_TRANSACTION ->
             GroupReply.Cause.STORAGE_FAILED;
       };
     }

@@ -41,7 +41,8 @@ public final class KafkaErrors {
       case NOT_LEADER, SHUTTING_DOWN -> Errors.NOT_LEADER_OR_FOLLOWER;
       case DISK_FULL, STORAGE_FAILED -> Errors.KAFKA_STORAGE_ERROR;
       case OUT_OF_ORDER_SEQUENCE -> Errors.OUT_OF_ORDER_SEQUENCE_NUMBER;
-      case UNKNOWN_PRODUCER -> Errors.UNKNOWN_PRODUCER_ID;
+      // A partition rejects an unknown producer only in a transaction.
+      case UNKNOWN_PRODUCER -> Errors.INVALID_TXN_STATE;
       case FENCED_PRODUCER -> Errors.INVALID_PRODUCER_EPOCH;
       case UNAUTHENTICATED -> Errors.SASL_AUTHENTICATION_FAILED;
       case FORBIDDEN -> Errors.TOPIC_AUTHORIZATION_FAILED;

@@ -7,6 +7,7 @@ import io.minikafka.record.Entry;
 import io.minikafka.record.RecordCursor;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.function.Predicate;
 
 /**
  * Replaces the Kafka batches among log entries with native records, for native readers.
@@ -47,8 +48,20 @@ public final class BatchExpansion {
   public static long expand(
       ByteBuffer in, long fromOffset, int maxBytes, boolean atLeastOne, OutputBuffer out)
       throws IOException {
+    return expand(in, fromOffset, maxBytes, atLeastOne, _ -> false, out);
+  }
+
+  /** The same for a log with transactions. Aborted batches and control batches become gaps. */
+  public static long expand(
+      ByteBuffer in,
+      long fromOffset,
+      int maxBytes,
+      boolean atLeastOne,
+      Predicate<BatchMarker> aborted,
+      OutputBuffer out)
+      throws IOException {
     BatchExpansion expansion = new BatchExpansion(out, fromOffset, maxBytes, atLeastOne);
-    boolean intact = expansion.convert(in);
+    boolean intact = expansion.convert(in, aborted);
     out.truncate(expansion.acceptedBytes);
     if (!intact && out.size() == 0) {
       out.write(in, 0, in.limit());
@@ -57,7 +70,7 @@ public final class BatchExpansion {
   }
 
   /** Returns false if it stopped at corruption. */
-  private boolean convert(ByteBuffer in) throws IOException {
+  private boolean convert(ByteBuffer in, Predicate<BatchMarker> aborted) throws IOException {
     RecordCursor cursor = new RecordCursor(in, 0, in.limit());
     while (cursor.next()) {
       int at = cursor.position();
@@ -65,7 +78,14 @@ public final class BatchExpansion {
         if (!isIntact(in, at)) {
           return false;
         }
-        expandBatch(in, at, cursor.nextOffset());
+        BatchMarker header = BatchMarker.read(in, at - BatchMarker.BYTES);
+        if (TransactionFlags.isControl(header.flags()) || aborted.test(header)) {
+          out.truncate(acceptedBytes);
+          writeGap(Math.max(nextOffset, cursor.offset()), cursor.nextOffset());
+          accept(cursor.nextOffset());
+        } else {
+          expandBatch(in, at, cursor.nextOffset());
+        }
         if (nextOffset < cursor.nextOffset()) {
           return true;
         }
@@ -132,6 +152,7 @@ public final class BatchExpansion {
       buffer.putInt(at + BatchMarker.BASE_SEQUENCE, (int) (sequence + skipped) & Integer.MAX_VALUE);
     }
     buffer.putLong(at + Entry.OFFSET, baseOffset);
+    buffer.putInt(at + Entry.KWORD, Entry.kword(buffer, at) & ~TransactionFlags.ALL);
     buffer.putLong(at + BatchMarker.BASE_OFFSET, baseOffset);
     buffer.putLong(at + BatchMarker.MAX_TIMESTAMP, maxTimestamp);
     buffer.putInt(at + BatchMarker.SPAN, (int) (nextOffset - baseOffset));

@@ -68,7 +68,13 @@ public final class BatchValidator {
     setTimestamp(
         batch, timestamps.logAppendTime(), timestamps.logAppendTime() ? nowMs : maxTimestamp);
     batch.putInt(KafkaBatch.LEADER_EPOCH, -1);
-    return store(buffer, at - KafkaBatch.PREFIX_BYTES, batch, firstKeyless);
+    boolean transactional = (batch.getShort(KafkaBatch.ATTRIBUTES) & KafkaBatch.TRANSACTIONAL) != 0;
+    return store(
+        buffer,
+        at - KafkaBatch.PREFIX_BYTES,
+        batch,
+        firstKeyless,
+        transactional ? TransactionFlags.DATA : 0);
   }
 
   private static void checkFraming(ByteBuffer batch) throws InvalidBatchException {
@@ -104,7 +110,9 @@ public final class BatchValidator {
         batch.getInt(KafkaBatch.LAST_OFFSET_DELTA) == count - 1,
         "The last offset delta does not match the record count");
     require((attributes & KafkaBatch.CONTROL) == 0, "Clients cannot write control batches");
-    require((attributes & KafkaBatch.TRANSACTIONAL) == 0, "Transactions are not supported");
+    require(
+        (attributes & KafkaBatch.TRANSACTIONAL) == 0 || batch.getLong(KafkaBatch.PRODUCER_ID) >= 0,
+        "A transactional batch must have a producer id");
     require(
         batch.getLong(KafkaBatch.PRODUCER_ID) < 0 || batch.getInt(KafkaBatch.BASE_SEQUENCE) >= 0,
         "The batch has a producer id but a negative sequence");
@@ -148,8 +156,8 @@ public final class BatchValidator {
     }
   }
 
-  private static CheckedBatch store(
-      ByteBuffer buffer, int markerAt, ByteBuffer batch, int firstKeyless) {
+  static CheckedBatch store(
+      ByteBuffer buffer, int markerAt, ByteBuffer batch, int firstKeyless, int flags) {
     int entryAt = markerAt + BatchMarker.BYTES;
     KafkaBatch.wrap(buffer, entryAt, 0, batch);
     int bytes = Entry.bytes(buffer, entryAt);
@@ -162,7 +170,7 @@ public final class BatchValidator {
         EntriesHash.finish(
             EntriesHash.add(EntriesHash.start(span), buffer.getLong(entryAt + Entry.LENGTH)));
     new BatchMarker(
-            0, maxTimestamp, 0, epoch, sequence, producerId, bytes, span, hash, 0, 0, 0, 0, 0)
+            0, maxTimestamp, flags, epoch, sequence, producerId, bytes, span, hash, 0, 0, 0, 0, 0)
         .write(buffer, markerAt);
     return new CheckedBatch(
         buffer,

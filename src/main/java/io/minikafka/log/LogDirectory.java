@@ -88,6 +88,7 @@ public final class LogDirectory implements PartitionStores {
   private final UnrecognizedFiles strangers;
   private final LogRecovery recoverer;
   private final CleanEnd cleanEnd;
+  private final boolean restored;
   private final JournalCommitter journal;
 
   /** Partitions whose journal entries could not be replayed, with the cause. */
@@ -188,6 +189,7 @@ public final class LogDirectory implements PartitionStores {
     this.settings = settings;
     this.around = around;
     this.cleanEnd = new CleanEnd(disk, data, loaded.clean());
+    this.restored = disk.exists(LogFiles.restored(data));
     this.reserve = new Reserve(disk, LogFiles.reserve(data));
     this.strangers = new UnrecognizedFiles(disk, data, around.observer());
     Quarantine quarantine =
@@ -303,7 +305,11 @@ public final class LogDirectory implements PartitionStores {
       if (!cleanEnd.holdsFor(id) && storeSettings.flushPolicy() != FlushPolicy.COMMIT) {
         // A power failure may have lost acknowledged batches, which producers cannot resend.
         open.producers().allowGaps();
+        open.transactions().noteLostWrites();
         context.producers().changed();
+      }
+      if (restored) {
+        open.transactions().noteLostWrites();
       }
       PartitionLog log = new PartitionLog(open, meta, cleaner, journal, () -> onClosed(open));
       logs.put(id, log);
@@ -436,6 +442,9 @@ public final class LogDirectory implements PartitionStores {
       boolean allClosed = logs.isEmpty();
       if (context.committer().hasFailed()) {
         return;
+      }
+      if (restored) {
+        disk.delete(LogFiles.restored(data));
       }
       if (allClosed && unreplayed.isEmpty()) {
         Journal.delete(disk, data);

@@ -1,6 +1,7 @@
 package io.minikafka.log;
 
 import io.minikafka.Pressure;
+import io.minikafka.kafkabatch.TransactionFlags;
 import io.minikafka.log.compact.LogCleaner;
 import io.minikafka.log.compact.LogCompactor;
 import io.minikafka.log.file.DamageRange;
@@ -8,6 +9,7 @@ import io.minikafka.log.read.LogReader;
 import io.minikafka.log.read.LogTimes;
 import io.minikafka.log.read.ProducerReplay;
 import io.minikafka.log.read.SegmentListing;
+import io.minikafka.log.read.TransactionReplay;
 import io.minikafka.log.repair.LogRepair;
 import io.minikafka.log.repair.LogScrub;
 import io.minikafka.log.segment.ActiveSegment;
@@ -37,6 +39,7 @@ import io.minikafka.partition.SegmentDescription;
 import io.minikafka.partition.StampedBatch;
 import io.minikafka.partition.StoreSettings;
 import io.minikafka.partition.TimeLookup;
+import io.minikafka.partition.TransactionIndex;
 import io.minikafka.record.BatchMarker;
 import io.minikafka.storage.DiskFullException;
 import io.minikafka.storage.OpenFileLimitException;
@@ -89,12 +92,23 @@ public final class PartitionLog implements PartitionStore {
     this.writer = new LogWriter(log, kafkaBatches);
     this.flusher = new LogFlusher(log, journal, this::onSealedForced);
     this.compactor = new LogCompactor(log);
-    this.repair = new LogRepair(log, writer, flusher, compactor, () -> ProducerReplay.run(log));
+    this.repair = new LogRepair(log, writer, flusher, compactor, this::onNewEnd);
     this.reader = new LogReader(log);
     this.times = new LogTimes(log);
     this.trimmer = new LogTrimmer(log);
     this.onClosed = onClosed;
+    log.transactions().load(kafkaBatches.isSet(), new TransactionReplay(log));
     log.accountActiveIndexes();
+  }
+
+  private void onNewEnd() {
+    ProducerReplay.run(log);
+    log.transactions().onNewEnd();
+  }
+
+  @Override
+  public TransactionIndex transactions() {
+    return log.transactions();
   }
 
   public OpenLog openLog() {
@@ -132,8 +146,12 @@ public final class PartitionLog implements PartitionStore {
   public void append(List<StampedBatch> batches) throws IOException {
 
     long bytes = 0;
+    // Control batches may use the disk reserve: an open transaction holds back retention.
+    boolean onlyControl = true;
     for (StampedBatch batch : batches) {
       bytes += batch.bytes();
+      onlyControl &=
+          TransactionFlags.isControl(TransactionFlags.of(batch.buffer(), batch.markerAt()));
     }
     if (trimmer.isOverdue()) {
       // Back-pressure: the page cache takes appends faster than old segments can be deleted.
@@ -141,7 +159,7 @@ public final class PartitionLog implements PartitionStore {
       retain();
     }
     StoreSettings settings = log.settings();
-    if (!settings.internal() && !log.state().isOffline()) {
+    if (!settings.internal() && !onlyControl && !log.state().isOffline()) {
       log.context().freeSpace().claim(bytes);
     }
     List<SealedSegment> sealed = write(batches);
@@ -386,6 +404,7 @@ public final class PartitionLog implements PartitionStore {
       throw e;
     } finally {
       compactor.stop();
+      log.transactions().close();
       log.damage().end();
       try {
         letGo();

@@ -3,6 +3,7 @@ package io.minikafka.partition;
 import io.minikafka.EngineObserver;
 import io.minikafka.PartitionId;
 import io.minikafka.kafkabatch.KafkaBatch;
+import io.minikafka.kafkabatch.TransactionFlags;
 import io.minikafka.partition.Acknowledgements.Position;
 import io.minikafka.partition.AppendResult.Reason;
 import io.minikafka.partition.AppendResult.Refused;
@@ -65,6 +66,7 @@ final class AppendQueue {
   private final Supplier<PartitionSettings> settings;
   private final Acknowledgements acknowledgements;
   private final Runnable onWritten;
+  private final Admissions admissions;
 
   private final Queue<Item> items = new ConcurrentLinkedQueue<>();
 
@@ -122,6 +124,11 @@ final class AppendQueue {
     this.settings = settings;
     this.acknowledgements = acknowledgements;
     this.onWritten = onWritten;
+    this.admissions = new Admissions(store);
+  }
+
+  Admissions admissions() {
+    return admissions;
   }
 
   /**
@@ -212,9 +219,11 @@ final class AppendQueue {
         }
         case Batch first -> {
           Check check = check(first.batch);
-          // A batch that is not written is a burst of its own.
-          long sum =
-              takeBurst(first, mustNotBlock, check instanceof Check.Accepted ? batches : 1, bytes);
+          // A control batch, or one that is not written, is a burst of its own.
+          boolean alone =
+              !(check instanceof Check.Accepted)
+                  || TransactionFlags.isControl(TransactionFlags.of(first.batch));
+          long sum = takeBurst(first, mustNotBlock, alone ? 1 : batches, bytes);
           taken = burst.size();
           bytes -= sum;
           writeBurst(check, sum, mustNotBlock);
@@ -244,6 +253,7 @@ final class AppendQueue {
     try {
       return store.appendMayBlock(precedingBytes + batch.bytes())
           || (batch.producerId() >= 0 && store.idempotentAppendMayBlock())
+          || (TransactionFlags.of(batch) != 0 && !store.transactions().inUse())
           || (KafkaBatch.isEntry(batch.buffer(), batch.entriesAt()) && !store.hasKafkaBatches());
     } catch (RuntimeException | Error bug) {
       endFor(bug);
@@ -278,18 +288,27 @@ final class AppendQueue {
     if (batch.producerId() < 0 || store.snapshot().isOffline()) {
       return ProducerStates.ACCEPTED;
     }
-    return store
-        .producers()
-        .map(states -> states.check(ProducerSequence.of(batch)))
-        .orElse(ProducerStates.ACCEPTED);
+    if (TransactionFlags.isControl(TransactionFlags.of(batch))) {
+      return admissions.checkControl(batch);
+    }
+    Check sequence =
+        store
+            .producers()
+            .map(states -> states.check(ProducerSequence.of(batch)))
+            .orElse(ProducerStates.ACCEPTED);
+    return admissions.checkData(batch, sequence);
   }
 
   /** Producer state does not include the burst yet, because its write may fail. */
   private boolean isInSequence(CheckedBatch batch) {
     if (batch.producerId() >= 0) {
+      if (TransactionFlags.isControl(TransactionFlags.of(batch))) {
+        return false;
+      }
       for (Batch earlier : burst.reversed()) {
         if (earlier.batch.producerId() == batch.producerId()) {
-          return ProducerSequence.of(batch).follows(ProducerSequence.of(earlier.batch));
+          return TransactionFlags.of(batch) == TransactionFlags.of(earlier.batch)
+              && ProducerSequence.of(batch).follows(ProducerSequence.of(earlier.batch));
         }
       }
     }
@@ -298,7 +317,7 @@ final class AppendQueue {
 
   /** By the writer only; see {@link ProducerStates#failed}. */
   void failed(ProducerSequence batch) {
-    if (batch.producerId() >= 0 && ended.isEmpty()) {
+    if (batch.producerId() >= 0 && batch.first() >= 0 && ended.isEmpty()) {
       store.producers().ifPresent(states -> states.failed(batch, around.wallClock().millis()));
     }
   }

@@ -40,6 +40,8 @@ public sealed interface AppendResult {
     OUT_OF_ORDER_SEQUENCE,
     /** The producer has written with a later epoch; nothing was written. */
     FENCED_PRODUCER,
+    /** The batch does not belong to an ongoing transaction of its producer; nothing was written. */
+    INVALID_TRANSACTION,
     /** No room on the disk; nothing was written. */
     DISK_FULL,
     /**

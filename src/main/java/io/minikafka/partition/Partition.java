@@ -40,6 +40,8 @@ public final class Partition {
   private final AppendQueue queue;
   private final Acknowledgements acknowledgements;
   private final HighWatermark highWatermark;
+  private final PartitionTransactions transactions;
+  private final Runnable wakeReaders;
 
   private volatile PartitionSettings settings;
 
@@ -59,7 +61,7 @@ public final class Partition {
       InstantSource wallClock, LongSupplier nanoTime, Executor worker, EngineObserver observer) {}
 
   /**
-   * @param onVisible called with this partition when its high watermark rose
+   * @param onVisible called with this partition when its high watermark or last stable offset rose
    */
   public Partition(
       PartitionId id,
@@ -72,13 +74,14 @@ public final class Partition {
     this.store = store;
     this.worker = around.worker();
     this.settings = settings;
+    this.wakeReaders = () -> Outside.run(id, () -> onVisible.accept(this));
     PartitionStore.Snapshot opened = store.snapshot();
     // Whatever survived until now is as good as forced: recovery forced it.
-    this.highWatermark =
-        new HighWatermark(opened.durable(), () -> Outside.run(id, () -> onVisible.accept(this)));
+    this.highWatermark = new HighWatermark(opened.durable(), wakeReaders);
     this.acknowledgements = new Acknowledgements(id, store, around, this::advance);
     this.queue =
         new AppendQueue(id, store, hash, around, this::settings, acknowledgements, this::advance);
+    this.transactions = new PartitionTransactions(this, queue, around.wallClock());
     store.configure(settings.store());
     store.listen(new Progress());
     // Of what happened before it was listening nobody tells.
@@ -111,6 +114,22 @@ public final class Partition {
   /** All below it can be read; never falls, but by a repair that cuts the log. */
   public long highWatermark() {
     return highWatermark.get();
+  }
+
+  /** The high watermark or, if lower, the start of the oldest transaction that is not complete. */
+  public long lastStableOffset() {
+    // Read first: a transaction is indexed before the high watermark can pass its start.
+    long visible = highWatermark.get();
+    long unstable = store.transactions().firstUnstableOffset();
+    return unstable >= visible ? visible : Math.max(unstable, store.snapshot().start());
+  }
+
+  public PartitionTransactions transactions() {
+    return transactions;
+  }
+
+  public TransactionIndex transactionIndex() {
+    return store.transactions();
   }
 
   /** The store's bound on unflushed bytes. */
@@ -221,6 +240,19 @@ public final class Partition {
         : store.readHere(offset, maxBytes, atLeastOne, limit);
   }
 
+  /**
+   * {@link #read} below the last stable offset.
+   *
+   * @return empty if the read would block and {@code mayBlock} is false
+   */
+  public Optional<CommittedRead> readCommitted(
+      long offset, int maxBytes, boolean atLeastOne, boolean mayBlock) throws IOException {
+    long limit = lastStableOffset();
+    return isPastVisible(limit, offset)
+        ? Optional.of(new CommittedRead(above(limit, offset)))
+        : CommittedRead.from(store, offset, maxBytes, atLeastOne, limit, mayBlock);
+  }
+
   private boolean isPastVisible(long limit, long offset) {
     return offset > limit || (offset == limit && snapshot().isOffline());
   }
@@ -291,7 +323,11 @@ public final class Partition {
     Runnable work =
         () -> {
           try {
-            done.complete(explained(store.repair(action, offset, validateOnly)));
+            RepairResult result = store.repair(action, offset, validateOnly);
+            if (!validateOnly && result instanceof RepairResult.Done(Repair repair)) {
+              transactions.onRepaired(repair);
+            }
+            done.complete(explained(result));
           } catch (IOException e) {
             done.completeExceptionally(e);
           } catch (RuntimeException | Error e) {
@@ -413,6 +449,9 @@ public final class Partition {
     PartitionStore.Snapshot now = store.snapshot();
     boolean whenDurable = settings.store().flushPolicy() == FlushPolicy.COMMIT;
     highWatermark.raiseTo(whenDurable ? now.durable() : now.end(), cuts);
+    if (store.transactions().advance()) {
+      wakeReaders.run();
+    }
   }
 
   private final class Progress implements PartitionStore.Listener {

@@ -35,6 +35,10 @@ public interface PartitionStore extends Closeable {
     return Optional.empty();
   }
 
+  default TransactionIndex transactions() {
+    return TransactionIndex.NONE;
+  }
+
   /** Whether a batch with a producer id may block although {@link #appendMayBlock} is false. */
   default boolean idempotentAppendMayBlock() {
     return false;

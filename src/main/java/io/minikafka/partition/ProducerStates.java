@@ -1,5 +1,6 @@
 package io.minikafka.partition;
 
+import io.minikafka.kafkabatch.TransactionFlags;
 import io.minikafka.partition.AppendResult.Reason;
 import io.minikafka.partition.AppendResult.Refused;
 import io.minikafka.record.BatchMarker;
@@ -97,7 +98,9 @@ public final class ProducerStates {
       return;
     }
     moveTo(header.baseOffset());
-    if (header.producerId() >= 0) {
+    if (TransactionFlags.isControl(header.flags())) {
+      raiseEpoch(header);
+    } else if (header.producerId() >= 0) {
       put(ProducerState.after(batchesOf(header.producerId(), header.producerEpoch()), header));
     }
     end += header.span();
@@ -164,6 +167,22 @@ public final class ProducerStates {
   private void put(ProducerState state) {
     if (producers.put(state.id(), state) == null) {
       onResize.accept(1);
+    }
+  }
+
+  /** A control batch has no sequence number, but its epoch fences earlier ones. */
+  private void raiseEpoch(BatchMarker control) {
+    ProducerState state = producers.get(control.producerId());
+    if (state == null || state.epoch() < control.producerEpoch()) {
+      put(
+          new ProducerState(
+              control.producerId(),
+              control.producerEpoch(),
+              0,
+              state == null || state.allowsGap(),
+              control.appendTime(),
+              control.maxTimestamp(),
+              List.of()));
     }
   }
 }

@@ -206,7 +206,13 @@ class InterleavingsTest {
             case DISK_FULL -> true;
             case STORAGE_FAILED -> offline;
             case DELETED -> closing.isPresent();
-            case TOO_LARGE, KEYLESS, OUT_OF_ORDER_SEQUENCE, FENCED_PRODUCER, SHUTTING_DOWN -> false;
+            case TOO_LARGE,
+                KEYLESS,
+                OUT_OF_ORDER_SEQUENCE,
+                FENCED_PRODUCER,
+                INVALID_TRANSACTION,
+                SHUTTING_DOWN ->
+                false;
           };
       assertTrue(fits, refused::toString);
     }

@@ -8,6 +8,7 @@ import io.minikafka.partition.ReadResult;
 import io.minikafka.partition.StampedBatch;
 import io.minikafka.partition.StoreSettings;
 import io.minikafka.partition.TimeLookup;
+import io.minikafka.partition.TransactionIndex;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -105,5 +106,10 @@ abstract class ForwardingStore implements PartitionStore {
   @Override
   public boolean hasKafkaBatches() {
     return to.hasKafkaBatches();
+  }
+
+  @Override
+  public TransactionIndex transactions() {
+    return to.transactions();
   }
 }

@@ -89,6 +89,7 @@ public final class Appender {
       case KEYLESS -> ErrorCode.INVALID_REQUEST;
       case OUT_OF_ORDER_SEQUENCE -> ErrorCode.OUT_OF_ORDER_SEQUENCE;
       case FENCED_PRODUCER -> ErrorCode.FENCED_PRODUCER;
+      case INVALID_TRANSACTION -> ErrorCode.UNKNOWN_PRODUCER;
       case DISK_FULL -> ErrorCode.DISK_FULL;
       case STORAGE_FAILED -> ErrorCode.STORAGE_FAILED;
       case DELETED -> ErrorCode.UNKNOWN_TOPIC;

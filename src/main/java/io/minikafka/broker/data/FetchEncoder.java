@@ -2,18 +2,22 @@ package io.minikafka.broker.data;
 
 import io.minikafka.codec.Blob;
 import io.minikafka.partition.Partition;
+import io.minikafka.record.BatchMarker;
 import java.io.IOException;
+import java.util.function.Predicate;
 
 /** Converts log entries to the record format of one protocol version. Any thread. */
 public interface FetchEncoder {
   /** Sends entries as they are stored, which allows sendfile. */
-  FetchEncoder STORED = (entries, partition, fromOffset) -> entries;
+  FetchEncoder STORED = (entries, partition, fromOffset, aborted) -> entries;
 
   /**
    * Converts whole entries and releases them, also on failure. If the result is empty, the fetch
    * continues after them. A {@code CorruptEntryException} fails the partition with CORRUPT_MESSAGE.
    *
    * @param fromOffset the requested offset; the first entries may lie before it
+   * @param aborted the Kafka batches to leave out; none if they were expanded
    */
-  Blob encode(Blob entries, Partition partition, long fromOffset) throws IOException;
+  Blob encode(Blob entries, Partition partition, long fromOffset, Predicate<BatchMarker> aborted)
+      throws IOException;
 }

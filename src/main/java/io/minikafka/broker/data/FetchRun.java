@@ -110,7 +110,7 @@ final class FetchRun<R> {
   private long visible() {
     long sum = plan.signals();
     for (Partition partition : watched) {
-      sum += partition.highWatermark();
+      sum += partition.highWatermark() + partition.lastStableOffset();
     }
     return sum;
   }

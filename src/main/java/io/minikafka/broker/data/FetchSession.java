@@ -240,6 +240,7 @@ public final class FetchSession {
     private int maxBytes;
     private long reportedHighWatermark = UNREPORTED;
     private long reportedStart;
+    private long reportedStable;
 
     /** Limits the queue. Two threads may both add the entry, which is harmless. */
     private volatile boolean queued;
@@ -281,6 +282,7 @@ public final class FetchSession {
       return offset == partition.highWatermark()
           && now.readable()
           && now.start() == reportedStart
+          && partition.lastStableOffset() == reportedStable
           && Integer.compareUnsigned(lastEpoch, now.epoch()) <= 0
           && data.topics().partition(partition.id()).isPresent()
           && access.allows(READ, TOPIC, target.topic().name());
@@ -290,9 +292,12 @@ public final class FetchSession {
     private boolean report(PartitionData read) {
       boolean failed = read.error() != ErrorCode.NONE;
       boolean changed =
-          read.highWatermark() != reportedHighWatermark || read.logStart() != reportedStart;
+          read.highWatermark() != reportedHighWatermark
+              || read.logStart() != reportedStart
+              || read.lastStableOffset() != reportedStable;
       reportedHighWatermark = failed ? UNREPORTED : read.highWatermark();
       reportedStart = read.logStart();
+      reportedStable = read.lastStableOffset();
       return failed || changed || read.records().length() > 0 || read.to() > offset;
     }
   }

@@ -10,10 +10,12 @@ import io.minikafka.codec.Blob;
 import io.minikafka.codec.Bytes;
 import io.minikafka.kafkabatch.BatchExpansion;
 import io.minikafka.kafkabatch.OutputBuffer;
+import io.minikafka.partition.CommittedRead;
 import io.minikafka.partition.Partition;
 import io.minikafka.partition.PartitionStore;
 import io.minikafka.partition.ReadResult;
 import io.minikafka.protocol.ErrorCode;
+import io.minikafka.record.BatchMarker;
 import io.minikafka.record.CorruptEntryException;
 import io.minikafka.security.Access;
 import io.minikafka.topic.Result;
@@ -26,6 +28,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,7 +62,8 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
       int maxBytes,
       long overheadBytes,
       Sharing sharing,
-      boolean expandKafkaBatches) {
+      boolean expandKafkaBatches,
+      Isolation isolation) {
     long waitNanos(DataPlane data) {
       long waitMs = Math.min(Integer.toUnsignedLong(maxWaitMs), data.limits().maxFetchWaitMs());
       return minBytes == 0 ? 0 : TimeUnit.MILLISECONDS.toNanos(waitMs);
@@ -85,6 +89,7 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
   public record PartitionData(
       ErrorCode error,
       long highWatermark,
+      long lastStableOffset,
       long logStart,
       int epoch,
       long from,
@@ -99,7 +104,7 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
     private final int lastEpoch;
     private final long maxBytes;
     private long offset;
-    private long seenHighWatermark;
+    private long seenEnd;
     private long availableBytes;
 
     /** {@code lastEpoch} is 0 if unknown; {@code maxBytes} is unsigned. */
@@ -193,8 +198,8 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
     long copied = 0;
     for (int i = 0; i < positions.size() && !onWorker; i++) {
       Position at = positions.get(i);
-      if (at.partition != null && at.offset < at.partition.highWatermark()) {
-        boolean tailing = at.partition.highWatermark() - at.offset <= TAIL_OFFSETS;
+      if (at.partition != null && at.offset < limits.isolation.end(at.partition)) {
+        boolean tailing = limits.isolation.end(at.partition) - at.offset <= TAIL_OFFSETS;
         copied += converts && !tailing ? at.maxBytes(budget) : 0;
         onWorker =
             copied > MANY_BYTES
@@ -214,8 +219,8 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
   public boolean worthReading() {
     long available = 0;
     for (Position at : positions) {
-      if (at.partition != null && at.partition.highWatermark() != at.seenHighWatermark) {
-        at.seenHighWatermark = at.partition.highWatermark();
+      if (at.partition != null && limits.isolation.end(at.partition) != at.seenEnd) {
+        at.seenEnd = limits.isolation.end(at.partition);
         at.availableBytes = measure(at, at.partition);
       }
       available += at.availableBytes;
@@ -225,7 +230,7 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
 
   /** The bytes available, or {@code minBytes} if only a real read can tell. */
   private long measure(Position at, Partition partition) {
-    if (at.offset >= at.seenHighWatermark) {
+    if (at.offset >= at.seenEnd) {
       return 0;
     }
     int maxBytes = at.maxBytes(budget);
@@ -235,7 +240,7 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
           && partition.readHere(at.offset, maxBytes, true).orElse(null)
               instanceof ReadResult.Entries(Blob blob, long nextOffset)) {
         blob.release();
-        return nextOffset >= at.seenHighWatermark ? blob.length() : minBytes;
+        return nextOffset >= at.seenEnd ? blob.length() : minBytes;
       }
     } catch (IOException e) {
       LOG.log(Level.DEBUG, "Cannot size a parked fetch; the next read reports the error", e);
@@ -274,18 +279,18 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
     Partition partition = at.partition;
     // Checked at every read: access may have been revoked while the fetch was parked.
     if (at.denied || (partition != null && access.denies(READ, TOPIC, at.topic))) {
-      return new PartitionData(ErrorCode.FORBIDDEN, 0, 0, 0, 0, 0, Bytes.EMPTY);
+      return new PartitionData(ErrorCode.FORBIDDEN, 0, 0, 0, 0, 0, 0, Bytes.EMPTY);
     }
     if (partition == null || data.topics().partition(partition.id()).isEmpty()) {
-      return new PartitionData(ErrorCode.UNKNOWN_TOPIC, 0, 0, 0, 0, 0, Bytes.EMPTY);
+      return new PartitionData(ErrorCode.UNKNOWN_TOPIC, 0, 0, 0, 0, 0, 0, Bytes.EMPTY);
     }
     // Before the read, so that records arriving during it count as new.
-    at.seenHighWatermark = partition.highWatermark();
+    at.seenEnd = limits.isolation.end(partition);
     PartitionStore.Snapshot now = partition.snapshot();
     if (now.readable() && Integer.compareUnsigned(at.lastEpoch, now.epoch()) > 0) {
       return result(partition, ErrorCode.LOG_TRUNCATED, now.epoch(), now.end(), Bytes.EMPTY);
     }
-    if (full && now.readable() && at.offset >= now.start() && at.offset < at.seenHighWatermark) {
+    if (full && now.readable() && at.offset >= now.start() && at.offset < at.seenEnd) {
       // Saves an index lookup and a file read for each of the remaining partitions.
       return result(partition, ErrorCode.NONE, 0, at.offset, Bytes.EMPTY);
     }
@@ -306,7 +311,8 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
     boolean cold =
         onWorker && !converts && !expands(partition) && partition.readMayBlock(at.offset, maxBytes);
     while (left > 0 || !firstEntryOfEach) {
-      switch (readLog(partition, at.offset, maxBytes)) {
+      CommittedRead read = readLog(partition, at.offset, maxBytes);
+      switch (read.result()) {
         case ReadResult.Entries(Blob stored, long next) -> {
           boolean tooLargeHere = converts && !onWorker && bytes + stored.length() > MANY_BYTES;
           if (tooLargeHere || lacksMemoryFor(stored)) {
@@ -320,7 +326,7 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
             out =
                 cold
                     ? data.pool().copy(stored, ByteBuffer::limit)
-                    : encoder.encode(stored, partition, at.offset);
+                    : encoder.encode(stored, partition, at.offset, read.aborted());
             if (out.length() == 0) {
               out.release();
               at.offset = next;
@@ -328,11 +334,11 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
             }
           }
           // What does not fit now will not fit later: no reason to wait.
-          complete |= next < at.seenHighWatermark;
+          complete |= next < at.seenEnd;
           full |=
               limits.sharing == Sharing.IN_ORDER
                   && out.length() > 0
-                  && next < at.seenHighWatermark
+                  && next < at.seenEnd
                   && maxBytes == left;
           records += next - at.offset;
           return result(partition, ErrorCode.NONE, 0, next, out);
@@ -365,35 +371,44 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
         && stored.length() > data.pool().room();
   }
 
-  private ReadResult readLog(Partition partition, long offset, int maxBytes) throws IOException {
+  private CommittedRead readLog(Partition partition, long offset, int maxBytes) throws IOException {
     boolean firstWhole = firstEntryOfEach || bytes == 0;
-    Optional<ReadResult> read =
-        onWorker
-            ? Optional.of(partition.read(offset, maxBytes, firstWhole))
-            : partition.readHere(offset, maxBytes, firstWhole);
+    Optional<CommittedRead> read;
+    if (limits.isolation != Isolation.READ_UNCOMMITTED) {
+      read = partition.readCommitted(offset, maxBytes, firstWhole, onWorker);
+    } else if (onWorker) {
+      read = Optional.of(new CommittedRead(partition.read(offset, maxBytes, firstWhole)));
+    } else {
+      read = partition.readHere(offset, maxBytes, firstWhole).map(CommittedRead::new);
+    }
     // Checked after the read, which may have found the log's first Kafka batch.
     if (expands(partition)
-        && read.orElse(null) instanceof ReadResult.Entries(Blob stored, long _)
+        && read.isPresent()
+        && read.get().result() instanceof ReadResult.Entries(Blob stored, long _)
         && stored.length() > 0) {
       if (onWorker) {
-        return expand(stored, offset, maxBytes, firstWhole);
+        return new CommittedRead(
+            expand(stored, offset, maxBytes, firstWhole, read.get().aborted()));
       }
       stored.release();
       read = Optional.empty();
     }
     needsWorker |= read.isEmpty();
-    return read.orElseGet(() -> new ReadResult.Entries(Bytes.EMPTY, offset));
+    return read.orElseGet(() -> new CommittedRead(new ReadResult.Entries(Bytes.EMPTY, offset)));
   }
 
   private boolean expands(Partition partition) {
-    return limits.expandKafkaBatches && partition.hasKafkaBatches();
+    return partition.hasKafkaBatches()
+        && (limits.expandKafkaBatches
+            || (limits.isolation == Isolation.NATIVE && partition.transactionIndex().inUse()));
   }
 
-  private ReadResult expand(Blob stored, long offset, int maxBytes, boolean firstWhole)
+  private ReadResult expand(
+      Blob stored, long offset, int maxBytes, boolean firstWhole, Predicate<BatchMarker> aborted)
       throws IOException {
     BufferPool.Loan in = data.pool().copy(stored, ByteBuffer::limit);
     try (OutputBuffer out = new OutputBuffer(in.length())) {
-      long next = BatchExpansion.expand(in.buffer(), offset, maxBytes, firstWhole, out);
+      long next = BatchExpansion.expand(in.buffer(), offset, maxBytes, firstWhole, aborted, out);
       Blob expanded = Bytes.of(out.buffer().slice(0, out.size()));
       return new ReadResult.Entries(
           out.size() == 0 ? Bytes.EMPTY : data.pool().copy(expanded, ByteBuffer::limit), next);
@@ -402,16 +417,24 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
     }
   }
 
-  private static PartitionData failed(Partition partition, ErrorCode error) {
+  private PartitionData failed(Partition partition, ErrorCode error) {
     return result(partition, error, 0, 0, Bytes.EMPTY);
   }
 
-  private static PartitionData result(
+  private PartitionData result(
       Partition partition, ErrorCode error, long from, long to, Blob records) {
     PartitionStore.Snapshot now = partition.snapshot();
+    long stable = partition.lastStableOffset();
     // The high watermark is read last, so that it is below neither the start nor the records.
     return new PartitionData(
-        error, partition.highWatermark(), now.start(), now.epoch(), from, to, records);
+        error,
+        limits.isolation.highWatermark(partition),
+        stable,
+        now.start(),
+        now.epoch(),
+        from,
+        to,
+        records);
   }
 
   @Override

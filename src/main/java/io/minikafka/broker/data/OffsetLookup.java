@@ -23,9 +23,13 @@ public final class OffsetLookup {
   private static final System.Logger LOG = System.getLogger(OffsetLookup.class.getName());
 
   /** The time is a timestamp in ms or one of the constants of this class. */
-  public record Query(Result<Target> located, long time) {}
+  public record Query(Result<Target> located, long time, Isolation isolation) {
+    public Query(Result<Target> located, long time) {
+      this(located, time, Isolation.NATIVE);
+    }
+  }
 
-  /** The result of one query. */
+  /** The result of one query. For committed reads the high watermark is the last stable offset. */
   public record Offsets(
       ErrorCode error, long logStart, long highWatermark, TimeLookup found, int epoch) {}
 
@@ -68,10 +72,12 @@ public final class OffsetLookup {
       error = ErrorCode.STORAGE_FAILED;
     }
     PartitionStore.Snapshot now = partition.snapshot();
-    long highWatermark = partition.highWatermark();
+    long end = query.isolation.end(partition);
     if (query.time == EARLIEST || query.time == LATEST) {
-      found = new TimeLookup(query.time == EARLIEST ? now.start() : highWatermark, -1);
+      found = new TimeLookup(query.time == EARLIEST ? now.start() : end, -1);
+    } else if (found.offset() >= end) {
+      found = TimeLookup.NONE;
     }
-    return new Offsets(error, now.start(), highWatermark, found, now.epoch());
+    return new Offsets(error, now.start(), end, found, now.epoch());
   }
 }

@@ -156,6 +156,11 @@ final class LagLookup {
         PartitionStore.Snapshot now,
         long highWatermark) {
       long from = Math.max(committed, now.start());
+      long stable = partition.lastStableOffset();
+      if (from >= partition.transactionIndex().committedRecordsEnd()) {
+        // Consumers commit the offset after their last record, before any control batch.
+        from = Math.max(from, stable);
+      }
       if (from >= highWatermark) {
         return Unread.NOTHING;
       }

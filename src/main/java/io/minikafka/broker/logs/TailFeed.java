@@ -7,6 +7,7 @@ import io.minikafka.broker.data.Locator.Target;
 import io.minikafka.codec.Blob;
 import io.minikafka.kafkabatch.BatchExpansion;
 import io.minikafka.kafkabatch.OutputBuffer;
+import io.minikafka.partition.CommittedRead;
 import io.minikafka.partition.DamagedRange;
 import io.minikafka.partition.Partition;
 import io.minikafka.partition.PartitionStore;
@@ -126,7 +127,7 @@ final class TailFeed implements Feed<TailItem> {
       give(answer);
     } else if (trouble.isPresent()) {
       answer.complete(Result.refused(trouble.get()));
-    } else if (next < target.partition().highWatermark()) {
+    } else if (next < target.partition().lastStableOffset()) {
       goOn(answer);
     } else if (tail.follow()) {
       timers.after(LOOK_NANOS, () -> goOn(answer));
@@ -144,12 +145,14 @@ final class TailFeed implements Feed<TailItem> {
       if (next < 0) {
         next = begin();
       }
-      switch (target.partition().read(next, READ_BYTES, true)) {
+      CommittedRead read =
+          target.partition().readCommitted(next, READ_BYTES, true, true).orElseThrow();
+      switch (read.result()) {
         case ReadResult.Entries entries -> {
           ByteBuffer copy = copy(entries.blob());
           if (target.partition().hasKafkaBatches()) {
             try (OutputBuffer out = new OutputBuffer(READ_BYTES)) {
-              long end = BatchExpansion.expand(copy, next, READ_BYTES, true, out);
+              long end = BatchExpansion.expand(copy, next, READ_BYTES, true, read.aborted(), out);
               walk(out.toHeap(), end);
             }
           } else {
@@ -183,13 +186,16 @@ final class TailFeed implements Feed<TailItem> {
   private long begin() throws IOException {
     Partition partition = target.partition();
     PartitionStore.Snapshot now = partition.snapshot();
-    long highWatermark = Math.max(now.start(), partition.highWatermark());
+    long end = Math.max(now.start(), partition.lastStableOffset());
     return switch (tail.start()) {
       case TailStart.At at -> at.offset();
-      case TailStart.Newest newest -> Math.max(now.start(), highWatermark - newest.offsets());
+      case TailStart.Newest newest ->
+          Math.max(
+              now.start(),
+              Math.min(end, partition.transactionIndex().committedRecordsEnd()) - newest.offsets());
       case TailStart.Since since -> {
         long found = partition.offsetForTime(since.timestamp()).offset();
-        yield found < 0 ? highWatermark : found;
+        yield found < 0 ? end : found;
       }
     };
   }
@@ -210,10 +216,14 @@ final class TailFeed implements Feed<TailItem> {
       switch (cursor.type()) {
         case BATCH_HEADER ->
             appendTime = OptionalLong.of(BatchMarker.read(in, cursor.position()).appendTime());
-        case GAP ->
+        case GAP -> {
+          // Every transaction leaves a gap, which would be reported as compaction.
+          if (cursor.isLostGap() || !target.partition().transactionIndex().inUse()) {
             items.add(
                 new TailItem.Gap(
                     Math.max(next, cursor.offset()), cursor.nextOffset(), cursor.isLostGap()));
+          }
+        }
         case KAFKA_BATCH -> throw new CorruptEntryException(next, "corrupt Kafka batch");
         case RECORD -> {
           if (cursor.offset() >= next) {

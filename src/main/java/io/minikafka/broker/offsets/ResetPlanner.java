@@ -200,7 +200,7 @@ final class ResetPlanner {
     return switch (question.target()) {
       case ResetTarget.None none -> throw new IllegalStateException("not checked");
       case ResetTarget.Earliest earliest -> Aim.at(partition.snapshot().start());
-      case ResetTarget.Latest latest -> Aim.at(partition.highWatermark());
+      case ResetTarget.Latest latest -> Aim.at(partition.lastStableOffset());
       case ResetTarget.Offset(long offset) -> Aim.at(offset);
       case ResetTarget.Time time -> at(partition, ResetTimes.instant(time));
       case ResetTarget.Ago ago -> at(partition, ResetTimes.before(now, ago));
@@ -225,7 +225,7 @@ final class ResetPlanner {
     TimeLookup found = partition.offsetForTime(ResetTimes.ceilMs(time));
     return found.equals(TimeLookup.NONE)
         ? new Aim(
-            OptionalLong.of(partition.highWatermark()),
+            OptionalLong.of(partition.lastStableOffset()),
             List.of("no record at or after %s; set to the end".formatted(time)))
         : Aim.at(found.offset());
   }

@@ -89,8 +89,16 @@ final class RecordDeletion {
                 "offset %d of partition %d is above its high watermark %d"
                     .formatted(next.offset(), next.partition(), highWatermark)));
       }
+      long stable = partition.get().lastStableOffset();
+      if (next.offset() > stable) {
+        return Optional.of(
+            Refusal.of(
+                ErrorCode.OFFSET_OUT_OF_RANGE,
+                "offset %d of partition %d is above its last stable offset %d; a transaction is open"
+                    .formatted(next.offset(), next.partition(), stable)));
+      }
       boolean all = next.offset() == LogStart.HIGH_WATERMARK;
-      steps.add(new Step(partition.get(), all ? highWatermark : next.offset()));
+      steps.add(new Step(partition.get(), all ? stable : next.offset()));
     }
     return Optional.empty();
   }

@@ -11,6 +11,7 @@ import io.minikafka.broker.data.Fetcher;
 import io.minikafka.broker.data.Fetcher.Limits;
 import io.minikafka.broker.data.Fetcher.PartitionData;
 import io.minikafka.broker.data.Fetcher.Position;
+import io.minikafka.broker.data.Isolation;
 import io.minikafka.broker.data.Session;
 import io.minikafka.protocol.ErrorCode;
 import io.minikafka.protocol.Fetch;
@@ -118,13 +119,14 @@ final class FetchHandler {
         request.maxBytes(),
         overheadBytes,
         Fetcher.Sharing.ROTATING,
-        (request.kinds() & (1 << Entry.KIND_KAFKA_BATCH)) == 0);
+        (request.kinds() & (1 << Entry.KIND_KAFKA_BATCH)) == 0,
+        Isolation.NATIVE);
   }
 
   private FetchEncoder encoder(Fetch.Request request) {
     return (request.kinds() & (1 << Entry.KIND_GAP)) != 0
         ? FetchEncoder.STORED
-        : (entries, _, _) -> GapRemoval.copy(entries, data.pool());
+        : (entries, _, _, _) -> GapRemoval.copy(entries, data.pool());
   }
 
   private static PartitionKey key(Fetch.Partition asked) {
@@ -154,8 +156,9 @@ final class FetchHandler {
             Integer.MAX_VALUE,
             overhead,
             Fetcher.Sharing.FIRST_ENTRY_OF_EACH,
-            true),
-        (entries, log, from) -> V0Conversion.convert(entries, log.hash(), from, data.pool()),
+            true,
+            Isolation.NATIVE),
+        (entries, log, from, _) -> V0Conversion.convert(entries, log.hash(), from, data.pool()),
         reply ->
             done.accept(
                 reply.map(all -> new Fetch.ResponseV0(zip(asked, all, FetchHandler::version0)))));

@@ -6,9 +6,12 @@ import io.minikafka.broker.data.FetchEncoder;
 import io.minikafka.codec.Blob;
 import io.minikafka.codec.Bytes;
 import io.minikafka.codec.Chain;
+import io.minikafka.kafkabatch.ControlBatch;
 import io.minikafka.kafkabatch.KafkaBatch;
+import io.minikafka.kafkabatch.TransactionFlags;
 import io.minikafka.partition.Partition;
 import io.minikafka.partition.ReadResult;
+import io.minikafka.record.BatchMarker;
 import io.minikafka.record.CorruptEntryException;
 import io.minikafka.record.RecordCursor;
 import io.minikafka.record.RecordView;
@@ -18,6 +21,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 
 /**
  * Turns log entries into Kafka batches, in the one pooled buffer that they are read into. It
@@ -35,7 +39,9 @@ final class BatchEncoder implements FetchEncoder {
   }
 
   @Override
-  public Blob encode(Blob entries, Partition partition, long fromOffset) throws IOException {
+  public Blob encode(
+      Blob entries, Partition partition, long fromOffset, Predicate<BatchMarker> aborted)
+      throws IOException {
     int start = BatchWriter.headroom(entries.length());
     try {
       return data.pool()
@@ -44,7 +50,7 @@ final class BatchEncoder implements FetchEncoder {
               buffer -> {
                 int end =
                     new EntryVerifier(buffer, partition.hash(), fromOffset).verifiedEnd(start);
-                return convert(buffer, start, end, fromOffset);
+                return convert(buffer, start, end, fromOffset, aborted);
               });
     } catch (CorruptEntryException e) {
       recordCorruption(partition, e.offset());
@@ -52,11 +58,20 @@ final class BatchEncoder implements FetchEncoder {
     }
   }
 
-  private int convert(ByteBuffer buffer, int start, int end, long fromOffset) {
+  private int convert(
+      ByteBuffer buffer, int start, int end, long fromOffset, Predicate<BatchMarker> aborted) {
     BatchWriter out = new BatchWriter(buffer.slice());
     RecordCursor cursor = new RecordCursor(buffer, start, end);
     long gapEnd = 0;
+    BatchMarker header = null;
+    BatchMarker lastAborted = null;
     while (cursor.nextTrusted()) {
+      if (cursor.type() == RecordCursor.EntryType.BATCH_HEADER) {
+        header =
+            TransactionFlags.of(buffer, cursor.position()) == TransactionFlags.DATA
+                ? BatchMarker.read(buffer, cursor.position())
+                : null;
+      }
       if (cursor.nextOffset() <= fromOffset) {
         continue;
       }
@@ -64,9 +79,14 @@ final class BatchEncoder implements FetchEncoder {
       switch (cursor.type()) {
         case BATCH_HEADER -> out.endBatch();
         case RECORD -> out.append(new RecordView(buffer, cursor.position()));
-        case KAFKA_BATCH ->
+        case KAFKA_BATCH -> {
+          if (header != null && aborted.test(header)) {
+            lastAborted = header;
+          } else {
             out.moveBatch(
                 cursor.offset(), cursor.position() + KafkaBatch.ENTRY_HEADER_BYTES, cursor.end());
+          }
+        }
         case GAP -> {
           gapEnd = cursor.nextOffset();
           if (cursor.isLostGap()) {
@@ -75,6 +95,16 @@ final class BatchEncoder implements FetchEncoder {
           }
         }
       }
+    }
+    if (lastAborted != null && out.endBatch() == 0) {
+      // Every client skips a control batch. Reading on instead could outlast the request timeout.
+      out.appendBatch(
+          ControlBatch.encode(
+              lastAborted.baseOffset() + lastAborted.span() - 1,
+              lastAborted.producerId(),
+              lastAborted.producerEpoch(),
+              false,
+              lastAborted.appendTime()));
     }
     return out.finish(gapEnd);
   }

@@ -62,6 +62,11 @@ final class BatchWriter {
     out.put(at, out, from, to - from).putLong(at, offset).position(at + to - from);
   }
 
+  void appendBatch(ByteBuffer batch) {
+    endBatch();
+    out.put(batch);
+  }
+
   void append(RecordView record) {
     if (batchAt == NONE) {
       beginBatch(record.offset(), record.timestamp());

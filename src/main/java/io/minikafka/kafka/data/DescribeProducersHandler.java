@@ -6,6 +6,7 @@ import static io.minikafka.security.ResourceType.TOPIC;
 import io.minikafka.kafka.KafkaBroker;
 import io.minikafka.kafka.KafkaCall;
 import io.minikafka.kafka.KafkaHandler;
+import io.minikafka.partition.OpenTransaction;
 import io.minikafka.partition.Partition;
 import io.minikafka.partition.ProducerState;
 import java.util.HashSet;
@@ -60,7 +61,16 @@ record DescribeProducersHandler(KafkaBroker broker)
     return result.setActiveProducers(
         found.get().producers().stream()
             .filter(state -> !state.batches().isEmpty())
-            .map(DescribeProducersHandler::producer)
+            .map(
+                state ->
+                    producer(state)
+                        .setCurrentTxnStartOffset(
+                            found
+                                .get()
+                                .transactionIndex()
+                                .open(state.id())
+                                .map(OpenTransaction::firstOffset)
+                                .orElse(-1L)))
             .toList());
   }
 

@@ -10,6 +10,7 @@ import io.minikafka.broker.data.FetchSession.PartitionKey;
 import io.minikafka.broker.data.FetchSession.Update;
 import io.minikafka.broker.data.Fetcher;
 import io.minikafka.broker.data.Fetcher.Position;
+import io.minikafka.broker.data.Isolation;
 import io.minikafka.broker.data.Locator;
 import io.minikafka.codec.Blob;
 import io.minikafka.codec.Bytes;
@@ -148,7 +149,8 @@ final class FetchHandler implements KafkaHandler<FetchRequestData> {
         Math.max(0, request.maxBytes()),
         overheadBytes,
         Fetcher.Sharing.IN_ORDER,
-        false);
+        false,
+        Isolation.ofKafka(request.isolationLevel()));
   }
 
   private void fetchWithoutSession(FetchRequestData request, KafkaCall call) {
@@ -189,7 +191,7 @@ final class FetchHandler implements KafkaHandler<FetchRequestData> {
   private void fail(FetchRequestData request, KafkaCall call, ErrorCode code) {
     // Consumers throw on errors that they do not expect; after this one they retry.
     ErrorCode error = code == ErrorCode.LIMIT_REACHED ? ErrorCode.NOT_LEADER : code;
-    respond(request, call, () -> new Fetcher.PartitionData(error, 0, 0, 0, 0, 0, Bytes.EMPTY));
+    respond(request, call, () -> new Fetcher.PartitionData(error, 0, 0, 0, 0, 0, 0, Bytes.EMPTY));
   }
 
   private void respond(
@@ -248,11 +250,11 @@ final class FetchHandler implements KafkaHandler<FetchRequestData> {
     if (read.error() == ErrorCode.NONE) {
       result
           .setHighWatermark(read.highWatermark())
-          .setLastStableOffset(read.highWatermark())
+          .setLastStableOffset(read.lastStableOffset())
           .setLogStartOffset(read.logStart());
       if (records.length() == 0
           && read.to() > change.offset()
-          && read.to() >= read.highWatermark()) {
+          && read.to() >= read.lastStableOffset()) {
         // The log ends in a gap. Only an empty batch can move the consumer's position past it.
         records = BatchWriter.emptyBatch(read.to() - 1);
       }

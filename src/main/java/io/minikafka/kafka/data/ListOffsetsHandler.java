@@ -4,6 +4,7 @@ import static io.minikafka.security.Operation.DESCRIBE;
 import static io.minikafka.security.ResourceType.TOPIC;
 
 import io.minikafka.broker.api.Reply;
+import io.minikafka.broker.data.Isolation;
 import io.minikafka.broker.data.Locator.Target;
 import io.minikafka.broker.data.OffsetLookup;
 import io.minikafka.broker.data.OffsetLookup.Offsets;
@@ -68,7 +69,11 @@ final class ListOffsetsHandler implements KafkaHandler<ListOffsetsRequestData> {
         } else if (time < 0 && call.version() < SINCE.getOrDefault(time, Integer.MAX_VALUE)) {
           result.setErrorCode(call.noteError(Errors.UNSUPPORTED_VERSION));
         } else if (time >= EARLIEST_LOCAL || located instanceof Result.Refused<?>) {
-          queries.add(new Query(located, time == EARLIEST_LOCAL ? OffsetLookup.EARLIEST : time));
+          queries.add(
+              new Query(
+                  located,
+                  time == EARLIEST_LOCAL ? OffsetLookup.EARLIEST : time,
+                  Isolation.ofKafka(request.isolationLevel())));
           pending.add(result);
         }
       }

@@ -11,6 +11,7 @@ import io.minikafka.log.state.LogContext;
 import io.minikafka.log.state.LogState;
 import io.minikafka.log.state.OpenLog;
 import io.minikafka.partition.Backup;
+import io.minikafka.partition.FormatVersion;
 import io.minikafka.partition.MetaStore;
 import io.minikafka.partition.ProducerStates;
 import io.minikafka.storage.Disk;
@@ -71,6 +72,12 @@ public final class DirectorySnapshot {
       // After the cut, so that the format version and the producer ids cover every batch in it.
       addMetadata();
       int format = meta.formatVersion();
+      if (format >= FormatVersion.KAFKA && !disk.exists(LogFiles.restored(links))) {
+        // A transaction that is open in the cut may write more, so the restored broker must abort
+        // it.
+        disk.open(LogFiles.restored(links), Disk.Mode.CREATE).close();
+        addGenerated(LogFiles.restored(links));
+      }
       addCheckpoint(format);
       long bytes = files.stream().mapToLong(SnapshotFile::bytes).sum();
       var manifest = new Backup.Manifest(format, createdMs, topics.size(), logs.size(), bytes);
@@ -97,6 +104,11 @@ public final class DirectorySnapshot {
       addOfflineFiles(owner, log.directory());
       log.checkpointEntry().or(() -> lastCheckpoint.apply(log.id())).ifPresent(checkpoint::add);
     } else {
+      if (log.transactions().inUse()) {
+        for (Path file : log.transactions().files().list()) {
+          addIfPresent(owner, file);
+        }
+      }
       addSegments(owner, log.directory(), state);
       log.checkpointEntry().ifPresent(_ -> checkpoint.add(durableEntry(log.id(), state)));
     }

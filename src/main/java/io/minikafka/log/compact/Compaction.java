@@ -1,6 +1,7 @@
 package io.minikafka.log.compact;
 
 import io.minikafka.kafkabatch.KafkaRecords;
+import io.minikafka.kafkabatch.TransactionFlags;
 import io.minikafka.log.file.CompactionFile;
 import io.minikafka.log.file.CompactionHistory;
 import io.minikafka.log.file.DamageRange;
@@ -9,6 +10,7 @@ import io.minikafka.log.segment.SealedSegment;
 import io.minikafka.log.state.LogState;
 import io.minikafka.log.state.OpenLog;
 import io.minikafka.partition.Cleanup;
+import io.minikafka.partition.TransactionIndex;
 import io.minikafka.record.BatchMarker;
 import io.minikafka.record.RecordView;
 import java.io.IOException;
@@ -26,8 +28,8 @@ import java.util.Optional;
  * <p><b>Life-cycle.</b> {@link #ifDue}, then {@link #step} until it says that nothing is left. May
  * be dropped between two steps: whatever was done stands for itself.
  *
- * <p><b>Limits.</b> Only sealed segments that are forced, below the durable offset, and older than
- * {@code min.compaction.lag.ms}. A damaged segment is left as it is. What retention or
+ * <p><b>Limits.</b> Only sealed segments that are forced, below the last stable offset, and older
+ * than {@code min.compaction.lag.ms}. A damaged segment is left as it is. What retention or
  * DeleteRecords removes meanwhile is gone and no failure.
  *
  * <p>One step at a time, under the lock of {@link LogCompactor}.
@@ -50,6 +52,7 @@ final class Compaction {
   private CompactionHistory history;
   private List<SealedSegment> segments;
   private OffsetMap newest;
+  private TransactionCleaning transactions;
   private int mapped;
   private long mappedTo;
   private boolean full;
@@ -76,6 +79,7 @@ final class Compaction {
     this.cleanup = log.settings().cleanup();
     this.history = history;
     this.segments = segments;
+    this.transactions = new TransactionCleaning(log.transactions());
     this.newest = beginPass();
   }
 
@@ -121,10 +125,17 @@ final class Compaction {
       throws IOException {
     LogState now = log.state();
     List<SealedSegment> found = new ArrayList<>();
+    long stable =
+        Math.min(
+            log.transactions().firstUnstableOffset(),
+            log.transactions()
+                .inDoubt(0)
+                .map(TransactionIndex.InDoubt::firstOffset)
+                .orElse(Long.MAX_VALUE));
     for (SealedSegment segment : now.content().sealed()) {
       boolean mayBe =
           segment.isForced()
-              && segment.nextOffset() <= now.durable()
+              && segment.nextOffset() <= Math.min(now.durable(), stable)
               && (cleanup.minLagMs() == 0 || !isYoung(segment, cleanup, nowMs));
       if (!mayBe) {
         break;
@@ -209,7 +220,9 @@ final class Compaction {
   /** Adds the keys of a batch to the table; false when it is full. */
   private boolean mapBatch(BatchMarker marker, int position, int bytes) throws IOException {
     long from = cleanTo();
-    if (marker.baseOffset() + marker.span() <= from) {
+    if (marker.baseOffset() + marker.span() <= from
+        || TransactionFlags.isControl(marker.flags())
+        || transactions.isAborted(marker)) {
       return true;
     }
     EntryCursor cursor = new EntryCursor(buffers.in(), position, position + bytes);
@@ -241,6 +254,8 @@ final class Compaction {
   // Rewriting.
 
   private void beginCleaning() {
+    // Only control batches that the snapshot includes can be removed.
+    log.transactions().save();
     long intactTo = Long.MAX_VALUE;
     for (SealedSegment segment : segments) {
       if (isDamaged(segment)) {
@@ -305,7 +320,9 @@ final class Compaction {
     long before = left.stream().mapToLong(SealedSegment::bytes).sum();
     SegmentReplacement replacement = new SegmentReplacement(log, left);
     try {
-      return switch (new GroupCleaning(log, buffers, keeping, left, replacement.swap()).run()) {
+      return switch (new GroupCleaning(
+              log, buffers, keeping, transactions, left, replacement.swap())
+          .run()) {
         case GroupCleaning.Result.Unchanged unchanged -> {
           bytesBefore += before;
           bytesAfter += before;
@@ -354,6 +371,7 @@ final class Compaction {
       return DONE;
     }
     segments = cleanable(log, cleanup, log.context().wallClock().millis());
+    transactions = new TransactionCleaning(log.transactions());
     newest = beginPass();
     return PASS_DONE;
   }

@@ -3,6 +3,7 @@ package io.minikafka.log.compact;
 import io.minikafka.kafkabatch.BatchFilter;
 import io.minikafka.kafkabatch.KafkaRecords;
 import io.minikafka.kafkabatch.OutputBuffer;
+import io.minikafka.kafkabatch.TransactionFlags;
 import io.minikafka.log.file.DamageRange;
 import io.minikafka.log.file.SegmentSwap;
 import io.minikafka.log.segment.EntryCursor;
@@ -39,6 +40,7 @@ public final class GroupCleaning implements SegmentPass.Visitor {
   private final OpenLog log;
   private final Window window;
   private final Survivors survivors;
+  private final TransactionCleaning transactions;
   private final List<SealedSegment> group;
   private final SegmentSwap swap;
   private final CompactedSegment out;
@@ -80,11 +82,13 @@ public final class GroupCleaning implements SegmentPass.Visitor {
       OpenLog log,
       CompactionBuffers buffers,
       Survivors survivors,
+      TransactionCleaning transactions,
       List<SealedSegment> group,
       SegmentSwap swap) {
     this.log = log;
     this.window = buffers.in();
     this.survivors = survivors;
+    this.transactions = transactions;
     this.group = group;
     this.swap = swap;
     this.nextOffset = group.getLast().nextOffset();
@@ -182,7 +186,11 @@ public final class GroupCleaning implements SegmentPass.Visitor {
     int from = position + BatchMarker.BYTES;
     int to = position + bytes;
     choose(marker, from, to);
-    if (removedCount == 0 && (keptCount > 0 || log.producers().needs(marker))) {
+    boolean retained = keptCount > 0 || log.producers().needs(marker);
+    if (retained) {
+      transactions.onRetained(marker);
+    }
+    if (removedCount == 0 && retained) {
       flushGap();
       out.marker(marker);
       copy(from, to, false);
@@ -190,7 +198,7 @@ public final class GroupCleaning implements SegmentPass.Visitor {
     }
     change();
     removedRecords += removedCount;
-    if (keptCount == 0 && !log.producers().needs(marker)) {
+    if (!retained) {
       addGap(marker.baseOffset(), marker.span());
       return true;
     }
@@ -225,10 +233,15 @@ public final class GroupCleaning implements SegmentPass.Visitor {
     keptHash = EntriesHash.start(marker.span());
     keptMaxTimestamp = Long.MIN_VALUE;
     keptNext = marker.baseOffset();
+    if (TransactionFlags.isControl(marker.flags())) {
+      keptCount =
+          transactions.needs(marker) || !survivors.cleanedBelow(marker.baseOffset()) ? 1 : 0;
+      return;
+    }
     EntryCursor cursor = new EntryCursor(window, from, to);
     for (int ordinal = 0; cursor.nextVerified(); ordinal++) {
       if (cursor.isKafkaBatch()) {
-        chooseKafkaRecords(cursor);
+        chooseKafkaRecords(cursor, transactions.isAborted(marker));
         return;
       }
       if (!cursor.isRecord()) {
@@ -249,10 +262,10 @@ public final class GroupCleaning implements SegmentPass.Visitor {
   }
 
   /** A Kafka batch is the only entry after its header, so {@link #kept} indexes its records. */
-  private void chooseKafkaRecords(EntryCursor cursor) throws IOException {
+  private void chooseKafkaRecords(EntryCursor cursor, boolean aborted) throws IOException {
     isKafkaBatch = true;
     try (KafkaRecords records = KafkaRecords.ofEntry(cursor.buffer(), cursor.index())) {
-      for (int index = 0; records.next(); index++) {
+      for (int index = 0; !aborted && records.next(); index++) {
         kept.set(index, survivors.keeps(records));
       }
       keptCount = kept.cardinality();

@@ -54,6 +54,11 @@ final class Survivors {
     intactTo = Math.min(intactTo, baseOffset);
   }
 
+  /** Whether this pass has cleaned every segment below the offset. */
+  boolean cleanedBelow(long offset) {
+    return offset < intactTo;
+  }
+
   /** Whether a record stays. */
   boolean keeps(RecordView view) {
     return keeps(view.offset(), digest.take(view), view.isTombstone());

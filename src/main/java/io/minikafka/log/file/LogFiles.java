@@ -250,6 +250,7 @@ public final class LogFiles {
     return whole.equals(SPARE)
         || whole.equals("damage")
         || name.equals(KAFKA_BATCHES)
+        || TransactionFiles.owns(whole)
         || whole.equals("compaction")
         || swapRange(name).isPresent()
         || Stream.of(LOG, OFFSET_INDEX, TIME_INDEX, PRODUCERS, CLEANED)
@@ -261,7 +262,12 @@ public final class LogFiles {
     return partition.resolve(KAFKA_BATCHES);
   }
 
-  private static String segmentName(long baseOffset) {
+  /** The empty file that marks a restored directory until its first clean shutdown. */
+  public static Path restored(Path data) {
+    return meta(data).resolve("restored.flag");
+  }
+
+  static String segmentName(long baseOffset) {
     if (baseOffset < 0) {
       throw new IllegalArgumentException("negative base offset " + baseOffset);
     }

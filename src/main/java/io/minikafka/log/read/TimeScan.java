@@ -2,6 +2,7 @@ package io.minikafka.log.read;
 
 import io.minikafka.kafkabatch.KafkaRecords;
 import io.minikafka.log.file.DamageRange;
+import io.minikafka.log.file.OffsetRange;
 import io.minikafka.log.segment.BadEntryException;
 import io.minikafka.log.segment.EntriesCheck;
 import io.minikafka.log.segment.EntryCursor;
@@ -237,6 +238,12 @@ final class TimeScan implements AutoCloseable {
 
   /** Visits the header of each batch up to the end of the segment, skipping known corruption. */
   void forEachBatch(Consumer<BatchMarker> visitor) throws IOException {
+    forEachBatch(visitor, _ -> {});
+  }
+
+  /** Also visits the gaps that compaction left between batches. */
+  void forEachBatch(Consumer<BatchMarker> visitor, Consumer<OffsetRange> compacted)
+      throws IOException {
     begin();
     while (nextEntry()) {
       if (cursor.isMarker()) {
@@ -244,6 +251,9 @@ final class TimeScan implements AutoCloseable {
         visitor.accept(marker);
         skipBatch(marker);
       } else {
+        if (cursor.isGap() && cursor.checkGap() && !cursor.isLostGap()) {
+          compacted.accept(new OffsetRange(cursor.offset(), cursor.nextOffset()));
+        }
         cursor.advance();
       }
     }

@@ -166,7 +166,7 @@ public final class EntryCursor {
   }
 
   /** Whether this is a gap left by a repair. */
-  boolean isLostGap() {
+  public boolean isLostGap() {
     return isGap() && (Entry.flags(Entry.kword(buffer, at)) & Entry.FLAG_LOST) != 0;
   }
 

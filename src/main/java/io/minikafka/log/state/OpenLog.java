@@ -57,6 +57,7 @@ public final class OpenLog {
   private final Path directory;
   private final LogContext context;
   private final ProducerStates producers;
+  private final LogTransactions transactions = new LogTransactions(this);
   private final IndexFiles indexFiles;
   private final KnownDamage damage;
   private final SegmentSync sync;
@@ -167,6 +168,10 @@ public final class OpenLog {
 
   public ProducerStates producers() {
     return producers;
+  }
+
+  public LogTransactions transactions() {
+    return transactions;
   }
 
   public Disk disk() {

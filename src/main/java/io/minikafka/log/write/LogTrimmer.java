@@ -87,6 +87,7 @@ public final class LogTrimmer {
     StoreSettings settings = log.settings();
     if (settings.retentionBytes() < 0
         || content.sealed().isEmpty()
+        || !isStable(content.sealed().getFirst())
         || !settings.cleanup().deletes()) {
       return -1;
     }
@@ -173,7 +174,8 @@ public final class LogTrimmer {
     for (SealedSegment segment : now.content().sealed()) {
       boolean tooMuch =
           settings.retentionBytes() >= 0 && bytes - segment.bytes() >= settings.retentionBytes();
-      boolean mayGo = segment.isForced() && segment.nextOffset() <= now.durable();
+      boolean mayGo =
+          segment.isForced() && segment.nextOffset() <= now.durable() && isStable(segment);
       if (!mayGo || !(tooMuch || isExpired(segment, nowMs))) {
         break;
       }
@@ -181,6 +183,10 @@ public final class LogTrimmer {
       start = Math.max(start, segment.nextOffset());
     }
     return start;
+  }
+
+  private boolean isStable(SealedSegment segment) {
+    return segment.nextOffset() <= log.transactions().firstUnstableOffset();
   }
 
   private boolean isExpired(SealedSegment segment, long nowMs) throws IOException {

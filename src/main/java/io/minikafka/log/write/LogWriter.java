@@ -78,11 +78,13 @@ public final class LogWriter {
       AppendAttempt attempt = new AppendAttempt(log, this, before, batches);
       try {
         kafkaBatches.prepare(batches);
+        log.transactions().prepare(batches);
         attempt.write();
       } catch (IOException e) {
         attempt.undo();
         throw explained(e);
       }
+      log.transactions().apply(batches);
       List<SealedSegment> sealed = attempt.publish();
       makeSpareInTime();
       return sealed;

@@ -1,0 +1,54 @@
+package io.minikafka.log.compact;
+
+import io.minikafka.kafkabatch.TransactionFlags;
+import io.minikafka.log.state.LogTransactions;
+import io.minikafka.record.BatchMarker;
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/**
+ * The transaction rules of one compaction pass. Aborted records are removed and supersede nothing.
+ * A control batch outlives the batches of its transaction, so the index can be rebuilt. One thread.
+ */
+final class TransactionCleaning {
+  /** Limits the aborted transactions in memory. */
+  private static final int LOOKUP_OFFSETS = 16_384;
+
+  private final LogTransactions index;
+
+  /** The producers whose current transaction has a batch that stays. */
+  private final Set<Long> retained = new HashSet<>();
+
+  private Predicate<BatchMarker> aborted = _ -> false;
+  private long from;
+  private long to;
+
+  TransactionCleaning(LogTransactions index) {
+    this.index = index;
+  }
+
+  boolean isAborted(BatchMarker header) throws IOException {
+    if (TransactionFlags.of(header) != TransactionFlags.DATA) {
+      return false;
+    }
+    if (header.baseOffset() < from || header.baseOffset() >= to) {
+      from = header.baseOffset();
+      to = from + LOOKUP_OFFSETS;
+      aborted = index.aborted(from, to);
+    }
+    return aborted.test(header);
+  }
+
+  void onRetained(BatchMarker header) {
+    if (TransactionFlags.of(header) == TransactionFlags.DATA) {
+      retained.add(header.producerId());
+    }
+  }
+
+  /** Call once for each control batch, in log order. */
+  boolean needs(BatchMarker control) {
+    return retained.remove(control.producerId()) || control.baseOffset() >= index.savedEnd();
+  }
+}

@@ -1,0 +1,47 @@
+package io.minikafka.log.read;
+
+import io.minikafka.log.segment.BadEntryException;
+import io.minikafka.log.segment.TimeIndex;
+import io.minikafka.log.state.LogState;
+import io.minikafka.log.state.LogTransactions;
+import io.minikafka.log.state.OpenLog;
+import io.minikafka.log.state.TransactionState;
+import java.io.IOException;
+
+/** Brings transaction state to the end of the log. Reads only batch headers; no append may run. */
+public record TransactionReplay(OpenLog log) implements LogTransactions.Replay {
+  @Override
+  public void run(TransactionState state, Runnable afterBatch) throws IOException {
+    for (LogState.View view : log.state().views().toList()) {
+      if (view.nextOffset() > state.end() && view.bytes() > 0) {
+        try {
+          replay(view, state, afterBatch);
+        } catch (BadEntryException e) {
+          // Records the corrupt range, which the second attempt skips.
+          log.lookAgain(view);
+          replay(view, state, afterBatch);
+        }
+      }
+    }
+    state.loseTo(log.state().end());
+  }
+
+  private void replay(LogState.View view, TransactionState state, Runnable afterBatch)
+      throws IOException {
+    log.used(view.segment());
+    TimeIndex times = view.segment().indexes().times();
+    try (TimeScan scan =
+        new TimeScan(log, log.state(), view, times, times.floorByOffset(state.end()))) {
+      scan.forEachBatch(
+          header -> {
+            state.loseTo(header.baseOffset());
+            state.apply(header);
+            afterBatch.run();
+          },
+          compacted -> {
+            state.loseTo(compacted.from());
+            state.skipTo(compacted.to());
+          });
+    }
+  }
+}

@@ -1,0 +1,372 @@
+package io.minikafka.log.state;
+
+import io.minikafka.kafkabatch.TransactionFlags;
+import io.minikafka.log.file.TransactionFiles;
+import io.minikafka.log.file.TransactionFiles.Aborted;
+import io.minikafka.log.file.TransactionFiles.Chunk;
+import io.minikafka.log.file.TransactionFiles.Snapshot;
+import io.minikafka.partition.OpenTransaction;
+import io.minikafka.partition.StampedBatch;
+import io.minikafka.partition.TransactionIndex;
+import io.minikafka.record.BatchMarker;
+import io.minikafka.storage.ForceFailedException;
+import java.io.IOException;
+import java.lang.System.Logger.Level;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps the {@link TransactionState} of a log and its files, which can be rebuilt from the log. A
+ * log without transactions has neither. Any thread. The files change under the segments lock, so a
+ * backup sees a consistent set.
+ */
+public final class LogTransactions implements TransactionIndex {
+  /** The last chunk is extended until it has this many aborted transactions (48 KiB). */
+  private static final int CHUNK_ENTRIES = 2048;
+
+  /** Fewer batches take less time to replay than a snapshot takes to fsync. */
+  private static final int MIN_BATCHES_TO_SAVE_ON_CLOSE = 100;
+
+  private static final System.Logger LOG = System.getLogger(LogTransactions.class.getName());
+
+  private final OpenLog log;
+  private final AtomicBoolean saving = new AtomicBoolean();
+  private volatile @Nullable TransactionState state;
+  private volatile Replay replay = (_, _) -> {};
+  private volatile boolean mayHaveLostWrites;
+
+  /** The state could not be recovered, so no offset is known to be stable. */
+  private volatile boolean failed;
+
+  /** Applies the rest of the log to a state. */
+  public interface Replay {
+    void run(TransactionState state, Runnable afterBatch) throws IOException;
+  }
+
+  LogTransactions(OpenLog log) {
+    this.log = log;
+  }
+
+  public TransactionFiles files() {
+    return new TransactionFiles(log.disk(), log.directory());
+  }
+
+  /** Call once, before the log is used. Blocks. */
+  public void load(boolean hasKafkaBatches, Replay replay) {
+    this.replay = replay;
+    if (hasKafkaBatches && log.state().readable()) {
+      recover(true);
+    }
+  }
+
+  /** Follows a repair of the log's end. The caller holds the segments lock and the append lock. */
+  public void onNewEnd() {
+    TransactionState now = state;
+    if (failed || (now != null && now.end() != log.state().end())) {
+      recover(true);
+    }
+  }
+
+  private void recover(boolean useSnapshot) {
+    try {
+      if (state == null && !files().hasFlag()) {
+        return;
+      }
+      LogState now = log.state();
+      Optional<Snapshot> saved =
+          files()
+              .load()
+              .filter(
+                  found -> useSnapshot && found.end() >= now.start() && found.end() <= now.end());
+      if (saved.isEmpty()) {
+        // After a truncation it describes offsets that will be reused.
+        files().deleteSnapshot();
+        log.context().forceDirectory(log.directory(), log.id().toString());
+        files().retainChunks(List.of());
+      }
+      var recovered = new TransactionState(saved.orElse(Snapshot.empty(now.start())));
+      replay.run(
+          recovered,
+          () -> {
+            recovered.advance(now.durable());
+            if (recovered.isSaveDue()) {
+              save(recovered);
+            }
+          });
+      recovered.advance(now.durable());
+      state = recovered;
+      failed = false;
+      if (inDoubt(0).isPresent()) {
+        noteLostWrites();
+      }
+    } catch (IOException e) {
+      failed = true;
+      log.goOffline("cannot recover transaction state: " + e.getMessage());
+    }
+  }
+
+  /** Creates the files before the first transactional batch. The caller holds the append lock. */
+  public void prepare(List<StampedBatch> batches) throws IOException {
+    for (int i = 0; i < batches.size() && state == null; i++) {
+      if (TransactionFlags.of(batches.get(i).buffer(), batches.get(i).markerAt()) != 0) {
+        LogState now = log.state();
+        log.context()
+            .reserve()
+            .runMakingRoom(
+                () ->
+                    log.forcing(
+                        () -> {
+                          files().createFlag();
+                          files().write(Snapshot.empty(now.durable()));
+                        }));
+        state =
+            new TransactionState(
+                new Snapshot(now.durable(), now.end(), List.of(), List.of(), List.of()));
+      }
+    }
+  }
+
+  /** Call after the batches are written and before they are published. */
+  public void apply(List<StampedBatch> batches) {
+    TransactionState now = state;
+    if (now != null) {
+      batches.forEach(batch -> now.apply(BatchMarker.read(batch.buffer(), batch.markerAt())));
+    }
+  }
+
+  @Override
+  public boolean advance() {
+    TransactionState now = state;
+    if (now == null) {
+      return false;
+    }
+    boolean rose = now.advance(log.state().durable());
+    if (now.isSaveDue() && !log.isClosed() && saving.compareAndSet(false, true)) {
+      log.context()
+          .schedule(
+              0,
+              () -> {
+                try {
+                  save();
+                } finally {
+                  saving.set(false);
+                }
+              });
+    }
+    return rose;
+  }
+
+  /** Saves a snapshot if it can. Blocks. */
+  public void save() {
+    whileOpen(
+        () -> {
+          TransactionState now = state;
+          if (now != null && now.savedEnd() < log.state().durable()) {
+            save(now);
+          }
+        });
+  }
+
+  private void save(TransactionState from) {
+    if (log.state().isOffline()) {
+      return;
+    }
+    long start = log.state().start();
+    TransactionState.Pending pending = from.beginSave(start);
+    Snapshot taken = pending.snapshot();
+    List<Chunk> chunks = new ArrayList<>(taken.chunks());
+    boolean pruned = chunks.removeIf(chunk -> chunk.lastOffset() < start);
+    try {
+      addToChunks(chunks, pending.unsaved());
+      files()
+          .write(
+              new Snapshot(
+                  taken.end(), taken.committedRecordsEnd(), taken.open(), chunks, taken.inDoubt()));
+      from.saved(pending, chunks);
+      if (pruned) {
+        files().retainChunks(chunks);
+      }
+    } catch (ForceFailedException e) {
+      log.context().committer().fail(log.id().toString(), e);
+    } catch (IOException e) {
+      log.context()
+          .observer()
+          .onUpkeepFailed(log.id(), "transaction snapshot", String.valueOf(e.getMessage()));
+    }
+  }
+
+  private void addToChunks(List<Chunk> chunks, List<Aborted> added) throws IOException {
+    if (added.isEmpty()) {
+      return;
+    }
+    List<Aborted> entries = new ArrayList<>();
+    if (!chunks.isEmpty()) {
+      files()
+          .loadChunk(chunks.getLast())
+          .filter(last -> last.size() < CHUNK_ENTRIES)
+          .ifPresent(entries::addAll);
+    }
+    if (!entries.isEmpty()) {
+      chunks.removeLast();
+    }
+    entries.addAll(added);
+    chunks.add(files().writeChunk(entries));
+  }
+
+  /** Call after the last fsync. Also waits for a save that is in progress. */
+  public void close() {
+    TransactionState now = state;
+    if (now != null) {
+      log.segmentsLock().lock();
+      try {
+        if (now.unsavedBatches() >= MIN_BATCHES_TO_SAVE_ON_CLOSE) {
+          save(now);
+        }
+      } finally {
+        log.segmentsLock().unlock();
+      }
+    }
+  }
+
+  private void whileOpen(Runnable work) {
+    log.segmentsLock().lock();
+    try {
+      if (!log.isClosed()) {
+        work.run();
+      }
+    } finally {
+      log.segmentsLock().unlock();
+    }
+  }
+
+  /** Recovery replays the control batches from this offset on. */
+  public long savedEnd() {
+    TransactionState now = state;
+    return now == null ? 0 : now.savedEnd();
+  }
+
+  @Override
+  public Predicate<BatchMarker> aborted(long from, long to) throws IOException {
+    Map<Long, NavigableMap<Long, Long>> ranges = new HashMap<>();
+    Consumer<Aborted> collect =
+        one -> {
+          if (one.firstOffset() < to && one.lastOffset() >= from) {
+            ranges
+                .computeIfAbsent(one.producerId(), _ -> new TreeMap<>())
+                .put(one.firstOffset(), one.lastOffset());
+          }
+        };
+    TransactionState now = state;
+    if (now != null) {
+      for (Chunk chunk : now.visitAborted(collect)) {
+        if (chunk.firstOffset() < to && chunk.lastOffset() >= from) {
+          read(now, chunk).forEach(collect);
+        }
+      }
+    }
+    return header -> {
+      var own = ranges.get(header.producerId());
+      var range = own == null ? null : own.floorEntry(header.baseOffset());
+      return range != null && header.baseOffset() < range.getValue();
+    };
+  }
+
+  private List<Aborted> read(TransactionState owner, Chunk chunk) throws IOException {
+    Optional<List<Aborted>> found = files().loadChunk(chunk);
+    if (found.isEmpty() && chunk.lastOffset() >= log.state().start()) {
+      log.context()
+          .schedule(
+              0,
+              () -> {
+                whileOpen(() -> rebuild(owner));
+                log.listener().onDurable(log.state().durable());
+              });
+      throw new IOException("the index of aborted transactions is being rebuilt");
+    }
+    return found.orElse(List.of());
+  }
+
+  private void rebuild(TransactionState corrupt) {
+    if (corrupt.equals(state) && !log.state().isOffline()) {
+      LOG.log(
+          Level.WARNING,
+          "The transaction index of {0} is corrupt; rebuilding it from the log",
+          log.id());
+      log.appendLock().lock();
+      try {
+        recover(false);
+      } finally {
+        log.appendLock().unlock();
+      }
+    }
+  }
+
+  @Override
+  public boolean inUse() {
+    return state != null;
+  }
+
+  @Override
+  public long firstUnstableOffset() {
+    if (failed) {
+      return 0;
+    }
+    TransactionState now = state;
+    return now == null ? Long.MAX_VALUE : now.firstUnstable();
+  }
+
+  @Override
+  public List<OpenTransaction> open() {
+    TransactionState now = state;
+    return now == null ? List.of() : now.open();
+  }
+
+  @Override
+  public Optional<OpenTransaction> open(long producerId) {
+    TransactionState now = state;
+    return now == null ? Optional.empty() : now.open(producerId);
+  }
+
+  @Override
+  public long committedRecordsEnd() {
+    TransactionState now = state;
+    return now == null ? Long.MAX_VALUE : now.committedRecordsEnd();
+  }
+
+  @Override
+  public boolean hasAbortedFrom(long offset) {
+    TransactionState now = state;
+    return now != null && offset < now.lastAborted();
+  }
+
+  @Override
+  public Optional<InDoubt> inDoubt(long offset) {
+    TransactionState now = state;
+    return now == null
+        ? Optional.empty()
+        : now.inDoubt().stream()
+            .filter(
+                doubt ->
+                    offset < doubt.corruptFrom()
+                        && log.state().damage().at(doubt.corruptFrom()).isPresent())
+            .findFirst();
+  }
+
+  public void noteLostWrites() {
+    mayHaveLostWrites = true;
+  }
+
+  @Override
+  public boolean mayHaveLostWrites() {
+    return mayHaveLostWrites;
+  }
+}

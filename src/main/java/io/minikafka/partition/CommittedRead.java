@@ -1,0 +1,67 @@
+package io.minikafka.partition;
+
+import io.minikafka.record.BatchMarker;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/**
+ * A read below the last stable offset.
+ *
+ * @param aborted identifies the batches in the result that the caller must leave out
+ */
+public record CommittedRead(ReadResult result, Predicate<BatchMarker> aborted) {
+  /** A result with nothing to leave out. */
+  public CommittedRead(ReadResult result) {
+    this(result, _ -> false);
+  }
+
+  static Optional<CommittedRead> from(
+      PartitionStore store,
+      long offset,
+      int maxBytes,
+      boolean atLeastOne,
+      long stable,
+      boolean mayBlock)
+      throws IOException {
+    TransactionIndex index = store.transactions();
+    if (!index.hasAbortedFrom(offset)) {
+      return mayBlock
+          ? Optional.of(new CommittedRead(store.read(offset, maxBytes, atLeastOne, stable)))
+          : store.readHere(offset, maxBytes, atLeastOne, stable).map(CommittedRead::new);
+    }
+    if (!mayBlock) {
+      return Optional.empty();
+    }
+    TransactionIndex.InDoubt doubt = index.inDoubt(offset).orElse(null);
+    if (doubt != null && doubt.firstOffset() <= offset) {
+      return Optional.of(
+          new CommittedRead(new ReadResult.Damaged(doubt.corruptFrom(), doubt.corruptTo())));
+    }
+    long limit = doubt == null ? stable : Math.min(stable, doubt.firstOffset());
+    ReadResult read = store.read(offset, maxBytes, atLeastOne, limit);
+    return Optional.of(
+        read instanceof ReadResult.Entries entries && entries.nextOffset() > offset
+            ? withAborted(store, offset, entries, stable)
+            : new CommittedRead(read));
+  }
+
+  private static CommittedRead withAborted(
+      PartitionStore store, long offset, ReadResult.Entries entries, long stable)
+      throws IOException {
+    boolean valid = false;
+    try {
+      Predicate<BatchMarker> aborted = store.transactions().aborted(offset, entries.nextOffset());
+      // Retention may have pruned the index since the read.
+      long start = store.snapshot().start();
+      valid = offset >= start;
+      return valid
+          ? new CommittedRead(entries, aborted)
+          : new CommittedRead(new ReadResult.OutOfRange(start, Math.max(start, stable)));
+    } finally {
+      if (!valid) {
+        entries.blob().release();
+      }
+    }
+  }
+}

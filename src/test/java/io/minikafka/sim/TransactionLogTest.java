@@ -1,0 +1,199 @@
+package io.minikafka.sim;
+
+import static io.minikafka.kafkabatch.TransactionalBatches.batch;
+import static io.minikafka.kafkabatch.TransactionalBatches.committed;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.minikafka.partition.AppendResult;
+import io.minikafka.partition.AppendResult.Reason;
+import io.minikafka.partition.CleanupPolicy;
+import io.minikafka.partition.Durability;
+import io.minikafka.partition.FlushPolicy;
+import io.minikafka.partition.RepairAction;
+import io.minikafka.partition.RepairResult;
+import io.minikafka.record.BatchMarker;
+import io.minikafka.record.CheckedBatch;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Transactions in one partition, on a simulated disk. */
+class TransactionLogTest {
+  private static final short EPOCH = 0;
+  private final Map<Long, Integer> sequences = new HashMap<>();
+  private ProducerFixture log;
+
+  private void start(CleanupPolicy cleanup, long retentionBytes) {
+    log = new ProducerFixture(1, FlushPolicy.NONE, cleanup, retentionBytes);
+    log.start();
+  }
+
+  private <T> T await(CompletableFuture<T> future) {
+    log.process.settle();
+    log.clock.advance(1);
+    log.process.settle();
+    return future.resultNow();
+  }
+
+  private AppendResult append(CheckedBatch batch) {
+    var done = new CompletableFuture<AppendResult>();
+    log.partition.append(batch, Durability.TOPIC, done::complete);
+    return await(done);
+  }
+
+  private Reason refusal(CheckedBatch batch) {
+    return assertInstanceOf(AppendResult.Refused.class, append(batch)).reason();
+  }
+
+  private void write(long producer, String record) {
+    log.partition.transactions().admit(producer, EPOCH);
+    assertInstanceOf(
+        AppendResult.Appended.class,
+        append(batch(producer, EPOCH, sequences.merge(producer, 1, Integer::sum) - 1, record)));
+  }
+
+  private void end(long producer, boolean commit) {
+    assertTrue(await(log.partition.transactions().complete(producer, EPOCH, commit)));
+  }
+
+  private void transactions(int count, long producer, String record, boolean commit) {
+    for (int i = 0; i < count; i++) {
+      write(producer, record);
+      end(producer, commit);
+    }
+  }
+
+  private void housekeep() {
+    for (int i = 0; i < 30; i++) {
+      log.clock.advance(60_000);
+      log.process.settle();
+    }
+  }
+
+  private void delete(String nameEnd) throws IOException {
+    log.disk.delete(log.disk.filesEnding(nameEnd).getFirst());
+  }
+
+  @Test
+  void onlyAnAdmittedEpochCanWrite() {
+    start(CleanupPolicy.DELETE, -1);
+    assertEquals(Reason.INVALID_TRANSACTION, refusal(batch(1, 0, 0, "k=early")));
+    assertEquals(List.of(), log.disk.filesEnding("transactional"));
+    write(1, "k=v");
+    var plain = new CompletableFuture<AppendResult>();
+    log.append(1, 0, 1, plain::complete);
+    assertInstanceOf(AppendResult.Refused.class, await(plain));
+    assertTrue(await(log.partition.transactions().prepare(1)));
+    assertEquals(1, log.partition.snapshot().durable());
+    assertEquals(Reason.INVALID_TRANSACTION, refusal(batch(1, 0, 1, "k=late")));
+    assertTrue(await(log.partition.transactions().complete(1, (short) 1, false)));
+    assertEquals(Reason.FENCED_PRODUCER, refusal(batch(1, 0, 1, "k=fenced")));
+  }
+
+  @Test
+  void lastStableOffsetWaitsForTheOldestDurableOutcome() throws IOException {
+    start(CleanupPolicy.DELETE, -1);
+    write(1, "a=1");
+    write(2, "b=2");
+    var done = log.partition.transactions().complete(1, EPOCH, true);
+    assertEquals(0, log.partition.lastStableOffset());
+    assertTrue(await(done));
+    assertEquals(1, log.partition.lastStableOffset());
+    end(2, false);
+    end(2, false);
+    assertEquals(4, log.partition.lastStableOffset());
+    assertEquals(1, log.partition.transactionIndex().committedRecordsEnd());
+    assertEquals(List.of("a=1"), committed(log.partition));
+  }
+
+  @Test
+  void retentionStopsAtAnOpenTransaction() {
+    start(CleanupPolicy.DELETE, 600);
+    write(1, "k=open");
+    transactions(20, 2, "k=v", true);
+    housekeep();
+    assertEquals(0, log.partition.snapshot().start());
+    end(1, true);
+    housekeep();
+    assertTrue(log.partition.snapshot().start() > 30);
+    log.crash(true);
+    log.start();
+    assertEquals(42, log.partition.lastStableOffset());
+  }
+
+  @Test
+  void compactionRemovesAbortedRecordsAndUnneededControlBatches() throws IOException {
+    start(CleanupPolicy.COMPACT, -1);
+    transactions(20, 1, "k=committed", true);
+    transactions(40, 1, "k=aborted", false);
+    write(2, "k=open");
+    transactions(5, 1, "k=aborted", false);
+    housekeep();
+    assertEquals(List.of("k=committed"), committed(log.partition));
+    long bytes = log.partition.stats().orElseThrow().bytes();
+    assertTrue(bytes < 6000, bytes + " bytes");
+    log.stop();
+    delete("transactions");
+    log.start();
+    assertEquals(120, log.partition.lastStableOffset());
+    assertEquals(List.of("k=committed"), committed(log.partition));
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {40, 2200})
+  void aLostIndexFileIsRebuilt(int aborts) throws IOException {
+    start(CleanupPolicy.DELETE, -1);
+    write(2, "long=aborted");
+    transactions(aborts, 1, "k=aborted", false);
+    transactions(1, 1, "k=committed", true);
+    end(2, false);
+    assertEquals(1 + aborts / 2048, log.disk.filesEnding(".aborted").size());
+    delete(".aborted");
+    assertThrows(IOException.class, () -> committed(log.partition));
+    housekeep();
+    assertEquals(List.of("k=committed"), committed(log.partition));
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"SKIP", "CUT"})
+  void aCorruptAbortNeverRevealsItsRecords(RepairAction action) throws IOException {
+    start(CleanupPolicy.DELETE, -1);
+    write(1, "k=aborted");
+    Path segment = log.disk.filesEnding("000.log").getFirst();
+    long controlAt = log.disk.size(segment);
+    end(1, false);
+    transactions(5, 1, "k=committed", true);
+    log.stop();
+    log.disk.damage(segment, controlAt + BatchMarker.PRODUCER_ID, new byte[] {9});
+    log.start();
+    assertTrue(
+        assertThrows(IOException.class, () -> committed(log.partition))
+            .getMessage()
+            .contains("Damaged"));
+    write(2, "k=later");
+
+    assertInstanceOf(RepairResult.Done.class, await(log.partition.repair(action, 1, false)));
+
+    assertEquals(action == RepairAction.SKIP, await(log.partition.transactions().prepare(2)));
+    end(2, false);
+    for (int restarts = 0; restarts < 2; restarts++) {
+      assertEquals(log.partition.highWatermark(), log.partition.lastStableOffset());
+      assertEquals(
+          Stream.generate(() -> "k=committed").limit(action == RepairAction.SKIP ? 5 : 0).toList(),
+          committed(log.partition));
+      log.crash(true);
+      log.start();
+    }
+  }
+}
