@@ -9,6 +9,7 @@ import io.minikafka.kafka.group.GroupApis;
 import io.minikafka.kafka.security.AclHandler;
 import io.minikafka.kafka.security.ClientQuotasHandler;
 import io.minikafka.kafka.security.ScramCredentialsHandler;
+import io.minikafka.kafka.transaction.TransactionApis;
 
 /** Collects the handlers of the Kafka protocol. Loaded when the first Kafka client connects. */
 final class KafkaApis {
@@ -19,6 +20,7 @@ final class KafkaApis {
     AdminApis.register(table, broker, KafkaConfigs.of(settings));
     DataApis.register(table, broker);
     GroupApis.register(table, broker);
+    TransactionApis.register(table, broker);
     ScramCredentialsHandler.register(table, broker);
     AclHandler.register(table, broker);
     ClientQuotasHandler.register(table, broker);

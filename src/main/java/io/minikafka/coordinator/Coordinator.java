@@ -139,6 +139,7 @@ public final class Coordinator {
    *     when they are
    */
   public CompletableFuture<Void> partitionCut(PartitionId partition, long end) {
+    post(new Mail.Tell(new GroupEvent.PartitionTruncated(partition)));
     post(new Mail.Tell(new GroupEvent.PartitionOpened(partition, epoch -> end)));
     return look(groups -> groups).handle((done, notServed) -> null);
   }

@@ -1,6 +1,7 @@
 package io.minikafka.coordinator;
 
 import io.minikafka.group.GroupLimits;
+import io.minikafka.transaction.TransactionLimits;
 
 /**
  * What the coordinator is told.
@@ -9,7 +10,12 @@ import io.minikafka.group.GroupLimits;
  * @param maxLoadBytes the most state that is loaded from the offsets log. It exceeds the limit for
  *     new state, so that groups written under a higher limit still open
  */
-public record CoordinatorSettings(GroupLimits limits, long sweepIntervalMs, long maxLoadBytes) {
+public record CoordinatorSettings(
+    GroupLimits limits, long sweepIntervalMs, long maxLoadBytes, TransactionLimits transactions) {
+  public CoordinatorSettings(GroupLimits limits, long sweepIntervalMs, long maxLoadBytes) {
+    this(limits, sweepIntervalMs, maxLoadBytes, TransactionLimits.DEFAULTS);
+  }
+
   public CoordinatorSettings(GroupLimits limits, long sweepIntervalMs) {
     this(limits, sweepIntervalMs, Long.MAX_VALUE);
   }

@@ -37,7 +37,7 @@ final class Loader implements Replay.Sink {
   private final List<Status.Missing> missing = new ArrayList<>();
 
   private Loader(CoordinatorSettings settings, boolean withMembers) {
-    this.groups = new Groups(settings.limits());
+    this.groups = new Groups(settings.limits(), settings.transactions());
     this.maxBytes = settings.maxLoadBytes();
     this.withMembers = withMembers;
   }

@@ -19,6 +19,10 @@ final class NewsDesk {
 
   void publish(GroupNews news) {
     switch (news) {
+      case GroupNews.TransactionAborted(String id, String reason) ->
+          LOG.log(
+              Level.WARNING,
+              "Aborted transaction '%s': %s".formatted(id.replaceAll("\\p{Cc}", "?"), reason));
       case GroupNews.Granted granted ->
           LOG.log(
               Level.DEBUG,

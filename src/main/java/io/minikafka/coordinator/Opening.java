@@ -87,6 +87,6 @@ record Opening(Groups groups, List<Step> steps, Status.Loaded loaded, long nowMs
   private static Step tombstones(List<MemberKey> members) {
     List<GroupRecord> records = new ArrayList<>();
     members.forEach(member -> records.add(new GroupRecord.Tombstone(member)));
-    return new Step(records, List.of(), List.of(), Long.MAX_VALUE);
+    return new Step(records, List.of(), List.of(), Long.MAX_VALUE, List.of());
   }
 }

@@ -2,6 +2,7 @@ package io.minikafka.coordinator;
 
 import io.minikafka.group.Answer;
 import io.minikafka.group.GroupNews;
+import io.minikafka.transaction.PartitionTask;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -12,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 final class Round {
   final List<Answer> answers = new ArrayList<>();
   final List<GroupNews> news = new ArrayList<>();
+  final List<PartitionTask> tasks = new ArrayList<>();
   final List<Mail.Look> looks = new ArrayList<>();
 
   /** Tickets of what was asked in this burst. */

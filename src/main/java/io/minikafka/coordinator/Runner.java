@@ -60,6 +60,7 @@ final class Runner implements Mailbox.Handler<Mail> {
   private final Outbox outbox;
   private final LongUnaryOperator toMs;
   private final NewsDesk news;
+  private final TransactionPartitions partitions;
   private final Alarm deadline;
   private final Alarm sweep;
   private final Tickets waiting = new Tickets();
@@ -99,6 +100,7 @@ final class Runner implements Mailbox.Handler<Mail> {
     this.around = around;
     this.outbox = outbox;
     this.toMs = toMs;
+    this.partitions = new TransactionPartitions(around.topics());
     this.news = new NewsDesk(around.observer());
     this.deadline = new Alarm(around.timers(), () -> outbox.post(new Mail.Due()));
     this.sweep = new Alarm(around.timers(), () -> outbox.post(new Mail.Sweep()));
@@ -176,6 +178,7 @@ final class Runner implements Mailbox.Handler<Mail> {
         if (isServing()) {
           sweep.rang();
           step(new GroupEvent.Sweep(around::logStart, around::logEnd), atNanos, round);
+          step(partitions.findOpen(), atNanos, round);
           sweepLater();
         }
       }
@@ -244,6 +247,7 @@ final class Runner implements Mailbox.Handler<Mail> {
       }
     }
     round.news.addAll(step.news());
+    round.tasks.addAll(step.tasks());
     round.nextDeadlineMs = step.nextDeadlineMs();
     round.stepped = true;
   }
@@ -298,6 +302,9 @@ final class Runner implements Mailbox.Handler<Mail> {
   }
 
   private void letOut(Round round) {
+    for (var task : round.tasks) {
+      partitions.start(task, result -> outbox.post(new Mail.Tell(result)));
+    }
     if (round.loaded != null) {
       serve(round.loaded);
     }
@@ -415,6 +422,11 @@ final class Runner implements Mailbox.Handler<Mail> {
     for (long connection : held) {
       step(new GroupEvent.ConnectionHeld(connection), around.timers().nanoTime(), round);
     }
+    step(
+        new GroupEvent.RecoverTransactions(partitions::mayHaveLostWrites),
+        around.timers().nanoTime(),
+        round);
+    step(partitions.findOpen(), around.timers().nanoTime(), round);
     round.loaded = opening.loaded();
   }
 

@@ -48,6 +48,7 @@ final class AdminRules {
   }
 
   void on(GroupEvent.Sweep sweep) {
+    new TransactionRules(turn).lifecycle().sweep();
     for (Group group : List.copyOf(turn.table.groups.values())) {
       if (group.isInUse()) {
         continue;
@@ -86,6 +87,11 @@ final class AdminRules {
   /** The group, if nobody uses it; else the request has been answered. */
   private Optional<Group> unused(long ticket, String name) {
     Optional<Group> group = Checks.known(turn, ticket, name);
-    return group.filter(found -> !Checks.refused(turn, ticket, Checks.unused(found)));
+    return group.filter(
+        found ->
+            !Checks.refused(
+                turn,
+                ticket,
+                Checks.unused(found).or(() -> new TransactionRules(turn).checkNonePending(name))));
   }
 }

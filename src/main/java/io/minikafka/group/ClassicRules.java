@@ -15,6 +15,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Handles one Kafka request: finds or creates its group, and applies Kafka's offset rules. */
@@ -118,6 +121,26 @@ final class ClassicRules {
         : ClassicError.UNKNOWN_MEMBER_ID;
   }
 
+  /** Validates a transactional commit. {@code keep} returns false if it refused the request. */
+  void stage(ClassicRequest.Commit commit, Predicate<List<Offset>> keep) {
+    // Producers from before KIP-447 name no member.
+    boolean anonymous =
+        commit.generation() < 0 && commit.sender().equals(new ClassicRequest.Identity("", ""));
+    ClassicError fenced =
+        anonymous && !(existing instanceof NativeGroup) ? ClassicError.NONE : checkSender(commit);
+    if (fenced != ClassicError.NONE && fenced != ClassicError.REBALANCE_IN_PROGRESS) {
+      respond(fenced);
+      return;
+    }
+    var valid = commit.offsets().stream().filter(one -> check(one) == ClassicError.NONE).toList();
+    if (fits(valid) && keep.test(valid)) {
+      if (existing == null) {
+        create();
+      }
+      respond(commit.offsets().stream().map(this::check).toList());
+    }
+  }
+
   private ClassicError check(Offset offset) {
     if (!table.topics.hasPartition(offset.partition())) {
       return ClassicError.UNKNOWN_TOPIC_OR_PARTITION;
@@ -138,6 +161,21 @@ final class ClassicRules {
 
   /** If this returns false, the request has been refused. */
   private boolean write(Collection<Offset> changes) {
+    if (!fits(changes)) {
+      return false;
+    }
+    store(changes);
+    dropPending(changes.stream().map(Offset::partition));
+    return true;
+  }
+
+  private void dropPending(Stream<PartitionId> partitions) {
+    new TransactionRules(turn)
+        .lifecycle()
+        .dropOffsets(name, partitions.collect(Collectors.toSet()));
+  }
+
+  private boolean fits(Collection<Offset> changes) {
     CommittedOffsets current = table.offsets(name);
     long growth = 0;
     long written = 0;
@@ -145,9 +183,10 @@ final class ClassicRules {
       growth += current.growth(offset.partition(), offset.metadata());
       written += Checks.written(name, offset.metadata());
     }
-    if (Checks.refused(turn, ticket, Checks.oneBatch("a commit", written)) || !admit(growth)) {
-      return false;
-    }
+    return !Checks.refused(turn, ticket, Checks.oneBatch("a commit", written)) && admit(growth);
+  }
+
+  void store(Collection<Offset> changes) {
     Group group = existing == null ? create() : existing;
     for (Offset offset : changes) {
       if (offset.offset() < 0) {
@@ -164,7 +203,6 @@ final class ClassicRules {
                 Math.max(CommittedOffset.NO_LEADER_EPOCH, offset.leaderEpoch())));
       }
     }
-    return true;
   }
 
   private void deleteOffsets(List<PartitionId> partitions) {
@@ -188,6 +226,7 @@ final class ClassicRules {
         existing.offsets.delete(turn, partition);
       }
     }
+    dropPending(partitions.stream().filter(one -> !subscribed.contains(table.topics.nameOf(one))));
     respond(errors);
   }
 

@@ -2,9 +2,14 @@ package io.minikafka.group;
 
 import io.minikafka.PartitionId;
 import io.minikafka.group.classic.ClassicRequest;
+import io.minikafka.transaction.PartitionTask;
+import io.minikafka.transaction.ProducerEpoch;
+import io.minikafka.transaction.TransactionRequest;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Predicate;
 
 /**
  * What can happen to groups. An event with a {@code ticket} is a request: exactly one {@link
@@ -242,6 +247,31 @@ public sealed interface GroupEvent {
    */
   record DeleteGroup(long ticket, String group, boolean validateOnly) implements GroupEvent {}
 
+  /** A request for a transactional id. */
+  record Transactional(long ticket, String id, TransactionRequest request) implements GroupEvent {}
+
+  /** TxnOffsetCommit. With {@code addsGroup} (KIP-890) it needs no AddOffsetsToTxn. */
+  record TransactionalCommit(
+      long ticket,
+      String id,
+      ProducerEpoch producer,
+      boolean addsGroup,
+      String group,
+      ClassicRequest.Commit commit)
+      implements GroupEvent {}
+
+  /** The result of a task of an earlier {@link Step}. */
+  record TaskFinished(PartitionTask task, boolean succeeded) implements GroupEvent {}
+
+  /** A repair truncated the partition while the broker was running. */
+  record PartitionTruncated(PartitionId partition) implements GroupEvent {}
+
+  /** Sent once after opening, before any request. */
+  record RecoverTransactions(Predicate<PartitionId> mayHaveLostWrites) implements GroupEvent {}
+
+  /** The transactions that are open in the partitions' logs at this moment. */
+  record OpenInPartitions(Map<ProducerEpoch, List<PartitionId>> found) implements GroupEvent {}
+
   /** Where logs end, asked while a commit is checked. */
   @FunctionalInterface
   interface LogEnds {
@@ -298,6 +328,8 @@ public sealed interface GroupEvent {
       case Heartbeat _, Heartbeat0 _, Tick _, Stalled _, Sweep _ -> Effect.MAY_WRITE;
       case Disconnected _, ConnectionHeld _, ConnectionFreed _ -> Effect.MAY_WRITE;
       case TopicsChanged _, PartitionOpened _ -> Effect.MAY_WRITE;
+      case Transactional _, TransactionalCommit _, TaskFinished _ -> Effect.ATOMIC_WRITE;
+      case RecoverTransactions _, PartitionTruncated _, OpenInPartitions _ -> Effect.MAY_WRITE;
     };
   }
 }

@@ -57,4 +57,12 @@ public sealed interface GroupNews {
 
   /** A rebalance has ended: every partition is with its owner, or the next one has begun. */
   record Rebalanced(String group, Rebalance rebalance) implements GroupNews {}
+
+  /** The broker aborted a transaction. */
+  record TransactionAborted(String id, String reason) implements GroupNews {
+    @Override
+    public String group() {
+      return "";
+    }
+  }
 }

@@ -2,6 +2,7 @@ package io.minikafka.group;
 
 import io.minikafka.PartitionId;
 import io.minikafka.group.classic.GroupMetadata;
+import io.minikafka.transaction.Transaction;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -145,6 +146,27 @@ public sealed interface GroupRecord {
 
   /** What the group's last reset did to a partition, so that it can be undone. */
   record Reset(ResetKey key, ResetOffset value) implements GroupRecord {}
+
+  /** Key type 10. It belongs to no group. */
+  record TransactionKey(String id) implements Key {
+    @Override
+    public String group() {
+      return "";
+    }
+  }
+
+  /** A transactional id. */
+  record Transactional(Transaction value) implements GroupRecord {
+    @Override
+    public Key key() {
+      return new TransactionKey(value.id());
+    }
+
+    @Override
+    public boolean needsKafkaFormat() {
+      return true;
+    }
+  }
 
   /** The key has no state any more: a null value in the log. */
   record Tombstone(Key key) implements GroupRecord {}

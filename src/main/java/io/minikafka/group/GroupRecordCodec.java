@@ -24,6 +24,7 @@ import io.minikafka.group.GroupRecord.Owned;
 import io.minikafka.group.GroupRecord.ResetKey;
 import io.minikafka.group.classic.GroupMetadata;
 import io.minikafka.group.classic.GroupMetadataCodec;
+import io.minikafka.transaction.TransactionCodec;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.List;
@@ -39,6 +40,7 @@ import java.util.Optional;
  *   3 member   str group, str member
  *   4 opening  –
  *   5 reset    str group, id topic, u32 partition
+ *  10 transaction  str id; the value is in TransactionCodec
  * value  of
  *   1 commit   u64 offset, u32 epoch, i64 commitTime, str metadata, optional u32 leaderEpoch
  *   2 group    u8 kind, u64 generation, str assignor, i64 emptySince; kind 1: GroupMetadataCodec
@@ -59,6 +61,7 @@ public final class GroupRecordCodec {
   private static final int MEMBER = 3;
   private static final int OPENING = 4;
   private static final int RESET = 5;
+  private static final int TRANSACTION = 10;
 
   private static final Codec<PartitionId> PARTITION =
       Messages.of(
@@ -153,6 +156,7 @@ public final class GroupRecordCodec {
   public static ByteBuffer key(GroupRecord record) {
     BufferSink out = new BufferSink(64);
     switch (record.key()) {
+      case GroupRecord.TransactionKey key -> STR.write(key.id(), begin(out, TRANSACTION));
       case CommitKey key -> COMMIT_KEY.write(key, begin(out, COMMIT));
       case GroupKey key -> GROUP_KEY.write(key, begin(out, GROUP));
       case MemberKey key -> MEMBER_KEY.write(key, begin(out, MEMBER));
@@ -165,6 +169,8 @@ public final class GroupRecordCodec {
   /** The value's bytes, ready to be read; empty for a tombstone. */
   public static Optional<ByteBuffer> value(GroupRecord record) {
     return switch (record) {
+      case GroupRecord.Transactional(var value) ->
+          Optional.of(BufferSink.encode(TransactionCodec.VALUE, value));
       case GroupRecord.Commit commit -> {
         BufferSink out = new BufferSink(64);
         COMMIT_VALUE.write(commit.value(), out);
@@ -221,6 +227,7 @@ public final class GroupRecordCodec {
       throw new MalformedException("key type %d has unknown version %d".formatted(type, version));
     }
     return switch (type) {
+      case TRANSACTION -> new GroupRecord.TransactionKey(STR.readAll(in));
       case COMMIT -> COMMIT_KEY.readAll(in);
       case GROUP -> GROUP_KEY.readAll(in);
       case MEMBER -> MEMBER_KEY.readAll(in);
@@ -237,6 +244,8 @@ public final class GroupRecordCodec {
 
   private static GroupRecord readValue(Key key, ByteBuffer in) {
     return switch (key) {
+      case GroupRecord.TransactionKey _ ->
+          new GroupRecord.Transactional(TransactionCodec.VALUE.readAll(in));
       case CommitKey commit -> {
         CommittedOffset value = COMMIT_VALUE.read(in);
         if (in.hasRemaining()) {

@@ -2,8 +2,11 @@ package io.minikafka.group;
 
 import io.minikafka.PartitionId;
 import io.minikafka.group.classic.ClassicResponse;
+import io.minikafka.transaction.ProducerEpoch;
+import io.minikafka.transaction.TransactionError;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** What a request is answered. Immutable. */
 public sealed interface GroupResult {
@@ -54,8 +57,19 @@ public sealed interface GroupResult {
   /** One partition of a commit, in the order of the request. */
   record PartOutcome(PartitionId partition, Optional<GroupError> error) {}
 
-  /** Answers an offset fetch of either version. */
-  record Offsets(List<FetchedOffset> offsets) implements GroupResult {}
+  /** The response to a transaction request. The producer is NONE after an error. */
+  record Transactional(TransactionError error, ProducerEpoch producer) implements GroupResult {}
+
+  /**
+   * Answers an offset fetch of either version.
+   *
+   * @param pending the group's partitions for which an open transaction holds an offset
+   */
+  record Offsets(List<FetchedOffset> offsets, Set<PartitionId> pending) implements GroupResult {
+    public Offsets(List<FetchedOffset> offsets) {
+      this(offsets, Set.of());
+    }
+  }
 
   /** One partition of an offset fetch; no commit: not found. */
   record FetchedOffset(PartitionId partition, Optional<CommittedOffset> commit) {}

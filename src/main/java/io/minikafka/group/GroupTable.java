@@ -1,5 +1,7 @@
 package io.minikafka.group;
 
+import io.minikafka.transaction.TransactionLimits;
+import io.minikafka.transaction.TransactionTable;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -20,6 +22,7 @@ import java.util.TreeMap;
  */
 final class GroupTable {
   final GroupLimits limits;
+  final TransactionTable transactions;
   final TreeMap<String, Group> groups = new TreeMap<>();
   final Deadlines deadlines = new Deadlines();
 
@@ -50,13 +53,21 @@ final class GroupTable {
   /** Connections that are not being read from, and since when. */
   private final Map<Long, Long> heldSinceMs = new HashMap<>();
 
-  GroupTable(GroupLimits limits) {
+  GroupTable(GroupLimits limits, TransactionLimits transactionLimits) {
+    this.transactions = new TransactionTable(transactionLimits, limits.maxBytes(), () -> bytes);
     this.limits = limits;
   }
 
   void apply(GroupRecord record) {
     String name = record.key().group();
     switch (record.key()) {
+      case GroupRecord.TransactionKey(String id) -> {
+        if (record instanceof GroupRecord.Transactional(var value)) {
+          transactions.put(value);
+        } else {
+          transactions.remove(id);
+        }
+      }
       case GroupRecord.OpeningKey key ->
           opening = record instanceof GroupRecord.Opening made ? made.number() : 0;
       case GroupRecord.GroupKey key -> {
@@ -78,7 +89,7 @@ final class GroupTable {
   }
 
   long bytes() {
-    return bytes;
+    return bytes + transactions.bytes();
   }
 
   /** Updates the memory reserved for the group. */
@@ -110,7 +121,7 @@ final class GroupTable {
    */
   boolean hasRoomFor(String group, long moreBytes) {
     long more = moreBytes + (groups.containsKey(group) ? 0 : Footprint.ofGroup(group));
-    return more <= 0 || bytes + more <= limits.maxBytes();
+    return more <= 0 || bytes() + more <= limits.maxBytes();
   }
 
   /**
@@ -202,6 +213,7 @@ final class GroupTable {
       records.addAll(group.memberRecords());
       group.offsets.snapshot(records);
     }
+    transactions.after("").map(GroupRecord.Transactional::new).forEach(records::add);
     return records;
   }
 

@@ -1,6 +1,8 @@
 package io.minikafka.group;
 
 import io.minikafka.group.classic.GroupMetadata;
+import io.minikafka.transaction.TransactionLimits;
+import io.minikafka.transaction.TransactionTable;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -25,7 +27,11 @@ public final class Groups {
   private boolean open;
 
   public Groups(GroupLimits limits) {
-    this.table = new GroupTable(limits);
+    this(limits, TransactionLimits.DEFAULTS);
+  }
+
+  public Groups(GroupLimits limits, TransactionLimits transactionLimits) {
+    this.table = new GroupTable(limits, transactionLimits);
   }
 
   /** How far ids and numbers of one opening have come. Immutable. */
@@ -115,6 +121,17 @@ public final class Groups {
       case GroupEvent.UndoReset undo -> new ResetRules(turn).on(undo);
       case GroupEvent.DeleteOffsets delete -> new AdminRules(turn).on(delete);
       case GroupEvent.DeleteGroup delete -> new AdminRules(turn).on(delete);
+      case GroupEvent.Transactional(long ticket, String id, var request) ->
+          new TransactionRules(turn).request(ticket, id).on(request);
+      case GroupEvent.TransactionalCommit commit -> new TransactionRules(turn).on(commit);
+      case GroupEvent.TaskFinished(var task, boolean succeeded) ->
+          new TransactionRules(turn).lifecycle().finished(task, succeeded);
+      case GroupEvent.PartitionTruncated(var partition) ->
+          new TransactionRules(turn).lifecycle().truncated(partition);
+      case GroupEvent.RecoverTransactions(var lostWrites) ->
+          new TransactionRules(turn).lifecycle().recover(lostWrites);
+      case GroupEvent.OpenInPartitions(var found) ->
+          new TransactionRules(turn).lifecycle().abortOrphans(found);
     }
     return finished(turn);
   }
@@ -128,6 +145,7 @@ public final class Groups {
       due.add(next.get());
     }
     due.forEach(timed -> timed.expire(turn));
+    new TransactionRules(turn).lifecycle().tick();
   }
 
   private void topicsChanged(Turn turn, TopicsView topics) {
@@ -162,6 +180,11 @@ public final class Groups {
   /** For groups that go on where these are given up. */
   public Run run() {
     return new Run(table.opening, table.idsMade, table.numbersMade);
+  }
+
+  /** For reading only. */
+  public TransactionTable transactions() {
+    return table.transactions;
   }
 
   /** All groups, by name. */

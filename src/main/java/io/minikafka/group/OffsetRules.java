@@ -137,7 +137,9 @@ final class OffsetRules {
     CommittedOffsets offsets = turn.table.offsets(fetch.group());
     var found =
         fetch.partitions().isEmpty() ? offsets.fetchAll() : offsets.fetch(fetch.partitions());
-    turn.answer(fetch.ticket(), new GroupResult.Offsets(found));
+    turn.answer(
+        fetch.ticket(),
+        new GroupResult.Offsets(found, turn.table.transactions.pendingOffsets(fetch.group())));
   }
 
   void on(GroupEvent.FetchOffset0 fetch) {

@@ -89,7 +89,7 @@ final class ResetRules {
     Optional<Refused> refusal =
         Checks.groupName(turn.table, set.group())
             .or(() -> Checks.room(turn.table, set.group()))
-            .or(() -> set.force() ? Optional.empty() : found.flatMap(Checks::unused));
+            .or(() -> set.force() ? Optional.empty() : checkIdle(set.group()));
     if (refusal.isPresent()) {
       return refusal;
     }
@@ -186,7 +186,7 @@ final class ResetRules {
   }
 
   private Optional<Refused> check(Group group, GroupEvent.UndoReset undo) {
-    Optional<Refused> used = undo.force() ? Optional.empty() : Checks.unused(group);
+    Optional<Refused> used = undo.force() ? Optional.empty() : checkIdle(group.name);
     if (used.isPresent()) {
       return used;
     }
@@ -245,7 +245,15 @@ final class ResetRules {
     turn.delete(new GroupRecord.ResetKey(group.name, partition));
   }
 
+  private Optional<Refused> checkIdle(String group) {
+    return turn.table
+        .group(group)
+        .flatMap(Checks::unused)
+        .or(() -> new TransactionRules(turn).checkNonePending(group));
+  }
+
   private void fence(Group group, List<PartitionId> partitions, String reason) {
+    new TransactionRules(turn).abortPending(group.name);
     group.fence(
         turn,
         new HashSet<>(partitions),

@@ -1,5 +1,6 @@
 package io.minikafka.group;
 
+import io.minikafka.transaction.PartitionTask;
 import java.util.List;
 
 /**
@@ -10,6 +11,11 @@ import java.util.List;
  * @param news to be published then, too: what happened, for logs, metrics and the grant log
  * @param nextDeadlineMs when a {@link GroupEvent.Tick} is due at the latest, on the clock of {@code
  *     nowMs}; {@link Long#MAX_VALUE} for never. It may turn out that nothing is to be done then
+ * @param tasks to be started when the records are durable, before the answers
  */
 public record Step(
-    List<GroupRecord> records, List<Answer> answers, List<GroupNews> news, long nextDeadlineMs) {}
+    List<GroupRecord> records,
+    List<Answer> answers,
+    List<GroupNews> news,
+    long nextDeadlineMs,
+    List<PartitionTask> tasks) {}

@@ -1,5 +1,6 @@
 package io.minikafka.group;
 
+import io.minikafka.transaction.PartitionTask;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -16,6 +17,7 @@ final class Turn {
   final GroupTable table;
   final long nowMs;
   final long wallMs;
+  final List<PartitionTask> tasks = new ArrayList<>();
 
   /** Groups whose loose ends are tied up when the event was dealt with. */
   private final Set<Group> begun = new LinkedHashSet<>();
@@ -69,6 +71,7 @@ final class Turn {
         List.copyOf(records.values()),
         List.copyOf(answers),
         List.copyOf(news),
-        table.deadlines.nextMs());
+        Math.min(table.deadlines.nextMs(), table.transactions.nextDeadlineMs()),
+        List.copyOf(tasks));
   }
 }

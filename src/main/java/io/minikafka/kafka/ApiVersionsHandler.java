@@ -21,7 +21,30 @@ final class ApiVersionsHandler implements KafkaHandler<ApiVersionsRequestData> {
   @Override
   public void handle(ApiVersionsRequestData request, KafkaCall call) {
     Errors error = check(request, call);
-    call.respond(response(error, error == Errors.NONE ? table.apis() : List.of()));
+    var response = response(error, error == Errors.NONE ? table.apis() : List.of());
+    if (error == Errors.NONE && call.version() >= 3) {
+      addFeature(response, "transaction.version", (short) 2);
+    }
+    call.respond(response);
+  }
+
+  /** Feature levels are fixed, so the only supported level is also the finalized one. */
+  private static void addFeature(ApiVersionsResponseData response, String name, short level) {
+    response.setFinalizedFeaturesEpoch(1);
+    response
+        .supportedFeatures()
+        .add(
+            new ApiVersionsResponseData.SupportedFeatureKey()
+                .setName(name)
+                .setMinVersion(level)
+                .setMaxVersion(level));
+    response
+        .finalizedFeatures()
+        .add(
+            new ApiVersionsResponseData.FinalizedFeatureKey()
+                .setName(name)
+                .setMinVersionLevel(level)
+                .setMaxVersionLevel(level));
   }
 
   private Errors check(ApiVersionsRequestData request, KafkaCall call) {

@@ -18,9 +18,11 @@ import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import org.apache.kafka.common.message.RequestHeaderData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -202,6 +204,16 @@ public final class KafkaCall {
             guard(then);
           }
         });
+  }
+
+  /** Like {@link #offload}, for work that is already running elsewhere. */
+  public <T> void await(CompletableFuture<T> work, Consumer<T> then) {
+    connection.await(work, () -> guard(() -> then.accept(work.join())));
+  }
+
+  /** Logs a rate-limited warning, for an error whose response cannot carry a message. */
+  public void warn(String message) {
+    connection.warn(message);
   }
 
   /** Runs a step of a handler, and fails the call if the step throws. */

@@ -168,6 +168,11 @@ final class KafkaConnection implements Consumer<Request> {
     }
   }
 
+  void await(CompletableFuture<?> work, Runnable then) {
+    offloaded++;
+    var _ = work.whenComplete((_, _) -> session.peer().execute(() -> resume(then)));
+  }
+
   private void resume(Runnable then) {
     offloaded--;
     try {
@@ -193,9 +198,12 @@ final class KafkaConnection implements Consumer<Request> {
 
   /** Any thread. */
   void logClose(String why) {
-    protocol.warn(
-        broker().data().timers().nanoTime(),
+    warn(
         "Closing Kafka connection from %s:%s: %s"
             .formatted(remote.getHostString(), remote.getPort(), why));
+  }
+
+  void warn(String message) {
+    protocol.warn(broker().data().timers().nanoTime(), message);
   }
 }

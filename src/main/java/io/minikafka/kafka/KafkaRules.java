@@ -14,6 +14,8 @@ import io.minikafka.security.Access;
 import io.minikafka.security.Operation;
 import io.minikafka.topic.Refusal;
 import java.util.Optional;
+import org.apache.kafka.common.message.AddOffsetsToTxnRequestData;
+import org.apache.kafka.common.message.AddPartitionsToTxnRequestData;
 import org.apache.kafka.common.message.AlterClientQuotasRequestData;
 import org.apache.kafka.common.message.AlterConfigsRequestData;
 import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData;
@@ -32,7 +34,9 @@ import org.apache.kafka.common.message.DescribeConfigsRequestData;
 import org.apache.kafka.common.message.DescribeGroupsRequestData;
 import org.apache.kafka.common.message.DescribeLogDirsRequestData;
 import org.apache.kafka.common.message.DescribeProducersRequestData;
+import org.apache.kafka.common.message.DescribeTransactionsRequestData;
 import org.apache.kafka.common.message.DescribeUserScramCredentialsRequestData;
+import org.apache.kafka.common.message.EndTxnRequestData;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.message.HeartbeatRequestData;
@@ -44,6 +48,7 @@ import org.apache.kafka.common.message.ListConfigResourcesRequestData;
 import org.apache.kafka.common.message.ListGroupsRequestData;
 import org.apache.kafka.common.message.ListOffsetsRequestData;
 import org.apache.kafka.common.message.ListPartitionReassignmentsRequestData;
+import org.apache.kafka.common.message.ListTransactionsRequestData;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetDeleteRequestData;
@@ -52,6 +57,7 @@ import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.SaslAuthenticateRequestData;
 import org.apache.kafka.common.message.SaslHandshakeRequestData;
 import org.apache.kafka.common.message.SyncGroupRequestData;
+import org.apache.kafka.common.message.TxnOffsetCommitRequestData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -68,6 +74,8 @@ record KafkaRules(Access access) {
           MetadataRequestData _,
           ListOffsetsRequestData _,
           DescribeProducersRequestData _,
+          ListTransactionsRequestData _,
+          DescribeTransactionsRequestData _,
           FindCoordinatorRequestData _,
           OffsetFetchRequestData _,
           DescribeGroupsRequestData _,
@@ -88,6 +96,10 @@ record KafkaRules(Access access) {
       // The handlers of these two also check each topic.
       case OffsetCommitRequestData r -> group(READ, r.groupId());
       case OffsetDeleteRequestData r -> group(DELETE, r.groupId());
+      case AddPartitionsToTxnRequestData r -> transaction(r.v3AndBelowTransactionalId());
+      case AddOffsetsToTxnRequestData r -> transactionAndGroup(r.transactionalId(), r.groupId());
+      case TxnOffsetCommitRequestData r -> transactionAndGroup(r.transactionalId(), r.groupId());
+      case EndTxnRequestData r -> transaction(r.transactionalId());
       case InitProducerIdRequestData r ->
           r.transactionalId() == null
               ? cluster(access.checkIdempotentWrite())
@@ -122,6 +134,11 @@ record KafkaRules(Access access) {
     return access.denies(WRITE, TRANSACTIONAL_ID, id)
         ? Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED
         : Errors.NONE;
+  }
+
+  private Errors transactionAndGroup(String id, String group) {
+    Errors denial = transaction(id);
+    return denial == Errors.NONE ? group(READ, group) : denial;
   }
 
   private static Errors cluster(Optional<Refusal> denial) {

@@ -79,4 +79,10 @@ public final class KafkaBatch {
   static int checksum(ByteBuffer batch) {
     return Crc32c.of(batch, ATTRIBUTES, batch.limit() - ATTRIBUTES);
   }
+
+  /** Whether the batch between position and limit is transactional. It need not be valid. */
+  public static boolean isTransactional(ByteBuffer in) {
+    return in.remaining() >= RECORDS
+        && (in.get(in.position() + ATTRIBUTES + 1) & TRANSACTIONAL) != 0;
+  }
 }

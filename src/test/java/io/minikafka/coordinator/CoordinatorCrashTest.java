@@ -288,7 +288,7 @@ class CoordinatorCrashTest {
           1,
           ticket -> new GroupEvent.FetchOffsets(ticket, parts[0], List.of(id)),
           reply -> {
-            if (reply instanceof GroupReply.Answered(GroupResult.Offsets(var offsets))) {
+            if (reply instanceof GroupReply.Answered(GroupResult.Offsets(var offsets, _))) {
               found.add(offsets.getFirst().commit().map(commit -> commit.offset()).orElse(-1L));
             }
           });

@@ -127,7 +127,7 @@ class MillionCommitsTest {
             new GroupEvent.FetchOffsets(
                 ticket, "group-" + key / PARTITIONS, List.of(life.partition(key % PARTITIONS))),
         reply -> {
-          if (reply instanceof GroupReply.Answered(GroupResult.Offsets(var offsets))) {
+          if (reply instanceof GroupReply.Answered(GroupResult.Offsets(var offsets, _))) {
             found.set(offsets.getFirst().commit().orElseThrow().offset());
           }
         });

@@ -103,7 +103,7 @@ class OffsetsLogDamageTest {
         1,
         ticket -> new GroupEvent.FetchOffsets(ticket, group, List.of(life.partition(0))),
         reply -> {
-          if (reply instanceof GroupReply.Answered(GroupResult.Offsets(var offsets))) {
+          if (reply instanceof GroupReply.Answered(GroupResult.Offsets(var offsets, _))) {
             found.set(offsets.getFirst().commit().orElseThrow().offset());
           }
         });

@@ -23,6 +23,7 @@ final class GrantLedger {
 
   void apply(GroupNews news) {
     switch (news) {
+      case GroupNews.TransactionAborted _ -> {}
       case GroupNews.Granted granted -> {
         Entry now = new Entry(granted.member(), granted.grant());
         Entry before = owners.put(granted.partition(), now);

@@ -121,6 +121,7 @@ final class Model0 extends ModelMember {
     }
     waitingFor = -1;
     switch (answer.result()) {
+      case GroupResult.Transactional _ -> throw new AssertionError(answer);
       case GroupResult.Joined joined -> {
         id = joined.member();
         generation = (int) joined.generation();

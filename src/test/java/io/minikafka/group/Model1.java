@@ -171,6 +171,7 @@ final class Model1 extends ModelMember {
       return; // of an earlier life
     }
     switch (answer.result()) {
+      case GroupResult.Transactional _ -> throw new AssertionError(answer);
       case GroupResult.Joined joined -> {
         in = true;
         apply(joined.assignment(), joined.partitions(), request.atMs);

@@ -40,6 +40,7 @@ final class Transcript {
 
   private void record(GroupRecord record) {
     switch (record) {
+      case GroupRecord.Transactional _ -> throw new AssertionError(record);
       case GroupRecord.Commit commit ->
           say("write commit %s %s", name(commit.key().partition()), offset(commit.value()));
       case GroupRecord.Group group ->
@@ -62,6 +63,7 @@ final class Transcript {
           say(
               "delete %s",
               switch (tombstone.key()) {
+                case GroupRecord.TransactionKey _ -> throw new AssertionError(record);
                 case GroupRecord.CommitKey key -> "commit " + name(key.partition());
                 case GroupRecord.GroupKey key -> "group " + key.group();
                 case GroupRecord.MemberKey key -> "member " + key.member();
@@ -77,6 +79,7 @@ final class Transcript {
 
   private void news(GroupNews news) {
     switch (news) {
+      case GroupNews.TransactionAborted _ -> throw new AssertionError(news);
       case GroupNews.Granted granted -> {} // The member's record says it.
       case GroupNews.Ended ended ->
           say("%s no longer owns %s: %s", ended.member(), name(ended.partition()), ended.reason());
@@ -106,6 +109,7 @@ final class Transcript {
 
   String result(GroupResult result) {
     return switch (result) {
+      case GroupResult.Transactional _ -> throw new AssertionError(result);
       case GroupResult.Refused refused -> refused.error() + ", " + named(refused.message());
       case GroupResult.Classic classic -> classic.response().toString();
       case GroupResult.Done done -> "done";

@@ -72,14 +72,15 @@ final class Ladder {
               .on("log.file", "log.segment", "log.recovery", "log.state")
               .on("log.read", "log.write", "log.compact", "log.repair"),
           rung("group.classic").on(WORDS),
-          rung("group").on(WORDS).on("group.classic"),
+          rung("transaction").on(WORDS).on("group.classic"),
+          rung("group").on(WORDS).on("transaction").on("group.classic"),
           rung("topic").on(STORE).on("partition"),
           rung("security")
               .on(FORMATS)
               .on("text", "partition", "topic")
               .using("javax.net.ssl.", "javax.naming."),
           // These two know partitions by offset only: no file, path or position, no local store.
-          rung("coordinator").on(FORMATS).on("partition", "group"),
+          rung("coordinator").on(FORMATS).on("partition", "group", "transaction"),
           broker("broker.api"),
           broker("broker.data").on("broker.api"),
           broker("broker.topics").on("broker.api", "broker.data"),
@@ -97,7 +98,8 @@ final class Ladder {
               .using("io.vertx.core.", "io.netty."),
           kafka("kafka"),
           // "kafka" also covers the sub-packages, which share translations.
-          kafka("kafka.data").on("kafka"),
+          kafka("kafka.transaction").on("kafka"),
+          kafka("kafka.data").on("kafka", "kafka.transaction"),
           kafka("kafka.group").on("kafka"),
           kafka("kafka.admin").on("kafka"),
           kafka("kafka.security").on("kafka"),
@@ -106,14 +108,22 @@ final class Ladder {
               .on("security")
               .using("javax.net.ssl.")
               .on(STORE)
-              .on("partition", "log", "group", "topic", "coordinator", "broker", STUBS)
+              .on(
+                  "partition",
+                  "log",
+                  "group",
+                  "transaction",
+                  "topic",
+                  "coordinator",
+                  "broker",
+                  STUBS)
               .using(GRPC)
               .using("com.google.rpc.", "grpc.health.v1.", "io.vertx.core.", "io.vertx.ext.web.")
               .using(CDI)
               .using("io.smallrye.mutiny.", "io.smallrye.common.annotation."),
           rung("ops")
               .on(STORE)
-              .on("partition", "log", "group", "topic", "coordinator", "broker")
+              .on("partition", "log", "group", "transaction", "topic", "coordinator", "broker")
               .using(CDI)
               .using("io.micrometer.core."),
           rung("app.settings")
@@ -128,6 +138,7 @@ final class Ladder {
                   "partition",
                   "log",
                   "group",
+                  "transaction",
                   "topic",
                   "coordinator",
                   "broker",
@@ -167,7 +178,16 @@ final class Ladder {
           cli("cli").on("cli"),
           rung("main")
               .on(STORE)
-              .on("partition", "log", "group", "topic", "coordinator", "broker", "net", "admin")
+              .on(
+                  "partition",
+                  "log",
+                  "group",
+                  "transaction",
+                  "topic",
+                  "coordinator",
+                  "broker",
+                  "net",
+                  "admin")
               .on("kafka", "ops", "app", "client", "bench", "cli", STUBS)
               .using(ANYTHING));
 
@@ -183,6 +203,7 @@ final class Ladder {
           "partition",
           "log",
           "group",
+          "transaction",
           "topic",
           "coordinator",
           "broker",
@@ -286,7 +307,7 @@ final class Ladder {
   private static Rung broker(String name) {
     return rung(name)
         .on(FORMATS)
-        .on("kafkabatch", "partition", "group", "topic", "coordinator", "security");
+        .on("kafkabatch", "partition", "group", "transaction", "topic", "coordinator", "security");
   }
 
   private static Rung cli(String name) {

@@ -22,11 +22,7 @@ public final class DataApis {
         (request, call) -> ProduceOperation.start(broker, request, call));
     table.add(FetchRequestData::new, 4, 18, new FetchHandler(broker));
     table.add(ListOffsetsRequestData::new, 1, 11, new ListOffsetsHandler(broker));
-    table.add(
-        InitProducerIdRequestData::new,
-        0,
-        5,
-        new InitProducerIdHandler(broker.data().producerIds()));
+    table.add(InitProducerIdRequestData::new, 0, 5, new InitProducerIdHandler(broker));
     table.add(DescribeProducersRequestData::new, 0, 0, new DescribeProducersHandler(broker));
   }
 }

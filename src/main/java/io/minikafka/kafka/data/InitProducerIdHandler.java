@@ -1,24 +1,44 @@
 package io.minikafka.kafka.data;
 
-import io.minikafka.broker.data.ProducerIds;
+import io.minikafka.kafka.KafkaBroker;
 import io.minikafka.kafka.KafkaCall;
 import io.minikafka.kafka.KafkaHandler;
+import io.minikafka.kafka.transaction.TransactionCalls;
 import io.minikafka.topic.Result;
+import io.minikafka.transaction.ProducerEpoch;
+import io.minikafka.transaction.TransactionRequest;
 import org.apache.kafka.common.message.InitProducerIdRequestData;
 import org.apache.kafka.common.message.InitProducerIdResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
 /** InitProducerId. As in Kafka, a producer without a transactional id always gets a new id. */
-record InitProducerIdHandler(ProducerIds ids) implements KafkaHandler<InitProducerIdRequestData> {
+record InitProducerIdHandler(KafkaBroker broker)
+    implements KafkaHandler<InitProducerIdRequestData> {
+  private static final int FENCED_SINCE = 4;
+
   @Override
   public void handle(InitProducerIdRequestData request, KafkaCall call) {
     if ("".equals(request.transactionalId())
         || (request.producerId() == -1) != (request.producerEpoch() == -1)) {
       call.respond(failure(Errors.INVALID_REQUEST));
     } else if (request.transactionalId() != null) {
-      call.respond(failure(Errors.UNSUPPORTED_VERSION));
+      var current = new ProducerEpoch(request.producerId(), request.producerEpoch());
+      var registered =
+          TransactionCalls.sendWithSpareId(
+              broker,
+              call,
+              request.transactionalId(),
+              spare -> new TransactionRequest.Init(current, request.transactionTimeoutMs(), spare));
+      call.respond(
+          registered.thenApply(
+              outcome ->
+                  new InitProducerIdResponseData()
+                      .setErrorCode(outcome.error(call.version() >= FENCED_SINCE).code())
+                      .setProducerId(outcome.producer().id())
+                      .setProducerEpoch(outcome.producer().epoch())));
     } else {
-      call.respond(ids.allocate().thenApply(InitProducerIdHandler::response));
+      call.respond(
+          broker.data().producerIds().allocate().thenApply(InitProducerIdHandler::response));
     }
   }
 

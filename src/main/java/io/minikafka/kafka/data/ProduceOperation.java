@@ -12,6 +12,7 @@ import io.minikafka.codec.Blob;
 import io.minikafka.codec.Bytes;
 import io.minikafka.kafka.KafkaBroker;
 import io.minikafka.kafka.KafkaCall;
+import io.minikafka.kafka.transaction.TransactionCalls;
 import io.minikafka.kafkabatch.BatchValidator;
 import io.minikafka.kafkabatch.InvalidBatchException;
 import io.minikafka.kafkabatch.KafkaBatch;
@@ -24,12 +25,15 @@ import io.minikafka.protocol.ErrorCode;
 import io.minikafka.record.CheckedBatch;
 import io.minikafka.topic.Result;
 import io.minikafka.topic.Topic;
+import io.minikafka.transaction.ProducerEpoch;
+import io.minikafka.transaction.TransactionRequest;
 import java.lang.System.Logger.Level;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.common.message.ProduceRequestData;
@@ -50,6 +54,7 @@ import org.jspecify.annotations.Nullable;
 final class ProduceOperation {
   private static final int STORAGE_ERROR_SINCE = 4;
   private static final int ZSTD_SINCE = 7;
+  private static final int ADDS_PARTITIONS_SINCE = 12;
   private static final int TOPIC_IDS_SINCE = 13;
 
   /** Larger requests, and compressed ones, are validated on the worker. */
@@ -66,6 +71,7 @@ final class ProduceOperation {
   private final KafkaBroker broker;
   private final KafkaCall call;
   private final short acks;
+  private final boolean hasTransactionalId;
   private final ProduceResponseData response = new ProduceResponseData();
   private final List<Batch> batches = new ArrayList<>();
 
@@ -82,20 +88,58 @@ final class ProduceOperation {
   /** The end of the last batch that stays in the frame. The bytes after it may be overwritten. */
   private int frameUsedTo;
 
-  private ProduceOperation(KafkaBroker broker, KafkaCall call, short acks) {
+  private ProduceOperation(KafkaBroker broker, KafkaCall call, ProduceRequestData request) {
     this.broker = broker;
     this.call = call;
-    this.acks = acks;
+    this.acks = request.acks();
+    this.hasTransactionalId = request.transactionalId() != null;
   }
 
   static void start(KafkaBroker broker, ProduceRequestData request, KafkaCall call) {
-    var operation = new ProduceOperation(broker, call, request.acks());
+    var operation = new ProduceOperation(broker, call, request);
     boolean idDenied =
         request.transactionalId() != null
             && call.access().denies(WRITE, TRANSACTIONAL_ID, request.transactionalId());
     request.topicData().forEach(data -> operation.add(data, idDenied));
     operation.response.setThrottleTimeMs(call.session().chargeProduce(operation.bytes));
-    operation.proceed();
+    if (request.transactionalId() != null && call.version() >= ADDS_PARTITIONS_SINCE) {
+      operation.addToTransaction(request.transactionalId());
+    } else {
+      operation.proceed();
+    }
+  }
+
+  /** KIP-890: the first batch for a partition adds the partition to the transaction. */
+  private void addToTransaction(String id) {
+    List<Batch> first = batches.stream().filter(Batch::needsAdmission).toList();
+    if (first.isEmpty()) {
+      proceed();
+      return;
+    }
+    // A batch of any other producer stays unadmitted, so its partition refuses it.
+    var add =
+        new TransactionRequest.AddPartitions(
+            first.getFirst().producer(),
+            first.stream().map(batch -> batch.target.partition().id()).toList());
+    call.await(
+        TransactionCalls.send(broker, call, id, add),
+        outcome -> {
+          Errors error =
+              switch (outcome.error()) {
+                // As in Kafka: producers retry this error without looking for a new coordinator.
+                case COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE ->
+                    Errors.NOT_ENOUGH_REPLICAS;
+                default -> outcome.error(false);
+              };
+          if (error != Errors.NONE) {
+            for (Batch batch : first) {
+              rejected(batch.target, batch.records);
+              fail(batch.result, error, outcome.message());
+            }
+            batches.removeAll(Set.copyOf(first));
+          }
+          proceed();
+        });
   }
 
   private void add(TopicProduceData data, boolean transactionalIdDenied) {
@@ -139,6 +183,8 @@ final class ProduceOperation {
     } else if (call.version() < ZSTD_SINCE
         && KafkaBatch.isZstd(records, records.position(), length)) {
       fail(result, Errors.UNSUPPORTED_COMPRESSION_TYPE, null);
+    } else if (!hasTransactionalId && KafkaBatch.isTransactional(records)) {
+      fail(result, Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED, null);
     } else {
       batches.add(new Batch(target, records, result));
       bytes += length;
@@ -210,6 +256,7 @@ final class ProduceOperation {
     private final ByteBuffer records;
     private final PartitionProduceResponse result;
     private final TimestampPolicy timestamps;
+    private final boolean transactional;
     private Blob copy = Bytes.EMPTY;
     private @Nullable CheckedBatch checked;
 
@@ -218,7 +265,22 @@ final class ProduceOperation {
       this.target = target;
       this.records = records;
       this.result = result;
+      this.transactional = KafkaBatch.isTransactional(records);
       this.timestamps = target.topic().settings().timestamps();
+    }
+
+    ProducerEpoch producer() {
+      ByteBuffer header = records.slice();
+      return new ProducerEpoch(
+          header.getLong(KafkaBatch.PRODUCER_ID), header.getShort(KafkaBatch.PRODUCER_EPOCH));
+    }
+
+    boolean needsAdmission() {
+      if (!transactional) {
+        return false;
+      }
+      ProducerEpoch producer = producer();
+      return !target.partition().transactions().isAdmitted(producer.id(), producer.epoch());
     }
 
     void validate() {
@@ -264,7 +326,7 @@ final class ProduceOperation {
       }
       pending.incrementAndGet();
       // acks=all follows the topic's flush.policy, which is an fsync by default.
-      boolean byTopic = acks == -1 || target.topic().entry().own().requiresFsync();
+      boolean byTopic = acks == -1 || transactional || target.topic().entry().own().requiresFsync();
       Durability durability = byTopic ? Durability.TOPIC : Durability.WRITTEN;
       Appender.append(
           call.session(),

@@ -23,7 +23,7 @@ public final class GroupApis {
     var members = new MembershipHandler(coordinator);
     var offsets = new OffsetWriteHandler(broker, coordinator);
     var admin = new GroupAdminHandler(broker);
-    table.add(FindCoordinatorRequestData::new, 0, 6, FindCoordinatorHandler::handle);
+    table.add(FindCoordinatorRequestData::new, 0, 6, new FindCoordinatorHandler(broker)::handle);
     table.add(JoinGroupRequestData::new, 0, 9, members::join);
     table.add(SyncGroupRequestData::new, 0, 5, members::sync);
     table.add(HeartbeatRequestData::new, 0, 4, members::heartbeat);

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.Uuid;
@@ -49,21 +50,26 @@ final class OffsetFetchHandler {
 
   void handle(OffsetFetchRequestData request, KafkaCall call) {
     if (call.version() < FIRST_BATCHED_VERSION) {
-      call.respond(fetch(asGroup(request), call).thenApply(OffsetFetchHandler::unbatched));
+      call.respond(
+          fetch(asGroup(request), request.requireStable(), call)
+              .thenApply(OffsetFetchHandler::unbatched));
       return;
     }
     // Repeated groups and partitions are reported once, so the stored state bounds the response.
     Map<String, CompletableFuture<OffsetFetchResponseGroup>> groups = new LinkedHashMap<>();
     request
         .groups()
-        .forEach(group -> groups.computeIfAbsent(group.groupId(), _ -> fetch(group, call)));
+        .forEach(
+            group ->
+                groups.computeIfAbsent(
+                    group.groupId(), _ -> fetch(group, request.requireStable(), call)));
     call.respond(
         CoordinatorCalls.all(List.copyOf(groups.values()))
             .thenApply(new OffsetFetchResponseData()::setGroups));
   }
 
   private CompletableFuture<OffsetFetchResponseGroup> fetch(
-      OffsetFetchRequestGroup request, KafkaCall call) {
+      OffsetFetchRequestGroup request, boolean stable, KafkaCall call) {
     var response = new OffsetFetchResponseGroup().setGroupId(request.groupId());
     if (call.access().denies(DESCRIBE, GROUP, request.groupId())) {
       return CompletableFuture.completedFuture(denied(request, call));
@@ -76,22 +82,27 @@ final class OffsetFetchHandler {
         return CompletableFuture.completedFuture(response);
       }
     }
-    var done = new CompletableFuture<Reply<List<FetchedOffset>>>();
+    var done = new CompletableFuture<Reply<GroupResult.Offsets>>();
     call.session()
-        .<List<FetchedOffset>>ask(
+        .<GroupResult.Offsets>ask(
             ticket ->
                 new GroupEvent.FetchOffsets(
                     ticket, request.groupId(), List.copyOf(wanted.keySet())),
             done::complete,
-            result -> Reply.answer(((GroupResult.Offsets) result).offsets()));
+            result -> Reply.answer((GroupResult.Offsets) result));
     return done.thenApply(
         reply -> {
           switch (reply) {
-            case Reply.Answer(var offsets) when everything ->
-                response.setTopics(byTopic(offsets, call.access()));
-            case Reply.Answer(var offsets) ->
+            case Reply.Answer(GroupResult.Offsets(var offsets, var pending)) -> {
+              Set<PartitionId> unstable = stable ? pending : Set.of();
+              if (everything) {
+                response.setTopics(byTopic(offsets, unstable, call.access()));
+              } else {
                 offsets.forEach(
-                    one -> fill(Objects.requireNonNull(wanted.get(one.partition())), one));
+                    one ->
+                        fill(Objects.requireNonNull(wanted.get(one.partition())), one, unstable));
+              }
+            }
             case Reply.Failure(var code, _) -> {
               short error = call.noteError(CoordinatorCalls.error(code));
               if (call.version() < FIRST_TOP_LEVEL_ERROR_VERSION) {
@@ -131,14 +142,15 @@ final class OffsetFetchHandler {
     return results;
   }
 
-  private List<OffsetFetchResponseTopics> byTopic(List<FetchedOffset> offsets, Access access) {
+  private List<OffsetFetchResponseTopics> byTopic(
+      List<FetchedOffset> offsets, Set<PartitionId> unstable, Access access) {
     Map<String, OffsetFetchResponseTopics> topics = new TreeMap<>();
     for (FetchedOffset offset : offsets) {
       Uuid id = KafkaBroker.uuid(offset.partition().topicId());
       Optional<Topic> topic = broker.topic(id);
       if (topic.isPresent() && access.seesTopic(topic.get().name())) {
         var result = uncommitted(offset.partition().partition());
-        fill(result, offset);
+        fill(result, offset, unstable);
         topics
             .computeIfAbsent(
                 topic.get().name(),
@@ -154,8 +166,11 @@ final class OffsetFetchHandler {
     return new OffsetFetchResponsePartitions().setPartitionIndex(index).setCommittedOffset(-1);
   }
 
-  private static void fill(OffsetFetchResponsePartitions result, FetchedOffset offset) {
-    if (offset.commit().isPresent()) {
+  private static void fill(
+      OffsetFetchResponsePartitions result, FetchedOffset offset, Set<PartitionId> unstable) {
+    if (unstable.contains(offset.partition())) {
+      result.setErrorCode(Errors.UNSTABLE_OFFSET_COMMIT.code());
+    } else if (offset.commit().isPresent()) {
       CommittedOffset commit = offset.commit().get();
       // A native client may have stored more metadata than a Kafka string holds.
       boolean fits = commit.metadata().getBytes(StandardCharsets.UTF_8).length <= Short.MAX_VALUE;

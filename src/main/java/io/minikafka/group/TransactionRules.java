@@ -1,0 +1,102 @@
+package io.minikafka.group;
+
+import io.minikafka.transaction.Lifecycle;
+import io.minikafka.transaction.PartitionTask;
+import io.minikafka.transaction.PendingOffsets;
+import io.minikafka.transaction.ProducerEpoch;
+import io.minikafka.transaction.RequestRules;
+import io.minikafka.transaction.Transaction;
+import io.minikafka.transaction.TransactionContext;
+import io.minikafka.transaction.TransactionError;
+import java.util.Optional;
+
+/** Connects the transaction state machine to the offsets log and to the offsets of groups. */
+record TransactionRules(Turn turn) implements TransactionContext {
+  Lifecycle lifecycle() {
+    return new Lifecycle(turn.table.transactions, this);
+  }
+
+  RequestRules request(long ticket, String id) {
+    return new RequestRules(turn.table.transactions, this, ticket, id);
+  }
+
+  void on(GroupEvent.TransactionalCommit event) {
+    RequestRules request = request(event.ticket(), event.id());
+    if (request.accepts(event.producer())
+        && (event.addsGroup() || request.includes(event.group()))) {
+      new ClassicRules(turn, event.ticket(), event.group())
+          .stage(
+              event.commit(),
+              offsets -> request.addOffsets(new PendingOffsets(event.group(), offsets)));
+    }
+  }
+
+  /** Refuses a change of offsets that an open transaction could overwrite. */
+  Optional<GroupResult.Refused> checkNonePending(String group) {
+    return turn.table.transactions.ofGroup(group).stream()
+        .findFirst()
+        .flatMap(
+            open ->
+                GroupError.GROUP_IN_USE.refuse(
+                    "group %s has pending offsets in transaction '%s'"
+                        .formatted(group, open.id())));
+  }
+
+  void abortPending(String group) {
+    turn.table
+        .transactions
+        .ofGroup(group)
+        .forEach(open -> lifecycle().abort(open.id(), "the offsets of its group were reset"));
+  }
+
+  @Override
+  public long nowMs() {
+    return turn.nowMs;
+  }
+
+  @Override
+  public long wallMs() {
+    return turn.wallMs;
+  }
+
+  @Override
+  public void write(Transaction transaction) {
+    turn.write(new GroupRecord.Transactional(transaction));
+  }
+
+  @Override
+  public void delete(String id) {
+    turn.delete(new GroupRecord.TransactionKey(id));
+  }
+
+  @Override
+  public void commitOffsets(PendingOffsets pending) {
+    var offsets =
+        pending.offsets().stream()
+            .filter(one -> turn.table.topics.hasPartition(one.partition()))
+            .toList();
+    if (!offsets.isEmpty()) {
+      new ClassicRules(turn, 0, pending.group()).store(offsets);
+    }
+  }
+
+  @Override
+  public void start(PartitionTask task) {
+    turn.tasks.add(task);
+  }
+
+  @Override
+  public void respond(long ticket, TransactionError error, ProducerEpoch producer) {
+    turn.answer(ticket, new GroupResult.Transactional(error, producer));
+  }
+
+  @Override
+  public void refuseForLimit(long ticket, String message) {
+    turn.refuse(ticket, GroupError.LIMIT_REACHED, message);
+  }
+
+  @Override
+  public void aborted(String id, String reason) {
+    turn.tell(new GroupNews.TransactionAborted(id, reason));
+  }
+}

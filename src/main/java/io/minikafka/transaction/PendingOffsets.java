@@ -1,0 +1,32 @@
+package io.minikafka.transaction;
+
+import io.minikafka.PartitionId;
+import io.minikafka.group.classic.ClassicRequest.Offset;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** The consumer offsets that a transaction will commit for one group. */
+public record PendingOffsets(String group, List<Offset> offsets) {
+  public PendingOffsets {
+    offsets = List.copyOf(offsets);
+  }
+
+  PendingOffsets with(List<Offset> newer) {
+    Map<PartitionId, Offset> merged = new LinkedHashMap<>();
+    Stream.concat(offsets.stream(), newer.stream())
+        .forEach(one -> merged.put(one.partition(), one));
+    return new PendingOffsets(group, List.copyOf(merged.values()));
+  }
+
+  PendingOffsets without(Set<PartitionId> partitions) {
+    return new PendingOffsets(
+        group, offsets.stream().filter(one -> !partitions.contains(one.partition())).toList());
+  }
+
+  Stream<PartitionId> partitions() {
+    return offsets.stream().map(Offset::partition);
+  }
+}

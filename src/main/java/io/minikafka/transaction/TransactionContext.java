@@ -1,0 +1,25 @@
+package io.minikafka.transaction;
+
+/** Time, storage and responses for one event. Its writes form one atomic batch. */
+public interface TransactionContext {
+  /** Monotonic. */
+  long nowMs();
+
+  long wallMs();
+
+  /** Writes the record and applies it to the table. */
+  void write(Transaction transaction);
+
+  void delete(String id);
+
+  void commitOffsets(PendingOffsets offsets);
+
+  void start(PartitionTask task);
+
+  void respond(long ticket, TransactionError error, ProducerEpoch producer);
+
+  void refuseForLimit(long ticket, String message);
+
+  /** Reports an abort that the producer did not request. */
+  void aborted(String id, String reason);
+}
