@@ -22,9 +22,7 @@ import io.minikafka.kafka.KafkaWire;
 import io.minikafka.log.OfflineLog;
 import io.minikafka.log.file.LogFiles;
 import io.minikafka.partition.RepairAction;
-import io.minikafka.protocol.Call;
 import io.minikafka.protocol.Fetch;
-import io.minikafka.protocol.Frames;
 import io.minikafka.protocol.Produce;
 import io.minikafka.record.BatchBuilder;
 import io.minikafka.record.Entry;
@@ -32,16 +30,10 @@ import io.minikafka.record.RecordReader;
 import io.minikafka.record.RecordView;
 import io.minikafka.storage.LocalDisk;
 import io.minikafka.topic.Result;
-import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.RandomAccessFile;
-import java.net.InetAddress;
-import java.net.Socket;
 import java.net.URL;
 import java.net.URLClassLoader;
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
-import java.nio.channels.Channels;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -132,7 +124,8 @@ class StoredKafkaBatchesTest {
     var request =
         new Fetch.Request(
             0, 1, MIB, withoutGaps, List.of(new Fetch.Partition(topicId, 0, 5, 0, 140)));
-    Bytes entries = (Bytes) call(Fetch.V1, request).answers().getFirst().entries();
+    Bytes entries =
+        (Bytes) NativeCall.send(broker.port(), Fetch.V1, request).answers().getFirst().entries();
     assertEquals(7, new RecordReader(entries.buffer(), 5).next().offset());
     assertEquals(Optional.of(Compression.ZSTD), batches().getFirst().compression());
   }
@@ -194,7 +187,8 @@ class StoredKafkaBatchesTest {
     topicId = broker.createTopic(topic, 1, "message.timestamp.type", "LogAppendTime");
     BatchBuilder batch =
         new BatchBuilder(64).append(5, new byte[] {'a'}, new byte[] {'1'}, List.of());
-    call(Produce.V0, new Produce.RequestV0(topic, 0, 1, Bytes.of(batch.version0())));
+    NativeCall.send(
+        broker.port(), Produce.V0, new Produce.RequestV0(topic, 0, 1, Bytes.of(batch.version0())));
     produce(Compression.LZ4, "b=2");
 
     assertReads(List.of("0:a=1", "1:b=2"), 0, 2);
@@ -250,16 +244,7 @@ class StoredKafkaBatchesTest {
 
   private Fetch.AnswerV0 fetchVersion0(long offset) throws IOException {
     var request = new Fetch.RequestV0(0, List.of(new Fetch.PartitionV0(topic, 0, offset, 300)));
-    return call(Fetch.V0, request).answers().getFirst();
-  }
-
-  private static <Q, R> R call(Call<Q, R> call, Q request) throws IOException {
-    try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), broker.port())) {
-      Channels.newChannel(socket.getOutputStream()).write(Frames.request(call, 1, request));
-      DataInputStream in = new DataInputStream(socket.getInputStream());
-      ByteBuffer frame = ByteBuffer.wrap(in.readNBytes(Integer.reverseBytes(in.readInt())));
-      return call.response().readAll(frame.order(ByteOrder.LITTLE_ENDIAN).position(6));
-    }
+    return NativeCall.send(broker.port(), Fetch.V0, request).answers().getFirst();
   }
 
   private List<String> tail(TailStart start) {

@@ -9,7 +9,9 @@ public enum Isolation {
   /**
    * Committed reads for clients that know no transactions: the log ends at the last stable offset.
    */
-  NATIVE;
+  NATIVE,
+  /** Version 0 has no gaps, so its log ends with the last committed record. */
+  NATIVE_V0;
 
   public static Isolation ofKafka(byte level) {
     return level == 1 ? READ_COMMITTED : READ_UNCOMMITTED;
@@ -22,6 +24,15 @@ public enum Isolation {
 
   /** The high watermark to report. */
   long highWatermark(Partition partition) {
-    return this == NATIVE ? partition.lastStableOffset() : partition.highWatermark();
+    return switch (this) {
+      case READ_UNCOMMITTED, READ_COMMITTED -> partition.highWatermark();
+      case NATIVE -> partition.lastStableOffset();
+      case NATIVE_V0 ->
+          Math.min(
+              partition.lastStableOffset(),
+              Math.max(
+                  partition.snapshot().start(),
+                  partition.transactionIndex().committedRecordsEnd()));
+    };
   }
 }

@@ -29,7 +29,7 @@ public final class OffsetLookup {
     }
   }
 
-  /** The result of one query. For committed reads the high watermark is the last stable offset. */
+  /** The result of one query. */
   public record Offsets(
       ErrorCode error, long logStart, long highWatermark, TimeLookup found, int epoch) {}
 
@@ -78,6 +78,7 @@ public final class OffsetLookup {
     } else if (found.offset() >= end) {
       found = TimeLookup.NONE;
     }
-    return new Offsets(error, now.start(), end, found, now.epoch());
+    return new Offsets(
+        error, now.start(), query.isolation.highWatermark(partition), found, now.epoch());
   }
 }

@@ -157,7 +157,7 @@ final class FetchHandler {
             overhead,
             Fetcher.Sharing.FIRST_ENTRY_OF_EACH,
             true,
-            Isolation.NATIVE),
+            Isolation.NATIVE_V0),
         (entries, log, from, _) -> V0Conversion.convert(entries, log.hash(), from, data.pool()),
         reply ->
             done.accept(

@@ -4,6 +4,7 @@ import static io.minikafka.security.Operation.DESCRIBE;
 
 import io.minikafka.broker.api.Reply;
 import io.minikafka.broker.data.DataPlane;
+import io.minikafka.broker.data.Isolation;
 import io.minikafka.broker.data.OffsetLookup;
 import io.minikafka.broker.data.OffsetLookup.Offsets;
 import io.minikafka.broker.data.OffsetLookup.Query;
@@ -28,7 +29,8 @@ final class OffsetsHandler {
       Session session,
       Consumer<Reply<ListOffsets.ResponseV0>> done) {
     var located = data.locator().locate(request.topic(), request.partition());
-    Offsets got = OffsetLookup.find(data, new Query(located, OffsetLookup.LATEST));
+    Offsets got =
+        OffsetLookup.find(data, new Query(located, OffsetLookup.LATEST, Isolation.NATIVE_V0));
     done.accept(
         got.error() == ErrorCode.NONE
             ? Reply.answer(new ListOffsets.ResponseV0(got.logStart(), got.highWatermark()))

@@ -5,13 +5,13 @@ import io.minikafka.log.segment.TimeIndex;
 import io.minikafka.log.state.LogState;
 import io.minikafka.log.state.LogTransactions;
 import io.minikafka.log.state.OpenLog;
-import io.minikafka.log.state.TransactionState;
+import io.minikafka.log.state.TransactionTracker;
 import java.io.IOException;
 
 /** Brings transaction state to the end of the log. Reads only batch headers; no append may run. */
 public record TransactionReplay(OpenLog log) implements LogTransactions.Replay {
   @Override
-  public void run(TransactionState state, Runnable afterBatch) throws IOException {
+  public void run(TransactionTracker state, Runnable afterBatch) throws IOException {
     for (LogState.View view : log.state().views().toList()) {
       if (view.nextOffset() > state.end() && view.bytes() > 0) {
         try {
@@ -26,7 +26,7 @@ public record TransactionReplay(OpenLog log) implements LogTransactions.Replay {
     state.loseTo(log.state().end());
   }
 
-  private void replay(LogState.View view, TransactionState state, Runnable afterBatch)
+  private void replay(LogState.View view, TransactionTracker state, Runnable afterBatch)
       throws IOException {
     log.used(view.segment());
     TimeIndex times = view.segment().indexes().times();

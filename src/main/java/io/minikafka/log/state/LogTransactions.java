@@ -25,7 +25,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the {@link TransactionState} of a log and its files, which can be rebuilt from the log. A
+ * Keeps the {@link TransactionTracker} of a log and its files, which can be rebuilt from the log. A
  * log without transactions has neither. Any thread. The files change under the segments lock, so a
  * backup sees a consistent set.
  */
@@ -40,7 +40,7 @@ public final class LogTransactions implements TransactionIndex {
 
   private final OpenLog log;
   private final AtomicBoolean saving = new AtomicBoolean();
-  private volatile @Nullable TransactionState state;
+  private volatile @Nullable TransactionTracker state;
   private volatile Replay replay = (_, _) -> {};
   private volatile boolean mayHaveLostWrites;
 
@@ -49,7 +49,7 @@ public final class LogTransactions implements TransactionIndex {
 
   /** Applies the rest of the log to a state. */
   public interface Replay {
-    void run(TransactionState state, Runnable afterBatch) throws IOException;
+    void run(TransactionTracker state, Runnable afterBatch) throws IOException;
   }
 
   LogTransactions(OpenLog log) {
@@ -70,7 +70,7 @@ public final class LogTransactions implements TransactionIndex {
 
   /** Follows a repair of the log's end. The caller holds the segments lock and the append lock. */
   public void onNewEnd() {
-    TransactionState now = state;
+    TransactionTracker now = state;
     if (failed || (now != null && now.end() != log.state().end())) {
       recover(true);
     }
@@ -93,7 +93,7 @@ public final class LogTransactions implements TransactionIndex {
         log.context().forceDirectory(log.directory(), log.id().toString());
         files().retainChunks(List.of());
       }
-      var recovered = new TransactionState(saved.orElse(Snapshot.empty(now.start())));
+      var recovered = new TransactionTracker(saved.orElse(Snapshot.empty(now.start())));
       replay.run(
           recovered,
           () -> {
@@ -129,7 +129,7 @@ public final class LogTransactions implements TransactionIndex {
                           files().write(Snapshot.empty(now.durable()));
                         }));
         state =
-            new TransactionState(
+            new TransactionTracker(
                 new Snapshot(now.durable(), now.end(), List.of(), List.of(), List.of()));
       }
     }
@@ -137,7 +137,7 @@ public final class LogTransactions implements TransactionIndex {
 
   /** Call after the batches are written and before they are published. */
   public void apply(List<StampedBatch> batches) {
-    TransactionState now = state;
+    TransactionTracker now = state;
     if (now != null) {
       batches.forEach(batch -> now.apply(BatchMarker.read(batch.buffer(), batch.markerAt())));
     }
@@ -145,7 +145,7 @@ public final class LogTransactions implements TransactionIndex {
 
   @Override
   public boolean advance() {
-    TransactionState now = state;
+    TransactionTracker now = state;
     if (now == null) {
       return false;
     }
@@ -169,19 +169,19 @@ public final class LogTransactions implements TransactionIndex {
   public void save() {
     whileOpen(
         () -> {
-          TransactionState now = state;
+          TransactionTracker now = state;
           if (now != null && now.savedEnd() < log.state().durable()) {
             save(now);
           }
         });
   }
 
-  private void save(TransactionState from) {
+  private void save(TransactionTracker from) {
     if (log.state().isOffline()) {
       return;
     }
     long start = log.state().start();
-    TransactionState.Pending pending = from.beginSave(start);
+    TransactionTracker.Pending pending = from.beginSave(start);
     Snapshot taken = pending.snapshot();
     List<Chunk> chunks = new ArrayList<>(taken.chunks());
     boolean pruned = chunks.removeIf(chunk -> chunk.lastOffset() < start);
@@ -224,7 +224,7 @@ public final class LogTransactions implements TransactionIndex {
 
   /** Call after the last fsync. Also waits for a save that is in progress. */
   public void close() {
-    TransactionState now = state;
+    TransactionTracker now = state;
     if (now != null) {
       log.segmentsLock().lock();
       try {
@@ -250,7 +250,7 @@ public final class LogTransactions implements TransactionIndex {
 
   /** Recovery replays the control batches from this offset on. */
   public long savedEnd() {
-    TransactionState now = state;
+    TransactionTracker now = state;
     return now == null ? 0 : now.savedEnd();
   }
 
@@ -265,7 +265,7 @@ public final class LogTransactions implements TransactionIndex {
                 .put(one.firstOffset(), one.lastOffset());
           }
         };
-    TransactionState now = state;
+    TransactionTracker now = state;
     if (now != null) {
       for (Chunk chunk : now.visitAborted(collect)) {
         if (chunk.firstOffset() < to && chunk.lastOffset() >= from) {
@@ -280,7 +280,7 @@ public final class LogTransactions implements TransactionIndex {
     };
   }
 
-  private List<Aborted> read(TransactionState owner, Chunk chunk) throws IOException {
+  private List<Aborted> read(TransactionTracker owner, Chunk chunk) throws IOException {
     Optional<List<Aborted>> found = files().loadChunk(chunk);
     if (found.isEmpty() && chunk.lastOffset() >= log.state().start()) {
       log.context()
@@ -295,7 +295,7 @@ public final class LogTransactions implements TransactionIndex {
     return found.orElse(List.of());
   }
 
-  private void rebuild(TransactionState corrupt) {
+  private void rebuild(TransactionTracker corrupt) {
     if (corrupt.equals(state) && !log.state().isOffline()) {
       LOG.log(
           Level.WARNING,
@@ -320,37 +320,37 @@ public final class LogTransactions implements TransactionIndex {
     if (failed) {
       return 0;
     }
-    TransactionState now = state;
+    TransactionTracker now = state;
     return now == null ? Long.MAX_VALUE : now.firstUnstable();
   }
 
   @Override
   public List<OpenTransaction> open() {
-    TransactionState now = state;
+    TransactionTracker now = state;
     return now == null ? List.of() : now.open();
   }
 
   @Override
   public Optional<OpenTransaction> open(long producerId) {
-    TransactionState now = state;
+    TransactionTracker now = state;
     return now == null ? Optional.empty() : now.open(producerId);
   }
 
   @Override
   public long committedRecordsEnd() {
-    TransactionState now = state;
+    TransactionTracker now = state;
     return now == null ? Long.MAX_VALUE : now.committedRecordsEnd();
   }
 
   @Override
   public boolean hasAbortedFrom(long offset) {
-    TransactionState now = state;
+    TransactionTracker now = state;
     return now != null && offset < now.lastAborted();
   }
 
   @Override
   public Optional<InDoubt> inDoubt(long offset) {
-    TransactionState now = state;
+    TransactionTracker now = state;
     return now == null
         ? Optional.empty()
         : now.inDoubt().stream()

@@ -22,7 +22,7 @@ import java.util.stream.Stream;
  * The transactions of one log, derived from its batch headers. An outcome counts only once it is
  * durable, so no crash invalidates a snapshot. Thread-safe; never blocks.
  */
-public final class TransactionState {
+public final class TransactionTracker {
   /** Limits the aborted transactions in memory. */
   private static final int SAVE_AFTER_ABORTS = 32;
 
@@ -55,7 +55,7 @@ public final class TransactionState {
   /** A snapshot, and the aborted transactions that its chunks lack. */
   record Pending(Snapshot snapshot, List<Aborted> unsaved) {}
 
-  TransactionState(Snapshot saved) {
+  TransactionTracker(Snapshot saved) {
     saved.open().forEach(transaction -> open.put(transaction.producerId(), transaction));
     inDoubt = new ArrayList<>(saved.inDoubt());
     chunks = saved.chunks();
