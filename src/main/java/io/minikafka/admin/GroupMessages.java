@@ -38,6 +38,7 @@ final class GroupMessages {
                 switch (summary.kind()) {
                   case NATIVE -> GroupKind.GROUP_KIND_NATIVE;
                   case CLASSIC -> GroupKind.GROUP_KIND_CLASSIC;
+                  case CONSUMER -> GroupKind.GROUP_KIND_CONSUMER;
                 })
             .setProtocolType(summary.protocolType())
             .setMemberCount(summary.members())

@@ -432,7 +432,10 @@ final class Assembly {
 
   private WireProtocol kafka(DataPlane data, BrokerIdentity identity) {
     var options =
-        new KafkaOptions(settings.kafka().autoCreateTopics(), settings.kafka().defaultPartitions());
+        new KafkaOptions(
+            settings.kafka().autoCreateTopics(),
+            settings.kafka().defaultPartitions(),
+            settings.kafka().consumerSessionMs());
     Function<ControlPlane, ApiTable> load =
         control ->
             KafkaApis.table(

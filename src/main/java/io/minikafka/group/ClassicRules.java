@@ -52,6 +52,8 @@ final class ClassicRules {
           group.change(turn, context -> group.membership.sync(context, ticket, sync));
       case ClassicRequest.Leave leave when existing instanceof ClassicGroup group ->
           group.change(turn, context -> respond(group.membership.leave(context, leave)));
+      case ClassicRequest.Leave leave when existing instanceof ConsumerGroup group ->
+          respond(leave.members().stream().map(member -> group.remove(turn, member)).toList());
       case ClassicRequest.Leave leave ->
           respond(Collections.nCopies(leave.members().size(), ClassicError.UNKNOWN_MEMBER_ID));
       case ClassicRequest.Heartbeat _, ClassicRequest.Sync _ ->
@@ -112,6 +114,9 @@ final class ClassicRules {
   private ClassicError checkSender(ClassicRequest.Commit commit) {
     if (existing instanceof ClassicGroup group) {
       return group.membership.checkCommit(commit, turn.nowMs);
+    }
+    if (existing instanceof ConsumerGroup group) {
+      return group.checkCommit(commit);
     }
     if (existing == null) {
       return commit.generation() < 0 ? ClassicError.NONE : ClassicError.GROUP_ID_NOT_FOUND;

@@ -10,7 +10,7 @@ import java.util.Set;
  * What every kind of group has: a record, committed offsets and a rebalance history. Each subclass
  * is one membership protocol. Offset, reset and admin rules use only this class.
  */
-abstract sealed class Group extends Timed permits NativeGroup, ClassicGroup {
+abstract sealed class Group extends Timed permits NativeGroup, ClassicGroup, ConsumerGroup {
   final String name;
   final CommittedOffsets offsets;
   final History history;

@@ -2,6 +2,7 @@ package io.minikafka.group;
 
 import io.minikafka.PartitionId;
 import io.minikafka.group.classic.ClassicRequest;
+import io.minikafka.group.consumer.ConsumerHeartbeat;
 import io.minikafka.transaction.PartitionTask;
 import io.minikafka.transaction.ProducerEpoch;
 import io.minikafka.transaction.TransactionRequest;
@@ -141,6 +142,9 @@ public sealed interface GroupEvent {
 
   /** A request of a Kafka client. */
   record Classic(long ticket, String group, ClassicRequest request) implements GroupEvent {}
+
+  /** A heartbeat of a KIP-848 consumer. */
+  record Consumer(long ticket, String group, ConsumerHeartbeat request) implements GroupEvent {}
 
   /** A connection is gone; what it had parked is forgotten. */
   record Disconnected(long connection) implements GroupEvent {}
@@ -319,6 +323,7 @@ public sealed interface GroupEvent {
             case ClassicRequest.Commit _ -> Effect.ATOMIC_WRITE;
             default -> Effect.WRITE;
           };
+      case Consumer e -> e.request.epoch() > 0 ? Effect.MAY_WRITE : Effect.WRITE;
       case Join _, Leave _ -> Effect.WRITE;
       case Commit _, Commit0 _ -> Effect.ATOMIC_WRITE;
       case SetOffsets e -> e.validateOnly ? Effect.MAY_WRITE : Effect.ATOMIC_WRITE;

@@ -2,6 +2,7 @@ package io.minikafka.group;
 
 import io.minikafka.PartitionId;
 import io.minikafka.group.classic.GroupMetadata;
+import io.minikafka.group.consumer.ConsumerMember;
 import io.minikafka.transaction.Transaction;
 import java.util.List;
 import java.util.Optional;
@@ -18,7 +19,8 @@ public sealed interface GroupRecord {
 
   /** Whether only builds that support Kafka clients can read this record. */
   default boolean needsKafkaFormat() {
-    return (this instanceof Group group && group.classic.isPresent())
+    return (this instanceof Group group && group.kind != Group.NATIVE)
+        || key() instanceof ConsumerKey
         || (this instanceof Commit commit && commit.value.leaderEpoch() >= 0);
   }
 
@@ -53,16 +55,22 @@ public sealed interface GroupRecord {
   /** Key type 5. */
   record ResetKey(String group, PartitionId partition) implements Key {}
 
+  /** Key type 6. */
+  record ConsumerKey(String group, String member) implements Key {}
+
+  /** A member of a KIP-848 group. */
+  record Consumer(ConsumerKey key, ConsumerMember value) implements GroupRecord {}
+
   /** A committed offset. */
   record Commit(CommitKey key, CommittedOffset value) implements GroupRecord {}
 
   /**
    * A group.
    *
-   * @param kind {@link #NATIVE} or {@link #CLASSIC}
+   * @param kind {@link #NATIVE}, {@link #CLASSIC} or {@link #CONSUMER}
    * @param generation rises with every rebalance and never falls
    * @param emptySinceMs wall clock: since when it has no members; −1 while it has some
-   * @param classic the membership of a classic group; native members have their own records
+   * @param classic the membership of a classic group; other members have their own records
    */
   record Group(
       GroupKey key,
@@ -74,6 +82,7 @@ public sealed interface GroupRecord {
       implements GroupRecord {
     static final int NATIVE = 0;
     static final int CLASSIC = 1;
+    static final int CONSUMER = 2;
 
     public Group(GroupKey key, int kind, long generation, String assignor, long emptySinceMs) {
       this(key, kind, generation, assignor, emptySinceMs, Optional.empty());

@@ -16,6 +16,7 @@ import io.minikafka.codec.MalformedException;
 import io.minikafka.codec.Messages;
 import io.minikafka.codec.Sink;
 import io.minikafka.group.GroupRecord.CommitKey;
+import io.minikafka.group.GroupRecord.ConsumerKey;
 import io.minikafka.group.GroupRecord.GroupKey;
 import io.minikafka.group.GroupRecord.Key;
 import io.minikafka.group.GroupRecord.MemberKey;
@@ -24,6 +25,8 @@ import io.minikafka.group.GroupRecord.Owned;
 import io.minikafka.group.GroupRecord.ResetKey;
 import io.minikafka.group.classic.GroupMetadata;
 import io.minikafka.group.classic.GroupMetadataCodec;
+import io.minikafka.group.consumer.ConsumerMember;
+import io.minikafka.group.consumer.ConsumerMemberCodec;
 import io.minikafka.transaction.TransactionCodec;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -40,6 +43,7 @@ import java.util.Optional;
  *   3 member   str group, str member
  *   4 opening  –
  *   5 reset    str group, id topic, u32 partition
+ *   6 consumer str group, str member
  *  10 transaction  str id; the value is in TransactionCodec
  * value  of
  *   1 commit   u64 offset, u32 epoch, i64 commitTime, str metadata, optional u32 leaderEpoch
@@ -48,6 +52,7 @@ import java.util.Optional;
  *              list(str) topics, list(id topic, u32 partition, u64 grant) owned
  *   4 opening  u64 number
  *   5 reset    i64 resetTime, u64 offset, list(value of 1) previous: none or one
+ *   6 consumer ConsumerMemberCodec
  * </pre>
  *
  * A tombstone is the key with a null value. A key of an unknown type or version, bytes left over
@@ -61,6 +66,7 @@ public final class GroupRecordCodec {
   private static final int MEMBER = 3;
   private static final int OPENING = 4;
   private static final int RESET = 5;
+  private static final int CONSUMER = 6;
   private static final int TRANSACTION = 10;
 
   private static final Codec<PartitionId> PARTITION =
@@ -83,6 +89,12 @@ public final class GroupRecordCodec {
           MemberKey::new,
           field("group", STR, MemberKey::group),
           field("member", STR, MemberKey::member));
+
+  private static final Codec<ConsumerKey> CONSUMER_KEY =
+      Messages.of(
+          ConsumerKey::new,
+          field("group", STR, ConsumerKey::group),
+          field("member", STR, ConsumerKey::member));
 
   private static final Codec<ResetKey> RESET_KEY =
       Messages.of(
@@ -159,6 +171,7 @@ public final class GroupRecordCodec {
       case GroupRecord.TransactionKey key -> STR.write(key.id(), begin(out, TRANSACTION));
       case CommitKey key -> COMMIT_KEY.write(key, begin(out, COMMIT));
       case GroupKey key -> GROUP_KEY.write(key, begin(out, GROUP));
+      case ConsumerKey key -> CONSUMER_KEY.write(key, begin(out, CONSUMER));
       case MemberKey key -> MEMBER_KEY.write(key, begin(out, MEMBER));
       case OpeningKey key -> begin(out, OPENING);
       case ResetKey key -> RESET_KEY.write(key, begin(out, RESET));
@@ -188,6 +201,8 @@ public final class GroupRecordCodec {
         group.classic().ifPresent(classic -> GroupMetadataCodec.CODEC.write(classic, out));
         yield Optional.of(out.toBuffer());
       }
+      case GroupRecord.Consumer member ->
+          Optional.of(BufferSink.encode(ConsumerMemberCodec.CODEC, member.value()));
       case GroupRecord.Member member ->
           Optional.of(
               BufferSink.encode(
@@ -230,6 +245,7 @@ public final class GroupRecordCodec {
       case TRANSACTION -> new GroupRecord.TransactionKey(STR.readAll(in));
       case COMMIT -> COMMIT_KEY.readAll(in);
       case GROUP -> GROUP_KEY.readAll(in);
+      case CONSUMER -> CONSUMER_KEY.readAll(in);
       case MEMBER -> MEMBER_KEY.readAll(in);
       case OPENING -> {
         if (in.hasRemaining()) {
@@ -256,7 +272,7 @@ public final class GroupRecordCodec {
       }
       case GroupKey group -> {
         GroupValue value = GROUP_VALUE.read(in);
-        check(value, value.kind() <= GroupRecord.Group.CLASSIC, "kind");
+        check(value, value.kind() <= GroupRecord.Group.CONSUMER, "kind");
         Optional<GroupMetadata> classic =
             value.kind() == GroupRecord.Group.CLASSIC
                 ? Optional.of(GroupMetadataCodec.CODEC.read(in))
@@ -270,6 +286,12 @@ public final class GroupRecordCodec {
             value.assignor(),
             value.emptySinceMs(),
             classic);
+      }
+      case ConsumerKey member -> {
+        ConsumerMember value = ConsumerMemberCodec.CODEC.readAll(in);
+        check(value, value.id().equals(member.member()), "member");
+        check(value, value.client().sessionMs() > 0, "sessionMs");
+        yield new GroupRecord.Consumer(member, value);
       }
       case MemberKey member -> {
         MemberValue value = MEMBER_VALUE.readAll(in);

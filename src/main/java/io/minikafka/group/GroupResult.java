@@ -2,6 +2,7 @@ package io.minikafka.group;
 
 import io.minikafka.PartitionId;
 import io.minikafka.group.classic.ClassicResponse;
+import io.minikafka.group.consumer.ConsumerResponse;
 import io.minikafka.transaction.ProducerEpoch;
 import io.minikafka.transaction.TransactionError;
 import java.util.List;
@@ -100,6 +101,9 @@ public sealed interface GroupResult {
    * @param now what is committed now; empty: nothing
    */
   record UndoneOffset(PartitionId partition, long reset, Optional<CommittedOffset> now) {}
+
+  /** The response to {@link GroupEvent.Consumer}. */
+  record Consumer(ConsumerResponse response) implements GroupResult {}
 
   /** The response to {@link GroupEvent.Classic}, unless a limit refused it. */
   record Classic(ClassicResponse response) implements GroupResult {}

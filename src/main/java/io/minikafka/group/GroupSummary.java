@@ -5,7 +5,7 @@ package io.minikafka.group;
  *
  * @param members live ones and kept seats
  * @param commits partitions that have a committed offset
- * @param protocolType what the members of a classic group are, such as "consumer"; otherwise empty
+ * @param protocolType what the members of a Kafka group are, such as "consumer"; otherwise empty
  */
 public record GroupSummary(
     String group,
@@ -26,7 +26,8 @@ public record GroupSummary(
   /** The membership protocol. */
   public enum Kind {
     NATIVE,
-    CLASSIC
+    CLASSIC,
+    CONSUMER
   }
 
   /** How a group is. */

@@ -76,6 +76,11 @@ final class GroupTable {
       }
       case GroupRecord.CommitKey key -> bytes += obtain(name).offsets.apply(key, record);
       case GroupRecord.ResetKey key -> bytes += obtain(name).offsets.apply(key, record);
+      case GroupRecord.ConsumerKey key -> {
+        if (record instanceof GroupRecord.Consumer || groups.get(name) instanceof ConsumerGroup) {
+          bytes += obtainConsumer(name).applyMember(key.member(), record);
+        }
+      }
       case GroupRecord.MemberKey key -> {
         // A tombstone never changes the kind of a group.
         if (record instanceof GroupRecord.Member || nativeGroup(name).isPresent()) {
@@ -175,12 +180,15 @@ final class GroupTable {
   NativeGroup obtainNative(String name) {
     return switch (obtain(name)) {
       case NativeGroup group -> group;
-      case ClassicGroup group -> replace(group, new NativeGroup(group));
+      case Group group -> replace(group, new NativeGroup(group));
     };
   }
 
   /** The group of this record, converted to the record's kind. */
   private Group obtainFor(GroupRecord.Group record) {
+    if (record.kind() == GroupRecord.Group.CONSUMER) {
+      return obtainConsumer(record.key().group());
+    }
     if (record.classic().isEmpty()) {
       return obtainNative(record.key().group());
     }
@@ -188,7 +196,14 @@ final class GroupTable {
     return group instanceof ClassicGroup ? group : replace(group, new ClassicGroup(group, this));
   }
 
-  private <G extends Group> G replace(Group old, G group) {
+  private ConsumerGroup obtainConsumer(String name) {
+    Group group = obtain(name);
+    return group instanceof ConsumerGroup found
+        ? found
+        : replace(group, new ConsumerGroup(group, this));
+  }
+
+  <G extends Group> G replace(Group old, G group) {
     deadlines.forget(old);
     gathering.remove(old);
     groups.put(group.name, group);

@@ -1,6 +1,8 @@
 package io.minikafka.group;
 
+import io.minikafka.group.classic.ClassicError;
 import io.minikafka.group.classic.GroupMetadata;
+import io.minikafka.group.consumer.ConsumerGroupView;
 import io.minikafka.transaction.TransactionLimits;
 import io.minikafka.transaction.TransactionTable;
 import java.util.ArrayList;
@@ -101,6 +103,9 @@ public final class Groups {
       case GroupEvent.Classic classic ->
           new ClassicRules(turn, classic.ticket(), classic.group()).on(classic.request());
       case GroupEvent.Join join -> new Joins(turn).on(join);
+      case GroupEvent.Consumer(long ticket, String group, var request) ->
+          turn.answer(
+              ticket, new GroupResult.Consumer(ConsumerGroup.heartbeat(turn, group, request)));
       case GroupEvent.Heartbeat beat -> new Heartbeats(turn).on(beat);
       case GroupEvent.Heartbeat0 beat -> new Version0(turn).on(beat);
       case GroupEvent.Leave leave -> new Departures(turn).on(leave);
@@ -222,6 +227,20 @@ public final class Groups {
     return table.groups.get(group) instanceof ClassicGroup found
         ? Optional.of(found.membership.metadata())
         : Optional.empty();
+  }
+
+  /** Empty unless there is a KIP-848 group of that name. */
+  public Optional<ConsumerGroupView> consumer(String group) {
+    return table.groups.get(group) instanceof ConsumerGroup found
+        ? Optional.of(found.view())
+        : Optional.empty();
+  }
+
+  /** Checks the sender of an offset fetch. Only KIP-848 groups reject any. */
+  public ClassicError checkMemberEpoch(String group, String member, int epoch) {
+    return table.groups.get(group) instanceof ConsumerGroup found
+        ? found.checkEpoch(member, epoch)
+        : ClassicError.NONE;
   }
 
   /** Why no group can be called that; empty if one can. */

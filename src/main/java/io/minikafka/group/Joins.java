@@ -57,7 +57,8 @@ final class Joins {
   }
 
   private Optional<Refused> checkKind(String name) {
-    return turn.table.groups.get(name) instanceof ClassicGroup group && group.isInUse()
+    Group group = turn.table.groups.get(name);
+    return group != null && !(group instanceof NativeGroup) && group.isInUse()
         ? GroupError.INVALID_REQUEST.refuse(
             "group %s has Kafka members; stop them or use another group".formatted(name))
         : Optional.empty();

@@ -24,6 +24,7 @@ final class ApiVersionsHandler implements KafkaHandler<ApiVersionsRequestData> {
     var response = response(error, error == Errors.NONE ? table.apis() : List.of());
     if (error == Errors.NONE && call.version() >= 3) {
       addFeature(response, "transaction.version", (short) 2);
+      addFeature(response, "group.version", (short) 1);
     }
     call.respond(response);
   }

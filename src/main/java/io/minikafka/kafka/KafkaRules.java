@@ -20,6 +20,8 @@ import org.apache.kafka.common.message.AlterClientQuotasRequestData;
 import org.apache.kafka.common.message.AlterConfigsRequestData;
 import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
+import org.apache.kafka.common.message.ConsumerGroupDescribeRequestData;
+import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.CreateAclsRequestData;
 import org.apache.kafka.common.message.CreatePartitionsRequestData;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
@@ -79,6 +81,7 @@ record KafkaRules(Access access) {
           FindCoordinatorRequestData _,
           OffsetFetchRequestData _,
           DescribeGroupsRequestData _,
+          ConsumerGroupDescribeRequestData _,
           ListGroupsRequestData _,
           DeleteGroupsRequestData _,
           CreateTopicsRequestData _,
@@ -93,7 +96,8 @@ record KafkaRules(Access access) {
       case JoinGroupRequestData r -> group(READ, r.groupId());
       case SyncGroupRequestData r -> group(READ, r.groupId());
       case LeaveGroupRequestData r -> group(READ, r.groupId());
-      // The handlers of these two also check each topic.
+      // The handlers of these also check each topic.
+      case ConsumerGroupHeartbeatRequestData r -> group(READ, r.groupId());
       case OffsetCommitRequestData r -> group(READ, r.groupId());
       case OffsetDeleteRequestData r -> group(DELETE, r.groupId());
       case AddPartitionsToTxnRequestData r -> transaction(r.v3AndBelowTransactionalId());

@@ -37,6 +37,7 @@ final class ClassicDriver {
   final Map<Long, CompletableFuture<Object>> waiting = new HashMap<>();
   final List<GroupRecord> log = new ArrayList<>();
   Groups groups;
+  TopicsView topics = TOPICS;
   private long nowMs;
   private long deadlineMs;
   private long tickets;
@@ -49,7 +50,7 @@ final class ClassicDriver {
     waiting.values().forEach(response -> response.complete("disconnected"));
     waiting.clear();
     groups = replay(true);
-    keep(groups.opened(TOPICS, nowMs, nowMs));
+    keep(groups.opened(topics, nowMs, nowMs));
   }
 
   Groups replay(boolean compacted) {

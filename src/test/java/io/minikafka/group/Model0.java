@@ -152,6 +152,7 @@ final class Model0 extends ModelMember {
       case GroupResult.Offsets offsets -> {}
       case GroupResult.OffsetsSet set -> {}
       case GroupResult.Undone undone -> {}
+      case GroupResult.Consumer consumer -> throw new AssertionError(consumer);
       case GroupResult.Classic classic -> throw new AssertionError(classic);
     }
   }

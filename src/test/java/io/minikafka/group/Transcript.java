@@ -50,6 +50,7 @@ final class Transcript {
               group.generation(),
               group.assignor(),
               group.emptySinceMs() < 0 ? "in use" : "empty since " + group.emptySinceMs());
+      case GroupRecord.Consumer member -> say("write %s", member);
       case GroupRecord.Member member ->
           say(
               "write member %s %s owns %s",
@@ -66,6 +67,7 @@ final class Transcript {
                 case GroupRecord.TransactionKey _ -> throw new AssertionError(record);
                 case GroupRecord.CommitKey key -> "commit " + name(key.partition());
                 case GroupRecord.GroupKey key -> "group " + key.group();
+                case GroupRecord.ConsumerKey key -> "member " + key.member();
                 case GroupRecord.MemberKey key -> "member " + key.member();
                 case GroupRecord.OpeningKey key -> "opening";
                 case GroupRecord.ResetKey key -> "reset " + name(key.partition());
@@ -111,6 +113,7 @@ final class Transcript {
     return switch (result) {
       case GroupResult.Transactional _ -> throw new AssertionError(result);
       case GroupResult.Refused refused -> refused.error() + ", " + named(refused.message());
+      case GroupResult.Consumer consumer -> consumer.response().toString();
       case GroupResult.Classic classic -> classic.response().toString();
       case GroupResult.Done done -> "done";
       case GroupResult.Joined joined ->

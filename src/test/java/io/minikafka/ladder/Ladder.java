@@ -73,7 +73,8 @@ final class Ladder {
               .on("log.read", "log.write", "log.compact", "log.repair"),
           rung("group.classic").on(WORDS),
           rung("transaction").on(WORDS).on("group.classic"),
-          rung("group").on(WORDS).on("transaction").on("group.classic"),
+          rung("group.consumer").on(WORDS).using("com.google.re2j."),
+          rung("group").on(WORDS).on("transaction").on("group.classic", "group.consumer"),
           rung("topic").on(STORE).on("partition"),
           rung("security")
               .on(FORMATS)

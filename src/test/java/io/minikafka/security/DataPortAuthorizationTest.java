@@ -3,6 +3,7 @@ package io.minikafka.security;
 import static io.minikafka.kafka.DataRequests.error;
 import static io.minikafka.security.TestAcls.kafkaLogin;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -48,6 +49,9 @@ import org.apache.kafka.common.errors.ClusterAuthorizationException;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.errors.SecurityDisabledException;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
+import org.apache.kafka.common.message.ConsumerGroupDescribeRequestData;
+import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData;
+import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.InitProducerIdRequestData;
 import org.apache.kafka.common.message.InitProducerIdResponseData;
@@ -139,6 +143,31 @@ class DataPortAuthorizationTest {
       grant();
       assertFails(TopicAuthorizationException.class, producer.send(record));
       assertThrows(AuthorizationException.class, consumer::commitSync);
+    }
+  }
+
+  @Test
+  void consumerGroupsRevealOnlyDescribableTopics() throws Exception {
+    grant("read topic orders", "read group regex");
+    try (var alice = kafkaLogin(broker.port(), "alice")) {
+      var join =
+          new ConsumerGroupHeartbeatRequestData()
+              .setGroupId("regex")
+              .setMemberId("a")
+              .setRebalanceTimeoutMs(60_000)
+              .setSubscribedTopicRegex(".*")
+              .setTopicPartitions(List.of());
+      alice.call(join, 1);
+      var describe = new ConsumerGroupDescribeRequestData().setGroupIds(List.of("regex"));
+      ConsumerGroupDescribeResponseData response = alice.call(describe, 0);
+      var assigned = response.groups().getFirst().members().getFirst().assignment();
+      assertEquals(
+          List.of("orders"), assigned.topicPartitions().stream().map(t -> t.topicName()).toList());
+      grant("read group regex");
+      response = alice.call(describe, 0);
+      assertEquals(
+          Errors.TOPIC_AUTHORIZATION_FAILED.code(), response.groups().getFirst().errorCode());
+      assertFalse(response.toString().contains("orders"));
     }
   }
 

@@ -19,6 +19,10 @@ public interface KafkaSettings {
   @WithDefault("1")
   int defaultPartitions();
 
+  /** Session timeout of consumers with group.protocol=consumer, which cannot set their own. */
+  @WithDefault("45000")
+  int consumerSessionMs();
+
   /** Highest replication factor accepted; one copy is stored. Kafka Connect requests 3. */
   @WithDefault("3")
   int maxReplicationFactor();

@@ -156,6 +156,7 @@ public final class SettingBounds {
               1,
               Names.MAX_PARTITIONS,
               s -> s.kafka().defaultPartitions()),
+          row("kafka.consumer-session-ms", 100, 1_800_000, s -> s.kafka().consumerSessionMs()),
           row(
               "kafka.max-replication-factor",
               1,

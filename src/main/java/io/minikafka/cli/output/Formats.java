@@ -30,6 +30,7 @@ public final class Formats {
     return switch (kind) {
       case GROUP_KIND_NATIVE, GROUP_KIND_UNSPECIFIED -> "native";
       case GROUP_KIND_CLASSIC -> "classic";
+      case GROUP_KIND_CONSUMER -> "consumer";
       case UNRECOGNIZED -> "unknown";
     };
   }

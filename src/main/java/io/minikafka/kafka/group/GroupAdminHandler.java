@@ -141,7 +141,7 @@ final class GroupAdminHandler {
     };
   }
 
-  private static Errors unavailable(Throwable failure) {
+  static Errors unavailable(Throwable failure) {
     return switch (Coordinator.RefusedException.of(failure).failed().cause()) {
       case LOADING -> Errors.COORDINATOR_LOAD_IN_PROGRESS;
       case DISK_FULL, STORAGE_FAILED, INTERNAL, SHUTTING_DOWN -> Errors.COORDINATOR_NOT_AVAILABLE;

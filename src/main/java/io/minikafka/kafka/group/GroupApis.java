@@ -2,6 +2,8 @@ package io.minikafka.kafka.group;
 
 import io.minikafka.kafka.ApiTable;
 import io.minikafka.kafka.KafkaBroker;
+import org.apache.kafka.common.message.ConsumerGroupDescribeRequestData;
+import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.DeleteGroupsRequestData;
 import org.apache.kafka.common.message.DescribeGroupsRequestData;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
@@ -14,7 +16,7 @@ import org.apache.kafka.common.message.OffsetDeleteRequestData;
 import org.apache.kafka.common.message.OffsetFetchRequestData;
 import org.apache.kafka.common.message.SyncGroupRequestData;
 
-/** Registers the APIs for classic groups and committed offsets. */
+/** Registers the APIs for groups and committed offsets. */
 public final class GroupApis {
   private GroupApis() {}
 
@@ -31,6 +33,13 @@ public final class GroupApis {
     table.add(OffsetCommitRequestData::new, 2, 10, offsets::commit);
     table.add(OffsetDeleteRequestData::new, 0, 0, offsets::delete);
     table.add(OffsetFetchRequestData::new, 1, 10, new OffsetFetchHandler(broker)::handle);
+    table.add(
+        ConsumerGroupHeartbeatRequestData::new,
+        0,
+        1,
+        new ConsumerHeartbeatHandler(broker.options().consumerSessionMs())::handle);
+    table.add(
+        ConsumerGroupDescribeRequestData::new, 0, 1, new ConsumerDescribeHandler(broker)::handle);
     table.add(DescribeGroupsRequestData::new, 0, 6, admin::describe);
     table.add(ListGroupsRequestData::new, 0, 5, admin::list);
     table.add(DeleteGroupsRequestData::new, 0, 3, admin::delete);

@@ -13,11 +13,14 @@ import io.minikafka.group.classic.GroupMetadata;
 import io.minikafka.group.classic.MemberMetadata;
 import io.minikafka.kafka.KafkaBroker;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.ConsumerProtocolAssignment;
 import org.apache.kafka.common.message.ConsumerProtocolSubscription;
 import org.apache.kafka.common.message.DescribeGroupsResponseData.DescribedGroup;
@@ -38,13 +41,16 @@ record GroupViews(KafkaBroker broker, Groups groups) {
             group ->
                 new ListedGroup()
                     .setGroupId(group.group())
-                    .setGroupType("classic")
+                    .setGroupType(usesConsumerProtocol(group) ? "consumer" : "classic")
                     .setProtocolType(protocolType(group))
                     .setGroupState(state(group)));
   }
 
   Optional<DescribedGroup> describe(String name) {
-    return groups.describe(name, 0).map(this::describe);
+    return groups
+        .describe(name, 0)
+        .filter(group -> !usesConsumerProtocol(group.summary()))
+        .map(this::describe);
   }
 
   private DescribedGroup describe(GroupDescription group) {
@@ -70,7 +76,26 @@ record GroupViews(KafkaBroker broker, Groups groups) {
         : group.protocolType();
   }
 
+  private static boolean usesConsumerProtocol(GroupSummary group) {
+    return group.kind() == GroupSummary.Kind.CONSUMER;
+  }
+
+  /** The sorted partition numbers of each topic. */
+  static Map<Uuid, List<Integer>> byTopic(Set<PartitionId> partitions) {
+    Map<Uuid, List<Integer>> topics = new TreeMap<>();
+    for (PartitionId id : partitions) {
+      topics
+          .computeIfAbsent(KafkaBroker.uuid(id.topicId()), _ -> new ArrayList<>())
+          .add(id.partition());
+    }
+    topics.values().forEach(Collections::sort);
+    return topics;
+  }
+
   private String state(GroupSummary group) {
+    if (usesConsumerProtocol(group) && group.state() == GroupSummary.State.REBALANCING) {
+      return "Reconciling";
+    }
     return switch (group.state()) {
       case EMPTY -> "Empty";
       case STABLE -> "Stable";

@@ -62,7 +62,8 @@ final class OffsetFetchHandler {
         .forEach(
             group ->
                 groups.computeIfAbsent(
-                    group.groupId(), _ -> fetch(group, request.requireStable(), call)));
+                    group.groupId(),
+                    _ -> checkMember(group, fetch(group, request.requireStable(), call), call)));
     call.respond(
         CoordinatorCalls.all(List.copyOf(groups.values()))
             .thenApply(new OffsetFetchResponseData()::setGroups));
@@ -115,6 +116,29 @@ final class OffsetFetchHandler {
           }
           return response;
         });
+  }
+
+  /** Replaces the offsets with an error if a KIP-848 member sent the wrong id or epoch. */
+  private CompletableFuture<OffsetFetchResponseGroup> checkMember(
+      OffsetFetchRequestGroup request,
+      CompletableFuture<OffsetFetchResponseGroup> fetched,
+      KafkaCall call) {
+    String member = Objects.requireNonNullElse(request.memberId(), "");
+    if (member.isEmpty() && request.memberEpoch() < 0) {
+      return fetched;
+    }
+    return broker
+        .data()
+        .coordinator()
+        .look(groups -> groups.checkMemberEpoch(request.groupId(), member, request.memberEpoch()))
+        .thenApply(CoordinatorCalls::error)
+        .exceptionally(GroupAdminHandler::unavailable)
+        .thenCombine(
+            fetched,
+            (error, response) ->
+                error == Errors.NONE || response.errorCode() != Errors.NONE.code()
+                    ? response
+                    : response.setErrorCode(call.noteError(error)).setTopics(List.of()));
   }
 
   /** Builds a topic's response without offsets, and adds the entries to fill to {@code wanted}. */

@@ -75,6 +75,13 @@ abstract class ScenarioSuite {
   }
 
   @Nested
+  class ConsumerProtocol extends ConsumerProtocolScenarios {
+    ConsumerProtocol() {
+      super(target);
+    }
+  }
+
+  @Nested
   class Commits extends CommitScenarios {
     Commits() {
       super(target);

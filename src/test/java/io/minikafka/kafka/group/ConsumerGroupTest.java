@@ -32,6 +32,7 @@ import org.apache.kafka.clients.consumer.CooperativeStickyAssignor;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.consumer.RangeAssignor;
+import org.apache.kafka.clients.consumer.SubscriptionPattern;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.GroupState;
 import org.apache.kafka.common.TopicPartition;
@@ -44,7 +45,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Kafka's consumer and admin client against classic groups. */
+/** Kafka's consumer and admin client against classic and KIP-848 groups. */
 class ConsumerGroupTest {
   private static final TopicPartition FIRST = new TopicPartition("orders", 0);
   private static final int PARTITIONS = 4;
@@ -203,6 +204,48 @@ class ConsumerGroupTest {
     var again = subscribe("shared");
     pollUntil(() -> !again.assignment().isEmpty());
     assertEquals(5, again.committed(Set.of(FIRST)).get(FIRST).offset());
+  }
+
+  @Test
+  void consumerProtocolKeepsOffsetsAndSupportsRestartResetAndUndo() {
+    String group = "migrated";
+    var classic = subscribe(group);
+    pollUntil(() -> received == RECORDS);
+    classic.commitSync(Map.of(FIRST, new OffsetAndMetadata(2)));
+    closeConsumers();
+    received = 0;
+    var consumer =
+        broker.consumer(
+            "group.id",
+            group,
+            "group.protocol",
+            "consumer",
+            "auto.offset.reset",
+            "earliest",
+            "enable.auto.commit",
+            "false",
+            "fetch.max.wait.ms",
+            "20");
+    consumers.add(consumer);
+    consumer.subscribe(new SubscriptionPattern("ord.*"));
+    pollUntil(() -> received == RECORDS - 2);
+    GroupReport report = describe(group);
+    assertEquals(GroupSummary.Kind.CONSUMER, report.lag().summary().kind());
+    assertEquals(PARTITIONS, report.members().getFirst().owned().size());
+    assertEquals(3, report.lag().totalRecords());
+
+    broker.restart();
+    consumer.commitSync();
+    assertEquals(report.lag().summary().generation(), describe(group).lag().summary().generation());
+
+    var resets = broker.controls().resets();
+    var plan = done(resets.plan(Access.UNRESTRICTED, group, List.of(), new ResetTarget.Earliest()));
+    done(resets.apply(Caller.BROKER, plan.token(), true, false));
+    received = 0;
+    pollUntil(() -> received == RECORDS);
+    assertEquals(RECORDS, describe(group).lag().totalRecords());
+    done(resets.undo(Caller.BROKER, group, true, false));
+    assertEquals(0, describe(group).lag().totalRecords());
   }
 
   private KafkaConsumer<byte[], byte[]> subscribe(String group, String... configs) {

@@ -1,0 +1,408 @@
+package io.minikafka.group;
+
+import io.minikafka.PartitionId;
+import io.minikafka.group.GroupDescription.MemberView;
+import io.minikafka.group.GroupDescription.OwnedView;
+import io.minikafka.group.classic.ClassicError;
+import io.minikafka.group.classic.ClassicRequest;
+import io.minikafka.group.classic.ConsumerPayloads;
+import io.minikafka.group.consumer.ConsumerContext;
+import io.minikafka.group.consumer.ConsumerError;
+import io.minikafka.group.consumer.ConsumerGroupView;
+import io.minikafka.group.consumer.ConsumerHeartbeat;
+import io.minikafka.group.consumer.ConsumerMember;
+import io.minikafka.group.consumer.ConsumerMembership;
+import io.minikafka.group.consumer.ConsumerResponse;
+import io.minikafka.group.consumer.HeartbeatRules;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** A KIP-848 group (kind 2): connects its membership to the log, assignors, limits and views. */
+final class ConsumerGroup extends Group {
+  private final GroupTable table;
+  private final ConsumerMembership membership = new ConsumerMembership();
+
+  /** Why a rebalance is due; empty if none is. */
+  private final List<String> reasons = new ArrayList<>();
+
+  private long targetPartitions;
+  private long ownedPartitions;
+
+  ConsumerGroup(Group previous, GroupTable table) {
+    super(previous);
+    this.table = table;
+  }
+
+  static ConsumerResponse heartbeat(Turn turn, String name, ConsumerHeartbeat request) {
+    GroupTable table = turn.table;
+    Group existing = table.groups.get(name);
+    if (existing instanceof ConsumerGroup group) {
+      return new HeartbeatRules(group.membership, group.new Context(turn), request).handle();
+    }
+    if (existing != null && existing.isInUse()) {
+      return ConsumerError.GROUP_ID_NOT_FOUND.because(
+          "The group has members that use another protocol. Stop them before you switch to group.protocol=consumer.");
+    }
+    if (request.epoch() != ConsumerHeartbeat.JOIN) {
+      return ConsumerError.GROUP_ID_NOT_FOUND.because("There is no such consumer group.");
+    }
+    // It enters the table with its first member, so a rejected join changes nothing.
+    var group =
+        new ConsumerGroup(
+            existing == null ? new NativeGroup(name, table.limits.maxRebalances()) : existing,
+            table);
+    return new HeartbeatRules(group.membership, group.new Context(turn), request).handle();
+  }
+
+  /** Applies a member's record or tombstone and returns the change in memory use. */
+  long applyMember(String id, GroupRecord record) {
+    ConsumerMember before = membership.member(id);
+    ConsumerMember after = record instanceof GroupRecord.Consumer stored ? stored.value() : null;
+    membership.apply(id, after);
+    ownedPartitions += partitions(after) - partitions(before);
+    return bytes(after) - bytes(before);
+  }
+
+  private static long partitions(@Nullable ConsumerMember member) {
+    return member == null ? 0 : (long) member.assigned().size() + member.revoking().size();
+  }
+
+  private static long bytes(@Nullable ConsumerMember member) {
+    return member == null ? 0 : member.heapBytes() + Footprint.ofPartitions(partitions(member));
+  }
+
+  private int epoch() {
+    return (int) generation();
+  }
+
+  @Override
+  void open(Turn turn) {
+    if (!membership.open(turn.nowMs, epoch())) {
+      evictAll(turn, "member records were lost from the offsets log");
+    } else if (isInUse() && fitsOrEvicts(turn)) {
+      assign();
+      if (!membership.members().stream().allMatch(membership::hasReachedTarget)) {
+        // Left to the next heartbeat, so that opening needs no disk space.
+        reasons.add("the broker restarted during a rebalance");
+      }
+      table.deadlines.watch(this);
+    }
+  }
+
+  @Override
+  void topicsChanged(Turn turn, Map<String, String> changes) {
+    membership.topicsChanged();
+    var relevant =
+        changes.keySet().stream().filter(membership.subscribedTopics()::contains).toList();
+    if (!relevant.isEmpty() && fitsOrEvicts(turn)) {
+      var context = new Context(turn);
+      relevant.forEach(
+          topic -> context.requestRebalance(Objects.requireNonNull(changes.get(topic))));
+      context.rebalance();
+    }
+  }
+
+  /**
+   * Evicted members learn of the limit when they rejoin. Unassigned partitions would go unnoticed.
+   */
+  private boolean fitsOrEvicts(Turn turn) {
+    var refusal = Checks.memory(table, name, growth(membership.subscribedTopics()));
+    refusal.ifPresent(limit -> evictAll(turn, limit.message()));
+    return refusal.isEmpty();
+  }
+
+  private long growth(Set<String> topics) {
+    return Footprint.ofPartitions(
+        table.topics.partitionCount(topics) - Math.max(targetPartitions, ownedPartitions));
+  }
+
+  /** Computes the target assignment and returns how many partitions it moves. */
+  private int assign() {
+    var subscribers =
+        membership.members().stream()
+            .map(
+                member ->
+                    new Assignor.Subscriber(member.stableId(), member.subscription().topics()))
+            .sorted(Comparator.comparing(Assignor.Subscriber::seat))
+            .toList();
+    Map<PartitionId, String> holders = membership.holders();
+    // Kafka's "uniform" is the sticky assignor.
+    var shares =
+        Assignor.titled(membership.electAssignor())
+            .orElse(Assignor.STICKY)
+            .assign(subscribers, table.topics, partition -> holders.getOrDefault(partition, ""));
+    Map<String, Set<PartitionId>> targets = new HashMap<>();
+    int moved = 0;
+    for (int i = 0; i < shares.size(); i++) {
+      String id = subscribers.get(i).seat();
+      targets.put(id, Collections.unmodifiableSet(new HashSet<>(shares.get(i))));
+      moved += (int) shares.get(i).stream().filter(one -> !id.equals(holders.get(one))).count();
+    }
+    membership.setTargets(targets);
+    targetPartitions = shares.stream().mapToLong(List::size).sum();
+    table.reserve(this);
+    return moved;
+  }
+
+  @Override
+  void fence(Turn turn, Set<PartitionId> partitions, String reason) {
+    if (isInUse()) {
+      evictAll(turn, reason);
+    }
+  }
+
+  private void evictAll(Turn turn, String reason) {
+    var context = new Context(turn);
+    if (!isSaved) {
+      // The table would drop a group without a record along with its last member.
+      turn.write(new GroupRecord.Group(saved.key(), GroupRecord.Group.CONSUMER, 0, "", -1));
+    }
+    memberIds().forEach(context::delete);
+    context.requestRebalance(reason);
+    context.rebalance();
+  }
+
+  /** LeaveGroup, which Kafka's admin client sends to remove a member. */
+  ClassicError remove(Turn turn, ClassicRequest.Identity identity) {
+    ConsumerMember member = membership.find(identity.member(), identity.instance());
+    if (member == null) {
+      return ClassicError.UNKNOWN_MEMBER_ID;
+    }
+    if (!identity.member().isEmpty() && !identity.member().equals(member.id())) {
+      return ClassicError.FENCED_INSTANCE_ID;
+    }
+    membership.remove(new Context(turn), member, "was removed");
+    return ClassicError.NONE;
+  }
+
+  ClassicError checkCommit(ClassicRequest.Commit commit) {
+    if (commit.generation() < 0 && !isInUse()) {
+      return ClassicError.NONE;
+    }
+    ConsumerMember member = membership.member(commit.sender().member());
+    return member != null
+            && commit.offsets().stream()
+                .allMatch(offset -> member.mayCommit(offset.partition(), commit.generation()))
+        ? ClassicError.NONE
+        : checkEpoch(commit.sender().member(), commit.generation());
+  }
+
+  ClassicError checkEpoch(String id, int epoch) {
+    ConsumerMember member = membership.member(id);
+    if (member == null) {
+      return ClassicError.UNKNOWN_MEMBER_ID;
+    }
+    return member.epoch() == epoch ? ClassicError.NONE : ClassicError.STALE_MEMBER_EPOCH;
+  }
+
+  @Override
+  void finish(Turn turn) {
+    new Context(turn).rebalance();
+    if (membership.isStable(epoch())) {
+      history.settle(turn.nowMs).ifPresent(ended -> report(turn, ended));
+    }
+    table.deadlines.watch(this);
+  }
+
+  private void report(Turn turn, Rebalance ended) {
+    turn.tell(new GroupNews.Rebalanced(name, ended));
+    table.historyChanged(history);
+  }
+
+  @Override
+  long wakeAtMs() {
+    return membership.nextDeadlineMs();
+  }
+
+  @Override
+  void expire(Turn turn) {
+    turn.begin(this);
+    membership.expire(new Context(turn));
+  }
+
+  @Override
+  void extendSessions(long byMs) {
+    membership.extendSessions(byMs);
+  }
+
+  @Override
+  boolean isInUse() {
+    return !membership.members().isEmpty();
+  }
+
+  @Override
+  long pendingBytes() {
+    return Footprint.ofPartitions(targetPartitions - ownedPartitions);
+  }
+
+  @Override
+  List<String> memberIds() {
+    return membership.members().stream().map(ConsumerMember::id).toList();
+  }
+
+  @Override
+  List<GroupRecord> memberRecords() {
+    return membership.members().stream().map(this::recordOf).toList();
+  }
+
+  private GroupRecord recordOf(ConsumerMember member) {
+    return new GroupRecord.Consumer(new GroupRecord.ConsumerKey(name, member.id()), member);
+  }
+
+  @Override
+  GroupSummary summary() {
+    var state =
+        membership.isStable(epoch()) ? GroupSummary.State.STABLE : GroupSummary.State.REBALANCING;
+    return new GroupSummary(
+        name,
+        isInUse() ? state : GroupSummary.State.EMPTY,
+        generation(),
+        saved.assignor(),
+        membership.members().size(),
+        offsets.commits.size(),
+        GroupSummary.Kind.CONSUMER,
+        ConsumerPayloads.PROTOCOL_TYPE);
+  }
+
+  ConsumerGroupView view() {
+    var members =
+        membership.members().stream()
+            .map(member -> new ConsumerGroupView.Entry(member, membership.target(member)))
+            .toList();
+    return new ConsumerGroupView(epoch(), saved.assignor(), membership.isStable(epoch()), members);
+  }
+
+  @Override
+  List<MemberView> describeMembers(long nowMs) {
+    return membership.members().stream().map(member -> describe(member, nowMs)).toList();
+  }
+
+  private MemberView describe(ConsumerMember member, long nowMs) {
+    Map<PartitionId, Integer> epochs = member.owned();
+    var revokeInMs = OptionalLong.of(Math.max(0, membership.revokeByMs(member) - nowMs));
+    List<OwnedView> owned = new ArrayList<>();
+    for (PartitionId id : existing(epochs.keySet()).toList()) {
+      boolean revoking = member.revoking().containsKey(id);
+      owned.add(
+          new OwnedView(
+              id, epochs.getOrDefault(id, 0), revoking ? revokeInMs : OptionalLong.empty()));
+    }
+    var client = member.client();
+    long leftMs = Math.clamp(membership.sessionEndMs(member) - nowMs, 0, client.sessionMs());
+    return new MemberView(
+        member.id(),
+        client.instance(),
+        member.isAway() ? MemberState.AWAY : MemberState.LIVE,
+        0,
+        client.sessionMs(),
+        client.rebalanceMs(),
+        client.sessionMs() - leftMs,
+        leftMs,
+        0,
+        member.subscription().topics(),
+        owned,
+        existing(membership.target(member)).filter(id -> !epochs.containsKey(id)).toList(),
+        client.clientId(),
+        client.host());
+  }
+
+  private Stream<PartitionId> existing(Set<PartitionId> partitions) {
+    return partitions.stream()
+        .filter(table.topics::hasPartition)
+        .sorted(
+            Comparator.comparing(table.topics::nameOf).thenComparingInt(PartitionId::partition));
+  }
+
+  private final class Context implements ConsumerContext {
+    private final Turn event;
+
+    Context(Turn event) {
+      this.event = event;
+    }
+
+    @Override
+    public long nowMs() {
+      return event.nowMs;
+    }
+
+    @Override
+    public List<String> topicNames() {
+      return table.topics.all().stream()
+          .filter(topic -> !topic.internal())
+          .map(TopicsView.TopicView::name)
+          .toList();
+    }
+
+    @Override
+    public Optional<String> checkLimits(@Nullable ConsumerMember before, ConsumerMember after) {
+      if (before == null && membership.members().size() >= table.limits.maxMembers()) {
+        return Optional.of(
+            "too many members; minikafka.group.max-members is " + table.limits.maxMembers());
+      }
+      Set<String> topics = membership.subscribedTopics();
+      topics.addAll(after.subscription().topics());
+      return Checks.room(table, name)
+          .or(() -> Checks.memory(table, name, bytes(after) - bytes(before) + growth(topics)))
+          .map(GroupResult.Refused::message);
+    }
+
+    @Override
+    public void save(ConsumerMember member) {
+      if (!(table.groups.get(name) instanceof ConsumerGroup)) {
+        table.replace(table.obtain(name), ConsumerGroup.this);
+      }
+      write(recordOf(member));
+    }
+
+    @Override
+    public void delete(String member) {
+      write(new GroupRecord.Tombstone(new GroupRecord.ConsumerKey(name, member)));
+    }
+
+    @Override
+    public void requestRebalance(String reason) {
+      reasons.add(reason);
+    }
+
+    @Override
+    public int rebalance() {
+      if (!reasons.isEmpty()) {
+        int moved = assign();
+        write(
+            new GroupRecord.Group(
+                saved.key(),
+                GroupRecord.Group.CONSUMER,
+                generation() + 1,
+                membership.electAssignor(),
+                isInUse() ? -1 : event.wallMs));
+        history
+            .begin(
+                generation(),
+                reasons,
+                membership.members().size(),
+                moved,
+                event.nowMs,
+                event.wallMs)
+            .ifPresent(superseded -> report(event, superseded));
+        reasons.clear();
+      }
+      return epoch();
+    }
+
+    private void write(GroupRecord record) {
+      event.begin(ConsumerGroup.this);
+      event.write(record);
+    }
+  }
+}

@@ -1,0 +1,28 @@
+package io.minikafka.group.consumer;
+
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** What a membership needs from the coordinator while it handles one event. */
+public interface ConsumerContext {
+  long nowMs();
+
+  /** The sorted names of the topics that can be assigned. */
+  List<String> topicNames();
+
+  /** Describes the limit that this change of a member would exceed, if any. */
+  Optional<String> checkLimits(@Nullable ConsumerMember before, ConsumerMember after);
+
+  /** Writes the member's record and applies it to the membership. */
+  void save(ConsumerMember member);
+
+  /** Writes the member's tombstone and applies it to the membership. */
+  void delete(String member);
+
+  /** Requests a new group epoch and target assignment. */
+  void requestRebalance(String reason);
+
+  /** Runs the requested rebalance, if any, and returns the group epoch. */
+  int rebalance();
+}

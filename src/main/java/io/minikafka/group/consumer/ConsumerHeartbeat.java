@@ -1,0 +1,37 @@
+package io.minikafka.group.consumer;
+
+import io.minikafka.PartitionId;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A validated ConsumerGroupHeartbeat. Null fields, an empty rack and a negative rebalance timeout
+ * mean "unchanged".
+ *
+ * @param visible whether the sender may describe a topic
+ */
+public record ConsumerHeartbeat(
+    ConsumerMember.Client sender,
+    int epoch,
+    @Nullable List<String> topics,
+    @Nullable String regex,
+    @Nullable String assignor,
+    @Nullable Set<PartitionId> owned,
+    Predicate<String> visible) {
+  // Special values of the epoch.
+  public static final int JOIN = 0;
+  public static final int LEAVE = -1;
+  public static final int LEAVE_TEMPORARILY = -2;
+
+  /** Clients send every field when they join and after a request has failed. */
+  public boolean isFull() {
+    return sender.rebalanceMs() >= 0 && (topics != null || regex != null) && owned != null;
+  }
+
+  boolean hasReleased(Set<PartitionId> partitions) {
+    return partitions.isEmpty() || (owned != null && Collections.disjoint(owned, partitions));
+  }
+}

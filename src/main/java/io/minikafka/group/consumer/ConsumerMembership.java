@@ -1,0 +1,189 @@
+package io.minikafka.group.consumer;
+
+import io.minikafka.PartitionId;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** The members of one group, with their deadlines and the target assignment. */
+public final class ConsumerMembership {
+  private final Map<String, ConsumerMember> members = new TreeMap<>();
+  private final Map<String, Timers> timers = new HashMap<>();
+  private Map<PartitionId, ConsumerMember> owners = new HashMap<>();
+
+  /** By {@link ConsumerMember#stableId}. Not stored: it is recomputed after a restart. */
+  private Map<String, Set<PartitionId>> targets = Map.of();
+
+  static final class Timers {
+    long sessionEndMs;
+    long revokeByMs = Long.MAX_VALUE;
+    long matchRegexAtMs = Long.MIN_VALUE;
+  }
+
+  /** Applies a member's record, or its tombstone if null. */
+  public void apply(String id, @Nullable ConsumerMember member) {
+    ConsumerMember old = members.remove(id);
+    if (old != null) {
+      old.owned().keySet().forEach(owners::remove);
+    }
+    if (member != null) {
+      members.put(id, member);
+      indexPartitions(member);
+    } else {
+      timers.remove(id);
+    }
+    if (owners.isEmpty()) {
+      owners = new HashMap<>(); // A HashMap never shrinks its table.
+    }
+  }
+
+  private void indexPartitions(ConsumerMember member) {
+    member.owned().keySet().forEach(partition -> owners.put(partition, member));
+  }
+
+  /**
+   * Starts the replayed members' sessions. Returns false if their records contradict each other.
+   */
+  public boolean open(long nowMs, int groupEpoch) {
+    for (ConsumerMember member : members()) {
+      indexPartitions(member);
+      renew(member, nowMs);
+    }
+    return owners.size() == members().stream().mapToInt(member -> member.owned().size()).sum()
+        && members.size() == members().stream().map(ConsumerMember::stableId).distinct().count()
+        && members().stream().allMatch(member -> member.epoch() <= groupEpoch);
+  }
+
+  /** A live view, sorted by id. */
+  public Collection<ConsumerMember> members() {
+    return members.values();
+  }
+
+  public @Nullable ConsumerMember member(String id) {
+    return members.get(id);
+  }
+
+  /** Finds a member by its instance id, or by its member id if the instance id is empty. */
+  public @Nullable ConsumerMember find(String id, String instance) {
+    ConsumerMember byId = members.get(id);
+    if (instance.isEmpty() || (byId != null && byId.client().instance().equals(instance))) {
+      return byId;
+    }
+    return members().stream()
+        .filter(member -> member.client().instance().equals(instance))
+        .findFirst()
+        .orElse(null);
+  }
+
+  public boolean isOwned(PartitionId partition) {
+    return owners.containsKey(partition);
+  }
+
+  public Set<PartitionId> target(ConsumerMember member) {
+    return targets.getOrDefault(member.stableId(), Set.of());
+  }
+
+  public void setTargets(Map<String, Set<PartitionId>> byStableId) {
+    targets = byStableId;
+  }
+
+  /** For each partition, the stable id of the member that has it or is about to get it. */
+  public Map<PartitionId, String> holders() {
+    Map<PartitionId, String> holders = new HashMap<>();
+    for (ConsumerMember member : members()) {
+      String id = member.stableId();
+      target(member).forEach(partition -> holders.putIfAbsent(partition, id));
+      member.assigned().keySet().forEach(partition -> holders.put(partition, id));
+    }
+    return holders;
+  }
+
+  public Set<String> subscribedTopics() {
+    Set<String> topics = new HashSet<>();
+    members().forEach(member -> topics.addAll(member.subscription().topics()));
+    return topics;
+  }
+
+  /** The assignor that most members request. */
+  public String electAssignor() {
+    var votes = members().stream().map(member -> member.subscription().assignor()).toList();
+    return Collections.max(
+        Subscription.ASSIGNORS,
+        Comparator.comparingInt(name -> Collections.frequency(votes, name)));
+  }
+
+  public boolean hasReachedTarget(ConsumerMember member) {
+    return member.revoking().isEmpty() && member.assigned().keySet().equals(target(member));
+  }
+
+  public boolean isStable(int groupEpoch) {
+    return members().stream()
+        .allMatch(
+            member ->
+                (member.epoch() == groupEpoch || member.isAway()) && hasReachedTarget(member));
+  }
+
+  /** Makes each member's next heartbeat match its regex again, with that caller's permissions. */
+  public void topicsChanged() {
+    timers.values().forEach(timer -> timer.matchRegexAtMs = Long.MIN_VALUE);
+  }
+
+  Timers timers(ConsumerMember member) {
+    return timers.computeIfAbsent(member.id(), _ -> new Timers());
+  }
+
+  void renew(ConsumerMember member, long nowMs) {
+    Timers timer = timers(member);
+    timer.sessionEndMs = nowMs + member.client().sessionMs();
+    timer.revokeByMs =
+        member.revoking().isEmpty()
+            ? Long.MAX_VALUE
+            : Math.min(timer.revokeByMs, nowMs + member.client().rebalanceMs());
+  }
+
+  public long sessionEndMs(ConsumerMember member) {
+    return timers(member).sessionEndMs;
+  }
+
+  public long revokeByMs(ConsumerMember member) {
+    return timers(member).revokeByMs;
+  }
+
+  public long nextDeadlineMs() {
+    return timers.values().stream()
+        .mapToLong(timer -> Math.min(timer.sessionEndMs, timer.revokeByMs))
+        .min()
+        .orElse(Long.MAX_VALUE);
+  }
+
+  public void extendSessions(long byMs) {
+    for (Timers timer : timers.values()) {
+      timer.sessionEndMs += byMs;
+      if (timer.revokeByMs != Long.MAX_VALUE) {
+        timer.revokeByMs += byMs;
+      }
+    }
+  }
+
+  public void expire(ConsumerContext context) {
+    for (ConsumerMember member : List.copyOf(members())) {
+      if (sessionEndMs(member) <= context.nowMs()) {
+        remove(context, member, "timed out");
+      } else if (revokeByMs(member) <= context.nowMs()) {
+        remove(context, member, "did not release its partitions in time");
+      }
+    }
+  }
+
+  public void remove(ConsumerContext context, ConsumerMember member, String reason) {
+    context.delete(member.id());
+    context.requestRebalance(member.id() + " " + reason);
+  }
+}

@@ -1,0 +1,14 @@
+package io.minikafka.group.consumer;
+
+import io.minikafka.PartitionId;
+import java.util.Optional;
+import java.util.Set;
+
+/** The response to a {@link ConsumerHeartbeat}. Immutable. */
+public sealed interface ConsumerResponse {
+  /** The assignment is absent if the member already knows it. */
+  record Accepted(int epoch, int intervalMs, Optional<Set<PartitionId>> assignment)
+      implements ConsumerResponse {}
+
+  record Failed(ConsumerError error, String message) implements ConsumerResponse {}
+}

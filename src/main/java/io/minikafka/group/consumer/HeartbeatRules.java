@@ -1,0 +1,208 @@
+package io.minikafka.group.consumer;
+
+import com.google.re2j.PatternSyntaxException;
+import io.minikafka.PartitionId;
+import io.minikafka.group.consumer.ConsumerMember.Client;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/** Handles one heartbeat: checks its sender, updates the subscription and moves partitions. */
+public final class HeartbeatRules {
+  private static final int INTERVAL_MS = 5_000;
+
+  /** For a member that waits for partitions, which nobody consumes until its next heartbeat. */
+  private static final int WAITING_INTERVAL_MS = 500;
+
+  /** How soon a changed ACL affects a regex subscription. */
+  private static final int REGEX_REFRESH_MS = 60_000;
+
+  private final ConsumerMembership group;
+  private final ConsumerContext context;
+  private final ConsumerHeartbeat request;
+  private final Client sender;
+
+  public HeartbeatRules(
+      ConsumerMembership group, ConsumerContext context, ConsumerHeartbeat request) {
+    this.group = group;
+    this.context = context;
+    this.request = request;
+    this.sender = request.sender();
+  }
+
+  public ConsumerResponse handle() {
+    ConsumerMember known = group.find(sender.member(), sender.instance());
+    if (request.epoch() == ConsumerHeartbeat.JOIN) {
+      return join(known);
+    }
+    if (known == null) {
+      return ConsumerError.UNKNOWN_MEMBER_ID.because("The member is not in the group.");
+    }
+    if (!known.id().equals(sender.member())) {
+      return ConsumerError.FENCED_INSTANCE_ID.because("Another member has this instance id.");
+    }
+    if (request.epoch() < 0) {
+      return leave(known);
+    }
+    if (request.epoch() != known.epoch() && !missedResponse(known)) {
+      return ConsumerError.FENCED_MEMBER_EPOCH.because(
+          "The member epoch is %d, not %d. Release all partitions and rejoin."
+              .formatted(known.epoch(), request.epoch()));
+    }
+    return update(known, known);
+  }
+
+  private boolean missedResponse(ConsumerMember member) {
+    Set<PartitionId> owned = request.owned();
+    return !member.isAway()
+        && request.epoch() == member.previousEpoch()
+        && owned != null
+        && member.assigned().keySet().containsAll(owned);
+  }
+
+  private ConsumerResponse join(@Nullable ConsumerMember known) {
+    ConsumerMember sameId = group.member(sender.member());
+    if (sameId != null && !sameId.client().instance().equals(sender.instance())) {
+      return ConsumerError.FENCED_INSTANCE_ID.because("This member id has another instance id.");
+    }
+    if (known != null && sameId == null && !known.isAway()) {
+      return ConsumerError.UNRELEASED_INSTANCE_ID.because(
+          "The member with this instance id has not left or timed out yet.");
+    }
+    Map<PartitionId, Integer> kept = known == null ? Map.of() : known.assigned();
+    return update(known, new ConsumerMember(sender, Subscription.NONE, 0, 0, kept, Map.of()));
+  }
+
+  private ConsumerResponse leave(ConsumerMember member) {
+    if (request.epoch() == ConsumerHeartbeat.LEAVE) {
+      group.remove(context, member, "left");
+    } else {
+      ConsumerMember away = member.with(request.epoch(), member.assigned(), Map.of());
+      context.save(away);
+      group.renew(away, context.nowMs());
+    }
+    return new ConsumerResponse.Accepted(request.epoch(), 0, Optional.empty());
+  }
+
+  /** Applies the request's fields to {@code base}, and stores that in place of {@code known}. */
+  private ConsumerResponse update(@Nullable ConsumerMember known, ConsumerMember base) {
+    boolean refresh = known == null || group.timers(known).matchRegexAtMs <= context.nowMs();
+    Subscription subscription;
+    try {
+      subscription = subscription(base.subscription(), refresh);
+    } catch (PatternSyntaxException e) {
+      return ConsumerError.INVALID_REGULAR_EXPRESSION.because(
+          "The subscription is not a valid regular expression: " + e.getDescription() + ".");
+    }
+    var member =
+        new ConsumerMember(
+            client(base.client()),
+            subscription,
+            base.epoch(),
+            base.previousEpoch(),
+            base.assigned(),
+            base.revoking());
+    if (!member.equals(known)) {
+      Optional<String> exceeded = context.checkLimits(known, member);
+      if (exceeded.isPresent()) {
+        return ConsumerError.GROUP_MAX_SIZE_REACHED.because(exceeded.get());
+      }
+      replace(known, member);
+    }
+    if (refresh) {
+      group.timers(member).matchRegexAtMs = context.nowMs() + REGEX_REFRESH_MS;
+    }
+    return advance(member);
+  }
+
+  private void replace(@Nullable ConsumerMember known, ConsumerMember member) {
+    if (known != null && !known.id().equals(member.id())) {
+      context.delete(known.id());
+    }
+    context.save(member);
+    if (known == null) {
+      context.requestRebalance(member.id() + " joined");
+    } else if (!known.subscription().equals(member.subscription())) {
+      context.requestRebalance(member.id() + " changed its subscription");
+    }
+  }
+
+  private Client client(Client old) {
+    return new Client(
+        old.member(),
+        old.instance(),
+        sender.rack().isEmpty() ? old.rack() : sender.rack(),
+        sender.clientId(),
+        sender.host(),
+        sender.sessionMs(),
+        sender.rebalanceMs() < 0 ? old.rebalanceMs() : sender.rebalanceMs());
+  }
+
+  private Subscription subscription(Subscription old, boolean refresh) {
+    String regex = Objects.requireNonNullElse(request.regex(), old.regex());
+    List<String> matches = old.matches();
+    if (regex.isEmpty()) {
+      matches = List.of();
+    } else if (refresh || !regex.equals(old.regex())) {
+      matches =
+          TopicRegex.matches(regex, context.topicNames()).stream()
+              .filter(request.visible())
+              .toList();
+    }
+    List<String> names = request.topics();
+    return new Subscription(
+        names == null ? old.names() : List.copyOf(new TreeSet<>(names)),
+        regex,
+        matches,
+        Objects.requireNonNullElse(request.assignor(), old.assignor()));
+  }
+
+  private ConsumerResponse advance(ConsumerMember member) {
+    ConsumerMember next = reconcile(member, context.rebalance());
+    if (!next.equals(member)) {
+      context.save(next);
+      group.timers(next).revokeByMs = Long.MAX_VALUE; // Each revocation gets the full timeout.
+    }
+    group.renew(next, context.nowMs());
+    int intervalMs = group.hasReachedTarget(next) ? INTERVAL_MS : WAITING_INTERVAL_MS;
+    boolean send =
+        request.isFull()
+            || request.epoch() != member.epoch()
+            || !next.assigned().equals(member.assigned());
+    return new ConsumerResponse.Accepted(
+        next.epoch(),
+        Math.min(intervalMs, sender.sessionMs() / 3),
+        send ? Optional.of(next.assigned().keySet()) : Optional.empty());
+  }
+
+  /**
+   * A member enters the group's epoch only after it has released everything outside its target. It
+   * gets a partition only when no other member owns it.
+   */
+  private ConsumerMember reconcile(ConsumerMember member, int groupEpoch) {
+    if (!request.hasReleased(member.revoking().keySet())
+        || (member.epoch() == groupEpoch && group.hasReachedTarget(member))) {
+      return member;
+    }
+    Set<PartitionId> target = group.target(member);
+    Map<PartitionId, Integer> assigned = new HashMap<>();
+    Map<PartitionId, Integer> revoking = new HashMap<>();
+    member
+        .assigned()
+        .forEach((id, since) -> (target.contains(id) ? assigned : revoking).put(id, since));
+    if (!request.hasReleased(revoking.keySet())) {
+      return member.with(member.epoch(), assigned, revoking);
+    }
+    for (PartitionId partition : target) {
+      if (!group.isOwned(partition) || member.revoking().containsKey(partition)) {
+        assigned.put(partition, groupEpoch);
+      }
+    }
+    return member.with(groupEpoch, assigned, Map.of());
+  }
+}
