@@ -49,6 +49,7 @@ public final class FileStore implements PartitionStore {
   // Set by tests.
   public volatile boolean holdForces;
   public volatile boolean cold;
+  public volatile boolean kafkaBatches;
   public volatile Optional<IOException> readFailure = Optional.empty();
   public volatile Optional<RuntimeException> readBug = Optional.empty();
   public volatile Optional<IOException> appendFailure = Optional.empty();
@@ -228,6 +229,11 @@ public final class FileStore implements PartitionStore {
   private Blob lease(long position, int length) throws IOException {
     leases.incrementAndGet();
     return new FileSlice(file(), position, length, leases::decrementAndGet);
+  }
+
+  @Override
+  public boolean hasKafkaBatches() {
+    return kafkaBatches;
   }
 
   @Override

@@ -11,6 +11,14 @@ public final class HeapPool implements BufferPool {
   public final AtomicInteger lent = new AtomicInteger();
   public volatile int room = 1 << 20;
 
+  /** The pool counts as exhausted from this many loans on. */
+  public volatile int maxLoans = Integer.MAX_VALUE;
+
+  @Override
+  public boolean isExhausted() {
+    return lent.get() >= maxLoans;
+  }
+
   @Override
   public int room() {
     return room;

@@ -311,11 +311,14 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
     boolean cold =
         onWorker && !converts && !expands(partition) && partition.readMayBlock(at.offset, maxBytes);
     while (left > 0 || !firstEntryOfEach) {
+      // Before the read, so that an expanded entry does not count against itself.
+      int copyLimit = copyLimit();
       CommittedRead read = readLog(partition, at.offset, maxBytes);
       switch (read.result()) {
         case ReadResult.Entries(Blob stored, long next) -> {
           boolean tooLargeHere = converts && !onWorker && bytes + stored.length() > MANY_BYTES;
-          if (tooLargeHere || lacksMemoryFor(stored)) {
+          boolean copies = converts || cold || expands(partition);
+          if (tooLargeHere || (copies && stored.length() > copyLimit)) {
             stored.release();
             needsWorker |= tooLargeHere;
             return result(partition, ErrorCode.NONE, 0, at.offset, Bytes.EMPTY);
@@ -364,11 +367,9 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
         Math.min(budget, limits.sharing == Sharing.IN_ORDER && room > MANY_BYTES ? 2 * room : room);
   }
 
-  /** Each Kafka consumer gets its own copy of a batch, so many slow ones could exhaust memory. */
-  private boolean lacksMemoryFor(Blob stored) {
-    return limits.sharing == Sharing.IN_ORDER
-        && data.pool().isExhausted()
-        && stored.length() > data.pool().room();
+  /** Without sendfile each consumer gets its own copy, so many slow ones could exhaust memory. */
+  private int copyLimit() {
+    return data.pool().isExhausted() ? data.pool().room() : Integer.MAX_VALUE;
   }
 
   private CommittedRead readLog(Partition partition, long offset, int maxBytes) throws IOException {
@@ -386,14 +387,14 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
         && read.isPresent()
         && read.get().result() instanceof ReadResult.Entries(Blob stored, long _)
         && stored.length() > 0) {
-      if (onWorker) {
+      if (onWorker && stored.length() <= copyLimit()) {
         return new CommittedRead(
             expand(stored, offset, maxBytes, firstWhole, read.get().aborted()));
       }
       stored.release();
       read = Optional.empty();
     }
-    needsWorker |= read.isEmpty();
+    needsWorker |= read.isEmpty() && !onWorker;
     return read.orElseGet(() -> new CommittedRead(new ReadResult.Entries(Bytes.EMPTY, offset)));
   }
 

@@ -281,6 +281,32 @@ class FetchTest {
     assertEquals(pool.room, lengths(afterPeer(5000, part(0, 0, 5000)))[0]);
   }
 
+  @Test
+  void aLargeColdEntryWaitsForMemory() {
+    broker.store(topic, 0).cold = true;
+    assertOnlyLargeCopiesWaitForMemory();
+  }
+
+  @Test
+  void aLargeExpandedEntryWaitsForMemory() {
+    broker.store(topic, 0).kafkaBatches = true;
+    assertOnlyLargeCopiesWaitForMemory();
+  }
+
+  private void assertOnlyLargeCopiesWaitForMemory() {
+    append(0, 1000);
+    append(0, 10);
+    append(1, 1000);
+    pool.room = 500;
+    pool.maxLoans = 1;
+    List<Fetch.Answer> stalled = afterPeer(5000, part(0, 0, 5000));
+    assertEquals(0, lengths(afterPeer(5000, part(0, 0, 5000)))[0]);
+    assertEquals(OVERHEAD_BYTES + 10, lengths(afterPeer(5000, part(0, 1, 5000)))[0]);
+    assertEquals(OVERHEAD_BYTES + 1000, lengths(afterPeer(5000, part(1, 0, 5000)))[0], "sendfile");
+    assertEquals(OVERHEAD_BYTES + 1000, lengths(stalled)[0]);
+    assertEquals(OVERHEAD_BYTES + 1000, lengths(afterPeer(5000, part(0, 0, 5000)))[0]);
+  }
+
   private List<Fetch.Answer> afterPeer(int maxBytes, Fetch.Partition... parts) {
     send(0, 1, maxBytes, parts);
     peer.run();

@@ -179,6 +179,18 @@ class Version0FetchTest {
   }
 
   @Test
+  void aLargeRecordWaitsForMemory() {
+    Entries.append(topic.partitions().getFirst(), Entries.batch("x".repeat(1000)));
+    pool.room = 500;
+    pool.maxLoans = 1;
+    send(0, 0, 5000);
+    Fetch.AnswerV0 stalled = answer();
+    assertEquals(0, fetch(0, 5000).size());
+    assertEquals(1, plain(stalled).size());
+    assertEquals(1, fetch(0, 5000).size());
+  }
+
+  @Test
   void everyKindBecomesAPlainRecord() {
     appendEveryKind();
     assertEquals(EVERY_KIND, fetch(0, 10_000));
