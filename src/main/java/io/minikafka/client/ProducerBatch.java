@@ -46,6 +46,7 @@ final class ProducerBatch {
   private @Nullable MinikafkaException unanswered;
 
   private boolean splitAfterUnanswered;
+  private boolean overtaken;
   private boolean needsVersion1;
   private @Nullable Sent<ProduceReceipt> sent;
   private @Nullable UnknownOutcomeException behind;
@@ -140,6 +141,17 @@ final class ProducerBatch {
   /** If so, the broker would not recognize it as a duplicate of that attempt. */
   boolean wasSplitAfterUnansweredAttempt() {
     return splitAfterUnanswered;
+  }
+
+  /** A later batch may be in the log. */
+  void markOvertaken() {
+    overtaken = true;
+  }
+
+  /** If only the response was lost, the broker recognizes the retry and does not write it again. */
+  boolean retryMayReorder() {
+    boolean rejected = retryCause instanceof ServerException refusal && !refusal.isTransient();
+    return overtaken && (unanswered == null || rejected);
   }
 
   /** The time since the first call. */

@@ -1,5 +1,6 @@
 package io.minikafka.client;
 
+import io.minikafka.protocol.InitProducer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,7 +41,19 @@ final class UnderWay {
 
   /** Whether a batch sent there stays in order: the end of an older connection may yet be told. */
   boolean maySendOn(Connection next) {
-    return !retrying && (unanswered == 0 || connection == next);
+    return !retrying && (unanswered == 0 || (connection == next && !fillsDuplicateWindow()));
+  }
+
+  /** Responses can arrive out of order, so acknowledged batches after the oldest one count too. */
+  private boolean fillsDuplicateWindow() {
+    int rest = batches.size();
+    for (ProducerBatch batch : batches) {
+      if (!batch.isSettled()) {
+        return batch.hasSequence() && rest >= InitProducer.MAX_IN_FLIGHT;
+      }
+      rest--;
+    }
+    return false;
   }
 
   int retriableBytes() {
@@ -57,20 +70,26 @@ final class UnderWay {
 
   /**
    * Once nothing is in flight, removes and returns the batches from the first one to retry on, in
-   * order. A batch fails instead if a later one may be in the log.
+   * order. A batch fails instead if a retry could write it after a later one.
    */
   Rest takeRetries(Predicate<ProducerBatch> mayRetry) {
     if (!retrying || unanswered > 0) {
       return new Rest(List.of(), Optional.empty());
     }
     retrying = false;
-    boolean overtaken = false;
+    boolean laterMayBeWritten = false;
     Optional<UnknownOutcomeException> unknown = Optional.empty();
     for (ProducerBatch batch : batches.reversed()) {
+      if (laterMayBeWritten) {
+        batch.markOvertaken();
+      }
       MinikafkaException cause = batch.retryCause();
       if (cause != null
           && !batch.isSettled()
-          && (overtaken || batch.behind() != null || !mayRetry.test(batch))) {
+          && (batch.retryMayReorder()
+              || unknown.isPresent()
+              || batch.behind() != null
+              || !mayRetry.test(batch))) {
         if (cause instanceof ServerException refusal && !batch.isOutOfSequence()) {
           settle(batch, refusal);
         } else {
@@ -80,7 +99,7 @@ final class UnderWay {
         }
         unknown = batch.mayBeWritten() ? batch.unknownOutcome() : unknown;
       }
-      overtaken |= batch.mayBeWritten();
+      laterMayBeWritten |= batch.mayBeWritten();
     }
     List<ProducerBatch> back = batches.stream().dropWhile(ProducerBatch::isSettled).toList();
     back.forEach(batch -> batches.removeLast());
