@@ -238,9 +238,9 @@ public interface PartitionStore extends Closeable {
     }
   }
 
-  /** Progress, in order; called on whichever thread made it, never under a lock of the store. */
+  /** Progress; called on whichever thread made it, never under a lock of the store. */
   interface Listener {
-    /** The durable offset rose to {@code durable}. */
+    /** The durable offset rose to {@code durable}. Calls from two flush threads can overlap. */
     void onDurable(long durable);
 
     /** The log start moved up to {@code start}. */

@@ -65,6 +65,11 @@ public interface Disk {
    */
   void createDirectories(Path directory) throws IOException;
 
+  /** Creates one directory unless it exists. Its name is durable once the parent is fsynced. */
+  default void createDirectory(Path directory) throws IOException {
+    createDirectories(directory);
+  }
+
   /** Renames within one file system, atomically; an existing target file is replaced. */
   void rename(Path from, Path to) throws IOException;
 

@@ -155,6 +155,15 @@ public final class LocalDisk implements Disk {
   }
 
   @Override
+  public void createDirectory(Path directory) throws IOException {
+    try {
+      Files.createDirectories(directory);
+    } catch (IOException e) {
+      throw classify(directory, e);
+    }
+  }
+
+  @Override
   public void rename(Path from, Path to) throws IOException {
     try {
       Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);

@@ -281,6 +281,14 @@ public final class SimDisk implements Disk {
 
   @Override
   public void createDirectories(Path path) throws IOException {
+    if (!isDirectory(path)) {
+      createDirectory(path);
+      forceDirectory(Tree.parentOf(path));
+    }
+  }
+
+  @Override
+  public void createDirectory(Path path) throws IOException {
     alive();
     switch (tree.find(path)) {
       case DirectoryImage there -> {}
@@ -293,7 +301,6 @@ public final class SimDisk implements Disk {
         }
         change("create directory", path);
         tree.directory(parent).add(Tree.nameOf(path), new DirectoryImage());
-        forceDirectory(parent);
       }
     }
   }

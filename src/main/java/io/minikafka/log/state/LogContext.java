@@ -70,6 +70,17 @@ public record LogContext(
     }
   }
 
+  /** The new name is not durable yet; it is fsynced before the first segment is created. */
+  public void createPartitionDirectory(Path directory, String what) throws IOException {
+    createDirectories(directory.resolveSibling(""), what);
+    try {
+      // The lock of createDirectories would serialize the fsyncs of all new partitions.
+      disk.createDirectory(directory);
+    } catch (ForceFailedException e) {
+      throw failed(what, e);
+    }
+  }
+
   /** Runs work on the worker after a delay. */
   public Timers.Timer schedule(long delayMs, Runnable work) {
     return timers.after(delayMs * 1_000_000, () -> worker.execute(work));

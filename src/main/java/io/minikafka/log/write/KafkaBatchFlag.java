@@ -51,7 +51,7 @@ public final class KafkaBatchFlag {
 
   private void create() throws IOException {
     Path file = LogFiles.kafkaBatches(log.directory());
-    log.context().createDirectories(log.directory(), log.id().toString());
+    log.context().createPartitionDirectory(log.directory(), log.id().toString());
     if (!log.disk().exists(file)) {
       log.disk().open(file, Disk.Mode.CREATE).close();
     }

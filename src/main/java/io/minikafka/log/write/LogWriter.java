@@ -195,7 +195,7 @@ public final class LogWriter {
     LogContext context = log.context();
     Path topic = LogFiles.topic(context.data(), log.id().topicId());
     String what = log.id().toString();
-    context.createDirectories(log.directory(), what);
+    context.createPartitionDirectory(log.directory(), what);
     context.forceDirectory(topic, what);
     context.forceDirectory(context.data(), what);
   }
