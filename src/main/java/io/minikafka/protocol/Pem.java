@@ -63,6 +63,10 @@ public final class Pem {
   }
 
   public static Pem read(Path file, Opener opener) throws IOException {
+    if (file.toString().contains("-----BEGIN")) {
+      // A Secret was mapped to a variable instead of a file. Naming the "file" would log the key.
+      throw new IOException("expected the path of a PEM file, not its content");
+    }
     byte[] bytes;
     try (InputStream in = opener.open(file)) {
       bytes = in.readNBytes(MAX_BYTES + 1);

@@ -98,7 +98,9 @@ public final class Quotas {
     }
     return stored
         .update(all -> Result.done(with(all, change.applyTo(all))))
-        .thenApply(result -> result.map(all -> logged(caller, change.applyTo(all))));
+        .thenApply(result -> result.map(all -> logged(caller, change.applyTo(all))))
+        // A caller that cancels must not skip the log line.
+        .copy();
   }
 
   private static Optional<Refusal> check(Change change) {
@@ -133,12 +135,12 @@ public final class Quotas {
   private static Quota logged(Caller caller, Quota quota) {
     LOG.log(
         Level.INFO,
-        "%s: produce %d, fetch %d bytes/s (0 is unset), set by %s"
+        "%s: produce %d, fetch %d bytes/s (0 is unset), set by %s from %s"
             .formatted(
                 quota.isDefault() ? "Default quota" : "Quota of '" + quota.principal() + "'",
                 quota.produceRate(),
                 quota.fetchRate(),
-                caller.principal()));
+                caller.principal(), caller.host()));
     return quota;
   }
 }

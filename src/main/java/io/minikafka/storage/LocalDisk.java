@@ -1,5 +1,7 @@
 package io.minikafka.storage;
 
+import java.nio.file.attribute.PosixFilePermissions;
+import java.nio.file.attribute.FileAttribute;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
@@ -69,10 +71,21 @@ public final class LocalDisk implements Disk {
       if (mode == Mode.READ) {
         refuseAllButRegular(file);
       }
-      return new LocalFile(file, FileChannel.open(file, options));
+      return new LocalFile(file, FileChannel.open(file, options, permissions(file)));
     } catch (IOException e) {
       throw classify(file, e);
     }
+  }
+
+  /**
+   * Hides password hashes and ACLs from other users, whatever the umask. The group keeps access
+   * because a pod's UID can change between starts.
+   */
+  private static FileAttribute<?>[] permissions(Path file) {
+    return String.valueOf(file.getFileName()).startsWith("security-")
+            && file.getFileSystem().supportedFileAttributeViews().contains("posix")
+        ? new FileAttribute<?>[] {PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-r-----"))}
+        : new FileAttribute<?>[0];
   }
 
   /** What is not there passes. To open a pipe would block for ever. */

@@ -1,5 +1,10 @@
 package io.minikafka.app;
 
+import java.time.InstantSource;
+import java.util.Optional;
+import java.io.IOException;
+import io.minikafka.LogLines;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -29,5 +34,20 @@ class SecuritySetupTest {
         assertThrows(
             StartRefused.class, () -> EmbeddedBroker.start(dir, "security.enabled", "true"));
     assertTrue(refused.getMessage().contains("admin-password-file"));
+  }
+
+  @Test
+  void warnsIfNoSuperuserCanAuthenticate() throws Exception {
+    try (LogLines log = new LogLines(SecuritySetup.class.getName());
+        var _ = EmbeddedBroker.start(dir, "security.enabled", "true", "security.super-users", "ops")) {
+      assertTrue(log.lines().stream().anyMatch(line -> line.startsWith("No superuser can")));
+    }
+  }
+
+  @Test
+  void aKeyGivenInPlaceOfItsPathIsNotQuoted() {
+    Path key = Path.of("-----BEGIN PRIVATE KEY-----\nc2VjcmV0\n-----END PRIVATE KEY-----");
+    var refused = assertThrows(IOException.class, () -> new TlsFiles(key, key, Optional.empty(), InstantSource.system()));
+    assertEquals("expected the path of a PEM file, not its content", refused.getMessage());
   }
 }

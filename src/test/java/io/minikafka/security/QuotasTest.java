@@ -1,5 +1,9 @@
 package io.minikafka.security;
 
+import io.minikafka.LogLines;
+import io.minikafka.EngineObserver;
+import java.util.ArrayList;
+import io.minikafka.topic.FakeStores;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -62,5 +66,18 @@ class QuotasTest {
     timers.advanceMs(1000);
     assertTrue(delay.isDone());
     assertEquals(List.of(), quotas.list());
+  }
+
+  @Test
+  void aChangeIsLoggedEvenIfItsCallerCancels() {
+    List<Runnable> work = new ArrayList<>();
+    var queued = new Quotas(new Security.Surroundings(new FakeStores().meta(), work::add, Runnable::run, timers, EngineObserver.NONE));
+    var change = new Quotas.Change(Optional.of("cancelling"), OptionalLong.of(5), OptionalLong.empty());
+    try (LogLines log = new LogLines(Quotas.class.getName())) {
+      queued.alter(Caller.BROKER, change, false).cancel(false);
+      work.forEach(Runnable::run);
+      assertEquals(5, queued.produce().rate("cancelling"));
+      assertEquals(1, log.lines().stream().filter(line -> line.contains("'cancelling'")).count());
+    }
   }
 }

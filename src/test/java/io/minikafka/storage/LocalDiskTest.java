@@ -1,5 +1,7 @@
 package io.minikafka.storage;
 
+import java.nio.file.attribute.PosixFilePermission;
+import io.minikafka.security.StoredValue;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -221,5 +223,12 @@ class LocalDiskTest {
     int read = file.read(target, position);
     assertEquals(read, target.position());
     return new String(target.array(), 0, read, StandardCharsets.UTF_8);
+  }
+
+  @Test
+  void otherUsersCannotReadPasswordHashes() throws IOException {
+    Path file = folder.resolve(StoredValue.PREFIX + "users");
+    AtomicFile.replace(disk, file, text("hashes"));
+    assertFalse(Files.getPosixFilePermissions(file).contains(PosixFilePermission.OTHERS_READ));
   }
 }
