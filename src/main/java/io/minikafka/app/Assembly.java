@@ -139,11 +139,16 @@ final class Assembly {
         new HttpConnections(EngineSettings.http(settings), threads.timers(), observers);
     this.memory =
         new NetMemory(
-            EngineSettings.netMemoryBytes(settings), budget.bytes(MemoryBudget.Share.REQUESTS));
+            EngineSettings.netMemoryBytes(settings, budget), budget.bytes(MemoryBudget.Share.REQUESTS));
+  }
+
+  /** Call once all parts are made. */
+  void logMemoryLimits() {
+    budget.logLowered();
   }
 
   private int metered(String setting, int configured) {
-    return (int) EngineSettings.atMost(budget.meteredPartitions(), setting, configured);
+    return (int) budget.atMost(budget.meteredPartitions(), setting, configured);
   }
 
   NodeThreads threads() {

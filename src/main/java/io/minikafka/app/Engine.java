@@ -213,6 +213,7 @@ final class Engine {
                     recovery.orElseThrow(),
                     port),
                 stopping));
+    assembly.logMemoryLimits();
     return true;
   }
 

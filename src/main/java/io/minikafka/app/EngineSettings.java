@@ -33,8 +33,6 @@ final class EngineSettings {
   /** Of groups, members and instances, in chars. */
   private static final int MAX_GROUP_NAME_LENGTH = 200;
 
-  private static final System.Logger LOG = System.getLogger(EngineSettings.class.getName());
-
   /** Heap that one idle connection retains. */
   private static final int CONNECTION_HEAP_BYTES = 4 << 10;
 
@@ -42,17 +40,6 @@ final class EngineSettings {
   private static final int TLS_CONNECTION_HEAP_BYTES = 12 << 10;
 
   private EngineSettings() {}
-
-  /** Lowers a configured value to what the memory allows, and logs that it did. */
-  static long atMost(long limit, String setting, long configured) {
-    if (configured > limit) {
-      LOG.log(
-          System.Logger.Level.INFO,
-          "Lowered minikafka.%s from %d to %d to fit the available memory"
-              .formatted(setting, configured, limit));
-    }
-    return Math.min(configured, limit);
-  }
 
   static DirectorySettings directory(BrokerSettings settings, MemoryBudget budget) {
     StorageSettings storage = settings.storage();
@@ -64,7 +51,7 @@ final class EngineSettings {
         storage.retentionCheckIntervalMs(),
         storage.checkpointIntervalMs(),
         storage.openSealedSegments(),
-        atMost(
+        budget.atMost(
             budget.bytes(Share.INDEX_CACHE),
             "storage.index-cache-bytes",
             storage.indexCacheBytes()),
@@ -72,7 +59,7 @@ final class EngineSettings {
         descriptors.limit(),
         descriptors.notForLogs(),
         storage.quarantineBytes(),
-        atMost(
+        budget.atMost(
             budget.bytes(Share.COMPACTION),
             "storage.compaction-memory-bytes",
             storage.compactionMemoryBytes()),
@@ -98,11 +85,11 @@ final class EngineSettings {
     return (int) Math.min(settings.net().maxFrameBytes(), NetMemory.affordableBytes());
   }
 
-  /** Called once, so it also logs a lowered frame limit. */
-  static long netMemoryBytes(BrokerSettings settings) {
+  /** Also records a lowered frame limit. */
+  static long netMemoryBytes(BrokerSettings settings, MemoryBudget budget) {
     long limit = NetMemory.affordableBytes();
-    atMost(limit, "net.max-frame-bytes", settings.net().maxFrameBytes());
-    return atMost(limit, "net.total-in-flight-bytes", settings.net().totalInFlightBytes());
+    budget.atMost(limit, "net.max-frame-bytes", settings.net().maxFrameBytes());
+    return budget.atMost(limit, "net.total-in-flight-bytes", settings.net().totalInFlightBytes());
   }
 
   static CoordinatorSettings groups(BrokerSettings settings, MemoryBudget budget) {
@@ -121,7 +108,7 @@ final class EngineSettings {
             group.rebalancesKept(),
             group.maxBytes() == 0
                 ? budget.bytes(Share.GROUPS)
-                : atMost(budget.bytes(Share.GROUPS), "group.max-bytes", group.maxBytes())),
+                : budget.atMost(budget.bytes(Share.GROUPS), "group.max-bytes", group.maxBytes())),
         group.offsetsCheckIntervalMs(),
         budget.heapBytes() / 2);
   }
@@ -144,7 +131,7 @@ final class EngineSettings {
         net.eventLoops() == 0 ? Runtime.getRuntime().availableProcessors() : net.eventLoops(),
         maxFrameBytes(settings),
         (int)
-            atMost(
+            budget.atMost(
                 budget.bytes(Share.CONNECTIONS)
                     / (settings.tls().certFile().isPresent()
                         ? TLS_CONNECTION_HEAP_BYTES

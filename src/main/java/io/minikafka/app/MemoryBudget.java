@@ -1,15 +1,15 @@
 package io.minikafka.app;
 
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.Map;
 /**
  * Divides the heap among everything that grows with data, metadata or requests. The engine receives
- * each share as a plain number. Immutable.
+ * each share as a plain number. Any thread.
  *
  * <p>The shares add up to 90% of the heap beyond {@link #BASE_BYTES}; the rest is for short-lived
  * objects. Network buffers are direct memory and have their own limit.
- *
- * @param heapBytes the maximum heap size
  */
-record MemoryBudget(long heapBytes) {
+final class MemoryBudget {
   /** An idle broker retains 11 MiB; the rest covers fixed I/O buffers. */
   private static final long BASE_BYTES = 16 << 20;
 
@@ -43,8 +43,34 @@ record MemoryBudget(long heapBytes) {
     }
   }
 
+  private final long heapBytes;
+  private final Map<String, Long> lowered = new ConcurrentSkipListMap<>();
+
+  MemoryBudget(long heapBytes) {
+    this.heapBytes = heapBytes;
+  }
+
   static MemoryBudget ofThisProcess() {
     return new MemoryBudget(Runtime.getRuntime().maxMemory());
+  }
+
+  long heapBytes() {
+    return heapBytes;
+  }
+
+  /** Lowers a configured value to what the memory allows, and records it for {@link #logLowered}. */
+  long atMost(long limit, String setting, long configured) {
+    if (configured > limit) {
+      lowered.put(setting, limit);
+    }
+    return Math.min(configured, limit);
+  }
+
+  void logLowered() {
+    if (!lowered.isEmpty()) {
+      System.getLogger(MemoryBudget.class.getName()).log(System.Logger.Level.INFO,
+          "Lowered minikafka.* settings to fit the available memory (heap %d MiB): %s".formatted(heapBytes >> 20, lowered));
+    }
   }
 
   long bytes(Share share) {

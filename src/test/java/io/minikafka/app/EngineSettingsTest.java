@@ -1,5 +1,7 @@
 package io.minikafka.app;
 
+import org.junit.jupiter.api.io.TempDir;
+import io.minikafka.LogLines;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -37,5 +39,15 @@ class EngineSettingsTest {
     assertEquals(
         4096,
         EngineSettings.directory(settings, new MemoryBudget(64 << 20)).compactionMemoryBytes());
+  }
+
+  @Test
+  void loweredSettingsShareOneLogLine(@TempDir Path data) throws Exception {
+    try (LogLines log = new LogLines("io.minikafka.app");
+        var _ = EmbeddedBroker.start(data, "metrics.max-topics", "1000000", "group.max-bytes", "1000000000000")) {
+      assertTrue(
+          log.lines().stream().anyMatch(line -> line.contains("metrics.max-topics=") && line.contains("group.max-bytes=")),
+          log.lines()::toString);
+    }
   }
 }

@@ -27,8 +27,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 @CsvSource({"broker, serve", "cli, topic list", "cli, --version"})
 class LauncherCacheTest {
   private static final Path LAUNCHER = Path.of("src/main/launcher/minikafka").toAbsolutePath();
-  private static final String OTHER = "has not the checksum of %s.sum";
-  private static final String NO_FILE = "is no regular file";
+  private static final String OTHER = "does not match the checksum in %s.sum";
+  private static final String NO_FILE = "is not a regular file";
   private static final String NONE = "has no readable checksum beside it (%s.sum)";
 
   private final String words;
@@ -135,7 +135,7 @@ class LauncherCacheTest {
     assertEquals(List.of(), given(result));
     assertEquals(
         "minikafka: %s %s; starting without it, which takes longer: %s\n"
-            .formatted(cache, reason.formatted(name), "minikafka-train makes it again"),
+            .formatted(cache, reason.formatted(name), "run minikafka-train to rebuild it"),
         result.err());
   }
 

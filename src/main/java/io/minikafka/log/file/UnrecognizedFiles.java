@@ -76,7 +76,7 @@ public final class UnrecognizedFiles {
         setAside(path, "belongs to no topic");
       } else if (topic.isPresent()) {
         lookThroughTopic(path);
-      } else if (!LogFiles.belongsInData(name)) {
+      } else if (!LogFiles.belongsInData(name) && !name.equals("lost+found")) {
         leave(path, "is not a recognized broker file");
       }
     }

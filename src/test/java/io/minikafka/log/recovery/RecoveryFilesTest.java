@@ -264,7 +264,8 @@ class RecoveryFilesTest {
     UnrecognizedFiles strangers = new UnrecognizedFiles(rig.disk, data, rig);
     strangers.lookThrough(Set.of(WrittenLog.ID.topicId()));
     strangers.lookThrough(Set.of(WrittenLog.ID.topicId()));
-    assertEquals(5, rig.strangers.size(), rig.strangers::toString);
+    assertFalse(rig.strangers.toString().contains("lost+found"));
+    assertEquals(4, rig.strangers.size(), rig.strangers::toString);
     assertEquals(
         "kept",
         Files.readString(
