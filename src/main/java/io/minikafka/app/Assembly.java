@@ -139,7 +139,8 @@ final class Assembly {
         new HttpConnections(EngineSettings.http(settings), threads.timers(), observers);
     this.memory =
         new NetMemory(
-            EngineSettings.netMemoryBytes(settings, budget), budget.bytes(MemoryBudget.Share.REQUESTS));
+            EngineSettings.netMemoryBytes(settings, budget),
+            budget.bytes(MemoryBudget.Share.REQUESTS));
   }
 
   /** Call once all parts are made. */

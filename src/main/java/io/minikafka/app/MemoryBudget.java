@@ -1,7 +1,8 @@
 package io.minikafka.app;
 
-import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.Map;
+import java.util.concurrent.ConcurrentSkipListMap;
+
 /**
  * Divides the heap among everything that grows with data, metadata or requests. The engine receives
  * each share as a plain number. Any thread.
@@ -58,7 +59,9 @@ final class MemoryBudget {
     return heapBytes;
   }
 
-  /** Lowers a configured value to what the memory allows, and records it for {@link #logLowered}. */
+  /**
+   * Lowers a configured value to what the memory allows, and records it for {@link #logLowered}.
+   */
   long atMost(long limit, String setting, long configured) {
     if (configured > limit) {
       lowered.put(setting, limit);
@@ -68,8 +71,11 @@ final class MemoryBudget {
 
   void logLowered() {
     if (!lowered.isEmpty()) {
-      System.getLogger(MemoryBudget.class.getName()).log(System.Logger.Level.INFO,
-          "Lowered minikafka.* settings to fit the available memory (heap %d MiB): %s".formatted(heapBytes >> 20, lowered));
+      System.getLogger(MemoryBudget.class.getName())
+          .log(
+              System.Logger.Level.INFO,
+              "Lowered minikafka.* settings to fit the available memory (heap %d MiB): %s"
+                  .formatted(heapBytes >> 20, lowered));
     }
   }
 

@@ -30,9 +30,12 @@ final class SecuritySetup {
             file -> new AdminPasswordFile(file, security.users(), surroundings).start());
         if (passwordFile.isEmpty()
             && settings.tls().clientCaFile().isEmpty()
-            && security.users().list().stream().noneMatch(user -> security.isSuperUser(user.name()))) {
-          System.getLogger(SecuritySetup.class.getName()).log(System.Logger.Level.WARNING,
-              "No superuser can authenticate: none of minikafka.security.super-users has a password. Set minikafka.security.admin-password-file or minikafka.tls.client-ca-file");
+            && security.users().list().stream()
+                .noneMatch(user -> security.isSuperUser(user.name()))) {
+          System.getLogger(SecuritySetup.class.getName())
+              .log(
+                  System.Logger.Level.WARNING,
+                  "No superuser can authenticate: none of minikafka.security.super-users has a password. Set minikafka.security.admin-password-file or minikafka.tls.client-ca-file");
         }
       }
       return security;

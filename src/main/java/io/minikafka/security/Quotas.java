@@ -140,7 +140,8 @@ public final class Quotas {
                 quota.isDefault() ? "Default quota" : "Quota of '" + quota.principal() + "'",
                 quota.produceRate(),
                 quota.fetchRate(),
-                caller.principal(), caller.host()));
+                caller.principal(),
+                caller.host()));
     return quota;
   }
 }

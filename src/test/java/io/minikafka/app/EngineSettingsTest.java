@@ -1,14 +1,14 @@
 package io.minikafka.app;
 
-import org.junit.jupiter.api.io.TempDir;
-import io.minikafka.LogLines;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.minikafka.LogLines;
 import io.minikafka.app.MemoryBudget.Share;
 import java.nio.file.Path;
 import java.util.Arrays;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class EngineSettingsTest {
   @Test
@@ -44,9 +44,14 @@ class EngineSettingsTest {
   @Test
   void loweredSettingsShareOneLogLine(@TempDir Path data) throws Exception {
     try (LogLines log = new LogLines("io.minikafka.app");
-        var _ = EmbeddedBroker.start(data, "metrics.max-topics", "1000000", "group.max-bytes", "1000000000000")) {
+        var _ =
+            EmbeddedBroker.start(
+                data, "metrics.max-topics", "1000000", "group.max-bytes", "1000000000000")) {
       assertTrue(
-          log.lines().stream().anyMatch(line -> line.contains("metrics.max-topics=") && line.contains("group.max-bytes=")),
+          log.lines().stream()
+              .anyMatch(
+                  line ->
+                      line.contains("metrics.max-topics=") && line.contains("group.max-bytes=")),
           log.lines()::toString);
     }
   }

@@ -1,15 +1,15 @@
 package io.minikafka.app;
 
-import java.time.InstantSource;
-import java.util.Optional;
-import java.io.IOException;
-import io.minikafka.LogLines;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.minikafka.LogLines;
+import java.io.IOException;
 import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -39,7 +39,8 @@ class SecuritySetupTest {
   @Test
   void warnsIfNoSuperuserCanAuthenticate() throws Exception {
     try (LogLines log = new LogLines(SecuritySetup.class.getName());
-        var _ = EmbeddedBroker.start(dir, "security.enabled", "true", "security.super-users", "ops")) {
+        var _ =
+            EmbeddedBroker.start(dir, "security.enabled", "true", "security.super-users", "ops")) {
       assertTrue(log.lines().stream().anyMatch(line -> line.startsWith("No superuser can")));
     }
   }
@@ -47,7 +48,10 @@ class SecuritySetupTest {
   @Test
   void aKeyGivenInPlaceOfItsPathIsNotQuoted() {
     Path key = Path.of("-----BEGIN PRIVATE KEY-----\nc2VjcmV0\n-----END PRIVATE KEY-----");
-    var refused = assertThrows(IOException.class, () -> new TlsFiles(key, key, Optional.empty(), InstantSource.system()));
+    var refused =
+        assertThrows(
+            IOException.class,
+            () -> new TlsFiles(key, key, Optional.empty(), InstantSource.system()));
     assertEquals("expected the path of a PEM file, not its content", refused.getMessage());
   }
 }

@@ -1,15 +1,15 @@
 package io.minikafka.security;
 
-import io.minikafka.LogLines;
-import io.minikafka.EngineObserver;
-import java.util.ArrayList;
-import io.minikafka.topic.FakeStores;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.Caller;
+import io.minikafka.EngineObserver;
 import io.minikafka.HandTimers;
+import io.minikafka.LogLines;
+import io.minikafka.topic.FakeStores;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -71,8 +71,12 @@ class QuotasTest {
   @Test
   void aChangeIsLoggedEvenIfItsCallerCancels() {
     List<Runnable> work = new ArrayList<>();
-    var queued = new Quotas(new Security.Surroundings(new FakeStores().meta(), work::add, Runnable::run, timers, EngineObserver.NONE));
-    var change = new Quotas.Change(Optional.of("cancelling"), OptionalLong.of(5), OptionalLong.empty());
+    var queued =
+        new Quotas(
+            new Security.Surroundings(
+                new FakeStores().meta(), work::add, Runnable::run, timers, EngineObserver.NONE));
+    var change =
+        new Quotas.Change(Optional.of("cancelling"), OptionalLong.of(5), OptionalLong.empty());
     try (LogLines log = new LogLines(Quotas.class.getName())) {
       queued.alter(Caller.BROKER, change, false).cancel(false);
       work.forEach(Runnable::run);
