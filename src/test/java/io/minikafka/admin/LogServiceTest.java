@@ -304,7 +304,7 @@ class LogServiceTest {
 
   @Test
   void flushMakesDurableWhatWasOnlyWritten() {
-    create(3, "flush.policy", "none");
+    create(4, "flush.policy", "none");
     append(appending().setPartition(1).addRecords(keyed("a")));
     FlushedPartition one =
         client
@@ -314,6 +314,12 @@ class LogServiceTest {
     assertEquals(
         FlushedPartition.newBuilder().setTopic(NAME).setPartition(1).setDurableOffset(1).build(),
         one);
+    append(appending().setPartition(0).addRecords(keyed("a")));
+    List<FlushedPartition> all =
+        client.logs.flush(LogServiceFlushRequest.getDefaultInstance()).getPartitionsList();
+    assertEquals(
+        List.of(FlushedPartition.newBuilder().setTopic(NAME).setDurableOffset(1).build()), all);
+    // Last, because it also schedules an fsync of clean partitions, which could cover an append.
     append(appending().setPartition(2).addRecords(keyed("a")));
     List<FlushedPartition> topic =
         client
@@ -321,12 +327,7 @@ class LogServiceTest {
             .flush(LogServiceFlushRequest.newBuilder().setTopic(NAME).build())
             .getPartitionsList();
     assertEquals(
-        List.of(0L, 1L, 1L), topic.stream().map(FlushedPartition::getDurableOffset).toList());
-    append(appending().setPartition(0).addRecords(keyed("a")));
-    List<FlushedPartition> all =
-        client.logs.flush(LogServiceFlushRequest.getDefaultInstance()).getPartitionsList();
-    assertEquals(
-        List.of(FlushedPartition.newBuilder().setTopic(NAME).setDurableOffset(1).build()), all);
+        List.of(1L, 1L, 1L, 0L), topic.stream().map(FlushedPartition::getDurableOffset).toList());
   }
 
   @Test
