@@ -19,7 +19,7 @@ final class MemoryBudget {
     /** Topics and open partitions; sized so that a 128 MiB heap holds 10,000 partitions. */
     METADATA(38),
     /** The key map of the running compaction. */
-    COMPACTION(11),
+    COMPACTION(10),
     /** Group members and committed offsets. */
     GROUPS(10),
     /** Decoded requests, parked fetches and responses of the data port. */
@@ -34,8 +34,8 @@ final class MemoryBudget {
     INDEX_CACHE(3),
     /** Unsent gRPC responses, reset plans and lag caches. */
     ADMIN(4),
-    /** The state of idempotent producers. */
-    PRODUCERS(3);
+    /** The state of idempotent producers; at least one for each partition that fits. */
+    PRODUCERS(4);
 
     private final int percent;
 
