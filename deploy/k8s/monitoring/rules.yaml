@@ -138,3 +138,11 @@ spec:
           annotations:
             summary: The TLS certificate expires within 14 days.
             runbook: docs/MONITORING.md#minikafkacertificateexpiring
+        - alert: MinikafkaTransactionStuck
+          expr: minikafka_transaction_oldest_age_seconds > 300
+          for: 1m
+          labels:
+            severity: warning
+          annotations:
+            summary: A transaction has been open for more than 5 minutes.
+            runbook: docs/MONITORING.md#minikafkatransactionstuck

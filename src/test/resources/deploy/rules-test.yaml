@@ -144,6 +144,14 @@ tests:
       - expr: count by (instance) (ALERTS{alertname="MinikafkaCertificateExpiring",alertstate="firing"})
         eval_time: 1h
         exp_samples: [{labels: '{instance="broken"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'minikafka_transaction_oldest_age_seconds{instance="healthy"}', values: 60x60}
+      - {series: 'minikafka_transaction_oldest_age_seconds{instance="broken"}', values: 0x50 60+60x9}
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="MinikafkaTransactionStuck",alertstate="firing"})
+        eval_time: 1h
+        exp_samples: [{labels: '{instance="broken"}', value: 1}]
   # The target is missing altogether.
   - interval: 1m
     promql_expr_test:

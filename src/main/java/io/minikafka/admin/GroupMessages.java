@@ -116,7 +116,7 @@ final class GroupMessages {
     return message.build();
   }
 
-  private static PartitionRef partition(TopicPartition partition) {
+  static PartitionRef partition(TopicPartition partition) {
     return PartitionRef.newBuilder()
         .setTopic(partition.topic())
         .setPartition(partition.partition())
@@ -140,6 +140,14 @@ final class GroupMessages {
                     .setCommittedOffset(commit.offset())
                     .setCommittedAt(timestamp(Instant.ofEpochMilli(commit.committedAtMs())))
                     .setMetadata(commit.metadata()));
+    lag.blocking()
+        .ifPresent(
+            open ->
+                message
+                    .getBlockingTransactionBuilder()
+                    .setProducerId(open.producerId())
+                    .setLastStableOffset(open.firstOffset())
+                    .setStartedAt(timestamp(Instant.ofEpochMilli(open.startedMs()))));
     lag.lagRecords().ifPresent(message::setLagRecords);
     lag.lagMs().ifPresent(ms -> message.setLagTime(duration(ms)));
     lag.deletionInMs().ifPresent(ms -> message.setTimeUntilDeletion(duration(ms)));
@@ -171,7 +179,7 @@ final class GroupMessages {
     }
   }
 
-  private static com.google.protobuf.Duration duration(long ms) {
+  static com.google.protobuf.Duration duration(long ms) {
     return com.google.protobuf.Duration.newBuilder()
         .setSeconds(ms / 1_000)
         .setNanos((int) (ms % 1_000) * 1_000_000)

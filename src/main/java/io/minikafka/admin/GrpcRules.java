@@ -10,6 +10,7 @@ import static io.minikafka.security.Operation.READ;
 import static io.minikafka.security.Operation.WRITE;
 import static io.minikafka.security.ResourceType.GROUP;
 import static io.minikafka.security.ResourceType.TOPIC;
+import static io.minikafka.security.ResourceType.TRANSACTIONAL_ID;
 
 import com.google.protobuf.Message;
 import io.minikafka.admin.v1.AclServiceCreateRequest;
@@ -43,6 +44,9 @@ import io.minikafka.admin.v1.TopicServiceDeleteRequest;
 import io.minikafka.admin.v1.TopicServiceDescribeRequest;
 import io.minikafka.admin.v1.TopicServiceListRequest;
 import io.minikafka.admin.v1.TopicServiceUpdateConfigRequest;
+import io.minikafka.admin.v1.TransactionServiceAbortRequest;
+import io.minikafka.admin.v1.TransactionServiceDescribeRequest;
+import io.minikafka.admin.v1.TransactionServiceListRequest;
 import io.minikafka.admin.v1.UserServiceCreateRequest;
 import io.minikafka.admin.v1.UserServiceDeleteRequest;
 import io.minikafka.admin.v1.UserServiceListRequest;
@@ -65,7 +69,12 @@ record GrpcRules(Access access, ControlPlane controls) {
       return Optional.empty();
     }
     return switch (request) {
-      case TopicServiceListRequest _, GroupServiceListRequest _ -> FILTERED;
+      case TopicServiceListRequest _, GroupServiceListRequest _, TransactionServiceListRequest _ ->
+          FILTERED;
+      case TransactionServiceDescribeRequest r ->
+          access.check(DESCRIBE, TRANSACTIONAL_ID, r.getTransactionalId());
+      case TransactionServiceAbortRequest r ->
+          access.check(WRITE, TRANSACTIONAL_ID, r.getTransactionalId());
       case TopicServiceCreateRequest r -> access.checkTopicOrCluster(CREATE, r.getName());
       case TopicServiceDeleteRequest r -> access.checkTopicOrCluster(DELETE, r.getName());
       case TopicServiceDescribeRequest r -> access.check(DESCRIBE, TOPIC, r.getName());

@@ -28,6 +28,8 @@ final class RequiredFields {
           Map.entry("LogServiceRepairPartitionRequest", List.of("topic")),
           Map.entry("LogServiceTailRequest", List.of("topic")),
           Map.entry("LogServiceAppendRequest", List.of("topic")),
+          Map.entry("TransactionServiceDescribeRequest", List.of("transactional_id")),
+          Map.entry("TransactionServiceAbortRequest", List.of("transactional_id")),
           Map.entry("TopicServiceDescribeRequest", List.of("name")),
           Map.entry("TopicServiceDeleteRequest", List.of("name")),
           Map.entry("TopicServiceUpdateConfigRequest", List.of("name")),

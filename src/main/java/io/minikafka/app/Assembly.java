@@ -17,6 +17,7 @@ import io.minikafka.broker.data.ParkedFetches;
 import io.minikafka.broker.data.ProducerIds;
 import io.minikafka.broker.groups.GroupInspection;
 import io.minikafka.broker.groups.GroupTopics;
+import io.minikafka.broker.groups.TransactionAdministration;
 import io.minikafka.broker.logs.LogAdministration;
 import io.minikafka.broker.logs.Scrubber;
 import io.minikafka.broker.offsets.GroupDeletion;
@@ -41,6 +42,7 @@ import io.minikafka.ops.GroupGauges;
 import io.minikafka.ops.PartitionMeters;
 import io.minikafka.ops.ScrubMeters;
 import io.minikafka.ops.TopicMeters;
+import io.minikafka.ops.TransactionGauges;
 import io.minikafka.partition.Partition;
 import io.minikafka.protocol.Metadata;
 import io.minikafka.security.Security;
@@ -333,6 +335,7 @@ final class Assembly {
             budget.adminPartBytes());
     lookLater(
         made,
+        new TransactionGauges(around.registry, coordinator, InstantSource.system()),
         new GroupGauges(
             around.registry,
             coordinator,
@@ -341,12 +344,19 @@ final class Assembly {
   }
 
   /** Looks at the groups now and then, for those who measure. */
-  private void lookLater(GroupInspection inspection, GroupGauges gauges) {
+  private void lookLater(
+      GroupInspection inspection, TransactionGauges transactions, GroupGauges gauges) {
+    transactions.sample();
     threads
         .timers()
         .after(
             TimeUnit.MILLISECONDS.toNanos(GROUP_LOOK_MS),
-            () -> gauges.look(inspection).thenRun(() -> lookLater(inspection, gauges)));
+            () -> {
+              var _ =
+                  gauges
+                      .look(inspection)
+                      .thenRun(() -> lookLater(inspection, transactions, gauges));
+            });
   }
 
   TopicAdministration makeAdministration(Topics topics) {
@@ -369,6 +379,7 @@ final class Assembly {
             administration,
             makeInspection(topics, coordinator),
             new GroupDeletion(topics, coordinator),
+            new TransactionAdministration(topics, coordinator, InstantSource.system()),
             makeResets(topics, coordinator),
             new LogAdministration(
                 topics,

@@ -14,6 +14,7 @@ import io.minikafka.net.memory.NetMemory;
 import io.minikafka.storage.DirectorySettings;
 import io.minikafka.topic.SettingChange;
 import io.minikafka.topic.SettingKey;
+import io.minikafka.transaction.TransactionLimits;
 import java.lang.management.ManagementFactory;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -110,7 +111,11 @@ final class EngineSettings {
                 ? budget.bytes(Share.GROUPS)
                 : budget.atMost(budget.bytes(Share.GROUPS), "group.max-bytes", group.maxBytes())),
         group.offsetsCheckIntervalMs(),
-        budget.heapBytes() / 2);
+        budget.heapBytes() / 2,
+        new TransactionLimits(
+            settings.kafka().maxTransactionalIds(),
+            settings.kafka().maxTransactionTimeoutMs(),
+            settings.kafka().transactionalIdExpirationMs()));
   }
 
   /** What the offsets log is told itself. */

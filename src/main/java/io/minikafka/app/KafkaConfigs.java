@@ -51,6 +51,14 @@ final class KafkaConfigs {
         mapped("socket.request.max.bytes", "net.max-frame-bytes", settings.net().maxFrameBytes()),
         mapped("group.min.session.timeout.ms", "group.min-session-ms", group.minSessionMs()),
         mapped("group.max.session.timeout.ms", "group.max-session-ms", group.maxSessionMs()),
+        mapped(
+            "transaction.max.timeout.ms",
+            "kafka.max-transaction-timeout-ms",
+            settings.kafka().maxTransactionTimeoutMs()),
+        mapped(
+            "transactional.id.expiration.ms",
+            "kafka.transactional-id-expiration-ms",
+            settings.kafka().transactionalIdExpirationMs()),
         mapped("group.max.size", "group.max-members", group.maxMembers()),
         mapped("offset.metadata.max.bytes", "group.max-metadata-bytes", group.maxMetadataBytes()),
         new ReadOnly(

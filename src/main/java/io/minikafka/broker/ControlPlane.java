@@ -2,6 +2,7 @@ package io.minikafka.broker;
 
 import io.minikafka.broker.api.StopSignal;
 import io.minikafka.broker.groups.GroupInspection;
+import io.minikafka.broker.groups.TransactionAdministration;
 import io.minikafka.broker.logs.LogAdministration;
 import io.minikafka.broker.offsets.GroupDeletion;
 import io.minikafka.broker.offsets.OffsetResets;
@@ -23,6 +24,7 @@ public record ControlPlane(
     TopicAdministration topics,
     GroupInspection groups,
     GroupDeletion deletions,
+    TransactionAdministration transactions,
     OffsetResets resets,
     LogAdministration logs,
     BrokerAdministration broker,

@@ -14,6 +14,7 @@ import io.minikafka.cli.security.QuotaCommand;
 import io.minikafka.cli.security.UserCommand;
 import io.minikafka.cli.topic.OffsetsCommand;
 import io.minikafka.cli.topic.TopicCommand;
+import io.minikafka.cli.transaction.TransactionCommand;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.SequencedMap;
@@ -34,6 +35,7 @@ public final class Commands {
     all.put("topic", TopicCommand.class);
     all.put("group", GroupCommand.class);
     all.put("lag", LagCommand.class);
+    all.put("transaction", TransactionCommand.class);
     all.put("log", LogCommand.class);
     all.put("produce", ProduceCommand.class);
     all.put("consume", ConsumeCommand.class);

@@ -147,6 +147,11 @@ public enum MeterNames {
       Kind.GAUGE,
       "",
       "Known corrupt offset ranges that have not been repaired or deleted."),
+  TRANSACTIONAL_IDS("transactional.ids", Kind.GAUGE, "", "Registered transactional ids."),
+  TRANSACTIONS_OPEN(
+      "transactions.open", Kind.GAUGE, "", "Transactions that are ongoing or still completing."),
+  TRANSACTION_OLDEST_AGE(
+      "transaction.oldest.age", Kind.GAUGE, "seconds", "Age of the oldest open transaction, or 0."),
   SCRUB_BYTES("scrub", Kind.COUNTER, "bytes", "Bytes verified by the background scrub."),
   SCRUB_ERRORS(
       "scrub.errors", Kind.COUNTER, "", "Segments that the background scrub could not read."),

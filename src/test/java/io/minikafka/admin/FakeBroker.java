@@ -15,6 +15,7 @@ import io.minikafka.broker.api.StopSignal;
 import io.minikafka.broker.data.ParkedFetches;
 import io.minikafka.broker.groups.GroupInspection;
 import io.minikafka.broker.groups.GroupTopics;
+import io.minikafka.broker.groups.TransactionAdministration;
 import io.minikafka.broker.logs.LogAdministration;
 import io.minikafka.broker.offsets.GroupDeletion;
 import io.minikafka.broker.offsets.OffsetResets;
@@ -176,6 +177,7 @@ public class FakeBroker implements BrokerAccess {
                 new GroupInspection(
                     coordinator, topics, new GroupClients(), timers, () -> now, worker, 20_000_000),
                 new GroupDeletion(topics, coordinator),
+                new TransactionAdministration(topics, coordinator, () -> now),
                 new OffsetResets(
                     topics, coordinator, worker, () -> now, () -> "plan-" + ++tokens, 20_000_000),
                 new LogAdministration(

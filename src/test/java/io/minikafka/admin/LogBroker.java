@@ -12,6 +12,7 @@ import io.minikafka.broker.api.StopSignal;
 import io.minikafka.broker.data.ParkedFetches;
 import io.minikafka.broker.groups.GroupInspection;
 import io.minikafka.broker.groups.GroupTopics;
+import io.minikafka.broker.groups.TransactionAdministration;
 import io.minikafka.broker.logs.LogAdministration;
 import io.minikafka.broker.offsets.GroupDeletion;
 import io.minikafka.broker.offsets.OffsetResets;
@@ -145,6 +146,7 @@ public class LogBroker implements BrokerAccess {
                 new TopicAdministration(topics, worker, LIMITS),
                 inspection,
                 new GroupDeletion(topics, coordinator),
+                new TransactionAdministration(topics, coordinator, () -> now),
                 new OffsetResets(topics, coordinator, worker, () -> now, () -> "token", 20_000_000),
                 new LogAdministration(
                     topics,

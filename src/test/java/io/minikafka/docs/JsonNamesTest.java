@@ -12,6 +12,7 @@ import io.minikafka.admin.v1.GroupServiceProto;
 import io.minikafka.admin.v1.LogServiceProto;
 import io.minikafka.admin.v1.QuotaServiceProto;
 import io.minikafka.admin.v1.TopicServiceProto;
+import io.minikafka.admin.v1.TransactionServiceProto;
 import io.minikafka.admin.v1.UserServiceProto;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -35,6 +36,7 @@ class JsonNamesTest {
           GroupServiceProto.getDescriptor(),
           LogServiceProto.getDescriptor(),
           QuotaServiceProto.getDescriptor(),
+          TransactionServiceProto.getDescriptor(),
           UserServiceProto.getDescriptor());
 
   /** Calls that write a field of that name. */

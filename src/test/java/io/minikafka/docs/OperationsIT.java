@@ -13,6 +13,7 @@ import io.minikafka.admin.v1.GroupServiceProto;
 import io.minikafka.admin.v1.LogServiceProto;
 import io.minikafka.admin.v1.QuotaServiceProto;
 import io.minikafka.admin.v1.TopicServiceProto;
+import io.minikafka.admin.v1.TransactionServiceProto;
 import io.minikafka.admin.v1.UserServiceProto;
 import io.minikafka.docs.Grpcurl.Request;
 import io.minikafka.docs.Transcript.Step;
@@ -55,6 +56,7 @@ class OperationsIT {
           GroupServiceProto.getDescriptor(),
           LogServiceProto.getDescriptor(),
           QuotaServiceProto.getDescriptor(),
+          TransactionServiceProto.getDescriptor(),
           UserServiceProto.getDescriptor());
 
   /** What only looks is asked again until it sees what others bring about. */

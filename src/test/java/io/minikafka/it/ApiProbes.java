@@ -42,6 +42,8 @@ import org.apache.kafka.common.message.DeleteTopicsRequestData;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData;
 import org.apache.kafka.common.message.ListGroupsRequestData;
 import org.apache.kafka.common.message.ListGroupsResponseData;
+import org.apache.kafka.common.message.ListTransactionsRequestData;
+import org.apache.kafka.common.message.ListTransactionsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
@@ -57,7 +59,8 @@ record ApiProbes(SecuredBroker broker, UUID topicId, String planToken) {
   /** Followed by the resource type if the protocol has an error code for each. */
   static final String DENIED = "denied ";
 
-  private static final Pattern KAFKA_DENIAL = Pattern.compile("\\berrorCode=(29|30|31|53)\\b");
+  private static final Pattern KAFKA_DENIAL =
+      Pattern.compile("\\b(?:e|partitionE)rrorCode=(29|30|31|53)\\b");
 
   String kafka(ApiKeys api, short version, String user) throws IOException {
     ApiMessage request = kafkaRequest(api, version);
@@ -77,6 +80,7 @@ record ApiProbes(SecuredBroker broker, UUID topicId, String planToken) {
                 .replace("_AUTHORIZATION_FAILED", "");
       }
       return switch (response) {
+        case ListTransactionsResponseData list when list.transactionStates().isEmpty() -> DENIED;
         case ListGroupsResponseData list when list.groups().isEmpty() -> DENIED;
         case DescribeLogDirsResponseData dirs when version < 3 && dirs.results().isEmpty() ->
             DENIED;
@@ -93,7 +97,11 @@ record ApiProbes(SecuredBroker broker, UUID topicId, String planToken) {
     if (request instanceof DeleteTopicsRequestData delete) {
       delete.topics().forEach(topic -> topic.setName(null));
     }
-    return api == ApiKeys.LIST_GROUPS ? new ListGroupsRequestData() : request;
+    return switch (api) {
+      case LIST_GROUPS -> new ListGroupsRequestData();
+      case LIST_TRANSACTIONS -> new ListTransactionsRequestData();
+      default -> request;
+    };
   }
 
   <Q> String nativeCall(Call<Q, ?> call, String user) throws Exception {
@@ -178,7 +186,8 @@ record ApiProbes(SecuredBroker broker, UUID topicId, String planToken) {
       if (!method.isServerStreaming()) {
         assertFalse(responses.hasNext());
       }
-      return method.getFullName().matches(".*(Topic|Group)Service.List") && !first.contains(NAME)
+      return method.getFullName().matches(".*(Topic|Group|Transaction)Service.List")
+              && !first.contains(NAME)
           ? DENIED
           : SERVED;
     } catch (StatusRuntimeException e) {
@@ -195,7 +204,8 @@ record ApiProbes(SecuredBroker broker, UUID topicId, String planToken) {
     var request = DynamicMessage.newBuilder(method.getInputType());
     for (FieldDescriptor field : method.getInputType().getFields()) {
       switch (field.getName()) {
-        case "name", "topic", "group", "list_services" -> request.setField(field, NAME);
+        case "name", "topic", "group", "transactional_id", "list_services" ->
+            request.setField(field, NAME);
         case "groups" -> request.addRepeatedField(field, NAME);
         case "partitions" ->
             request.addRepeatedField(field, TopicPartitions.newBuilder().setTopic(NAME).build());

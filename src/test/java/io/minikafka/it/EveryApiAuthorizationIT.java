@@ -22,6 +22,7 @@ import io.minikafka.admin.v1.TopicServiceListRequest;
 import io.minikafka.kafka.KafkaWire;
 import io.minikafka.protocol.Calls;
 import io.minikafka.security.ResourceType;
+import io.minikafka.security.TestAcls;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,6 +34,7 @@ import java.util.UUID;
 import java.util.stream.Stream;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
+import org.apache.kafka.common.message.InitProducerIdRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -63,6 +65,10 @@ class EveryApiAuthorizationIT {
   @BeforeAll
   static void start() throws Exception {
     broker = new SecuredBroker(dir);
+    try (var wire = TestAcls.kafkaLogin(broker.process.port(), "admin")) {
+      wire.call(
+          new InitProducerIdRequestData().setTransactionalId(NAME).setTransactionTimeoutMs(1), 0);
+    }
     for (String line : Files.readAllLines(Path.of("src/test/resources/authorization-rules.txt"))) {
       if (!line.isEmpty() && !line.startsWith("#")) {
         String[] sides = line.split(": ", 2);

@@ -99,7 +99,7 @@ final class Ladder {
               .using("io.vertx.core.", "io.netty."),
           kafka("kafka"),
           // "kafka" also covers the sub-packages, which share translations.
-          kafka("kafka.transaction").on("kafka"),
+          kafka("kafka.transaction").on("kafka").using("com.google.re2j."),
           kafka("kafka.data").on("kafka", "kafka.transaction"),
           kafka("kafka.group").on("kafka"),
           kafka("kafka.admin").on("kafka"),
@@ -169,6 +169,7 @@ final class Ladder {
               .using("javax.net.ssl.", "io.netty.handler.ssl."),
           cli("cli.topic").on(CLI_SHARED),
           cli("cli.group").on(CLI_SHARED),
+          cli("cli.transaction").on(CLI_SHARED),
           cli("cli.log").on(CLI_SHARED).on("log", "storage", "kafkabatch"),
           cli("cli.backup").on(CLI_SHARED).on("log.backup", "storage", "partition"),
           cli("cli.produce").on(CLI_SHARED),

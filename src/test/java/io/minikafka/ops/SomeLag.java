@@ -57,6 +57,7 @@ final class SomeLag {
         deletedUnread,
         OptionalLong.empty(),
         OptionalLong.empty(),
-        "");
+        "",
+        Optional.empty());
   }
 }

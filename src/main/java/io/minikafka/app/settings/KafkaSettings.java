@@ -31,4 +31,16 @@ public interface KafkaSettings {
   @WithDefault("true")
   @WithConverter(TrueOrFalse.class)
   boolean advertiseLoopback();
+
+  /** Transactional ids that the broker keeps. Each has at most one open transaction. */
+  @WithDefault("100000")
+  int maxTransactionalIds();
+
+  /** Highest transaction.timeout.ms that a producer may request. */
+  @WithDefault("900000")
+  int maxTransactionTimeoutMs();
+
+  /** How long a transactional id is kept after its last transaction. */
+  @WithDefault("604800000")
+  long transactionalIdExpirationMs();
 }

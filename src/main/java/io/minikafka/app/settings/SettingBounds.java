@@ -162,6 +162,17 @@ public final class SettingBounds {
               1,
               Short.MAX_VALUE,
               s -> s.kafka().maxReplicationFactor()),
+          row("kafka.max-transactional-ids", 1, 10_000_000, s -> s.kafka().maxTransactionalIds()),
+          row(
+              "kafka.max-transaction-timeout-ms",
+              1,
+              Integer.MAX_VALUE,
+              s -> s.kafka().maxTransactionTimeoutMs()),
+          row(
+              "kafka.transactional-id-expiration-ms",
+              1,
+              Long.MAX_VALUE,
+              s -> s.kafka().transactionalIdExpirationMs()),
           row(
               "security.authentication-timeout-ms",
               100,

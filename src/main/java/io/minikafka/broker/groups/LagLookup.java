@@ -146,7 +146,8 @@ final class LagLookup {
           reading.commit.map(commit -> Math.max(0, now.start() - commit.offset())).orElse(0L),
           unread.deletionInMs,
           unread.outlook.afterBytes(),
-          now.offline());
+          now.offline(),
+          partition.transactions().open().stream().findFirst());
     }
 
     private Unread unread(

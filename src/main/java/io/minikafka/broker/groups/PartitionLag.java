@@ -2,6 +2,7 @@ package io.minikafka.broker.groups;
 
 import io.minikafka.TopicPartition;
 import io.minikafka.group.CommittedOffset;
+import io.minikafka.partition.OpenTransaction;
 import java.util.Optional;
 import java.util.OptionalLong;
 
@@ -19,6 +20,7 @@ import java.util.OptionalLong;
  * @param deletionInMs until retention by time may delete the oldest unread record; 0 if that is due
  * @param deletionInBytes that may be appended until retention by size may; 0 if that is due
  * @param offline empty, or why the partition serves nothing
+ * @param blocking the oldest open transaction, at which committed reads stop
  */
 public record PartitionLag(
     TopicPartition partition,
@@ -31,4 +33,5 @@ public record PartitionLag(
     long deletedUnread,
     OptionalLong deletionInMs,
     OptionalLong deletionInBytes,
-    String offline) {}
+    String offline,
+    Optional<OpenTransaction> blocking) {}

@@ -19,6 +19,7 @@ import io.minikafka.admin.v1.QuotaServiceGrpc;
 import io.minikafka.admin.v1.TopicServiceDescribeRequest;
 import io.minikafka.admin.v1.TopicServiceDescribeResponse;
 import io.minikafka.admin.v1.TopicServiceGrpc;
+import io.minikafka.admin.v1.TransactionServiceGrpc;
 import io.minikafka.admin.v1.UserServiceGrpc;
 import io.minikafka.cli.option.BrokerOption;
 import io.minikafka.cli.option.CredentialsOption;
@@ -119,6 +120,12 @@ public final class AdminOption {
   public <T> T users(Function<UserServiceGrpc.UserServiceBlockingStub, T> request)
       throws IOException {
     return call(UserServiceGrpc::newBlockingStub, request);
+  }
+
+  public <T> T transactions(
+      Function<TransactionServiceGrpc.TransactionServiceBlockingStub, T> request)
+      throws IOException {
+    return call(TransactionServiceGrpc::newBlockingStub, request);
   }
 
   public <T> T acls(Function<AclServiceGrpc.AclServiceBlockingStub, T> request) throws IOException {

@@ -1,5 +1,6 @@
 package io.minikafka.cli.group;
 
+import io.minikafka.admin.v1.BlockingTransaction;
 import io.minikafka.admin.v1.Group;
 import io.minikafka.admin.v1.GroupLag;
 import io.minikafka.admin.v1.GroupServiceDescribeResponse;
@@ -62,7 +63,18 @@ final class GroupJson {
         .put("deletedUnreadRecords", lag.getDeletedUnreadRecords())
         .putIf(lag.hasTimeUntilDeletion(), "secondsUntilDeletion", lag.getTimeUntilDeletion())
         .putIf(lag.hasBytesUntilDeletion(), "bytesUntilDeletion", lag.getBytesUntilDeletion())
+        .putIf(
+            lag.hasBlockingTransaction(),
+            "blockingTransaction",
+            blocking(lag.getBlockingTransaction()))
         .putNonEmpty("offlineReason", lag.getOfflineReason());
+  }
+
+  private static JsonObject blocking(BlockingTransaction open) {
+    return new JsonObject()
+        .put("producerId", open.getProducerId())
+        .put("lastStableOffset", open.getLastStableOffset())
+        .put("startedAt", open.getStartedAt());
   }
 
   private static JsonObject member(Member member) {

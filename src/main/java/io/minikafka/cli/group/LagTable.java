@@ -12,7 +12,7 @@ import java.util.Set;
 /** The lag of partitions for people, and in the last line all of it together. One thread. */
 final class LagTable {
   private final Table table;
-  private final Set<String> offline = new LinkedHashSet<>();
+  private final Set<String> notes = new LinkedHashSet<>();
   private int partitions;
   private int unknown;
   private long records;
@@ -26,9 +26,20 @@ final class LagTable {
     table.row(cells);
     partitions++;
     if (!lag.getOfflineReason().isEmpty()) {
-      offline.add(
+      notes.add(
           "%s-%d is offline: %s"
               .formatted(lag.getTopic(), lag.getPartition(), lag.getOfflineReason()));
+    }
+    if (lag.hasBlockingTransaction()) {
+      var open = lag.getBlockingTransaction();
+      notes.add(
+          "%s-%d is blocked at offset %d by a transaction of producer %d, open since %s"
+              .formatted(
+                  lag.getTopic(),
+                  lag.getPartition(),
+                  open.getLastStableOffset(),
+                  open.getProducerId(),
+                  Formats.instant(open.getStartedAt())));
     }
     if (lag.hasLagRecords()) {
       records += lag.getLagRecords();
@@ -52,6 +63,6 @@ final class LagTable {
                   seconds,
                   unknown == 0 ? "" : "; unknown for " + Counted.of(unknown, "partition")));
     }
-    offline.forEach(out::println);
+    notes.forEach(out::println);
   }
 }

@@ -6,7 +6,7 @@ import com.google.re2j.PatternSyntaxException;
 import java.util.List;
 
 /** Matches topic names with RE2/J, which takes linear time but does not limit its own memory. */
-final class TopicRegex {
+public final class TopicRegex {
   private static final int MAX_EXPANDED_LENGTH = 20_000;
 
   /** A counted repetition. Group 1 is present if its operand may contain another one. */
@@ -15,7 +15,7 @@ final class TopicRegex {
   private TopicRegex() {}
 
   /** Throws {@link PatternSyntaxException} if the regex is invalid or too large. */
-  static List<String> matches(String regex, List<String> topics) {
+  public static List<String> matches(String regex, List<String> topics) {
     if (expandedLength(regex) > MAX_EXPANDED_LENGTH) {
       throw new PatternSyntaxException(
           "longer than %d characters with its repetitions expanded".formatted(MAX_EXPANDED_LENGTH));

@@ -3,7 +3,9 @@ package io.minikafka.kafka.transaction;
 import static io.minikafka.security.Operation.DESCRIBE;
 import static io.minikafka.security.ResourceType.TRANSACTIONAL_ID;
 
+import com.google.re2j.PatternSyntaxException;
 import io.minikafka.PartitionId;
+import io.minikafka.group.consumer.TopicRegex;
 import io.minikafka.kafka.KafkaBroker;
 import io.minikafka.kafka.KafkaCall;
 import io.minikafka.security.Access;
@@ -29,6 +31,7 @@ import org.apache.kafka.common.message.ListTransactionsRequestData;
 import org.apache.kafka.common.message.ListTransactionsResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
 
 /** ListTransactions and DescribeTransactions. */
 record TransactionAdminHandler(KafkaBroker broker) {
@@ -40,7 +43,26 @@ record TransactionAdminHandler(KafkaBroker broker) {
           .toList();
 
   void list(ListTransactionsRequestData request, KafkaCall call) {
-    read(call, table -> table.after("").toList(), all -> list(request, call.access(), all));
+    read(
+        call,
+        table -> table.after("").toList(),
+        all -> filter(list(request, call.access(), all), request.transactionalIdPattern()));
+  }
+
+  private static ListTransactionsResponseData filter(
+      ListTransactionsResponseData response, @Nullable String regex) {
+    if (regex == null || regex.isEmpty()) {
+      return response;
+    }
+    try {
+      var ids = response.transactionStates().stream().map(one -> one.transactionalId()).toList();
+      Set<String> matches = new HashSet<>(TopicRegex.matches(regex, ids));
+      response.transactionStates().removeIf(one -> !matches.contains(one.transactionalId()));
+      return response;
+    } catch (PatternSyntaxException _) {
+      return new ListTransactionsResponseData()
+          .setErrorCode(Errors.INVALID_REGULAR_EXPRESSION.code());
+    }
   }
 
   private ListTransactionsResponseData list(

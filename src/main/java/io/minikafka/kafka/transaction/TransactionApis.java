@@ -21,7 +21,7 @@ public final class TransactionApis {
     table.add(AddOffsetsToTxnRequestData::new, 0, 4, producers::addOffsets);
     table.add(EndTxnRequestData::new, 0, 5, producers::end);
     table.add(TxnOffsetCommitRequestData::new, 0, 6, new TxnOffsetCommitHandler(broker));
-    table.add(ListTransactionsRequestData::new, 0, 1, admin::list);
+    table.add(ListTransactionsRequestData::new, 0, 2, admin::list);
     table.add(DescribeTransactionsRequestData::new, 0, 0, admin::describe);
   }
 }

@@ -64,7 +64,8 @@ class LagFeedTest {
         0,
         OptionalLong.empty(),
         OptionalLong.empty(),
-        "");
+        "",
+        Optional.empty());
   }
 
   private LagReport report(CompletableFuture<Result<Optional<LagReport>>> answer) {

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.apache.kafka.clients.admin.ListTransactionsOptions;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
@@ -53,6 +54,12 @@ class TransactionRestartTest {
       var open = admin.describeTransactions(List.of("tx")).description("tx").get();
       assertEquals(Set.of(OUT), open.topicPartitions());
       assertEquals(1, open.producerEpoch());
+      var filter = new ListTransactionsOptions();
+      assertEquals(
+          1,
+          admin.listTransactions(filter.filterOnTransactionalIdPattern("t.")).all().get().size());
+      assertEquals(
+          0, admin.listTransactions(filter.filterOnTransactionalIdPattern("t")).all().get().size());
       producer.send(new ProducerRecord<>("out", new byte[1])).get();
       producer.commitTransaction();
 
