@@ -229,6 +229,7 @@ final class Assembly {
   }
 
   Topics makeTopics(LogDirectory logs) {
+    logs.rememberLostWritesUntil(() -> coordinator.filter(Coordinator::hasServed).isPresent());
     Partition.Surroundings surroundings =
         new Partition.Surroundings(
             InstantSource.system(), threads.timers()::nanoTime, threads.worker(), observers);

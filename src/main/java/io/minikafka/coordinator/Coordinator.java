@@ -104,6 +104,11 @@ public final class Coordinator {
     return runner.status();
   }
 
+  /** Whether it has ever finished loading, which includes storing the aborts of recovery. */
+  public boolean hasServed() {
+    return runner.hasServed();
+  }
+
   /** Events that wait, or are being handled. */
   public int mailboxDepth() {
     return mailbox.depth();

@@ -78,6 +78,8 @@ final class Runner implements Mailbox.Handler<Mail> {
   /** Written only by the burst of the moment. */
   private volatile Status status = new Status.Loading();
 
+  private volatile boolean hasServed;
+
   /** A stop is on its way, and what closes under the log is no failure. Any thread. */
   private volatile boolean stopping;
 
@@ -430,8 +432,13 @@ final class Runner implements Mailbox.Handler<Mail> {
     round.loaded = opening.loaded();
   }
 
+  boolean hasServed() {
+    return hasServed;
+  }
+
   private void serve(Status.Loaded loaded) {
     noRoom.served();
+    hasServed = true;
     status = new Status.Serving(loaded);
     around.observer().onGroupsLoaded(loaded.records(), loaded.bytes(), loaded.nanos());
     LOG.log(Level.DEBUG, loaded::inWords);

@@ -34,6 +34,7 @@ import io.minikafka.log.state.ProducerRegistry;
 import io.minikafka.log.state.Unflushed;
 import io.minikafka.partition.Backup;
 import io.minikafka.partition.FlushPolicy;
+import io.minikafka.partition.FormatVersion;
 import io.minikafka.partition.MetaStore;
 import io.minikafka.partition.PartitionStore;
 import io.minikafka.partition.PartitionStores;
@@ -53,6 +54,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
@@ -89,6 +91,7 @@ public final class LogDirectory implements PartitionStores {
   private final LogRecovery recoverer;
   private final CleanEnd cleanEnd;
   private final boolean restored;
+  private volatile BooleanSupplier transactionsRecovered = () -> true;
   private final JournalCommitter journal;
 
   /** Partitions whose journal entries could not be replayed, with the cause. */
@@ -443,7 +446,11 @@ public final class LogDirectory implements PartitionStores {
       if (context.committer().hasFailed()) {
         return;
       }
-      if (restored) {
+      if (!cleanEnd.wasClean()
+          && meta.formatVersion() >= FormatVersion.KAFKA
+          && !transactionsRecovered.getAsBoolean()) {
+        cleanEnd.spoil();
+      } else if (restored) {
         disk.delete(LogFiles.restored(data));
       }
       if (allClosed && unreplayed.isEmpty()) {
@@ -452,7 +459,7 @@ public final class LogDirectory implements PartitionStores {
       }
       checkpointer.writeLast(allClosed && cleanEnd.mayBeMarked(checkpointer.ids()));
       if (!checkpointer.hasEndedClean()) {
-        cleanEnd.sayItIsNot("a log is offline, or was not opened and closed");
+        cleanEnd.sayItIsNot("a log is offline, or recovery did not finish");
       }
     } catch (IOException e) {
       cleanEnd.sayItIsNot(String.valueOf(e.getMessage()));
@@ -466,5 +473,13 @@ public final class LogDirectory implements PartitionStores {
   /** Whether it was closed and its end marked clean. */
   public boolean hasEndedClean() {
     return checkpointer.hasEndedClean();
+  }
+
+  /**
+   * A crash or restore may have lost records of open transactions. Until these are aborted, a
+   * shutdown must not hide that from the next start.
+   */
+  public void rememberLostWritesUntil(BooleanSupplier transactionsRecovered) {
+    this.transactionsRecovered = transactionsRecovered;
   }
 }

@@ -33,7 +33,7 @@ final class ProducerFixture {
   final Process process;
   Partition partition;
   private final StoreSettings settings;
-  private PartitionStores stores;
+  PartitionStores stores;
 
   ProducerFixture(long seed, FlushPolicy flush, CleanupPolicy cleanup, long retentionBytes) {
     PowerOff.keepOutOfLogs();

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.minikafka.log.LogDirectory;
 import io.minikafka.partition.AppendResult;
 import io.minikafka.partition.AppendResult.Reason;
 import io.minikafka.partition.CleanupPolicy;
@@ -194,6 +195,20 @@ class TransactionLogTest {
           committed(log.partition));
       log.crash(true);
       log.start();
+    }
+  }
+
+  @Test
+  void lostWritesAreReportedUntilTransactionsWereRecovered() {
+    start(CleanupPolicy.DELETE, -1);
+    write(1, "k=open");
+    log.crash(true);
+    log.start();
+    for (boolean recovered : List.of(false, true)) {
+      ((LogDirectory) log.stores).rememberLostWritesUntil(() -> recovered);
+      log.stop();
+      log.start();
+      assertEquals(!recovered, log.partition.transactions().mayHaveLostWrites());
     }
   }
 }

@@ -45,6 +45,10 @@ public final class CleanEnd {
     closedHere.add(id);
   }
 
+  public boolean wasClean() {
+    return was;
+  }
+
   public void spoil() {
     spoilt = true;
   }
