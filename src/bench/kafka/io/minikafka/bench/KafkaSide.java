@@ -74,7 +74,7 @@ final class KafkaSide implements Side {
     return start(parent, DEFAULT_HEAP, config);
   }
 
-  private static KafkaSide start(Path parent, String heap, Map<String, String> config)
+  static KafkaSide start(Path parent, String heap, Map<String, String> config)
       throws IOException, InterruptedException {
     return new KafkaSide(
         KafkaNode.start(parent, config, List.of((heap + " " + GC_OPTIONS).split(" +"))), heap);
