@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Usage: write-fixtures.sh LAUNCHER OUTPUT_DIR (needs kcat)
+# Usage: write-fixtures.sh LAUNCHER OUTPUT_DIR (needs kcat and confluent-kafka for Python)
 # Writes the fixtures of a format version with the build that introduced it: a data directory after
 # SIGKILL, the same one after a clean shutdown, and what that build reads from them (expected.txt).
 # StoredFormatsIT opens every fixture. Never regenerate those of a released version.
@@ -71,6 +71,24 @@ member=$!
 until [[ $("$m" offsets kafka --group classic --output json) =~ committed[A-Za-z]*\":\ ?10 ]]; do sleep 1; done
 kill -KILL "$member"
 
+# One committed, one aborted and one open transaction, each with a group offset.
+create transactions
+/usr/bin/python3 - <<'EOF'
+import os
+from confluent_kafka import Consumer, Producer, TopicPartition
+config = {"bootstrap.servers": os.environ["MINIKAFKA_BROKER"]}
+group = Consumer({**config, "group.id": "transactional"}).consumer_group_metadata()
+producer = Producer({**config, "transactional.id": "fixture"})
+producer.init_transactions()
+ends = {"committed": producer.commit_transaction, "aborted": producer.abort_transaction, "open": lambda: os._exit(0)}
+for offset, (value, end) in enumerate(ends.items(), 1):
+    producer.begin_transaction()
+    producer.produce("transactions", value)
+    producer.flush()
+    producer.send_offsets_to_transaction([TopicPartition("orders", 0, offset)], group)
+    end()
+EOF
+
 stop KILL killed
 start
 stop TERM clean
@@ -86,4 +104,6 @@ start
   expect consume kafka
   expect consume kafka-compacted
   expect offsets kafka --group classic
+  expect consume transactions
+  expect offsets orders --group transactional
 } >"$out/expected.txt"

@@ -44,7 +44,15 @@ class StoredFormatsIT {
 
       assertEquals("after upgrade\n", rig.ok("consume", "orders", "--group", "audit"));
       rig.ok("log", "verify");
+      if (fixture.getParent().endsWith("v2-transactions")) {
+        assertOpenTransactionTimesOut(rig);
+      }
     }
+  }
+
+  private static void assertOpenTransactionTimesOut(CommandLineRig rig) throws Exception {
+    rig.ok("log", "append", "transactions", "0", "--value", "later");
+    assertEquals("committed\nlater\n", rig.ok("consume", "transactions", "--follow", "--max", "2"));
   }
 
   /** Compares only the recorded fields, because later builds may print more. */
