@@ -25,7 +25,9 @@ import picocli.CommandLine.Option;
  * Small transactions with kafka-clients on both brokers. Both fsync before they acknowledge; Kafka
  * does so for its internal topics too, because the setting is broker-wide.
  */
-@Command(name = "transactions", description = "Compare small transactions per second, with fsync on both brokers.")
+@Command(
+    name = "transactions",
+    description = "Compare small transactions per second, with fsync on both brokers.")
 final class CompareTransactions implements Callable<Integer> {
   private static final String TOPIC = "transactions";
   private static final int PARTITIONS = 2;
@@ -59,14 +61,17 @@ final class CompareTransactions implements Callable<Integer> {
       return 2;
     }
     int most = producerCounts.stream().max(Integer::compare).orElseThrow();
-    var command = new OwnBroker.Command(List.of(program.toAbsolutePath().toString()), List.of(), Optional.empty());
+    var command =
+        new OwnBroker.Command(
+            List.of(program.toAbsolutePath().toString()), List.of(), Optional.empty());
     try (KafkaSide node = KafkaSide.start(out, KafkaSide.DEFAULT_HEAP, kafkaConfig());
         OwnBroker own = OwnBroker.start(command, out, out.resolve("broker.log"));
         var kafka = new Producers(node.bootstrap(), most);
         var ours = new Producers(Target.of(own, OurSide::remove).data().toString(), most)) {
       ours.run(most, jitMs);
       kafka.run(most, jitMs);
-      System.out.println("| Producers | Kafka, transactions/s | minikafka, transactions/s | Ratio |");
+      System.out.println(
+          "| Producers | Kafka, transactions/s | minikafka, transactions/s | Ratio |");
       System.out.println("|---|---|---|---|");
       for (int count : producerCounts) {
         compare(count, kafka, ours);
@@ -93,11 +98,22 @@ final class CompareTransactions implements Callable<Integer> {
     }
     Arrays.sort(kafkaRates);
     Arrays.sort(ourRates);
-    System.out.printf(Locale.ROOT, "| %d | %s | %s | %.2f |%n", count, summary(kafkaRates), summary(ourRates), median(ourRates) / median(kafkaRates));
+    System.out.printf(
+        Locale.ROOT,
+        "| %d | %s | %s | %.2f |%n",
+        count,
+        summary(kafkaRates),
+        summary(ourRates),
+        median(ourRates) / median(kafkaRates));
   }
 
   private static String summary(double[] sorted) {
-    return String.format(Locale.ROOT, "%,.0f (%,.0f to %,.0f)", median(sorted), sorted[0], sorted[sorted.length - 1]);
+    return String.format(
+        Locale.ROOT,
+        "%,.0f (%,.0f to %,.0f)",
+        median(sorted),
+        sorted[0],
+        sorted[sorted.length - 1]);
   }
 
   private static double median(double[] sorted) {
@@ -112,7 +128,9 @@ final class CompareTransactions implements Callable<Integer> {
       var clients = new KafkaClients(bootstrap);
       clients.create(TOPIC, PARTITIONS, Map.of("flush.messages", "1"));
       for (int i = 0; i < count; i++) {
-        all.add(clients.producer(new HashMap<>(Map.of("transactional.id", "bench-" + i, "retry.backoff.ms", 1))));
+        all.add(
+            clients.producer(
+                new HashMap<>(Map.of("transactional.id", "bench-" + i, "retry.backoff.ms", 1))));
         all.getLast().initTransactions();
       }
     }
@@ -123,7 +141,8 @@ final class CompareTransactions implements Callable<Integer> {
       long start = System.nanoTime();
       long end = start + TimeUnit.MILLISECONDS.toNanos(millis);
       try (var threads = Executors.newFixedThreadPool(count)) {
-        var results = all.stream().limit(count).map(p -> threads.submit(() -> commitUntil(p, end))).toList();
+        var results =
+            all.stream().limit(count).map(p -> threads.submit(() -> commitUntil(p, end))).toList();
         long committed = 0;
         for (Future<Long> result : results) {
           committed += result.get();

@@ -12,7 +12,12 @@ import picocli.CommandLine.Command;
     showDefaultValues = true,
     sortOptions = false,
     scope = CommandLine.ScopeType.INHERIT,
-    subcommands = {CompareWithKafka.class, ComparePartitions.class, CompareTransactions.class, PerfToolsCommand.class})
+    subcommands = {
+      CompareWithKafka.class,
+      ComparePartitions.class,
+      CompareTransactions.class,
+      PerfToolsCommand.class
+    })
 final class KafkaBench {
   private KafkaBench() {}
 

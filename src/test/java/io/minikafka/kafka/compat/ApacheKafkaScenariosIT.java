@@ -3,6 +3,7 @@ package io.minikafka.kafka.compat;
 import io.minikafka.interop.KafkaNode;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.logging.Level;
 import java.util.logging.Logger;
@@ -26,6 +27,7 @@ class ApacheKafkaScenariosIT extends ScenarioSuite {
   private static final Map<String, String> CONFIG =
       Map.of(
           "num.partitions", "" + Target.DEFAULT_PARTITIONS,
+          "transaction.state.log.num.partitions", "1",
           "offsets.topic.num.partitions", "1",
           "group.min.session.timeout.ms", "100",
           "log.initial.task.delay.ms", "0",
@@ -43,8 +45,9 @@ class ApacheKafkaScenariosIT extends ScenarioSuite {
       port = Integer.valueOf(node.bootstrap().replaceFirst(".*:", ""));
     }
     target = Target.connect(port, true);
-    // Kafka loads its group coordinator on first use, and raw requests do not retry.
+    // Kafka loads its coordinators on first use, and raw requests do not retry.
     target.admin().listConsumerGroupOffsets("warm-up").all().get();
+    target.admin().fenceProducers(List.of("warm-up")).all().get();
   }
 
   @AfterAll

@@ -68,6 +68,13 @@ abstract class ScenarioSuite {
   }
 
   @Nested
+  class Transactions extends TransactionScenarios {
+    Transactions() {
+      super(target);
+    }
+  }
+
+  @Nested
   class Membership extends MembershipScenarios {
     Membership() {
       super(target);
