@@ -106,6 +106,16 @@ class ConsumerProtocolTest {
   }
 
   @Test
+  void newRegexMatchIsSharedInOneRebalance() {
+    driver.tell(new GroupEvent.TopicsChanged(TopicsView.EMPTY));
+    var clients = List.of(new Client(""), new Client(""));
+    clients.forEach(Client::heartbeat);
+    resize(4);
+    clients.forEach(Client::heartbeat);
+    clients.forEach(client -> assertEquals(2, client.owned.size()));
+  }
+
+  @Test
   void limitsAreNamed() {
     for (int i = 0; i < ClassicDriver.LIMITS.maxMembers(); i++) {
       new Client("").heartbeat();

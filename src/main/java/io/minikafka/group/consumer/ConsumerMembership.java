@@ -10,21 +10,25 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The members of one group, with their deadlines and the target assignment. */
 public final class ConsumerMembership {
   private final Map<String, ConsumerMember> members = new TreeMap<>();
-  private final Map<String, Timers> timers = new HashMap<>();
+  private final Map<String, Session> sessions = new HashMap<>();
   private Map<PartitionId, ConsumerMember> owners = new HashMap<>();
 
   /** By {@link ConsumerMember#stableId}. Not stored: it is recomputed after a restart. */
   private Map<String, Set<PartitionId>> targets = Map.of();
 
-  static final class Timers {
+  static final class Session {
     long sessionEndMs;
     long revokeByMs = Long.MAX_VALUE;
     long matchRegexAtMs = Long.MIN_VALUE;
+
+    /** The topics that the member may describe; null until its first heartbeat after a restart. */
+    @Nullable Predicate<String> visible;
   }
 
   /** Applies a member's record, or its tombstone if null. */
@@ -37,7 +41,7 @@ public final class ConsumerMembership {
       members.put(id, member);
       indexPartitions(member);
     } else {
-      timers.remove(id);
+      sessions.remove(id);
     }
     if (owners.isEmpty()) {
       owners = new HashMap<>(); // A HashMap never shrinks its table.
@@ -132,42 +136,42 @@ public final class ConsumerMembership {
 
   /** Makes each member's next heartbeat match its regex again, with that caller's permissions. */
   public void topicsChanged() {
-    timers.values().forEach(timer -> timer.matchRegexAtMs = Long.MIN_VALUE);
+    sessions.values().forEach(session -> session.matchRegexAtMs = Long.MIN_VALUE);
   }
 
-  Timers timers(ConsumerMember member) {
-    return timers.computeIfAbsent(member.id(), _ -> new Timers());
+  Session session(ConsumerMember member) {
+    return sessions.computeIfAbsent(member.id(), _ -> new Session());
   }
 
   void renew(ConsumerMember member, long nowMs) {
-    Timers timer = timers(member);
-    timer.sessionEndMs = nowMs + member.client().sessionMs();
-    timer.revokeByMs =
+    Session session = session(member);
+    session.sessionEndMs = nowMs + member.client().sessionMs();
+    session.revokeByMs =
         member.revoking().isEmpty()
             ? Long.MAX_VALUE
-            : Math.min(timer.revokeByMs, nowMs + member.client().rebalanceMs());
+            : Math.min(session.revokeByMs, nowMs + member.client().rebalanceMs());
   }
 
   public long sessionEndMs(ConsumerMember member) {
-    return timers(member).sessionEndMs;
+    return session(member).sessionEndMs;
   }
 
   public long revokeByMs(ConsumerMember member) {
-    return timers(member).revokeByMs;
+    return session(member).revokeByMs;
   }
 
   public long nextDeadlineMs() {
-    return timers.values().stream()
-        .mapToLong(timer -> Math.min(timer.sessionEndMs, timer.revokeByMs))
+    return sessions.values().stream()
+        .mapToLong(session -> Math.min(session.sessionEndMs, session.revokeByMs))
         .min()
         .orElse(Long.MAX_VALUE);
   }
 
   public void extendSessions(long byMs) {
-    for (Timers timer : timers.values()) {
-      timer.sessionEndMs += byMs;
-      if (timer.revokeByMs != Long.MAX_VALUE) {
-        timer.revokeByMs += byMs;
+    for (Session session : sessions.values()) {
+      session.sessionEndMs += byMs;
+      if (session.revokeByMs != Long.MAX_VALUE) {
+        session.revokeByMs += byMs;
       }
     }
   }

@@ -10,6 +10,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Handles one heartbeat: checks its sender, updates the subscription and moves partitions. */
@@ -91,7 +92,7 @@ public final class HeartbeatRules {
 
   /** Applies the request's fields to {@code base}, and stores that in place of {@code known}. */
   private ConsumerResponse update(@Nullable ConsumerMember known, ConsumerMember base) {
-    boolean refresh = known == null || group.timers(known).matchRegexAtMs <= context.nowMs();
+    boolean refresh = known == null || group.session(known).matchRegexAtMs <= context.nowMs();
     Subscription subscription;
     try {
       subscription = subscription(base.subscription(), refresh);
@@ -113,11 +114,41 @@ public final class HeartbeatRules {
         return ConsumerError.GROUP_MAX_SIZE_REACHED.because(exceeded.get());
       }
       replace(known, member);
+      if (refresh && known != null && !subscription.regex().isEmpty()) {
+        refreshPeers(subscription.regex());
+      }
     }
+    group.session(member).visible = request.visible();
     if (refresh) {
-      group.timers(member).matchRegexAtMs = context.nowMs() + REGEX_REFRESH_MS;
+      group.session(member).matchRegexAtMs = context.nowMs() + REGEX_REFRESH_MS;
     }
     return advance(member);
+  }
+
+  /** Otherwise the first member to see a new topic would get all of it, only to release most. */
+  private void refreshPeers(String regex) {
+    List<String> topics = TopicRegex.matches(regex, context.topicNames());
+    for (ConsumerMember peer : List.copyOf(group.members())) {
+      Subscription old = peer.subscription();
+      Predicate<String> visible = group.session(peer).visible;
+      if (visible == null || !old.regex().equals(regex) || peer.id().equals(sender.member())) {
+        continue;
+      }
+      var now =
+          new Subscription(
+              old.names(), regex, topics.stream().filter(visible).toList(), old.assignor());
+      var updated =
+          new ConsumerMember(
+              peer.client(),
+              now,
+              peer.epoch(),
+              peer.previousEpoch(),
+              peer.assigned(),
+              peer.revoking());
+      if (!now.equals(old) && context.checkLimits(peer, updated).isEmpty()) {
+        replace(peer, updated);
+      }
+    }
   }
 
   private void replace(@Nullable ConsumerMember known, ConsumerMember member) {
@@ -166,7 +197,7 @@ public final class HeartbeatRules {
     ConsumerMember next = reconcile(member, context.rebalance());
     if (!next.equals(member)) {
       context.save(next);
-      group.timers(next).revokeByMs = Long.MAX_VALUE; // Each revocation gets the full timeout.
+      group.session(next).revokeByMs = Long.MAX_VALUE; // Each revocation gets the full timeout.
     }
     group.renew(next, context.nowMs());
     int intervalMs = group.hasReachedTarget(next) ? INTERVAL_MS : WAITING_INTERVAL_MS;
