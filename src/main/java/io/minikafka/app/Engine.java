@@ -176,12 +176,26 @@ final class Engine {
     }
     try {
       madeCoordinator.start().get();
+      if (madeCoordinator.hasServed()) {
+        clearRestoredFlag(logs.orElseThrow());
+      }
     } catch (ExecutionException e) {
       throw new IllegalStateException("loading groups failed", e);
     } catch (InterruptedException e) {
       throw interrupted(e);
     }
     return phase == Phase.RECOVERING;
+  }
+
+  private static void clearRestoredFlag(LogDirectory directory) {
+    try {
+      directory.clearRestoredFlag();
+    } catch (IOException e) {
+      LOG.log(
+          Level.WARNING,
+          "Cannot delete restored.flag; the next start fences transactional producers again",
+          e);
+    }
   }
 
   private boolean openPort(Topics made) {

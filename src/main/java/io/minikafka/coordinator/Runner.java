@@ -236,7 +236,8 @@ final class Runner implements Mailbox.Handler<Mail> {
           .gather(
               GroupRecordCodec.key(record),
               GroupRecordCodec.value(record).orElse(null),
-              isOfOffset && !isAllOrNothing);
+              (isOfOffset || record.key() instanceof GroupRecord.TransactionKey)
+                  && !isAllOrNothing);
       round.needsKafkaFormat |= record.needsKafkaFormat();
       if (record instanceof GroupRecord.Commit) {
         round.commits++;
@@ -423,6 +424,10 @@ final class Runner implements Mailbox.Handler<Mail> {
     opening.steps().forEach(step -> keep(step, false, round));
     for (long connection : held) {
       step(new GroupEvent.ConnectionHeld(connection), around.timers().nanoTime(), round);
+    }
+    // The offsets log is always fsynced, so only a restore makes it lose writes.
+    if (!hasServed && partition.transactions().mayHaveLostWrites()) {
+      step(new GroupEvent.Restored(), around.timers().nanoTime(), round);
     }
     step(
         new GroupEvent.RecoverTransactions(partitions::mayHaveLostWrites),

@@ -270,6 +270,9 @@ public sealed interface GroupEvent {
   /** A repair truncated the partition while the broker was running. */
   record PartitionTruncated(PartitionId partition) implements GroupEvent {}
 
+  /** The offsets log comes from a backup. Sent before {@link RecoverTransactions}. */
+  record Restored() implements GroupEvent {}
+
   /** Sent once after opening, before any request. */
   record RecoverTransactions(Predicate<PartitionId> mayHaveLostWrites) implements GroupEvent {}
 
@@ -334,7 +337,8 @@ public sealed interface GroupEvent {
       case Disconnected _, ConnectionHeld _, ConnectionFreed _ -> Effect.MAY_WRITE;
       case TopicsChanged _, PartitionOpened _ -> Effect.MAY_WRITE;
       case Transactional _, TransactionalCommit _, TaskFinished _ -> Effect.ATOMIC_WRITE;
-      case RecoverTransactions _, PartitionTruncated _, OpenInPartitions _ -> Effect.MAY_WRITE;
+      case RecoverTransactions _, Restored _, PartitionTruncated _, OpenInPartitions _ ->
+          Effect.MAY_WRITE;
     };
   }
 }

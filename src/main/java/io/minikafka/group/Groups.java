@@ -133,6 +133,7 @@ public final class Groups {
           new TransactionRules(turn).lifecycle().finished(task, succeeded);
       case GroupEvent.PartitionTruncated(var partition) ->
           new TransactionRules(turn).lifecycle().truncated(partition);
+      case GroupEvent.Restored _ -> new TransactionRules(turn).lifecycle().fenceAll();
       case GroupEvent.RecoverTransactions(var lostWrites) ->
           new TransactionRules(turn).lifecycle().recover(lostWrites);
       case GroupEvent.OpenInPartitions(var found) ->

@@ -450,8 +450,8 @@ public final class LogDirectory implements PartitionStores {
           && meta.formatVersion() >= FormatVersion.KAFKA
           && !transactionsRecovered.getAsBoolean()) {
         cleanEnd.spoil();
-      } else if (restored) {
-        disk.delete(LogFiles.restored(data));
+      } else {
+        clearRestoredFlag();
       }
       if (allClosed && unreplayed.isEmpty()) {
         Journal.delete(disk, data);
@@ -481,5 +481,12 @@ public final class LogDirectory implements PartitionStores {
    */
   public void rememberLostWritesUntil(BooleanSupplier transactionsRecovered) {
     this.transactionsRecovered = transactionsRecovered;
+  }
+
+  /** The producers from before a restore are durably fenced, so later starts need not do it. */
+  public void clearRestoredFlag() throws IOException {
+    if (restored && disk.exists(LogFiles.restored(data))) {
+      disk.delete(LogFiles.restored(data));
+    }
   }
 }

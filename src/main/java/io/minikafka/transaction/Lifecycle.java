@@ -158,6 +158,22 @@ public final class Lifecycle {
     }
   }
 
+  /**
+   * After a restore, a surviving producer could commit the rest of a transaction whose start is
+   * lost. It may hold any later epoch, so only the reserved one fences it. Call before {@link
+   * #recover}.
+   */
+  public void fenceAll() {
+    for (Transaction old : table.after("").toList()) {
+      if (!old.producer().isReserved() || !old.previous().equals(ProducerEpoch.NONE)) {
+        long id = (old.state().isOpen() ? old.writer() : old.producer()).id();
+        Transaction fenced =
+            old.withProducer(new ProducerEpoch(id, Short.MAX_VALUE), ProducerEpoch.NONE);
+        context.write(old.state() == ONGOING ? fenced.decided(false, context.wallMs()) : fenced);
+      }
+    }
+  }
+
   /** Resumes the transactions that were loaded from the log. */
   public void recover(Predicate<PartitionId> mayHaveLostWrites) {
     for (Transaction open : table.open()) {

@@ -4,6 +4,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.minikafka.PartitionId;
 import io.minikafka.topic.Topic;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.UUID;
 
@@ -24,6 +25,7 @@ final class OneOfEach {
     new PartitionMeters(registry, 10).onCreated(topic);
     new TopicMeters(registry, 10).onCreated(topic);
     new ScrubMeters(() -> 1, () -> 2, () -> 3).register(registry);
+    new TransactionGauges(registry, StillCoordinator.make(), InstantSource.system());
     new GroupGauges(registry, StillCoordinator.make(), 10);
     LagMeters lags = new LagMeters(registry, 10);
     lags.begin();

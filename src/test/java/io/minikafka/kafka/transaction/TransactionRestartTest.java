@@ -3,6 +3,10 @@ package io.minikafka.kafka.transaction;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.minikafka.app.EmbeddedBroker;
+import io.minikafka.kafka.KafkaWire;
+import io.minikafka.log.file.LogFiles;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -13,6 +17,12 @@ import org.apache.kafka.clients.admin.ListTransactionsOptions;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.message.AddOffsetsToTxnRequestData;
+import org.apache.kafka.common.message.AddOffsetsToTxnResponseData;
+import org.apache.kafka.common.message.InitProducerIdRequestData;
+import org.apache.kafka.common.message.InitProducerIdResponseData;
+import org.apache.kafka.common.protocol.Errors;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -72,6 +82,45 @@ class TransactionRestartTest {
         consumer.poll(Duration.ofMillis(100)).forEach(record -> offsets.add(record.offset()));
       }
       assertEquals(List.of(2L, 3L), offsets);
+    }
+  }
+
+  @Test
+  void restoreFencesIdleProducersOfAnyEpochOnce(@TempDir Path dir) throws Exception {
+    try (var broker = EmbeddedBroker.start(dir)) {
+      var init =
+          new InitProducerIdRequestData().setTransactionalId("tx").setTransactionTimeoutMs(600_000);
+      InitProducerIdResponseData old = call(broker, init);
+      broker.stop();
+      Files.createFile(LogFiles.restored(dir));
+      broker.restart();
+      assertEquals(Errors.PRODUCER_FENCED, begin(broker, old));
+      assertEquals(Errors.PRODUCER_FENCED, begin(broker, old.setProducerEpoch((short) 1)));
+      InitProducerIdResponseData restarted = call(broker, init);
+      broker.restart();
+      assertEquals(Errors.NONE, begin(broker, restarted));
+    }
+  }
+
+  private static Errors begin(EmbeddedBroker broker, InitProducerIdResponseData producer)
+      throws IOException {
+    try (var wire = new KafkaWire(broker.port())) {
+      AddOffsetsToTxnResponseData response =
+          wire.call(
+              new AddOffsetsToTxnRequestData()
+                  .setTransactionalId("tx")
+                  .setGroupId("g")
+                  .setProducerId(producer.producerId())
+                  .setProducerEpoch(producer.producerEpoch()),
+              4);
+      return Errors.forCode(response.errorCode());
+    }
+  }
+
+  private static InitProducerIdResponseData call(
+      EmbeddedBroker broker, InitProducerIdRequestData request) throws IOException {
+    try (var wire = new KafkaWire(broker.port())) {
+      return wire.call(request, 4);
     }
   }
 }
