@@ -20,9 +20,9 @@ import io.minikafka.broker.logs.FlushedPartition;
 import io.minikafka.broker.logs.NewRecord;
 import io.minikafka.broker.logs.VerifyReport;
 import io.minikafka.codec.Bytes;
-import io.minikafka.partition.LogCheck;
-import io.minikafka.partition.Repair;
-import io.minikafka.partition.SegmentDescription;
+import io.minikafka.partition.admin.LogCheck;
+import io.minikafka.partition.admin.Repair;
+import io.minikafka.partition.admin.SegmentDescription;
 import io.minikafka.record.Header;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -45,7 +45,7 @@ final class LogMessages {
     return message.build();
   }
 
-  static DamagedRange range(io.minikafka.partition.DamagedRange range) {
+  static DamagedRange range(io.minikafka.partition.admin.DamagedRange range) {
     DamagedRange.Builder message =
         DamagedRange.newBuilder()
             .setFromOffset(range.from())
@@ -179,10 +179,10 @@ final class LogMessages {
   }
 
   /** Empty for one that is not known here, and where nothing is said. */
-  static Optional<io.minikafka.partition.RepairAction> action(RepairAction action) {
+  static Optional<io.minikafka.partition.admin.RepairAction> action(RepairAction action) {
     return switch (action) {
-      case REPAIR_ACTION_SKIP -> Optional.of(io.minikafka.partition.RepairAction.SKIP);
-      case REPAIR_ACTION_CUT -> Optional.of(io.minikafka.partition.RepairAction.CUT);
+      case REPAIR_ACTION_SKIP -> Optional.of(io.minikafka.partition.admin.RepairAction.SKIP);
+      case REPAIR_ACTION_CUT -> Optional.of(io.minikafka.partition.admin.RepairAction.CUT);
       case REPAIR_ACTION_UNSPECIFIED, UNRECOGNIZED -> Optional.empty();
     };
   }

@@ -240,7 +240,10 @@ public final class Coordinator {
 
   private void stalled(long ms) {
     // Short stalls are routine in a pod with a CPU limit.
-    LOG.log(ms < 1000 ? Level.DEBUG : Level.WARNING, "Broker stalled for {0} ms; extending group sessions", ms);
+    LOG.log(
+        ms < 1000 ? Level.DEBUG : Level.WARNING,
+        "Broker stalled for {0} ms; extending group sessions",
+        ms);
     around.observer().onGroupsStalled(ms);
     mailbox.post(new Mail.Tell(new GroupEvent.Stalled(ms)));
   }

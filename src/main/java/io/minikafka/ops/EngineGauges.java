@@ -1,8 +1,8 @@
 package io.minikafka.ops;
 
 import io.micrometer.core.instrument.MeterRegistry;
-import io.minikafka.partition.LogStats;
 import io.minikafka.partition.Partition;
+import io.minikafka.partition.admin.LogStats;
 import io.minikafka.topic.Topic;
 import java.time.Instant;
 import java.util.List;

@@ -2,8 +2,8 @@ package io.minikafka.ops;
 
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
-import io.minikafka.partition.LogStats;
 import io.minikafka.partition.Partition;
+import io.minikafka.partition.admin.LogStats;
 import io.minikafka.topic.Topic;
 import io.minikafka.topic.TopicListener;
 import java.util.ArrayList;

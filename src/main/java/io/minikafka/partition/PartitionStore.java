@@ -1,6 +1,13 @@
 package io.minikafka.partition;
 
 import io.minikafka.Pressure;
+import io.minikafka.partition.admin.DamagedRange;
+import io.minikafka.partition.admin.DeletionOutlook;
+import io.minikafka.partition.admin.LogCheck;
+import io.minikafka.partition.admin.LogStats;
+import io.minikafka.partition.admin.RepairAction;
+import io.minikafka.partition.admin.RepairResult;
+import io.minikafka.partition.admin.SegmentDescription;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.List;

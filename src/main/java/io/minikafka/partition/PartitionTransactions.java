@@ -3,6 +3,8 @@ package io.minikafka.partition;
 import io.minikafka.kafkabatch.ControlBatch;
 import io.minikafka.partition.AppendResult.Reason;
 import io.minikafka.partition.AppendResult.Refused;
+import io.minikafka.partition.admin.Repair;
+import io.minikafka.partition.admin.RepairAction;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -8,9 +8,9 @@
  *
  * <p>Doors: {@link io.minikafka.partition.Partition}, {@link
  * io.minikafka.partition.PartitionStore}, {@link io.minikafka.partition.ReadResult}, {@link
- * io.minikafka.partition.AppendTimeLookup}, {@link io.minikafka.partition.DeletionOutlook}, {@link
- * io.minikafka.partition.MetaStore}. Called by broker, coordinator and topic; appends come from
- * event loops, forces complete on the store's threads.
+ * io.minikafka.partition.AppendTimeLookup}, {@link io.minikafka.partition.admin.DeletionOutlook},
+ * {@link io.minikafka.partition.MetaStore}. Called by broker, coordinator and topic; appends come
+ * from event loops, forces complete on the store's threads.
  */
 @NullMarked
 package io.minikafka.partition;

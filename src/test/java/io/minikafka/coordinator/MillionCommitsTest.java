@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.minikafka.group.GroupEvent;
 import io.minikafka.group.GroupLimits;
 import io.minikafka.group.GroupResult;
-import io.minikafka.partition.LogStats;
+import io.minikafka.partition.admin.LogStats;
 import io.minikafka.sim.SimClock;
 import io.minikafka.storage.LocalDisk;
 import io.minikafka.topic.SettingChange;

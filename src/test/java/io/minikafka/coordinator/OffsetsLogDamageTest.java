@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.group.GroupEvent;
 import io.minikafka.group.GroupResult;
-import io.minikafka.partition.DamagedRange;
 import io.minikafka.partition.MemoryStore;
+import io.minikafka.partition.admin.DamagedRange;
 import io.minikafka.record.BatchMarker;
 import io.minikafka.sim.SimClock;
 import io.minikafka.storage.LocalDisk;

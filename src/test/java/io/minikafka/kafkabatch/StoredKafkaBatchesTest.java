@@ -21,7 +21,7 @@ import io.minikafka.kafka.DataRequests;
 import io.minikafka.kafka.KafkaWire;
 import io.minikafka.log.OfflineLog;
 import io.minikafka.log.file.LogFiles;
-import io.minikafka.partition.RepairAction;
+import io.minikafka.partition.admin.RepairAction;
 import io.minikafka.protocol.Fetch;
 import io.minikafka.protocol.Produce;
 import io.minikafka.record.BatchBuilder;

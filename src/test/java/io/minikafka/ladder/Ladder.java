@@ -51,7 +51,8 @@ final class Ladder {
               .on(WORDS)
               .on("record")
               .using("com.github.luben.zstd.", "net.jpountz.", "org.xerial.snappy."),
-          rung("partition").on(WORDS).on("record", "kafkabatch"),
+          rung("partition.admin").on(WORDS),
+          rung("partition").on(WORDS).on("record", "kafkabatch", "partition.admin"),
           rung("log.file").on(BELOW_LOG),
           rung("log.segment").on(BELOW_LOG).on("log.file"),
           rung("log.recovery").on(BELOW_LOG).on("log.file", "log.segment"),

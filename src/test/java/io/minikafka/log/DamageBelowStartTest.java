@@ -8,7 +8,7 @@ import static io.minikafka.log.RepairRig.verified;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.minikafka.partition.PartitionStore;
-import io.minikafka.partition.RepairAction;
+import io.minikafka.partition.admin.RepairAction;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -3,8 +3,8 @@ package io.minikafka.log;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
-import io.minikafka.partition.LogCheck.Finding;
 import io.minikafka.partition.ReadResult;
+import io.minikafka.partition.admin.LogCheck.Finding;
 import io.minikafka.record.BatchMarker;
 import io.minikafka.record.EntriesHash;
 import io.minikafka.record.Entry;

@@ -4,12 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.minikafka.partition.LogCheck.Finding;
 import io.minikafka.partition.PartitionStore;
 import io.minikafka.partition.ReadResult;
-import io.minikafka.partition.Repair;
-import io.minikafka.partition.RepairAction;
-import io.minikafka.partition.RepairResult;
+import io.minikafka.partition.admin.LogCheck.Finding;
+import io.minikafka.partition.admin.Repair;
+import io.minikafka.partition.admin.RepairAction;
+import io.minikafka.partition.admin.RepairResult;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;

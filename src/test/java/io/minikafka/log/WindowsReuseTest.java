@@ -3,8 +3,8 @@ package io.minikafka.log;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.log.file.LogFiles;
-import io.minikafka.partition.LogCheck;
-import io.minikafka.partition.RepairAction;
+import io.minikafka.partition.admin.LogCheck;
+import io.minikafka.partition.admin.RepairAction;
 import java.io.IOException;
 import java.lang.management.BufferPoolMXBean;
 import java.lang.management.ManagementFactory;

@@ -2,12 +2,12 @@ package io.minikafka.ops;
 
 import io.minikafka.Pressure;
 import io.minikafka.codec.Bytes;
-import io.minikafka.partition.LogStats;
 import io.minikafka.partition.PartitionStore;
 import io.minikafka.partition.ReadResult;
 import io.minikafka.partition.StampedBatch;
 import io.minikafka.partition.StoreSettings;
 import io.minikafka.partition.TimeLookup;
+import io.minikafka.partition.admin.LogStats;
 import java.util.List;
 import java.util.Optional;
 

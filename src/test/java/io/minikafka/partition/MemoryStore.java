@@ -2,6 +2,10 @@ package io.minikafka.partition;
 
 import io.minikafka.Pressure;
 import io.minikafka.codec.Bytes;
+import io.minikafka.partition.admin.DamagedRange;
+import io.minikafka.partition.admin.Repair;
+import io.minikafka.partition.admin.RepairAction;
+import io.minikafka.partition.admin.RepairResult;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;

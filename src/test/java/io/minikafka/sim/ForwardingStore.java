@@ -2,13 +2,13 @@ package io.minikafka.sim;
 
 import io.minikafka.Pressure;
 import io.minikafka.partition.AppendTimeLookup;
-import io.minikafka.partition.DeletionOutlook;
 import io.minikafka.partition.PartitionStore;
 import io.minikafka.partition.ReadResult;
 import io.minikafka.partition.StampedBatch;
 import io.minikafka.partition.StoreSettings;
 import io.minikafka.partition.TimeLookup;
 import io.minikafka.partition.TransactionIndex;
+import io.minikafka.partition.admin.DeletionOutlook;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;

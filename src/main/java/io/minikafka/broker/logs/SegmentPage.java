@@ -1,6 +1,6 @@
 package io.minikafka.broker.logs;
 
-import io.minikafka.partition.SegmentDescription;
+import io.minikafka.partition.admin.SegmentDescription;
 import java.util.List;
 import java.util.OptionalLong;
 

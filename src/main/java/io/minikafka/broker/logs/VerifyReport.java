@@ -1,6 +1,6 @@
 package io.minikafka.broker.logs;
 
-import io.minikafka.partition.LogCheck.Finding;
+import io.minikafka.partition.admin.LogCheck.Finding;
 import java.util.List;
 
 /**

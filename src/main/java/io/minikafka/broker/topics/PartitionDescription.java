@@ -1,9 +1,9 @@
 package io.minikafka.broker.topics;
 
-import io.minikafka.partition.DamagedRange;
-import io.minikafka.partition.LogStats;
 import io.minikafka.partition.Partition;
 import io.minikafka.partition.PartitionStore;
+import io.minikafka.partition.admin.DamagedRange;
+import io.minikafka.partition.admin.LogStats;
 import java.util.List;
 import java.util.Optional;
 

@@ -1,6 +1,6 @@
 package io.minikafka.log.file;
 
-import io.minikafka.partition.DamagedRange;
+import io.minikafka.partition.admin.DamagedRange;
 
 /**
  * Offsets {@code from} … {@code to} − 1 cannot be read: their bytes are kept, but are not what was

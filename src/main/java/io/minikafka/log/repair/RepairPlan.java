@@ -3,9 +3,9 @@ package io.minikafka.log.repair;
 import io.minikafka.log.file.DamageRange;
 import io.minikafka.log.file.LogFiles;
 import io.minikafka.log.segment.LogSegment;
-import io.minikafka.partition.Repair;
-import io.minikafka.partition.RepairAction;
-import io.minikafka.partition.RepairResult;
+import io.minikafka.partition.admin.Repair;
+import io.minikafka.partition.admin.RepairAction;
+import io.minikafka.partition.admin.RepairResult;
 import java.util.List;
 import java.util.Optional;
 

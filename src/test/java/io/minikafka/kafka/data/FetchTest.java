@@ -18,7 +18,7 @@ import io.minikafka.kafka.DataRequests;
 import io.minikafka.kafka.KafkaBroker;
 import io.minikafka.kafka.KafkaWire;
 import io.minikafka.partition.Durability;
-import io.minikafka.partition.RepairAction;
+import io.minikafka.partition.admin.RepairAction;
 import io.minikafka.record.Entry;
 import io.minikafka.record.Header;
 import io.minikafka.record.Partitioner;

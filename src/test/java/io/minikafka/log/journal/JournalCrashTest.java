@@ -9,7 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.minikafka.log.KeyedLog;
 import io.minikafka.log.file.Reserve;
 import io.minikafka.partition.PartitionStore;
-import io.minikafka.partition.RepairAction;
+import io.minikafka.partition.admin.RepairAction;
 import io.minikafka.sim.JournalFaults;
 import io.minikafka.sim.PowerOff;
 import io.minikafka.storage.Disk;

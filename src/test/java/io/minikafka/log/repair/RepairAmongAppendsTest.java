@@ -13,7 +13,7 @@ import io.minikafka.partition.Durability;
 import io.minikafka.partition.Partition;
 import io.minikafka.partition.PartitionSettings;
 import io.minikafka.partition.PartitionStore;
-import io.minikafka.partition.RepairAction;
+import io.minikafka.partition.admin.RepairAction;
 import io.minikafka.record.BatchBuilder;
 import io.minikafka.record.BatchCheck;
 import io.minikafka.record.CheckedBatch;

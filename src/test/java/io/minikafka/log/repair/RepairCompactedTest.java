@@ -10,7 +10,7 @@ import io.minikafka.log.KeyedLog;
 import io.minikafka.log.LogBench;
 import io.minikafka.log.segment.GapEntry;
 import io.minikafka.partition.ReadResult;
-import io.minikafka.partition.RepairAction;
+import io.minikafka.partition.admin.RepairAction;
 import io.minikafka.record.BatchMarker;
 import io.minikafka.sim.PowerOff;
 import io.minikafka.sim.SimDisk;

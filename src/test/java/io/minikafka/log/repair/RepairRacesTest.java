@@ -13,9 +13,9 @@ import io.minikafka.log.file.LogFiles;
 import io.minikafka.partition.FlushPolicy;
 import io.minikafka.partition.PartitionStore;
 import io.minikafka.partition.ReadResult;
-import io.minikafka.partition.RepairAction;
-import io.minikafka.partition.RepairResult;
 import io.minikafka.partition.StoreSettings;
+import io.minikafka.partition.admin.RepairAction;
+import io.minikafka.partition.admin.RepairResult;
 import io.minikafka.record.CorruptEntryException;
 import io.minikafka.record.RecordReader;
 import java.io.IOException;
@@ -85,7 +85,7 @@ class RepairRacesTest {
     assertEquals(List.of(), reopened.damage());
     assertTrue(
         RepairRig.verified(reopened).stream()
-            .allMatch(io.minikafka.partition.LogCheck.Finding.Skipped.class::isInstance));
+            .allMatch(io.minikafka.partition.admin.LogCheck.Finding.Skipped.class::isInstance));
     reopened.close();
     again.close();
     assertEquals(List.of(), fatal);

@@ -1,4 +1,4 @@
-package io.minikafka.partition;
+package io.minikafka.partition.admin;
 
 /**
  * Offsets {@code from} … {@code to} − 1 cannot be read: their bytes are kept, but are not what was

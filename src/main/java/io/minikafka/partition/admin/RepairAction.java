@@ -1,4 +1,4 @@
-package io.minikafka.partition;
+package io.minikafka.partition.admin;
 
 /** What is to become of damage. */
 public enum RepairAction {

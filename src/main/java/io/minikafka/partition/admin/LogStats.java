@@ -1,4 +1,4 @@
-package io.minikafka.partition;
+package io.minikafka.partition.admin;
 
 /**
  * What a partition takes up.

@@ -1,6 +1,6 @@
-package io.minikafka.partition;
+package io.minikafka.partition.admin;
 
-/** The answer to {@link PartitionStore#repair}. */
+/** The answer to {@code PartitionStore.repair}. */
 public sealed interface RepairResult {
   /** It was done, or would be. */
   record Done(Repair repair) implements RepairResult {}
