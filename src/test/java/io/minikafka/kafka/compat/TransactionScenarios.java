@@ -253,6 +253,28 @@ abstract class TransactionScenarios extends Scenarios {
     assertEquals(0, consumer.currentLag(partition).orElseThrow());
   }
 
+  @ParameterizedTest
+  @CsvSource({"classic", "consumer"})
+  void groupMemberCommitsOffsetsInATransaction(String protocol) throws Exception {
+    var producer = producer("transactional.id=" + session.id);
+    var consumer =
+        consumer("group.id=" + group, "group.protocol=" + protocol, "enable.auto.commit=false");
+    consumer.subscribe(List.of(topic));
+    eventually(
+        true,
+        () -> {
+          consumer.poll(Duration.ofMillis(20));
+          return consumer.assignment().contains(partition);
+        });
+    producer.initTransactions();
+    producer.beginTransaction();
+    producer.send(new ProducerRecord<>(topic, "0")).get();
+    producer.sendOffsetsToTransaction(
+        Map.of(partition, new OffsetAndMetadata(1)), consumer.groupMetadata());
+    producer.commitTransaction();
+    assertEquals(1, consumer.committed(consumer.assignment()).get(partition).offset());
+  }
+
   /** Kafka leaves the filtering to the client. minikafka does not send aborted records. */
   private void assertAborted(long offset, String value) throws IOException {
     var fetched = fetchCommitted(offset);
