@@ -7,26 +7,19 @@ import io.minikafka.codec.Sink;
 import io.minikafka.protocol.Call;
 import io.minikafka.protocol.Frames;
 import java.nio.ByteBuffer;
-import org.jspecify.annotations.Nullable;
+import java.util.ArrayList;
+import java.util.List;
 
 /**
- * A request as it goes out: what was encoded, and behind it a large blob that is not copied. The
- * blob's owner must leave its bytes alone until the request was answered.
+ * An encoded request. Large blobs are not copied, so their owners must not change them until the
+ * request has completed.
  */
-final class Frame {
-  /** Below this a copy is cheaper than a piece of its own. */
-  private static final int LEAST_TAIL_BYTES = 1 << 10;
+record Frame(List<ByteBuffer> parts, int bytes) {
+  /** Below this a copy is cheaper than a separate part. */
+  private static final int MIN_PART_BYTES = 1 << 10;
 
   /** Most requests fit, one with a record of 100 bytes too. */
   private static final int SMALL_BYTES = 320;
-
-  private final ByteBuffer head;
-  private final @Nullable ByteBuffer tail;
-
-  private Frame(ByteBuffer head, @Nullable ByteBuffer tail) {
-    this.head = head;
-    this.tail = tail;
-  }
 
   static <Q> Frame of(Call<Q, ?> call, int correlationId, Q request) {
     Collector out = new Collector();
@@ -35,71 +28,63 @@ final class Frame {
     out.u8(call.version());
     out.u32(correlationId);
     call.request().write(request, out);
-    int tailBytes = out.tail == null ? 0 : out.tail.remaining();
-    out.head.patchU32(0, Math.addExact(out.head.length(), tailBytes) - Frames.LENGTH_BYTES);
-    return new Frame(out.head.toBuffer(), out.tail);
+    return out.finish();
   }
 
-  int bytes() {
-    return head.remaining() + (tail == null ? 0 : tail.remaining());
-  }
+  /** A blob that belongs before the byte at {@code index} of the copied fields. */
+  private record Insertion(int index, ByteBuffer blob) {}
 
-  ByteBuffer head() {
-    return head;
-  }
-
-  /** What follows the head without having been copied. */
-  @Nullable ByteBuffer tail() {
-    return tail;
-  }
-
-  /** Copies everything but a large blob at the very end. */
   private static final class Collector implements Sink {
-    private final BufferSink head = new BufferSink(SMALL_BYTES);
-    private @Nullable ByteBuffer tail;
+    private final BufferSink fields = new BufferSink(SMALL_BYTES);
+    private final List<Insertion> insertions = new ArrayList<>(0);
 
     @Override
     public void u8(int value) {
-      end().u8(value);
+      fields.u8(value);
     }
 
     @Override
     public void u16(int value) {
-      end().u16(value);
+      fields.u16(value);
     }
 
     @Override
     public void u32(int value) {
-      end().u32(value);
+      fields.u32(value);
     }
 
     @Override
     public void u64(long value) {
-      end().u64(value);
+      fields.u64(value);
     }
 
     @Override
     public void raw(ByteBuffer bytes) {
-      end().raw(bytes);
+      fields.raw(bytes);
     }
 
     @Override
     public void blob(Blob blob) {
-      BufferSink end = end();
-      if (blob.length() >= LEAST_TAIL_BYTES && blob instanceof Bytes bytes) {
-        tail = bytes.buffer();
+      if (blob.length() >= MIN_PART_BYTES && blob instanceof Bytes bytes) {
+        insertions.add(new Insertion(fields.length(), bytes.buffer()));
       } else {
-        end.blob(blob);
+        fields.blob(blob);
       }
     }
 
-    /** Where the next byte goes: a tail with something behind it was none. */
-    private BufferSink end() {
-      if (tail != null) {
-        head.raw(tail);
-        tail = null;
+    Frame finish() {
+      ByteBuffer rest = fields.toBuffer();
+      List<ByteBuffer> parts = new ArrayList<>(2 * insertions.size() + 1);
+      int bytes = fields.length();
+      for (Insertion next : insertions) {
+        parts.add(rest.duplicate().limit(next.index));
+        parts.add(next.blob);
+        rest.position(next.index);
+        bytes = Math.addExact(bytes, next.blob.remaining());
       }
-      return head;
+      parts.add(rest);
+      fields.patchU32(0, bytes - Frames.LENGTH_BYTES);
+      return new Frame(parts, bytes);
     }
   }
 }

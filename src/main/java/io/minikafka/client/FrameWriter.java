@@ -19,10 +19,8 @@ final class FrameWriter {
   }
 
   void write(Frame frame) throws IOException {
-    stage(frame.head());
-    ByteBuffer tail = frame.tail();
-    if (tail != null) {
-      stage(tail);
+    for (ByteBuffer part : frame.parts()) {
+      stage(part);
     }
   }
 

@@ -19,7 +19,7 @@ final class ProduceCombiner {
   /** Enough that a moderate rate of single records never waits for an earlier fsync. */
   static final int WINDOW = 32;
 
-  /** From this size on, a request of its own is cheaper than the copy. */
+  /** From this size on, sharing a request saves too little to wait for it. */
   private static final int LARGE_BATCH_BYTES = 32 << 10;
 
   private static final int MAX_REQUEST_BYTES = 256 << 10;

@@ -93,7 +93,7 @@ public final class Producer implements AutoCloseable {
             settings.maxBufferedBytes(),
             settings.whenFull() == ProducerSettings.WhenFull.BLOCK,
             settings.maxBlockMs(),
-            () -> activeQueues().forEach(PartitionQueue::stopLingering));
+            this::stopLingering);
   }
 
   /** Returns at once; the first record connects. */
@@ -262,6 +262,13 @@ public final class Producer implements AutoCloseable {
     List<CompletableFuture<Void>> all = new ArrayList<>();
     activeQueues().forEach(queue -> all.add(queue.flush()));
     return CompletableFuture.allOf(all.toArray(CompletableFuture[]::new));
+  }
+
+  /** Runs for every blocked send, so it visits the partitions only if batches can linger. */
+  private void stopLingering() {
+    if (settings.lingerMs() > 0) {
+      activeQueues().forEach(PartitionQueue::stopLingering);
+    }
   }
 
   private List<PartitionQueue> activeQueues() {
