@@ -115,7 +115,7 @@ public final class GroupCommitter {
     executor.execute(this::drive);
   }
 
-  /** Like {@link #request}, for appends that have already waited for others to join them. */
+  /** Like {@link #request}, without waiting for more appends. */
   void requestNow(Forceable log) {
     request(log, 0, true);
   }

@@ -26,7 +26,7 @@ public final class JournalCommitter implements GroupCommitter.Forceable {
   /** Above this, writing the bytes twice costs more than the fsync that it saves. */
   private static final int MAX_ENTRY_BYTES = 128 << 10;
 
-  /** A log that makes this many requests in a row has no other log to share an fsync with. */
+  /** A log that makes this many requests in a row stops waiting for a journal to be created. */
   private static final int LONE_REQUESTS = 16;
 
   private static final int VOLUME_FRACTION = 16;
@@ -104,14 +104,19 @@ public final class JournalCommitter implements GroupCommitter.Forceable {
    */
   public void request(Member log, int appends, int pendingBytes) {
     boolean shared = maxBytes > 0 && pendingBytes <= maxEntryBytes && enqueue(log);
-    context.committer().request(shared ? this : log, appends);
+    if (shared && trimmer != null) {
+      // A journal fsync is cheap, so delaying it to batch more appends only lowers the rate.
+      context.committer().requestNow(this);
+    } else {
+      context.committer().request(shared ? this : log, appends);
+    }
   }
 
   private boolean enqueue(Member log) {
     synchronized (queue) {
       requestsInARow = log.equals(lastRequester) ? Math.min(requestsInARow + 1, LONE_REQUESTS) : 1;
       lastRequester = log;
-      if (requestsInARow < LONE_REQUESTS && !log.queued().getAndSet(true)) {
+      if ((trimmer != null || requestsInARow < LONE_REQUESTS) && !log.queued().getAndSet(true)) {
         queue.add(log);
       }
       return log.queued().get();
@@ -237,6 +242,7 @@ public final class JournalCommitter implements GroupCommitter.Forceable {
     for (Staged part : staged) {
       if (part.hasEntry()) {
         started.committed(part.sync, sequence, part.segment);
+        started.writeBack(part.sync, part.state.content().endPosition(), part.countedBytes);
         forcedLogs++;
       }
     }

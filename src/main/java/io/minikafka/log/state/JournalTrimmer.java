@@ -21,6 +21,8 @@ final class JournalTrimmer {
   /** Lets other tasks use the worker in between. */
   private static final int MAX_FSYNCS_PER_STEP = 32;
 
+  private static final int WRITE_BACK_BYTES = 2 << 20;
+
   private final LogContext context;
   private final Journal journal;
   private final Object commitLock;
@@ -51,6 +53,34 @@ final class JournalTrimmer {
         rotateAfter(maxAgeMs, firstSequence);
       }
       logs.add(log);
+    }
+  }
+
+  /**
+   * Fsyncs a busy segment in the background as it grows. Otherwise a roll or a trim would write
+   * most of the segment at once, and acknowledgements would wait for that.
+   */
+  void writeBack(SegmentSync log, int endPosition, long appendedBytes) {
+    if (endPosition % WRITE_BACK_BYTES < appendedBytes && endPosition >= WRITE_BACK_BYTES) {
+      context.schedule(0, () -> forceEarly(log));
+    }
+  }
+
+  private void forceEarly(SegmentSync log) {
+    try {
+      if (isRunning()) {
+        log.forceJournaled();
+      }
+    } catch (OpenFileLimitException e) {
+      // Nothing was tried. The next pass fsyncs the segment.
+    } catch (IOException e) {
+      fail(e);
+    }
+  }
+
+  private void fail(IOException cause) {
+    if (!stopped) {
+      context.committer().fail("journaled segments", cause);
     }
   }
 
@@ -110,9 +140,7 @@ final class JournalTrimmer {
         // If it was a segment's fsync that failed, the retry reports that as fatal.
         context.schedule(RETRY_MS, this);
       } catch (IOException e) {
-        if (!stopped) {
-          context.committer().fail("journaled segments", e);
-        }
+        fail(e);
       }
     }
 

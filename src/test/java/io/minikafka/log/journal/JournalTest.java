@@ -56,13 +56,29 @@ class JournalTest {
   }
 
   @Test
-  void bulkTrafficAndALonePartitionBypassTheJournal() throws IOException {
+  void bulkTrafficBypassesTheJournalButALonePartitionUsesIt() throws IOException {
     f.append(1, "x".repeat(3000));
     assertEquals(1, fsyncs(".log"));
     for (int i = 0; i < 20; i++) {
       f.append(0, "");
     }
-    assertEquals(6, fsyncs(".log"));
+    assertEquals(1, fsyncs(".log"));
+  }
+
+  @Test
+  void aBusySegmentIsFsyncedInTheBackgroundAsItGrows() throws IOException {
+    f.close();
+    f.bench.settings = f.bench.settings.withJournalBytes(16 << 20);
+    f.open();
+    f.logs.getFirst().close();
+    f.logs.set(0, f.bench.directory.open(JournalFixture.id(0), LogBench.segments(8 << 20)));
+    f.rounds(2);
+    f.bench.disk.events.clear();
+    for (int i = 0; i < 50; i++) {
+      f.append(0, "x".repeat(100_000));
+      f.bench.advanceMs(1);
+    }
+    assertEquals(2, fsyncs(".log"));
   }
 
   @Test
