@@ -55,7 +55,7 @@ class GoldenFilesTest {
       }
     }
     for (String name : HexText.allGolden().keySet()) {
-      boolean isFrame = name.matches("v[012]-[a-z-]+-(request|response)");
+      boolean isFrame = name.matches("v\\d-[a-z-]+-(request|response)");
       assertTrue(isFrame || tests.indexOf('"' + name + '"') >= 0, name + " is read by no test");
     }
   }

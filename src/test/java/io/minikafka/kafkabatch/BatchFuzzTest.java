@@ -15,6 +15,8 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.header.internals.RecordHeader;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.junit.jupiter.api.condition.EnabledIfEnvironmentVariable;
+import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Replays its seeds in every build; fuzzes when JAZZER_FUZZ=1 is set. */
@@ -28,9 +30,17 @@ class BatchFuzzTest {
         .map(codec -> Bytes.of(KafkaBatches.wire(codec, plain, tombstone)).toArray());
   }
 
-  /** A batch that is accepted but unreadable would block every consumer of its partition. */
+  /** Off by default: Jazzer's instrumentation would slow every later test in the JVM. */
+  @EnabledIfEnvironmentVariable(named = "JAZZER_FUZZ", matches = "1")
   @MethodSource("seeds")
   @FuzzTest(maxDuration = "30s")
+  void fuzz(byte[] input) throws IOException {
+    anAcceptedBatchReadsTheSameInBothProtocols(input);
+  }
+
+  /** A batch that is accepted but unreadable would block every consumer of its partition. */
+  @MethodSource("seeds")
+  @ParameterizedTest
   void anAcceptedBatchReadsTheSameInBothProtocols(byte[] input) throws IOException {
     ByteBuffer wire = ByteBuffer.wrap(input == null ? new byte[0] : input.clone());
     CheckedBatch batch;

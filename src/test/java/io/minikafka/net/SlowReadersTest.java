@@ -15,8 +15,10 @@ import org.junit.jupiter.api.Test;
 /** Clients that ask for much and take none of it, beside others who do their work. */
 class SlowReadersTest extends DataPortHarness {
   private static final int TOTAL_BYTES = 4 << 20;
-  private static final int READERS = 120;
-  private static final byte[] RECORD = Wire.record(0, 1234, "k", new byte[100_000]);
+  private static final int READERS = 180;
+
+  /** Small enough to be served even when memory is exhausted, so that readers can overfill it. */
+  private static final byte[] RECORD = Wire.record(0, 1234, "k", new byte[64_000]);
 
   @Override
   protected NetSettings settings() {

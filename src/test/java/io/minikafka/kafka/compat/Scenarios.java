@@ -108,7 +108,9 @@ abstract class Scenarios {
     Map<String, Object> config = clientConfig(configs);
     config.putIfAbsent("auto.offset.reset", "earliest");
     config.putIfAbsent("fetch.max.wait.ms", "20");
-    config.putIfAbsent("heartbeat.interval.ms", "50");
+    if (!"consumer".equals(config.get("group.protocol"))) {
+      config.putIfAbsent("heartbeat.interval.ms", "50");
+    }
     var consumer = new KafkaConsumer<>(config, new StringDeserializer(), new StringDeserializer());
     opened.add(consumer);
     return consumer;
