@@ -33,7 +33,7 @@ final class Subscriptions {
     reserveOrEvict(group);
   }
 
-  /** Evicts the members of a group whose topics outgrew the limit. Their next join is told why. */
+  /** Evicts the members of a group whose topics outgrew the limit. Rejoining reports the limit. */
   private void reserveOrEvict(NativeGroup group) {
     long partitions = turn.table.topics.partitionCount(group.subscribedTopics());
     Optional<GroupResult.Refused> refusal =

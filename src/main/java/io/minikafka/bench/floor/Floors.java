@@ -44,7 +44,7 @@ public final class Floors {
     return Optional.ofNullable(known.get(key));
   }
 
-  /** Measures it; its row is what is told of it. */
+  /** Measures one baseline and returns its row. */
   public Row.Builder measure(FloorKey key) throws IOException, InterruptedException {
     FloorLoad load =
         key.kind() == FloorKey.Kind.FSYNC

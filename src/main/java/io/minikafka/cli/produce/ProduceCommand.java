@@ -164,7 +164,7 @@ public final class ProduceCommand extends BaseCommand implements Change {
     Progress progress = new Progress(err(), "produced", namedFile() != null);
     try (InputStream in = open();
         Producer producer = Producer.open(settings)) {
-      // An unknown topic is told before the first line is read.
+      // Report an unknown topic before reading any input.
       int partitionCount = producer.partitionCount(topic);
       checkPartition(partitionCount);
       try (ProduceEnd end = new ProduceEnd(producer, () -> interrupted(progress))) {
@@ -223,7 +223,7 @@ public final class ProduceCommand extends BaseCommand implements Change {
     }
   }
 
-  /** What is given up by that is told by the summary alone. */
+  /** Records dropped by an interrupt are reported only in the summary. */
   private void interrupted(Progress progress) {
     summary(progress);
     MinikafkaException failure = outcome.failure();
