@@ -390,7 +390,7 @@ final class Assembly {
                     InstantSource.system(),
                     settings.storage().verifyBytesPerSecond(),
                     parkedFetches,
-                    coordinator::partitionCut)),
+                    coordinator)),
             broker,
             security.orElseThrow(),
             stopping);

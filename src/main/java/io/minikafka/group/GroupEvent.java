@@ -267,6 +267,9 @@ public sealed interface GroupEvent {
   /** The result of a task of an earlier {@link Step}. */
   record TaskFinished(PartitionTask task, boolean succeeded) implements GroupEvent {}
 
+  /** Aborts the undecided transactions that write to a partition that is about to be repaired. */
+  record PrepareRepair(long ticket, PartitionId partition) implements GroupEvent {}
+
   /** A repair truncated the partition while the broker was running. */
   record PartitionTruncated(PartitionId partition) implements GroupEvent {}
 
@@ -327,7 +330,7 @@ public sealed interface GroupEvent {
             default -> Effect.WRITE;
           };
       case Consumer e -> e.request.epoch() > 0 ? Effect.MAY_WRITE : Effect.WRITE;
-      case Join _, Leave _ -> Effect.WRITE;
+      case Join _, Leave _, PrepareRepair _ -> Effect.WRITE;
       case Commit _, Commit0 _ -> Effect.ATOMIC_WRITE;
       case SetOffsets e -> e.validateOnly ? Effect.MAY_WRITE : Effect.ATOMIC_WRITE;
       case UndoReset e -> e.validateOnly ? Effect.MAY_WRITE : Effect.ATOMIC_WRITE;

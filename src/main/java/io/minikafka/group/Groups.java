@@ -131,6 +131,10 @@ public final class Groups {
       case GroupEvent.TransactionalCommit commit -> new TransactionRules(turn).on(commit);
       case GroupEvent.TaskFinished(var task, boolean succeeded) ->
           new TransactionRules(turn).lifecycle().finished(task, succeeded);
+      case GroupEvent.PrepareRepair(long ticket, var partition) -> {
+        new TransactionRules(turn).lifecycle().prepareRepair(partition);
+        turn.answer(ticket, new GroupResult.Done());
+      }
       case GroupEvent.PartitionTruncated(var partition) ->
           new TransactionRules(turn).lifecycle().truncated(partition);
       case GroupEvent.Restored _ -> new TransactionRules(turn).lifecycle().fenceAll();

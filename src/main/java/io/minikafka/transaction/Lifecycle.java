@@ -192,10 +192,21 @@ public final class Lifecycle {
     }
   }
 
+  public void prepareRepair(PartitionId partition) {
+    abortIf(
+        open -> open.partitions().contains(partition), "one of its partitions is being repaired");
+  }
+
   public void truncated(PartitionId partition) {
+    abortIf(
+        open -> open.inputsAndOutputs().anyMatch(partition::equals),
+        "a repair truncated one of its partitions");
+  }
+
+  private void abortIf(Predicate<Transaction> affected, String reason) {
     for (Transaction open : table.open()) {
-      if (open.state() == ONGOING && open.inputsAndOutputs().anyMatch(partition::equals)) {
-        abort(open.id(), "a repair truncated one of its partitions");
+      if (open.state() == ONGOING && affected.test(open)) {
+        abort(open.id(), reason);
       }
     }
   }

@@ -188,7 +188,7 @@ public class FakeBroker implements BrokerAccess {
                         () -> Instant.ofEpochMilli(1_000),
                         0,
                         new ParkedFetches(10, 0),
-                        coordinator::partitionCut)),
+                        coordinator)),
                 new BrokerAdministration(
                     FACTS,
                     topics,

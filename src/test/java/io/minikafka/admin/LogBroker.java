@@ -151,12 +151,7 @@ public class LogBroker implements BrokerAccess {
                 new LogAdministration(
                     topics,
                     new LogAdministration.Surroundings(
-                        worker,
-                        timers,
-                        () -> now,
-                        0,
-                        new ParkedFetches(10, 0),
-                        coordinator::partitionCut)),
+                        worker, timers, () -> now, 0, new ParkedFetches(10, 0), coordinator)),
                 new BrokerAdministration(
                     FakeBroker.FACTS,
                     topics,

@@ -2,13 +2,13 @@ package io.minikafka.broker.logs;
 
 import io.minikafka.Caller;
 import io.minikafka.Counted;
-import io.minikafka.PartitionId;
 import io.minikafka.Timers;
 import io.minikafka.broker.api.Feed;
 import io.minikafka.broker.api.Paging;
 import io.minikafka.broker.data.Locator;
 import io.minikafka.broker.data.Locator.Target;
 import io.minikafka.broker.data.ParkedFetches;
+import io.minikafka.coordinator.Coordinator;
 import io.minikafka.partition.Backup;
 import io.minikafka.partition.Durability;
 import io.minikafka.partition.PartitionStore;
@@ -65,7 +65,6 @@ public final class LogAdministration {
    *
    * @param wallClock for timestamps of records that come without
    * @param verifyBytesPerSecond of one verification; 0 for no bound
-   * @param cuts told of logs that end earlier than before
    */
   public record Surroundings(
       Executor worker,
@@ -73,16 +72,7 @@ public final class LogAdministration {
       InstantSource wallClock,
       long verifyBytesPerSecond,
       ParkedFetches parkedFetches,
-      Cuts cuts) {}
-
-  /** Is told of partitions that end earlier than before. */
-  public interface Cuts {
-    /**
-     * @return completes when no group has committed beyond the end any more, as far as groups are
-     *     served now
-     */
-    CompletableFuture<Void> cut(PartitionId partition, long end);
-  }
+      Coordinator coordinator) {}
 
   public LogAdministration(Topics topics, Surroundings around) {
     this.topics = topics;
@@ -90,7 +80,7 @@ public final class LogAdministration {
     this.around = around;
     this.worker = around.worker;
     this.appends = new RecordAppends(around.wallClock);
-    this.repairs = new LogRepairs(around.parkedFetches, around.cuts);
+    this.repairs = new LogRepairs(around.parkedFetches, around.coordinator);
   }
 
   /**

@@ -2,7 +2,9 @@ package io.minikafka.broker.logs;
 
 import io.minikafka.broker.data.Locator.Target;
 import io.minikafka.broker.data.ParkedFetches;
-import io.minikafka.broker.logs.LogAdministration.Cuts;
+import io.minikafka.coordinator.Coordinator;
+import io.minikafka.coordinator.GroupReply;
+import io.minikafka.group.GroupEvent;
 import io.minikafka.partition.admin.Repair;
 import io.minikafka.partition.admin.RepairAction;
 import io.minikafka.partition.admin.RepairResult;
@@ -17,11 +19,11 @@ import org.jspecify.annotations.Nullable;
 /** Repairs of partitions, and what follows from them for those who read there. Any thread. */
 final class LogRepairs {
   private final ParkedFetches parkedFetches;
-  private final Cuts cuts;
+  private final Coordinator coordinator;
 
-  LogRepairs(ParkedFetches parkedFetches, Cuts cuts) {
+  LogRepairs(ParkedFetches parkedFetches, Coordinator coordinator) {
     this.parkedFetches = parkedFetches;
-    this.cuts = cuts;
+    this.coordinator = coordinator;
   }
 
   CompletableFuture<Result<Repair>> repair(
@@ -36,6 +38,36 @@ final class LogRepairs {
                   "Cannot truncate %s while the broker uses it; skip the corrupt range instead"
                       .formatted(target.text()))));
     }
+    if (validateOnly || !target.partition().transactionIndex().inUse()) {
+      return run(target, action, offset, validateOnly);
+    }
+    // The dry run keeps a mistyped offset from aborting anything.
+    return run(target, action, offset, true)
+        .thenCompose(planned -> planned.compose(plan -> abortTransactions(target, plan)))
+        .thenCompose(aborted -> aborted.compose(_ -> run(target, action, offset, false)));
+  }
+
+  /**
+   * Must be durable before the log changes: after a restart, a repaired partition cannot tell which
+   * transactions lost records, so they could commit the rest.
+   */
+  private CompletableFuture<Result<Repair>> abortTransactions(Target target, Repair plan) {
+    var done = new CompletableFuture<GroupReply>();
+    coordinator.ask(
+        0, ticket -> new GroupEvent.PrepareRepair(ticket, target.partition().id()), done::complete);
+    return done.thenApply(
+        reply ->
+            reply instanceof GroupReply.Failed(_, String why)
+                ? Result.refused(
+                    refusal(
+                        RepairResult.Reason.NOT_POSSIBLE,
+                        "Cannot abort the transactions in %s before the repair: %s"
+                            .formatted(target.text(), why)))
+                : Result.done(plan));
+  }
+
+  private CompletableFuture<Result<Repair>> run(
+      Target target, RepairAction action, long offset, boolean validateOnly) {
     return target
         .partition()
         .repair(action, offset, validateOnly)
@@ -77,7 +109,7 @@ final class LogRepairs {
     }
     CompletableFuture<Void> told =
         repair.action() == RepairAction.CUT
-            ? cuts.cut(target.partition().id(), repair.end())
+            ? coordinator.partitionCut(target.partition().id(), repair.end())
             : CompletableFuture.completedFuture(null);
     return told.handle(
         (done, failure) -> {

@@ -61,7 +61,7 @@ class LogRepairsTest {
                 () -> Instant.ofEpochMilli(1_000),
                 0,
                 broker.parkedFetches,
-                broker.coordinator::partitionCut));
+                broker.coordinator));
     topic = broker.create("t", 1);
     session = broker.data.open(TestBroker.caller(1), peer);
     for (String value : List.of("a", "b", "c")) {
