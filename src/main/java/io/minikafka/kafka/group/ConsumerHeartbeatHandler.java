@@ -6,6 +6,7 @@ import io.minikafka.PartitionId;
 import io.minikafka.broker.api.Reply;
 import io.minikafka.group.GroupEvent;
 import io.minikafka.group.GroupResult;
+import io.minikafka.group.consumer.ConsumerError;
 import io.minikafka.group.consumer.ConsumerHeartbeat;
 import io.minikafka.group.consumer.ConsumerMember;
 import io.minikafka.group.consumer.ConsumerResponse;
@@ -138,8 +139,15 @@ final class ConsumerHeartbeatHandler {
                 .setHeartbeatIntervalMs(intervalMs)
                 .setAssignment(assigned.map(ConsumerHeartbeatHandler::assignment).orElse(null)));
       }
-      case Reply.Answer(ConsumerResponse.Failed(var error, var message)) ->
-          call.respond(failure(Errors.valueOf(error.name()), message));
+      case Reply.Answer(ConsumerResponse.Failed(var error, var message)) -> {
+        if (error == ConsumerError.GROUP_ID_NOT_FOUND) {
+          // librdkafka retries this error without reporting it.
+          call.warn(
+              "Rejected a consumer of group '%s': %s"
+                  .formatted(Echo.of(request.groupId()), message));
+        }
+        call.respond(failure(Errors.valueOf(error.name()), message));
+      }
       case Reply.Failure(var code, var message) ->
           call.respond(failure(CoordinatorCalls.error(code), message));
       case Reply.Abandoned() -> call.abandon();

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.Caller;
+import io.minikafka.LogLines;
 import io.minikafka.app.EmbeddedBroker;
 import io.minikafka.broker.groups.GroupReport;
 import io.minikafka.broker.offsets.ResetTarget;
@@ -35,6 +36,7 @@ import org.apache.kafka.clients.consumer.RangeAssignor;
 import org.apache.kafka.clients.consumer.SubscriptionPattern;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.GroupState;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.InconsistentGroupProtocolException;
 import org.junit.jupiter.api.AfterAll;
@@ -246,6 +248,21 @@ class ConsumerGroupTest {
     assertEquals(RECORDS, describe(group).lag().totalRecords());
     done(resets.undo(Caller.BROKER, group, true, false));
     assertEquals(0, describe(group).lag().totalRecords());
+  }
+
+  @Test
+  void rollingSwitchOfProtocolFailsWithAdviceAndLeavesTheGroupAlone() {
+    var classic = subscribe("rolling");
+    pollUntil(() -> received == RECORDS);
+    try (var log = new LogLines("io.minikafka.kafka");
+        var next = broker.consumer("group.id", "rolling", "group.protocol", "consumer")) {
+      next.subscribe(List.of("orders"));
+      var failure = assertThrows(KafkaException.class, () -> next.poll(Duration.ofSeconds(30)));
+      assertTrue(failure.toString().contains("Stop them before you switch"), failure.toString());
+      assertTrue(log.lines().toString().contains("group 'rolling'"), log.lines().toString());
+    }
+    classic.commitSync();
+    assertEquals(1, describe("rolling").lag().summary().generation());
   }
 
   private KafkaConsumer<byte[], byte[]> subscribe(String group, String... configs) {
