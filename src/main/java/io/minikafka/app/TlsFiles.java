@@ -19,7 +19,7 @@ import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.TrustManager;
-import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509TrustManager;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -65,7 +65,7 @@ final class TlsFiles extends BaseTlsConfiguration {
         clientCaFile.isPresent() ? Pem.read(clientCaFile.get(), Files::newInputStream) : null);
   }
 
-  private static Loaded load(Content content) throws IOException {
+  private Loaded load(Content content) throws IOException {
     KeyManagerFactory identity = content.chain.identity(content.key);
     var options =
         new SSLOptions()
@@ -74,9 +74,11 @@ final class TlsFiles extends BaseTlsConfiguration {
             .setKeyCertOptions(KeyCertOptions.wrap(identity));
     TrustManager[] trusted = {};
     if (content.clientCas != null) {
-      TrustManagerFactory trust = content.clientCas.trust();
+      var trust =
+          new LoggingTrustManager(
+              (X509TrustManager) content.clientCas.trust().getTrustManagers()[0], clock);
       options.setTrustOptions(TrustOptions.wrap(trust));
-      trusted = trust.getTrustManagers();
+      trusted = new TrustManager[] {trust};
     }
     Instant expiry =
         content.chain.certificates().stream()

@@ -150,6 +150,7 @@ final class Ladder {
                   "ops")
               .using(CDI)
               .using("io.smallrye.config.", "io.vertx.core.", "io.micrometer.core.")
+              .using("javax.security.auth.x500.")
               .using("org.jboss.logmanager.", "javax.net.ssl.", "com.sun.management."),
           rung("client").on(WORDS).on("record", "protocol").using("javax.net.ssl."),
           rung("bench.model").on(FORMATS).using("org.HdrHistogram.", "com.sun.management."),
@@ -176,7 +177,7 @@ final class Ladder {
           cli("cli.produce").on(CLI_SHARED),
           cli("cli.consume").on(CLI_SHARED),
           cli("cli.broker").on(CLI_SHARED),
-          cli("cli.security").on(CLI_SHARED),
+          cli("cli.security").on(CLI_SHARED).using("javax.security.auth.x500."),
           cli("cli.bench").on(CLI_SHARED).on("bench"),
           cli("cli").on("cli"),
           rung("main")

@@ -1,0 +1,147 @@
+package io.minikafka.it;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.minikafka.security.TestCertificate;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ExecutionException;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.errors.AuthenticationException;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** What each client reports for a wrong password, a wrong host name and an expired certificate. */
+@Timeout(120)
+class TlsErrorsIT {
+  @TempDir Path dir;
+
+  @ParameterizedTest
+  @CsvSource({
+    "password, invalid user name or password, invalid user name or password",
+    "host, No subject alternative|any IP SANs, certificate verify failed",
+    "expired, expired, certificate verify failed"
+  })
+  void everyClientNamesTheMistake(String mistake, String expected, String expectedOfKcat)
+      throws Exception {
+    TestCertificate ca = TestCertificate.ca(dir, "ca", TestCertificate.EC);
+    boolean expired = mistake.equals("expired");
+    // The CA's own certificate is trusted but names no host.
+    TestCertificate served = mistake.equals("host") ? ca : ca.issue("broker", expired ? 0 : 1);
+    try (var broker = launch(served, ca)) {
+      awaitOutput(broker, "serves:");
+      if (expired) {
+        awaitExpiry(served);
+      }
+      String data = "127.0.0.1:" + broker.port();
+      String http = "127.0.0.1:" + broker.httpPort();
+      assertMentions(expected, commandError("offsets t --broker " + data, ca));
+      assertMentions(expected, commandError("topic list --admin " + http, ca));
+      assertMentions(expected, kafkaClientsError(data, ca));
+      assertMentions(
+          expectedOfKcat,
+          shellError(
+              "kcat -L -m 3 -b %s -X ssl.ca.location=%s".formatted(data, ca.cert())
+                  + " -X security.protocol=SASL_SSL -X ssl.endpoint.identification.algorithm=https"
+                  + " -X sasl.mechanism=PLAIN -X sasl.username=kcat -X sasl.password=wrong"));
+      assertMentions(
+          expected,
+          shellError(
+              "grpcurl -cacert %s -H \"authorization: Basic $(printf admin:wrong | base64)\" %s list"
+                  .formatted(ca.cert(), http)));
+    }
+  }
+
+  @Test
+  void brokerLogsAnExpiredClientCertificate() throws Exception {
+    TestCertificate ca = TestCertificate.ca(dir, "ca", TestCertificate.EC);
+    TestCertificate client = ca.issue("orders", 0);
+    try (var broker = launch(ca.issue("broker", 1), ca)) {
+      awaitOutput(broker, "serves:");
+      awaitExpiry(client);
+      try (var socket =
+          client.context(ca).getSocketFactory().createSocket("127.0.0.1", broker.httpPort())) {
+        assertThrows(IOException.class, () -> socket.getInputStream().read());
+      }
+      assertMentions(
+          "Rejected the client certificate 'CN=orders'.* to " + client.expiry(), broker.output());
+    }
+  }
+
+  private BrokerProcess launch(TestCertificate served, TestCertificate ca) throws IOException {
+    return BrokerProcess.launch(
+        dir.resolve("data"),
+        "-Dminikafka.security.enabled=true",
+        "-Dminikafka.security.admin-password-file="
+            + Files.writeString(dir.resolve("password"), "secret"),
+        "-Dminikafka.tls.cert-file=" + served.cert(),
+        "-Dminikafka.tls.key-file=" + served.key(),
+        "-Dminikafka.tls.client-ca-file=" + ca.cert());
+  }
+
+  private static void awaitOutput(BrokerProcess broker, String text) throws Exception {
+    while (!broker.output().contains(text)) {
+      assertTrue(ProcessHandle.of(broker.pid()).isPresent(), broker.output());
+      Thread.sleep(20);
+    }
+  }
+
+  private static void awaitExpiry(TestCertificate certificate) throws Exception {
+    while (Instant.now().isBefore(certificate.expiry().plusSeconds(1))) {
+      Thread.sleep(20);
+    }
+  }
+
+  private String commandError(String command, TestCertificate ca) throws Exception {
+    Launcher.Result result =
+        WarmCommands.run(
+            "%s --ca-file %s --user admin --password-file %s"
+                .formatted(command, ca.cert(), Files.writeString(dir.resolve("wrong"), "wrong"))
+                .split(" "));
+    assertEquals(1, result.exitCode(), result::err);
+    return result.err();
+  }
+
+  private static String kafkaClientsError(String address, TestCertificate ca) {
+    Map<String, Object> config =
+        Map.of(
+            "bootstrap.servers", address,
+            "security.protocol", "SASL_SSL",
+            "ssl.truststore.type", "PEM",
+            "ssl.truststore.location", ca.cert().toString(),
+            "sasl.mechanism", "SCRAM-SHA-512",
+            "sasl.jaas.config",
+                "org.apache.kafka.common.security.scram.ScramLoginModule required username=admin password=wrong;");
+    try (Admin admin = Admin.create(config)) {
+      Throwable failure =
+          assertThrows(ExecutionException.class, () -> admin.listTopics().names().get());
+      assertInstanceOf(AuthenticationException.class, failure.getCause());
+      return Stream.iterate(failure, Objects::nonNull, Throwable::getCause).toList().toString();
+    }
+  }
+
+  private static String shellError(String line) throws Exception {
+    Launcher.Result result = Launcher.runCommand(Map.of(), List.of("sh", "-c", line));
+    assumeTrue(result.exitCode() != 127, "not installed: " + line);
+    assertEquals(1, result.exitCode(), result::err);
+    return result.err();
+  }
+
+  private static void assertMentions(String regex, String error) {
+    assertTrue(Pattern.compile(regex, Pattern.CASE_INSENSITIVE).matcher(error).find(), error);
+  }
+}
