@@ -67,7 +67,8 @@ public record Refusal(Kind kind, String reason, String message, List<FieldError>
 
   /** {@link ErrorCode#INVALID_REQUEST} because of some fields. */
   public static Refusal invalid(List<FieldError> fields) {
-    String message = String.join("; ", fields.stream().map(FieldError::message).toList());
+    String message =
+        String.join("; ", fields.stream().map(FieldError::message).distinct().toList());
     return new Refusal(Kind.INVALID, ErrorCode.INVALID_REQUEST.name(), message, fields);
   }
 

@@ -158,7 +158,8 @@ record ChosenPartition(Topic topic, Partition partition, OptionalLong wanted) {
         return Result.refused(Refusal.invalid(invalid));
       }
       if (!unknown.isEmpty()) {
-        String message = String.join("; ", unknown.stream().map(FieldError::message).toList());
+        String message =
+            String.join("; ", unknown.stream().map(FieldError::message).distinct().toList());
         return Result.refused(
             new Refusal(Refusal.Kind.NOT_FOUND, GroupError.UNKNOWN_TOPIC.name(), message, unknown));
       }

@@ -22,6 +22,7 @@ final class AclCreateCommand extends AclChangeCommand {
     print(
         admin.acls(stub -> stub.create(request)).getAclsList(),
         dryRun ? "would create" : "created");
+    Subjects.warning(principal).ifPresent(err()::println);
     return 0;
   }
 }

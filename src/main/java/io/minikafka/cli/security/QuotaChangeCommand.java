@@ -38,6 +38,7 @@ abstract class QuotaChangeCommand extends ChangeCommand {
                 dryRun ? "would be" : "is now",
                 QuotaListCommand.rate(quota.getProduceBytesPerSecond()),
                 QuotaListCommand.rate(quota.getFetchBytesPerSecond())));
+    Subjects.warning(user).ifPresent(err()::println);
     return 0;
   }
 }

@@ -1,0 +1,61 @@
+package io.minikafka.it;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** What commands say about names that match nothing. */
+@Timeout(120)
+class CommandMessagesIT {
+  @TempDir static Path dir;
+  private static SecuredBroker broker;
+
+  @BeforeAll
+  static void start() throws Exception {
+    broker = new SecuredBroker(dir);
+  }
+
+  @AfterAll
+  static void stop() {
+    broker.close();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "'CN = app, O = Example', true",
+    "'CN=app, O=Example', true",
+    "/CN=app/O=Example, true",
+    "subject=CN=app, true",
+    "'O=Example Inc,CN=app', false",
+    "User:CN=app, false",
+    "alice, false"
+  })
+  void warnsOfASubjectThatNoCertificateMatches(String principal, boolean warns) throws Exception {
+    for (String command : List.of("acl create --producer --topic t", "quota set --fetch 1MiB")) {
+      List<String> words = new ArrayList<>(List.of(command.split(" ")));
+      words.addAll(
+          List.of("--user=admin", "--password-file=" + dir.resolve("password"), principal));
+      Launcher.Result result = WarmCommands.run(words.toArray(String[]::new));
+      assertEquals(0, result.exitCode(), result::err);
+      assertEquals(warns, result.err().contains("matches no certificate"), result::err);
+    }
+  }
+
+  @Test
+  void resetNamesAnUnknownTopicOnce() throws Exception {
+    Path offsets = Files.writeString(dir.resolve("offsets.csv"), "typo,0,1\ntypo,1,1\n");
+    assertEquals(
+        "minikafka group reset: there is no topic 'typo'\n",
+        broker.run("admin", "group reset g --dry-run --from-file " + offsets).err());
+  }
+}
