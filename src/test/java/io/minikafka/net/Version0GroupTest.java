@@ -11,6 +11,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * A client that knows version 0 only, in a group with members of version 1: the frames of the
@@ -87,9 +89,10 @@ class Version0GroupTest extends GroupPortHarness {
     return answer.body().getLong();
   }
 
-  @Test
-  void whatWasNeverCommittedIsNotFound() throws Exception {
-    Answer answer = connect().ask(GroupWire.offset0("nobody", "orders", 0));
+  @ParameterizedTest
+  @ValueSource(strings = {"orders", "unknown"})
+  void whatWasNeverCommittedIsNotFound(String topic) throws Exception {
+    Answer answer = connect().ask(GroupWire.offset0("nobody", topic, 0));
     assertEquals(0, answer.error());
     assertEquals(0, answer.body().get());
     assertEquals(0, answer.body().getLong());

@@ -1,0 +1,41 @@
+package io.minikafka.it;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Compaction in a broker with a 64 MiB heap. */
+@Timeout(180)
+class CompactionMemoryIT {
+  @Test
+  void compactsMillionsOfRecordsWithTenKeys(@TempDir Path dir) throws Exception {
+    String tenKeys = "0:a\n1:b\n2:c\n3:d\n4:e\n5:f\n6:g\n7:h\n8:i\n9:j\n";
+    Path records = Files.writeString(dir.resolve("records"), tenKeys.repeat(250_000));
+    try (var broker =
+        BrokerProcess.startBy(
+            List.of("env", "JAVA_OPTS=-Xmx64m"),
+            dir.resolve("data"),
+            "-Dminikafka.storage.retention-check-interval-ms=100")) {
+      String admin = " --admin 127.0.0.1:" + broker.httpPort();
+      String data = " --broker 127.0.0.1:" + broker.port();
+      run("topic create t" + admin);
+      run("produce t --key-separator : --file " + records + data);
+      run("topic alter t --config cleanup.policy=compact --config max.compaction.lag.ms=1" + admin);
+      while (!broker.body("/q/metrics").contains("compaction_removed_records_total 2499990")) {
+        Thread.sleep(100);
+      }
+      assertEquals(tenKeys, run("consume t --format %k:%v\\n" + data));
+    }
+  }
+
+  private static String run(String line) throws Exception {
+    Launcher.Result result = WarmCommands.run(line.split(" "));
+    assertEquals(0, result.exitCode(), result::err);
+    return result.out();
+  }
+}
