@@ -13,6 +13,7 @@ import io.minikafka.storage.Disk;
 import io.minikafka.storage.ForceFailedException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.BiConsumer;
@@ -104,6 +105,13 @@ public final class LocalMeta implements MetaStore {
   }
 
   private void write(String name, Versioned value, int format, Way way) throws IOException {
+    Path data = directory.getParent();
+    if (data != null && !disk.isDirectory(data)) {
+      // Creating it again would hide that all data is gone.
+      var missing = new NoSuchFileException(data.toString());
+      onForceFailure.accept(file(name).toString(), missing);
+      throw missing;
+    }
     disk.createDirectories(directory);
     ByteBuffer content = ENVELOPE.withVersion(format).encode(0, BODY, value);
     try {
