@@ -55,10 +55,10 @@ class OutOfMemoryIT {
     try (BrokerProcess broker =
         BrokerProcess.startBy(List.of("env", "JAVA_OPTS=-Xmx64m"), dir.resolve("data"))) {
       String said = broker.output();
-      String bound = "minikafka.net.max-frame-bytes from 67108864 to ";
+      String bound = "net.max-frame-bytes=";
       assertTrue(said.contains(bound), said);
       int begin = said.indexOf(bound) + bound.length();
-      int bearable = Integer.parseInt(said.substring(begin, said.indexOf(' ', begin)));
+      int bearable = Integer.parseInt(said.substring(begin, said.indexOf(',', begin)));
       assertTrue(bearable > 4 << 20 && bearable < 16 << 20, said);
 
       try (Socket client = new Socket(InetAddress.getLoopbackAddress(), broker.port())) {

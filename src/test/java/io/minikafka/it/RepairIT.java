@@ -131,7 +131,7 @@ class RepairIT {
     Launcher.Result tail = rig.run("log", "tail", "t", "0", "--from", "0", "--output", "json");
     assertEquals(1, tail.exitCode());
     assertEquals(15, tail.out().lines().count());
-    assertTrue(tail.err().contains("offsets 15 to 19 of t-0 are damaged"), tail::err);
+    assertTrue(tail.err().contains("offsets 15 to 19 of t-0 are corrupt"), tail::err);
 
     damageIsPassedOver();
 
@@ -150,7 +150,7 @@ class RepairIT {
     restart();
     isServedBut(15, 20, RECORDS);
     rig.ok("log", "verify", "t");
-    assertFalse(rig.ok("topic", "describe", "t").contains("damaged"));
+    assertFalse(rig.ok("topic", "describe", "t").contains("corrupt"));
     append();
     isServedBut(15, 20, RECORDS + BATCH);
   }
