@@ -323,7 +323,10 @@ public final class NetMemory implements BufferPool {
 
   @Override
   public Loan take(int bytes) {
-    ByteBuf buffer = PooledByteBufAllocator.DEFAULT.directBuffer(bytes, bytes);
+    ByteBuf buffer =
+        bytes >= LargeBuffers.MIN_BYTES
+            ? LargeBuffers.allocate(bytes)
+            : PooledByteBufAllocator.DEFAULT.directBuffer(bytes, bytes);
     addAnswers(bytes);
     return new PooledLoan(this, buffer.writerIndex(bytes), bytes);
   }
