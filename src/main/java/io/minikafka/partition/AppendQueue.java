@@ -385,9 +385,9 @@ final class AppendQueue {
       ByteBuffer out = batch.buffer();
       long offset = base;
       RecordCursor cursor = new RecordCursor(out, batch.entriesAt(), batch.limit());
+      // Only a Kafka batch spans several offsets, and it is the only entry.
       while (cursor.nextTrusted()) {
-        out.putLong(cursor.position() + Entry.OFFSET, offset);
-        offset = cursor.nextOffset();
+        out.putLong(cursor.position() + Entry.OFFSET, offset++);
       }
       // A Kafka batch got the broker's time when it was validated.
       boolean overwrite = logAppendTime && !KafkaBatch.isEntry(out, batch.entriesAt());
@@ -400,7 +400,7 @@ final class AppendQueue {
       stamped.add(
           new StampedBatch(
               out, batch.markerAt(), batch.bytes(), base, batch.span(), maxTimestamp, now));
-      base = offset;
+      base += batch.span();
     }
   }
 

@@ -107,7 +107,11 @@ public final class SegmentIndexes {
     }
     RecordCursor cursor = new RecordCursor(in, markerAt + BatchMarker.BYTES, markerAt + bytes);
     while (cursor.nextTrusted()) {
-      addEntry(cursor.offset(), position + (cursor.position() - markerAt));
+      int at = position + (cursor.position() - markerAt);
+      // Checked here too, because a call for every record is measurably slower.
+      if (at - lastIndexedPosition >= intervalBytes) {
+        addEntry(cursor.offset(), at);
+      }
     }
   }
 
