@@ -42,8 +42,11 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
   /** A fetch of more partitions is read on the worker. */
   private static final int MANY_PARTITIONS = 256;
 
-  /** More than this is converted on the worker. */
-  private static final int MANY_BYTES = 256 << 10;
+  /** More than this is converted on the worker. It is Kafka's default fetch size per partition. */
+  private static final int MANY_BYTES = 1 << 20;
+
+  /** A response's share of memory above which memory counts as free. */
+  private static final int AMPLE_BYTES = 256 << 10;
 
   /** A reader this close to the end probably gets few bytes, whatever its limit is. */
   private static final int TAIL_OFFSETS = 256;
@@ -364,7 +367,8 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
   private int room() {
     long room = data.pool().room();
     return (int)
-        Math.min(budget, limits.sharing == Sharing.IN_ORDER && room > MANY_BYTES ? 2 * room : room);
+        Math.min(
+            budget, limits.sharing == Sharing.IN_ORDER && room > AMPLE_BYTES ? 2 * room : room);
   }
 
   /** Without sendfile each consumer gets its own copy, so many slow ones could exhaust memory. */

@@ -108,7 +108,7 @@ public final class SegmentIndexes {
     RecordCursor cursor = new RecordCursor(in, markerAt + BatchMarker.BYTES, markerAt + bytes);
     while (cursor.nextTrusted()) {
       int at = position + (cursor.position() - markerAt);
-      // Checked here too, because a call for every record is measurably slower.
+      // Checked here too, to save a call for every record.
       if (at - lastIndexedPosition >= intervalBytes) {
         addEntry(cursor.offset(), at);
       }
