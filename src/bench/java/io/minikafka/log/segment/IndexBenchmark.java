@@ -1,6 +1,5 @@
-package io.minikafka.log;
+package io.minikafka.log.segment;
 
-import io.minikafka.log.segment.OffsetIndex;
 import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.BenchmarkMode;
