@@ -46,7 +46,9 @@ public class WakeBenchmark {
   private static final int KINDS_READ = 0x13;
   private static final int FETCH_BYTES = 1 << 20;
   private static final int MAX_WAIT_MS = 60_000;
-  private static final int MAX_PARKED = 10_000;
+
+  /** One connection may use a hundredth of this. */
+  private static final int MAX_PARKED = 200_000;
 
   /** Fetches that wait in another partition. */
   @Param({"0", "1000"})
