@@ -1,9 +1,11 @@
 package io.minikafka.it;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.minikafka.security.TestCertificate;
@@ -12,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ExecutionException;
@@ -52,12 +55,7 @@ class TlsErrorsIT {
       assertMentions(expected, commandError("offsets t --broker " + data, ca));
       assertMentions(expected, commandError("topic list --admin " + http, ca));
       assertMentions(expected, kafkaClientsError(data, ca));
-      assertMentions(
-          expectedOfKcat,
-          shellError(
-              "kcat -L -m 3 -b %s -X ssl.ca.location=%s".formatted(data, ca.cert())
-                  + " -X security.protocol=SASL_SSL -X ssl.endpoint.identification.algorithm=https"
-                  + " -X sasl.mechanism=PLAIN -X sasl.username=kcat -X sasl.password=wrong"));
+      assertKcatReports(expectedOfKcat, data, ca);
       assertMentions(
           expected,
           shellError(
@@ -131,6 +129,29 @@ class TlsErrorsIT {
           assertThrows(ExecutionException.class, () -> admin.listTopics().names().get());
       assertInstanceOf(AuthenticationException.class, failure.getCause());
       return Stream.iterate(failure, Objects::nonNull, Throwable::getCause).toList().toString();
+    }
+  }
+
+  /** kcat retries until it times out and may then crash, so its exit code is not checked. */
+  private static void assertKcatReports(String message, String address, TestCertificate ca)
+      throws Exception {
+    String command =
+        "exec kcat -L -m 60 -b %s -X ssl.ca.location=%s".formatted(address, ca.cert())
+            + " -X security.protocol=SASL_SSL -X ssl.endpoint.identification.algorithm=https"
+            + " -X sasl.mechanism=PLAIN -X sasl.username=kcat -X sasl.password=wrong";
+    Process kcat = new ProcessBuilder("sh", "-c", command).redirectErrorStream(true).start();
+    try (var reader = kcat.inputReader(UTF_8)) {
+      var output = new StringBuilder();
+      for (String line = reader.readLine(); line != null; line = reader.readLine()) {
+        if (line.toLowerCase(Locale.ROOT).contains(message)) {
+          return;
+        }
+        output.append(line).append('\n');
+      }
+      assumeTrue(kcat.waitFor() != 127, "not installed: kcat");
+      fail("kcat did not report '%s':%n%s".formatted(message, output));
+    } finally {
+      kcat.destroyForcibly().waitFor();
     }
   }
 
