@@ -2,6 +2,7 @@ package io.minikafka.storage;
 
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -64,6 +65,19 @@ public interface Disk {
    * @throws ForceFailedException if one could not be forced; that is final, see above
    */
   void createDirectories(Path directory) throws IOException;
+
+  /**
+   * Like {@link #createDirectories}, below a root that must exist. Creating a deleted data
+   * directory again would hide the loss of its data.
+   *
+   * @throws NoSuchFileException if the root is missing
+   */
+  default void createDirectoriesIn(Path root, Path directory) throws IOException {
+    if (!isDirectory(root)) {
+      throw new NoSuchFileException(root.toString());
+    }
+    createDirectories(directory);
+  }
 
   /** Creates one directory unless it exists. Its name is durable once the parent is fsynced. */
   default void createDirectory(Path directory) throws IOException {

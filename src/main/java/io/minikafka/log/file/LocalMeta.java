@@ -105,14 +105,12 @@ public final class LocalMeta implements MetaStore {
   }
 
   private void write(String name, Versioned value, int format, Way way) throws IOException {
-    Path data = directory.getParent();
-    if (data != null && !disk.isDirectory(data)) {
-      // Creating it again would hide that all data is gone.
-      var missing = new NoSuchFileException(data.toString());
-      onForceFailure.accept(file(name).toString(), missing);
-      throw missing;
+    try {
+      disk.createDirectoriesIn(directory.resolveSibling(""), directory);
+    } catch (NoSuchFileException e) {
+      onForceFailure.accept(file(name).toString(), e);
+      throw e;
     }
-    disk.createDirectories(directory);
     ByteBuffer content = ENVELOPE.withVersion(format).encode(0, BODY, value);
     try {
       way.run(() -> AtomicFile.replace(disk, file(name), content.duplicate()));

@@ -13,6 +13,7 @@ import io.minikafka.storage.DirectorySettings;
 import io.minikafka.storage.Disk;
 import io.minikafka.storage.ForceFailedException;
 import java.io.IOException;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.concurrent.Executor;
@@ -61,10 +62,13 @@ public record LogContext(
     }
   }
 
-  /** As {@link Disk#createDirectories}, with the same care for what cannot be forced. */
+  /** Like {@link Disk#createDirectoriesIn}. A failed fsync or a missing data directory is fatal. */
   public void createDirectories(Path directory, String what) throws IOException {
     try {
-      disk.createDirectories(directory);
+      disk.createDirectoriesIn(data, directory);
+    } catch (NoSuchFileException e) {
+      committer.fail(what, e);
+      throw e;
     } catch (ForceFailedException e) {
       throw failed(what, e);
     }

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.minikafka.PartitionId;
 import io.minikafka.log.LogBench;
 import io.minikafka.log.WatchedDisk;
 import io.minikafka.log.file.LogFiles;
@@ -171,6 +172,22 @@ class FailedAppendTest {
     assertThrows(ForceFailedException.class, () -> bench.append(store, "refused"));
 
     assertFinal(store);
+  }
+
+  @Test
+  void firstAppendDoesNotRecreateADeletedDataDirectory() throws IOException {
+    PartitionStore first = bench.open();
+    bench.writeAs = new PartitionId(LogBench.ID.topicId(), 1);
+    PartitionStore second = bench.directory.open(bench.writeAs, LogBench.storeSettings());
+    // This checkpoints the whole topic, so the next first append writes no checkpoint.
+    bench.append(second, "a");
+    bench.writeAs = LogBench.ID;
+    bench.disk.deleteTree(data);
+
+    assertThrows(IOException.class, () -> bench.append(first, "refused"));
+
+    assertTrue(Files.notExists(data));
+    assertEquals(1, bench.fatal.size());
   }
 
   /** Nothing is forced or appended any more in this process; the next one may. */
