@@ -38,6 +38,7 @@
     <archunit.version>1.5.0</archunit.version>
     <japicmp.version>0.27.0</japicmp.version>
     <errorprone.version>2.52.0</errorprone.version>
+    <jmh.version>1.37</jmh.version>
     <nullaway.version>0.14.3</nullaway.version>
     <google-java-format.version>1.35.0</google-java-format.version>
 
@@ -233,6 +234,12 @@
     <dependency>
       <groupId>io.fabric8</groupId>
       <artifactId>kubernetes-client</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.openjdk.jmh</groupId>
+      <artifactId>jmh-core</artifactId>
+      <version>${jmh.version}</version>
       <scope>test</scope>
     </dependency>
   </dependencies>
@@ -757,17 +764,8 @@
       <properties>
         <!-- The benchmarks are compiled with the tests. -->
         <maven.test.skip>false</maven.test.skip>
-        <jmh.version>1.37</jmh.version>
         <bench.args/>
       </properties>
-      <dependencies>
-        <dependency>
-          <groupId>org.openjdk.jmh</groupId>
-          <artifactId>jmh-core</artifactId>
-          <version>${jmh.version}</version>
-          <scope>test</scope>
-        </dependency>
-      </dependencies>
       <build>
         <plugins>
           <plugin>

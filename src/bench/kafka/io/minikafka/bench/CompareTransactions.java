@@ -156,7 +156,7 @@ final class CompareTransactions implements Callable<Integer> {
       do {
         producer.beginTransaction();
         for (int partition = 0; partition < PARTITIONS; partition++) {
-          producer.send(new ProducerRecord<>(TOPIC, partition, null, VALUE));
+          var _ = producer.send(new ProducerRecord<>(TOPIC, partition, null, VALUE));
         }
         // Throws if a send failed.
         producer.commitTransaction();

@@ -60,17 +60,18 @@ final class KafkaPipe implements Pipe {
 
   @Override
   public void send(byte[] value, Answer answer) {
-    producer.send(
-        keyed
-            ? new ProducerRecord<>(topic, RecordValues.key(sent++), value)
-            : new ProducerRecord<>(topic, 0, null, value),
-        (metadata, why) -> {
-          if (why == null) {
-            answer.acknowledged();
-          } else {
-            answer.failed(why);
-          }
-        });
+    var _ =
+        producer.send(
+            keyed
+                ? new ProducerRecord<>(topic, RecordValues.key(sent++), value)
+                : new ProducerRecord<>(topic, 0, null, value),
+            (metadata, why) -> {
+              if (why == null) {
+                answer.acknowledged();
+              } else {
+                answer.failed(why);
+              }
+            });
   }
 
   @Override

@@ -48,7 +48,7 @@ final class KafkaProduce implements Load {
     while (batches == 0
         || !limit.isReached(began, System.nanoTime(), batches * shape.frameBytes())) {
       for (int i = 0; i < shape.batchRecords(); i++) {
-        producer.send(record, callback);
+        var _ = producer.send(record, callback);
       }
       batches++;
     }

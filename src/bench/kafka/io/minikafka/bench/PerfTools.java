@@ -21,8 +21,6 @@ import java.util.UUID;
 import java.util.function.ToDoubleFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.apache.kafka.tools.ConsumerPerformance;
-import org.apache.kafka.tools.ProducerPerformance;
 
 /**
  * Runs kafka-producer-perf-test and kafka-consumer-perf-test against any broker that speaks the
@@ -44,10 +42,6 @@ record PerfTools(
 
   /** Records per second, as the tools report them. */
   private record Rates(double produce, double consume) {}
-
-  private interface Tool {
-    void main(String[] args) throws Exception;
-  }
 
   /**
    * Alternates between the brokers and returns a produce row and a consume row for each.
@@ -97,22 +91,25 @@ record PerfTools(
           (name, value) -> consume.addAll(List.of("--command-property", name + "=" + value)));
       Writeback.finish();
       return new Rates(
-          rate(ProducerPerformance::main, produce, PRODUCER_SUMMARY),
-          rate(ConsumerPerformance::main, consume, CONSUMER_SUMMARY));
+          rate("ProducerPerformance", produce, PRODUCER_SUMMARY),
+          rate("ConsumerPerformance", consume, CONSUMER_SUMMARY));
     } finally {
       Files.delete(payload);
       clients.delete(topic);
     }
   }
 
-  private double rate(Tool tool, List<String> args, Pattern summary) throws Exception {
+  private double rate(String tool, List<String> args, Pattern summary) throws Exception {
     // The tools format numbers in the default locale.
     Locale.setDefault(Locale.ROOT);
     PrintStream stdout = System.out;
     ByteArrayOutputStream captured = new ByteArrayOutputStream();
     System.setOut(new PrintStream(captured, true, StandardCharsets.UTF_8));
     try {
-      tool.main(args.toArray(String[]::new));
+      // By name, so that the build can check this file without downloading Kafka's tools.
+      Class.forName("org.apache.kafka.tools." + tool)
+          .getMethod("main", String[].class)
+          .invoke(null, (Object) args.toArray(String[]::new));
     } finally {
       System.setOut(stdout);
     }

@@ -24,8 +24,8 @@ import javax.tools.StandardLocation;
 import javax.tools.ToolProvider;
 
 /**
- * Runs Error Prone on the main and test sources. Fails on every error and on every warning that is
- * not in the {@link LintBaseline}; {@code -Dlint.update} rewrites the baseline.
+ * Runs Error Prone on the main, test and benchmark sources. Fails on every error and on every
+ * warning that is not in the {@link LintBaseline}; {@code -Dlint.update} rewrites the baseline.
  *
  * <p>This is separate from compilation because Error Prone has no baseline of its own, and because
  * Maven would skip the check whenever the classes are up to date.
@@ -40,15 +40,28 @@ public final class Lint {
   public static void main(String[] args) throws IOException, URISyntaxException {
     Path project = Path.of(args[0]);
     var findings = new DiagnosticCollector<JavaFileObject>();
-    analyze(project.resolve("src/main/java"), args[1], args[2], findings);
-    analyze(project.resolve("src/test/java"), args[1], args[3], findings);
+    analyze(sources(project, "src/main/java"), args[1], args[2], findings);
+    analyze(sources(project, "src/test/java", "src/bench"), args[1], args[3], findings);
     report(findings, project.resolve(BASELINE));
   }
 
+  private static List<Path> sources(Path project, String... roots) throws IOException {
+    List<Path> paths = new ArrayList<>();
+    for (String root : roots) {
+      try (Stream<Path> tree = Files.walk(project.resolve(root))) {
+        paths.addAll(tree.filter(path -> path.toString().endsWith(".java")).sorted().toList());
+      }
+    }
+    return paths;
+  }
+
   private static void analyze(
-      Path sources, String classPath, String flags, DiagnosticCollector<JavaFileObject> findings)
+      List<Path> sources,
+      String classPath,
+      String flags,
+      DiagnosticCollector<JavaFileObject> findings)
       throws IOException, URISyntaxException {
-    System.out.println("Running Error Prone on " + sources);
+    System.out.println("Running Error Prone on " + sources.size() + " files");
     List<String> options =
         List.of(
             "--class-path=" + classPath,
@@ -62,12 +75,10 @@ public final class Lint {
             "-XDaddTypeAnnotationsToSymbol=true",
             "-Xplugin:ErrorProne " + flags.replaceAll("\\s+", " "));
     JavaCompiler javac = ToolProvider.getSystemJavaCompiler();
-    try (StandardJavaFileManager files = javac.getStandardFileManager(null, Locale.ROOT, UTF_8);
-        Stream<Path> tree = Files.walk(sources)) {
+    try (StandardJavaFileManager files = javac.getStandardFileManager(null, Locale.ROOT, UTF_8)) {
       files.setLocationFromPaths(StandardLocation.ANNOTATION_PROCESSOR_PATH, ownClassPath());
       files.setLocationFromPaths(StandardLocation.SOURCE_PATH, List.of());
-      List<Path> paths = tree.filter(path -> path.toString().endsWith(".java")).sorted().toList();
-      var units = files.getJavaFileObjectsFromPaths(paths);
+      var units = files.getJavaFileObjectsFromPaths(sources);
       ((JavacTask) javac.getTask(null, files, findings, options, null, units)).analyze();
     }
   }
