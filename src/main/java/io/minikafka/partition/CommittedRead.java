@@ -39,11 +39,19 @@ public record CommittedRead(ReadResult result, Predicate<BatchMarker> aborted) {
           new CommittedRead(new ReadResult.Damaged(doubt.corruptFrom(), doubt.corruptTo())));
     }
     long limit = doubt == null ? stable : Math.min(stable, doubt.firstOffset());
-    ReadResult read = store.read(offset, maxBytes, atLeastOne, limit);
-    return Optional.of(
-        read instanceof ReadResult.Entries entries && entries.nextOffset() > offset
-            ? withAborted(store, offset, entries, stable)
-            : new CommittedRead(read));
+    while (true) {
+      long generation = index.generation();
+      ReadResult read = store.read(offset, maxBytes, atLeastOne, limit);
+      if (!(read instanceof ReadResult.Entries entries) || entries.nextOffset() <= offset) {
+        return Optional.of(new CommittedRead(read));
+      }
+      CommittedRead result = withAborted(store, offset, entries, stable);
+      if (index.generation() == generation || result.result instanceof ReadResult.OutOfRange) {
+        return Optional.of(result);
+      }
+      // The entries may come from a segment that compaction has replaced since.
+      entries.blob().release();
+    }
   }
 
   private static CommittedRead withAborted(

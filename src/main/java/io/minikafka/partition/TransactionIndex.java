@@ -53,6 +53,14 @@ public interface TransactionIndex {
     return _ -> false;
   }
 
+  /**
+   * Changes when the index drops transactions that compaction has removed. {@link #aborted} is not
+   * valid for batches that were read before the change.
+   */
+  default long generation() {
+    return 0;
+  }
+
   /** The first range in doubt that ends after the offset. */
   default Optional<InDoubt> inDoubt(long offset) {
     return Optional.empty();

@@ -31,6 +31,7 @@ final class ProducerFixture {
   final SimDisk disk;
   final SimClock clock = new SimClock();
   final Process process;
+  Stack stack = Stack.local();
   Partition partition;
   private final StoreSettings settings;
   PartitionStores stores;
@@ -54,7 +55,7 @@ final class ProducerFixture {
 
   void start() {
     try {
-      stores = Stack.local().open(process);
+      stores = stack.open(process);
       partition =
           new Partition(
               ID,

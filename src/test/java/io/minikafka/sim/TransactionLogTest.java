@@ -13,6 +13,7 @@ import io.minikafka.partition.AppendResult.Reason;
 import io.minikafka.partition.CleanupPolicy;
 import io.minikafka.partition.Durability;
 import io.minikafka.partition.FlushPolicy;
+import io.minikafka.partition.ReadResult;
 import io.minikafka.partition.admin.RepairAction;
 import io.minikafka.partition.admin.RepairResult;
 import io.minikafka.record.BatchMarker;
@@ -149,6 +150,88 @@ class TransactionLogTest {
     log.start();
     assertEquals(120, log.partition.lastStableOffset());
     assertEquals(List.of("k=committed"), committed(log.partition));
+  }
+
+  /** Leaves all aborted transactions in sealed segments that are not compacted yet. */
+  private void startWithAborts(int aborts) {
+    start(CleanupPolicy.COMPACT, -1);
+    // An open transaction holds compaction back.
+    write(3, "0=v");
+    transactions(aborts, 1, "a=aborted", false);
+    for (int i = 1; i < 5; i++) {
+      transactions(1, 2, i + "=v", true);
+    }
+    end(3, true);
+  }
+
+  private void assertOnlyCommittedRecords() throws IOException {
+    assertEquals(List.of("0=v", "1=v", "2=v", "3=v", "4=v"), committed(log.partition));
+  }
+
+  @Test
+  void compactionDeletesOnlyTheIndexFilesThatItHasPassed() throws IOException {
+    startWithAborts(2200);
+    transactions(1, 1, "a=aborted in the active segment", false);
+    List<Path> before = log.disk.filesEnding(".aborted");
+    assertEquals(2, before.size());
+    housekeep();
+    assertEquals(List.of(before.getLast()), log.disk.filesEnding(".aborted"));
+    assertOnlyCommittedRecords();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aCrashAtAnyStepOfCompactionRevealsNoAbortedRecord(boolean powerLoss) throws IOException {
+    boolean interrupted = true;
+    for (int step = 0; interrupted; step++) {
+      sequences.clear();
+      startWithAborts(6);
+      log.disk.stopBefore(log.disk.operations() + step);
+      try {
+        housekeep();
+      } catch (PowerOff expected) {
+        // The crash under test.
+      }
+      interrupted = log.disk.isOff();
+      log.crash(powerLoss);
+      log.start();
+      assertOnlyCommittedRecords();
+    }
+    assertEquals(List.of(), log.disk.filesEnding(".aborted"));
+  }
+
+  @Test
+  void compactionDuringAReadRevealsNoAbortedRecord() throws IOException {
+    startWithAborts(40);
+    log.stop();
+    log.stack =
+        ChangedStores.stack(
+            log.stack,
+            store ->
+                new ForwardingStore(store) {
+                  @Override
+                  public ReadResult read(
+                      long offset, int maxBytes, boolean atLeastOne, long limitOffset)
+                      throws IOException {
+                    ReadResult read = super.read(offset, maxBytes, atLeastOne, limitOffset);
+                    housekeep();
+                    return read;
+                  }
+                });
+    log.start();
+    assertOnlyCommittedRecords();
+    assertEquals(List.of(), log.disk.filesEnding(".aborted"));
+  }
+
+  @Test
+  void aSegmentThatCompactionSkipsKeepsItsIndexFile() throws IOException {
+    startWithAborts(40);
+    log.disk.damage(log.disk.filesEnding(".log").get(1), BatchMarker.PRODUCER_ID, new byte[] {9});
+    housekeep();
+    long corrupt = log.partition.damage().getFirst().from();
+    assertInstanceOf(
+        RepairResult.Done.class, await(log.partition.repair(RepairAction.SKIP, corrupt, false)));
+    assertOnlyCommittedRecords();
   }
 
   @ParameterizedTest

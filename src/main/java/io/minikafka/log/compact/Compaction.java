@@ -64,6 +64,9 @@ final class Compaction {
   private long leftFrom;
 
   // Of the whole.
+  /** Every segment from the log start to here was cleaned, so none holds aborted records. */
+  private long cleanedTo;
+
   private long bytesBefore;
   private long bytesAfter;
   private long removedRecords;
@@ -326,6 +329,7 @@ final class Compaction {
         case GroupCleaning.Result.Unchanged unchanged -> {
           bytesBefore += before;
           bytesAfter += before;
+          onCleaned(left);
           yield before;
         }
         case GroupCleaning.Result.Damaged damaged -> {
@@ -338,6 +342,7 @@ final class Compaction {
             bytesBefore += before;
             bytesAfter += written.bytes();
             removedRecords += written.removedRecords();
+            onCleaned(left);
           } else {
             leave(left, keeping);
           }
@@ -351,6 +356,12 @@ final class Compaction {
     }
   }
 
+  private void onCleaned(List<SealedSegment> group) {
+    if (group.getFirst().baseOffset() <= Math.max(cleanedTo, log.state().start())) {
+      cleanedTo = group.getLast().nextOffset();
+    }
+  }
+
   /** Older records of a key may still be there, so that nothing behind it counts as seen. */
   private void leave(List<SealedSegment> group, Survivors keeping) {
     long from = group.getFirst().baseOffset();
@@ -361,6 +372,7 @@ final class Compaction {
   // Writing down.
 
   private long endPass(Survivors keeping) throws IOException {
+    log.transactions().pruneBelow(cleanedTo);
     // A clock that was set back must not let tombstones look older than what was appended last.
     long nowMs =
         Math.max(log.context().wallClock().millis(), log.state().content().lastAppendTime());

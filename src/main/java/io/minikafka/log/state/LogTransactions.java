@@ -20,6 +20,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -40,6 +41,7 @@ public final class LogTransactions implements TransactionIndex {
 
   private final OpenLog log;
   private final AtomicBoolean saving = new AtomicBoolean();
+  private final AtomicLong generation = new AtomicLong();
   private volatile @Nullable TransactionTracker state;
   private volatile Replay replay = (_, _) -> {};
   private volatile boolean mayHaveLostWrites;
@@ -103,6 +105,7 @@ public final class LogTransactions implements TransactionIndex {
             }
           });
       recovered.advance(now.durable());
+      generation.incrementAndGet();
       state = recovered;
       failed = false;
       if (inDoubt(0).isPresent()) {
@@ -177,6 +180,10 @@ public final class LogTransactions implements TransactionIndex {
   }
 
   private void save(TransactionTracker from) {
+    save(from, 0);
+  }
+
+  private void save(TransactionTracker from, long cleanedTo) {
     if (log.state().isOffline()) {
       return;
     }
@@ -184,7 +191,7 @@ public final class LogTransactions implements TransactionIndex {
     TransactionTracker.Pending pending = from.beginSave(start);
     Snapshot taken = pending.snapshot();
     List<Chunk> chunks = new ArrayList<>(taken.chunks());
-    boolean pruned = chunks.removeIf(chunk -> chunk.lastOffset() < start);
+    boolean pruned = chunks.removeIf(chunk -> chunk.lastOffset() < Math.max(start, cleanedTo));
     try {
       addToChunks(chunks, pending.unsaved());
       files()
@@ -202,6 +209,28 @@ public final class LogTransactions implements TransactionIndex {
           .observer()
           .onUpkeepFailed(log.id(), "transaction snapshot", String.valueOf(e.getMessage()));
     }
+  }
+
+  /**
+   * Deletes the chunks that end below the offset. Compaction must have durably removed all aborted
+   * records there. Without pruning, one small read of a compacted log would load every abort in its
+   * history. Blocks.
+   */
+  public void pruneBelow(long cleanedTo) {
+    whileOpen(
+        () -> {
+          TransactionTracker now = state;
+          if (now != null && now.hasChunkBelow(cleanedTo)) {
+            // First, so that a reader that misses a chunk also sees the new generation.
+            generation.incrementAndGet();
+            save(now, cleanedTo);
+          }
+        });
+  }
+
+  @Override
+  public long generation() {
+    return generation.get();
   }
 
   private void addToChunks(List<Chunk> chunks, List<Aborted> added) throws IOException {
@@ -282,7 +311,7 @@ public final class LogTransactions implements TransactionIndex {
 
   private List<Aborted> read(TransactionTracker owner, Chunk chunk) throws IOException {
     Optional<List<Aborted>> found = files().loadChunk(chunk);
-    if (found.isEmpty() && chunk.lastOffset() >= log.state().start()) {
+    if (found.isEmpty() && chunk.lastOffset() >= log.state().start() && owner.hasChunk(chunk)) {
       log.context()
           .schedule(
               0,

@@ -181,6 +181,16 @@ public final class TransactionTracker {
     return chunks;
   }
 
+  /** Whether a chunk ends below the offset. */
+  synchronized boolean hasChunkBelow(long offset) {
+    return !chunks.isEmpty() && chunks.getFirst().lastOffset() < offset;
+  }
+
+  /** Compares names, because the chunk may have been extended. */
+  synchronized boolean hasChunk(Chunk chunk) {
+    return chunks.stream().anyMatch(one -> one.name() == chunk.name());
+  }
+
   synchronized boolean isSaveDue() {
     return aborts >= SAVE_AFTER_ABORTS || batches >= SAVE_AFTER_BATCHES;
   }
