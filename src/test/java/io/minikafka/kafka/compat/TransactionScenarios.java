@@ -266,6 +266,8 @@ abstract class TransactionScenarios extends Scenarios {
           consumer.poll(Duration.ofMillis(20));
           return consumer.assignment().contains(partition);
         });
+    // Finishes the consumer's first OffsetFetch. Otherwise committed() reuses its stale response.
+    assertEquals(0, consumer.position(partition));
     producer.initTransactions();
     producer.beginTransaction();
     producer.send(new ProducerRecord<>(topic, "0")).get();
