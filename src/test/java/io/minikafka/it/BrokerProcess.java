@@ -153,7 +153,8 @@ public final class BrokerProcess implements AutoCloseable {
 
   @Override
   public void close() {
-    process.destroyForcibly();
+    // Until it has exited, it holds its ports and the lock of its data directory.
+    process.destroyForcibly().onExit().orTimeout(LIMIT_S, SECONDS).join();
     http.close();
   }
 
