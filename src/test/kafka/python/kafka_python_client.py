@@ -8,7 +8,8 @@ from kafka.admin import ConfigResource, NewPartitions, NewTopic
 from lines import print_record, read_records
 
 version, address, command, *args = sys.argv[1:]
-config = {"bootstrap_servers": address}
+# By default the client gives up if its first request takes more than 2 s.
+config = {"bootstrap_servers": address, "api_version_auto_timeout_ms": 20_000}
 if version != "auto":
     config["api_version"] = tuple(map(int, version.split(".")))
 

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * The tests that every client library passes. Each library has a program that takes the broker's
- * address and one of these commands, and leaves all other settings at their defaults:
+ * address and one of these commands, and leaves all settings but timeouts at their defaults:
  *
  * <ul>
  *   <li>{@code produce CODEC...} sends the {@link RecordLine}s of standard input to a topic named
@@ -68,6 +68,8 @@ abstract class ClientContract extends ClientFixture {
 
     assertEquals("01234".repeat(codecs().size()), String.join("", offsets));
     for (String codec : codecs()) {
+      // With acks=1, kafka-python's default, the response precedes the fsync that exposes a record.
+      awaitEquals(RECORDS.size(), () -> read(codec).size());
       assertEquals(RECORDS, read(codec), codec);
       assertFirstBatchUses(codec, codec);
     }
