@@ -142,7 +142,7 @@ class OperationsIT {
 
   private static boolean looksOnly(String line) {
     return line.matches(
-        "(?s)grpcurl .*/(Describe|List\\w*)|minikafka (\\w+ )?(describe|list|lag|info|offsets).*");
+        "(?s)grpcurl .*/(Describe|List\\w*|WatchLag)|minikafka (\\w+ )?(describe|list|lag|info|offsets).*");
   }
 
   private String grpcurl(Step step, String line) throws IOException, InterruptedException {
