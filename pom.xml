@@ -724,6 +724,8 @@
             <configuration>
               <systemPropertyVariables>
                 <interop>true</interop>
+                <!-- TlsBackPressureIT checks for leaked buffers. -->
+                <io.netty.leakDetection.level>paranoid</io.netty.leakDetection.level>
               </systemPropertyVariables>
             </configuration>
           </plugin>
