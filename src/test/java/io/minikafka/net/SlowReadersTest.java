@@ -88,10 +88,14 @@ class SlowReadersTest extends DataPortHarness {
   void slowReadersWhoHoldWhatOthersWaitForAreClosed() throws Exception {
     slow(READERS, 3);
     WireClient waiting = connect();
-    await("somebody waits", () -> memory.usedBytes() > 3 * TOTAL_BYTES / 2 && memory.isContended());
+    // If all fetches were admitted before their responses filled the memory, none of them waits.
+    await(
+        "memory is overfull",
+        () -> memory.usedBytes() > (memory.isContended() ? 1.5 : 2) * TOTAL_BYTES);
     // It comes in one piece: of a longer one the clock could take the rest for late.
     byte[] small = Wire.record(0, 1234, "k", new byte[10_000]);
     waiting.send(Requests.produce0(7, "others", 0, small));
+    await("somebody waits", memory::isContended);
 
     long afterMs =
         advanceUntil(
