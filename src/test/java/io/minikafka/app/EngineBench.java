@@ -27,6 +27,8 @@ final class EngineBench implements AutoCloseable {
   private final Vertx vertx = Vertx.vertx(new VertxOptions().setPreferNativeTransport(true));
   private final List<Engine> engines = new ArrayList<>();
 
+  private volatile boolean openHeld;
+
   final SteeredDisk disk = new SteeredDisk();
 
   /** The metrics of the newest engine. */
@@ -79,10 +81,16 @@ final class EngineBench implements AutoCloseable {
     disk.beforeOpen =
         file -> {
           if (file.endsWith(end)) {
+            openHeld = true;
             hold(latch);
           }
         };
     return latch;
+  }
+
+  /** Waits until a thread is blocked by {@link #holdOpening}. Earlier states are transient. */
+  void awaitHeld() throws Exception {
+    await(() -> openHeld);
   }
 
   static void hold(CountDownLatch latch) {

@@ -103,7 +103,8 @@ class EngineTest {
     CountDownLatch held = bench.holdOpening("0/00000000000000000000.log");
     Engine engine = bench.engine(settings("storage.parallel-recoveries", "1"));
     CompletableFuture<Boolean> start = CompletableFuture.supplyAsync(engine::start);
-    EngineBench.await(() -> engine.state().equals(new NodeState.Recovering(0, 2 + OFFSETS_LOG)));
+    bench.awaitHeld();
+    assertEquals(new NodeState.Recovering(0, 2 + OFFSETS_LOG), engine.state());
     CompletableFuture<Void> stop = CompletableFuture.runAsync(engine::stop);
     EngineBench.await(() -> engine.state().equals(new NodeState.Draining()));
     held.countDown();
@@ -122,7 +123,8 @@ class EngineTest {
     Engine engine = bench.engine(settings());
     try (LogLines said = new LogLines("io.minikafka.coordinator")) {
       CompletableFuture<Boolean> start = CompletableFuture.supplyAsync(engine::start);
-      EngineBench.await(() -> engine.state().equals(new NodeState.Recovering(0, 0)));
+      bench.awaitHeld();
+      assertEquals(new NodeState.Recovering(0, 0), engine.state());
       CompletableFuture<Void> stop = CompletableFuture.runAsync(engine::stop);
       EngineBench.await(() -> engine.state().equals(new NodeState.Draining()));
       held.countDown();
@@ -139,6 +141,7 @@ class EngineTest {
     CountDownLatch held = bench.holdOpening("0/00000000000000000000.log");
     Engine engine = bench.engine(settings("shutdown.flush-timeout-ms", "0"));
     CompletableFuture<Boolean> start = CompletableFuture.supplyAsync(engine::start);
+    bench.awaitHeld();
     EngineBench.await(() -> engine.state().equals(new NodeState.Recovering(1, 2 + OFFSETS_LOG)));
     engine.stop();
     assertEquals(new NodeState.Draining(), engine.state());
