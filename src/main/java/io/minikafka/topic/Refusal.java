@@ -67,9 +67,14 @@ public record Refusal(Kind kind, String reason, String message, List<FieldError>
 
   /** {@link ErrorCode#INVALID_REQUEST} because of some fields. */
   public static Refusal invalid(List<FieldError> fields) {
+    return ofFields(Kind.INVALID, ErrorCode.INVALID_REQUEST.name(), fields);
+  }
+
+  /** A refusal whose message lists each distinct field error once. */
+  public static Refusal ofFields(Kind kind, String reason, List<FieldError> fields) {
     String message =
         String.join("; ", fields.stream().map(FieldError::message).distinct().toList());
-    return new Refusal(Kind.INVALID, ErrorCode.INVALID_REQUEST.name(), message, fields);
+    return new Refusal(kind, reason, message, fields);
   }
 
   /** The protocol's error code; INVALID_REQUEST for a reason that only the admin API has. */

@@ -158,10 +158,8 @@ record ChosenPartition(Topic topic, Partition partition, OptionalLong wanted) {
         return Result.refused(Refusal.invalid(invalid));
       }
       if (!unknown.isEmpty()) {
-        String message =
-            String.join("; ", unknown.stream().map(FieldError::message).distinct().toList());
         return Result.refused(
-            new Refusal(Refusal.Kind.NOT_FOUND, GroupError.UNKNOWN_TOPIC.name(), message, unknown));
+            Refusal.ofFields(Refusal.Kind.NOT_FOUND, GroupError.UNKNOWN_TOPIC.name(), unknown));
       }
       if (chosen.size() > SetOffsets.MAX_CHANGES) {
         return Result.refused(
