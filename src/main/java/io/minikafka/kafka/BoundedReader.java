@@ -26,11 +26,15 @@ final class BoundedReader extends ByteBufferAccessor {
 
   private static final long MAX_MILLIS = 500;
 
+  /** One step decodes under 100 fields, so time beyond this is a GC pause or CPU throttling. */
+  private static final long MAX_STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
   private final LongPredicate reserve;
   private final Timers timers;
   private long usedBytes;
   private long reservedBytes = Request.OVERHEAD_BYTES;
-  private long timedFromNanos;
+  private long stepStartNanos;
+  private long spentNanos;
 
   /** The request may be well-formed, but is too expensive to decode. */
   static final class LimitException extends RuntimeException {
@@ -52,9 +56,12 @@ final class BoundedReader extends ByteBufferAccessor {
     if (usedBytes <= reservedBytes) {
       return;
     }
-    if (reservedBytes <= UNTIMED_BYTES) {
-      timedFromNanos = timers.nanoTime();
-    } else if (timers.nanoTime() - timedFromNanos > TimeUnit.MILLISECONDS.toNanos(MAX_MILLIS)) {
+    long nowNanos = timers.nanoTime();
+    if (reservedBytes > UNTIMED_BYTES) {
+      spentNanos += Math.min(nowNanos - stepStartNanos, MAX_STEP_NANOS);
+    }
+    stepStartNanos = nowNanos;
+    if (spentNanos > TimeUnit.MILLISECONDS.toNanos(MAX_MILLIS)) {
       throw new LimitException("took more than " + MAX_MILLIS + " ms to decode");
     }
     long more = Math.max(STEP_BYTES, usedBytes - reservedBytes);

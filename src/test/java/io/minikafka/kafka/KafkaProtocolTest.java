@@ -126,6 +126,22 @@ class KafkaProtocolTest {
   }
 
   @Test
+  void decodingSurvivesAProcessPause() {
+    HandTimers timers = new HandTimers();
+    AtomicLong steps = new AtomicLong();
+    var in =
+        new BoundedReader(
+            manyTopics(),
+            _ -> {
+              timers.advanceMs(steps.incrementAndGet() == 1_000 ? 5_000 : 0);
+              return true;
+            },
+            timers);
+    assertEquals(100_000, new MetadataRequestData(in, (short) 1).topics().size());
+    assertTrue(steps.get() > 1_000);
+  }
+
+  @Test
   void decodingStopsWhenItTakesTooLong() {
     HandTimers timers = new HandTimers();
     var in =
