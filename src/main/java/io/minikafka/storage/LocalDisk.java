@@ -6,6 +6,7 @@ import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.DirectoryNotEmptyException;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -172,7 +173,11 @@ public final class LocalDisk implements Disk {
   @Override
   public void createDirectory(Path directory) throws IOException {
     try {
-      Files.createDirectories(directory);
+      Files.createDirectory(directory);
+    } catch (FileAlreadyExistsException e) {
+      if (!isDirectory(directory)) {
+        throw e;
+      }
     } catch (IOException e) {
       throw classify(directory, e);
     }

@@ -151,6 +151,15 @@ class LocalDiskTest {
   }
 
   @Test
+  void createDirectoryDoesNotRecreateADeletedParent() throws IOException {
+    assertThrows(NoSuchFileException.class, () -> disk.createDirectory(folder.resolve("a/b")));
+    assertFalse(disk.exists(folder.resolve("a")));
+    disk.createDirectory(folder.resolve("a"));
+    disk.createDirectory(folder.resolve("a"));
+    assertTrue(disk.isDirectory(folder.resolve("a")));
+  }
+
+  @Test
   void directoriesAreMadeWithTheirParents() throws IOException {
     disk.createDirectories(folder.resolve("a/b/c"));
     disk.createDirectories(folder.resolve("a/b/c"));
