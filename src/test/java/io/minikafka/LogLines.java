@@ -4,10 +4,11 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.logging.Handler;
+import java.util.logging.Level;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 
-/** What a class, or a package, says in the log until this is closed. Any thread. */
+/** Collects what a class or package logs at INFO and above until closed. Thread-safe. */
 public final class LogLines extends Handler implements AutoCloseable {
   private final List<String> lines = Collections.synchronizedList(new ArrayList<>());
 
@@ -25,7 +26,10 @@ public final class LogLines extends Handler implements AutoCloseable {
 
   @Override
   public void publish(LogRecord line) {
-    lines.add(line.getMessage());
+    // Whether debug logging is enabled depends on which tests ran before in this JVM.
+    if (line.getLevel().intValue() >= Level.INFO.intValue()) {
+      lines.add(line.getMessage());
+    }
   }
 
   @Override

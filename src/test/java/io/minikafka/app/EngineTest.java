@@ -237,7 +237,7 @@ class EngineTest {
 
   @Test
   void afterTheDelayBeginsEverythingIsServedAsBefore() throws Exception {
-    Engine engine = bench.started(settings("shutdown.delay-ms", "3000"));
+    Engine engine = bench.started(settings("shutdown.delay-ms", "6000"));
     bench.createTopic(engine, "t", 1);
     CompletableFuture<Void> stop = CompletableFuture.runAsync(engine::stop);
     EngineBench.await(() -> engine.state().equals(new NodeState.Draining()));

@@ -20,21 +20,18 @@ import org.junit.jupiter.api.Timeout;
 /** Groups of a server that knows no more than version 0. */
 @Timeout(60)
 class GroupVersion0Test {
-  private static GroupReading member(FakeServer server) {
-    return GroupReading.of(server, s -> s.autoCommit(false).sessionMs(300));
-  }
 
   @Test
   void aGroupGoesOnWhereItStopped() throws Exception {
     try (FakeServer server = FakeServer.version0().topic("t", 1)) {
       fill(server, T0, 0, 10);
-      try (GroupReading member = member(server).pollUntilRead(10)) {
+      try (GroupReading member = GroupReading.of(server).pollUntilRead(10)) {
         member.consumer.commitSync();
         assertEquals(Map.of(T0, CommittedOffset.of(10)), member.consumer.committed(List.of(T0)));
       }
       fill(server, T0, 10, 12);
 
-      try (GroupReading member = member(server).pollUntilRead(2)) {
+      try (GroupReading member = GroupReading.of(server).pollUntilRead(2)) {
         assertEquals(named(10, 12), member.read);
       }
       assertEquals(
@@ -49,7 +46,7 @@ class GroupVersion0Test {
     try (FakeServer server = FakeServer.version0().topic("t", 2)) {
       fill(server, T0, 0, 10);
       fill(server, T1, 10, 20);
-      try (GroupReading member = member(server).pollUntilRead(20)) {
+      try (GroupReading member = GroupReading.of(server).pollUntilRead(20)) {
         server.group.take(server.group.members().getFirst(), T1);
 
         member.pollUntilHeard("lost t-1");
@@ -70,7 +67,7 @@ class GroupVersion0Test {
   @Test
   void aMemberThatWasPutOutJoinsAsANewOne() throws Exception {
     try (FakeServer server = FakeServer.version0().topic("t", 1);
-        GroupReading member = member(server).pollUntilHeard("assigned t-0")) {
+        GroupReading member = GroupReading.of(server).pollUntilHeard("assigned t-0")) {
       server.group.expel("v0-1");
 
       member.pollUntil(() -> member.heard.size() == 3);
@@ -100,7 +97,7 @@ class GroupVersion0Test {
             "listing the topics is not supported: the server only speaks protocol version 0",
             e.getMessage());
       }
-      try (GroupReading member = member(server).pollUntilHeard("assigned t-0")) {
+      try (GroupReading member = GroupReading.of(server).pollUntilHeard("assigned t-0")) {
         Exception e =
             assertThrows(
                 UnsupportedByServerException.class,

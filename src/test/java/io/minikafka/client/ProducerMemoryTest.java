@@ -92,7 +92,7 @@ class ProducerMemoryTest {
     try (FakeServer server = FakeServer.version1().topic("t", 1);
         Producer producer =
             producer(server, s -> s.maxBufferedBytes(RECORD_BYTES).maxBlockMs(500))) {
-      producer.partitionCount("t");
+      awaitMetadata(producer);
       server.next(Api.PRODUCE, request -> {});
       producer.send(record(TEN_BYTES));
 
@@ -104,6 +104,17 @@ class ProducerMemoryTest {
               .endsWith("maxBufferedBytes is 38, and none became free within 500 ms"),
           failure(second).getMessage());
       producer.close(java.time.Duration.ZERO);
+    }
+  }
+
+  private static void awaitMetadata(Producer producer) {
+    while (!Thread.currentThread().isInterrupted()) {
+      try {
+        producer.partitionCount("t");
+        return;
+      } catch (NotSentException _) {
+        // maxBlockMs also limits the lookup, which a busy machine may exceed.
+      }
     }
   }
 

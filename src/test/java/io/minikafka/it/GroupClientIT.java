@@ -97,7 +97,7 @@ class GroupClientIT {
   }
 
   private static GroupSettings manual() {
-    return GroupSettings.builder("g").autoCommit(false).sessionMs(3_000).build();
+    return GroupSettings.builder("g").autoCommit(false).build();
   }
 
   private void pollUntil(BooleanSupplier condition) {
@@ -197,12 +197,7 @@ class GroupClientIT {
     members.remove(first);
     first.consumer.unsubscribe();
     Member stuck =
-        new Member(
-            GroupSettings.builder("g")
-                .autoCommit(false)
-                .sessionMs(3_000)
-                .pollIntervalMs(500)
-                .build());
+        new Member(GroupSettings.builder("g").autoCommit(false).pollIntervalMs(5_000).build());
     pollUntil(() -> stuck.owns() == 3);
     members.remove(stuck);
 

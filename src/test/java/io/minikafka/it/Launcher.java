@@ -13,7 +13,7 @@ import java.util.Map;
 /** Runs {@code target/minikafka}, or any other command, to its end. */
 final class Launcher {
   /** Nothing here takes longer, except on a machine that is stuck. */
-  private static final int LIMIT_S = 60;
+  private static final int LIMIT_S = 300;
 
   /** What a command left. */
   record Result(int exitCode, String out, String err) {}

@@ -66,6 +66,8 @@ class TlsIT {
     broker =
         BrokerProcess.launch(
             dir.resolve("data"),
+            // stop() rejects stack traces, and Vert.x logs one when the machine stalls for 2 s.
+            "-Dquarkus.vertx.warning-exception-time=30s",
             "-Dminikafka.security.enabled=true",
             "-Dminikafka.security.admin-password-file=" + password,
             "-Dminikafka.security.super-users=CN=alice",

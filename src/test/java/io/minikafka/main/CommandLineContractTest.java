@@ -340,7 +340,8 @@ class CommandLineContractTest {
 
   private static String nowhere(String line) {
     boolean dataPort = List.of("produce", "consume", "offsets").contains(line.split(" ")[0]);
-    return (dataPort ? " --broker " : " --admin ") + NOWHERE + " --timeout 1";
+    // Data port commands retry until the timeout; gRPC commands fail at the first refusal.
+    return dataPort ? " --broker " + NOWHERE + " --timeout 1" : " --admin " + NOWHERE;
   }
 
   private void assertOneLine(String command) {

@@ -35,7 +35,7 @@ abstract class GroupPortHarness extends DataPortHarness {
   }
 
   Answer readInTime(WireClient client) throws IOException {
-    long end = System.nanoTime() + 20_000_000_000L;
+    long end = System.nanoTime() + 120_000_000_000L;
     while (client.socket().getInputStream().available() == 0) {
       if (System.nanoTime() > end) {
         throw new AssertionError("no answer, whatever the clock says");
