@@ -30,7 +30,7 @@ public final class Curves {
 
   /**
    * @param name for a file
-   * @param series by name; both axes are logarithmic
+   * @param series by name; values are positive, because axes may be logarithmic
    */
   public record Chart(
       String name, String title, String xTitle, String yTitle, Map<String, Series> series) {}

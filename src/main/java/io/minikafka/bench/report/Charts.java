@@ -7,6 +7,7 @@ import io.minikafka.bench.output.RowFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.DoubleSummaryStatistics;
 import java.util.List;
 import org.knowm.xchart.BitmapEncoder;
 import org.knowm.xchart.VectorGraphicsEncoder;
@@ -51,7 +52,7 @@ public final class Charts {
     return names;
   }
 
-  private static XYChart chart(Curves.Chart curves) {
+  static XYChart chart(Curves.Chart curves) {
     XYChart chart =
         new XYChartBuilder()
             .width(WIDTH)
@@ -61,7 +62,18 @@ public final class Charts {
             .yAxisTitle(curves.yTitle())
             .build();
     chart.getStyler().setXAxisLogarithmic(true);
-    chart.getStyler().setYAxisLogarithmic(true);
+    DoubleSummaryStatistics y =
+        curves.series().values().stream()
+            .flatMap(series -> series.y().stream())
+            .mapToDouble(Double::doubleValue)
+            .summaryStatistics();
+    // A logarithmic axis labels only powers of ten, so it needs two decades to show two labels.
+    if (y.getMax() >= 100 * y.getMin()) {
+      chart.getStyler().setYAxisLogarithmic(true);
+    } else {
+      chart.getStyler().setYAxisMin(0.0);
+    }
+    chart.getStyler().setYAxisDecimalPattern("#,##0.###");
     chart.getStyler().setLegendPosition(LegendPosition.OutsideE);
     curves
         .series()
