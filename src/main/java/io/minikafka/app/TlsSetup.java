@@ -3,16 +3,13 @@ package io.minikafka.app;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.minikafka.app.settings.BrokerSettings;
 import io.minikafka.app.settings.TlsSettings;
+import io.minikafka.net.http.RotatingSslContext;
 import io.minikafka.ops.EngineGauges;
-import io.quarkus.tls.CertificateUpdatedEvent;
 import io.quarkus.tls.TlsConfigurationRegistry;
 import io.quarkus.vertx.http.HttpServerOptionsCustomizer;
-import io.quarkus.vertx.http.HttpsServerStart;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.ClientAuth;
 import io.vertx.core.http.HttpServerOptions;
-import jakarta.enterprise.event.Event;
-import jakarta.enterprise.event.ObservesAsync;
 import jakarta.inject.Singleton;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -31,18 +28,12 @@ public class TlsSetup implements HttpServerOptionsCustomizer {
 
   private final TlsSettings settings;
   private final TlsConfigurationRegistry registry;
-  private final Event<CertificateUpdatedEvent> updates;
   private final Vertx vertx;
   private volatile Optional<TlsFiles> files = Optional.empty();
 
-  TlsSetup(
-      BrokerSettings settings,
-      TlsConfigurationRegistry registry,
-      Event<CertificateUpdatedEvent> updates,
-      Vertx vertx) {
+  TlsSetup(BrokerSettings settings, TlsConfigurationRegistry registry, Vertx vertx) {
     this.settings = settings.tls();
     this.registry = registry;
-    this.updates = updates;
     this.vertx = vertx;
   }
 
@@ -87,37 +78,25 @@ public class TlsSetup implements HttpServerOptionsCustomizer {
       registry.register(TlsFiles.NAME, loaded);
       EngineGauges.registerCertificateExpiry(meters, loaded::expiry);
       files = Optional.of(loaded);
+      pollLater(loaded);
       return Optional.of(loaded::newEngine);
     } catch (IOException e) {
       throw new StartRefused("cannot enable TLS (minikafka.tls.*): " + e.getMessage(), e);
     }
   }
 
-  /** Not earlier: the HTTPS server would miss an update. */
-  void httpsOpened(@ObservesAsync HttpsServerStart event) {
-    files.ifPresent(this::pollLater);
-  }
-
   private void pollLater(TlsFiles polled) {
     vertx.setTimer(
-        POLL_MS,
-        _ -> vertx.executeBlocking(() -> reload(polled)).onComplete(_ -> pollLater(polled)));
+        POLL_MS, _ -> vertx.executeBlocking(polled::reload).onComplete(_ -> pollLater(polled)));
   }
 
-  private boolean reload(TlsFiles polled) {
-    boolean changed = polled.reload();
-    if (changed) {
-      updates.fire(new CertificateUpdatedEvent(TlsFiles.NAME, polled));
-    }
-    return changed;
-  }
-
-  /** Quarkus fixes its own client-auth setting at build time. */
   @Override
   public void customizeHttpsServer(HttpServerOptions options) {
     if (settings.clientCaFile().isPresent()) {
+      // Quarkus fixes its own client-auth setting at build time.
       // Not REQUIRED: probes, Prometheus and clients with a password have no certificate.
       options.setClientAuth(ClientAuth.REQUEST);
     }
+    files.ifPresent(loaded -> RotatingSslContext.install(options, loaded::createSSLContext));
   }
 }

@@ -16,11 +16,13 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.Callable;
+import java.util.concurrent.Executors;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import javax.net.ssl.HttpsURLConnection;
@@ -298,7 +300,21 @@ class TlsIT {
     assertEquals("CN=first", served(broker.port()));
     assertEquals("CN=first", served(broker.httpPort()));
     mount(second);
-    await(() -> served(broker.httpPort()).equals("CN=second"));
+    // Connects without a pause, because no handshake may fail while the certificate changes.
+    Callable<Void> connectUntilRotated =
+        () -> {
+          String name;
+          do {
+            name = served(broker.httpPort());
+          } while (name.equals("CN=first") && !Thread.interrupted());
+          assertEquals("CN=second", name);
+          return null;
+        };
+    try (var clients = Executors.newCachedThreadPool()) {
+      for (var client : clients.invokeAll(Collections.nCopies(4, connectUntilRotated))) {
+        client.get();
+      }
+    }
     assertEquals("CN=second", served(broker.port()));
     output(cli("topic list", login(true)));
     assertTrue(get("/q/health/ready").contains("UP"));

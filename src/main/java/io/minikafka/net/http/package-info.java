@@ -1,4 +1,4 @@
-/** Connection limits and timeouts of the HTTP port. Runs on its event loops. */
+/** Connection limits, timeouts and TLS of the HTTP port. Runs on its event loops. */
 @NullMarked
 package io.minikafka.net.http;
 
