@@ -25,14 +25,20 @@ public final class BrokerProcess implements AutoCloseable {
 
   private final Process process;
   private final Path log;
+
+  /** Brokers on one data directory append to the same file. */
+  private final int logStart;
+
   private final List<String> prefix;
   private final int port;
   private final int httpPort;
   private final HttpClient http = HttpClient.newHttpClient();
 
-  private BrokerProcess(Process process, Path log, List<String> prefix, int port, int httpPort) {
+  private BrokerProcess(
+      Process process, Path log, int logStart, List<String> prefix, int port, int httpPort) {
     this.process = process;
     this.log = log;
+    this.logStart = logStart;
     this.prefix = prefix;
     this.port = port;
     this.httpPort = httpPort;
@@ -89,12 +95,13 @@ public final class BrokerProcess implements AutoCloseable {
     command.addAll(List.of("--port", "" + port, "--http-port", "" + httpPort));
     command.addAll(List.of(flags));
     Path log = dataDir.resolveSibling(dataDir.getFileName() + ".out");
+    int logStart = Files.exists(log) ? Files.readString(log).length() : 0;
     Process process =
         new ProcessBuilder(command)
             .redirectErrorStream(true)
             .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
             .start();
-    return new BrokerProcess(process, log, prefix, port, httpPort);
+    return new BrokerProcess(process, log, logStart, prefix, port, httpPort);
   }
 
   public int port() {
@@ -165,7 +172,8 @@ public final class BrokerProcess implements AutoCloseable {
         throw new IOException("ended with " + process.exitValue() + ":\n" + output());
       }
       try {
-        if (status("/q/health/ready") == 200) {
+        // The broker is ready a moment before it prints the ready line, which tests read.
+        if (status("/q/health/ready") == 200 && output().indexOf(" serves: ", logStart) >= 0) {
           return;
         }
       } catch (IOException notYet) {
