@@ -54,13 +54,26 @@ public final class BufferLeaks implements BeforeAllCallback, AfterAllCallback {
     }
     DETECTOR.addHandler(reports);
     DETECTOR.setUseParentHandlers(false); // The failure tells it, once.
+    // Earlier classes in this JVM may have lost buffers, for example in a gRPC client.
+    collect();
+    reports.lines.clear();
+  }
+
+  /** What was lost since {@link #listen}. */
+  List<String> stopListening() {
+    try {
+      return collect();
+    } finally {
+      DETECTOR.removeHandler(reports);
+      DETECTOR.setUseParentHandlers(true);
+    }
   }
 
   /**
-   * What was lost since {@link #listen}. Loses one more buffer by intent and waits until that one
-   * is found: then the collector has also seen those lost before it.
+   * Loses one more buffer by intent and waits until that one is found: then the collector has also
+   * seen those lost before it.
    */
-  List<String> stopListening() {
+  private List<String> collect() {
     String canary = "canary " + UUID.randomUUID();
     lose(canary);
     long end = System.nanoTime() + LIMIT.toNanos();
@@ -70,8 +83,6 @@ public final class BufferLeaks implements BeforeAllCallback, AfterAllCallback {
     }
     boolean sang = reports.hold(canary);
     provoke();
-    DETECTOR.removeHandler(reports);
-    DETECTOR.setUseParentHandlers(true);
     if (!sang) {
       throw new IllegalStateException("the leak detector finds nothing within " + LIMIT);
     }

@@ -18,6 +18,13 @@ class BufferLeaksTest {
         List.of(), leaksOf(() -> PooledByteBufAllocator.DEFAULT.directBuffer(64).release()));
   }
 
+  @Test
+  void bufferThatAnEarlierTestLostIsNotReported() {
+    PooledByteBufAllocator.DEFAULT.directBuffer(64);
+
+    assertEquals(List.of(), leaksOf(() -> {}));
+  }
+
   private static List<String> leaksOf(Runnable use) {
     BufferLeaks leaks = new BufferLeaks();
     leaks.listen();
