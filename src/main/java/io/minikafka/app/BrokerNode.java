@@ -31,6 +31,7 @@ import java.lang.System.Logger.Level;
 import java.nio.file.Files;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.eclipse.microprofile.config.ConfigProvider;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
 
@@ -55,8 +56,8 @@ public class BrokerNode implements NodeStatus, BrokerAccess {
   private final TlsSetup tls;
   private final String version;
 
-  /** Whether the HTTP port could be opened; else the process ends with an error of its own. */
-  private volatile boolean httpOpened;
+  /** Never completes if the HTTP port cannot be opened; the process then ends with that error. */
+  private final CompletableFuture<Void> httpOpened = new CompletableFuture<>();
 
   /** Present from the start on. */
   private volatile Optional<Engine> engine = Optional.empty();
@@ -111,16 +112,20 @@ public class BrokerNode implements NodeStatus, BrokerAccess {
   }
 
   void httpOpened(@ObservesAsync HttpServerStart event) {
-    httpOpened = true;
+    httpOpened.complete(null);
   }
 
   void httpsOpened(@ObservesAsync HttpsServerStart event) {
-    httpOpened = true;
+    httpOpened.complete(null);
   }
 
   private void run(Engine made) {
     try {
       if (made.start()) {
+        // A short recovery can end before Quarkus has opened the port that the ready line names.
+        if (ConfigProvider.getConfig().getValue("quarkus.http.host-enabled", Boolean.class)) {
+          httpOpened.join();
+        }
         announce(made);
         // Afterwards: scripts expect the ready line first.
         SecuritySetup.warning(settings).ifPresent(line -> LOG.log(Level.WARNING, line));
@@ -177,7 +182,7 @@ public class BrokerNode implements NodeStatus, BrokerAccess {
 
   void stop(@Observes ShutdownEvent event) {
     engine.ifPresent(Engine::stop);
-    if (httpOpened && Ending.reason().isEmpty()) {
+    if (httpOpened.isDone() && Ending.reason().isEmpty()) {
       engine.ifPresent(
           stopped ->
               print(

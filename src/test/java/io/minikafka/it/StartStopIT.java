@@ -2,6 +2,7 @@ package io.minikafka.it;
 
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -19,7 +20,10 @@ import io.minikafka.client.SendCallback;
 import io.minikafka.client.ServerAddress;
 import io.minikafka.it.Launcher.Result;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.RandomAccessFile;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -101,6 +105,42 @@ class StartStopIT {
     }
   }
 
+  /** Quarkus reads its own TLS files just before it opens the HTTP port; a pipe stalls it there. */
+  @Test
+  void readyLineWaitsForTheHttpPort() throws Exception {
+    Path pipe = dir.resolve("pipe");
+    assertEquals(0, Launcher.runCommand(Map.of(), List.of("mkfifo", pipe.toString())).exitCode());
+    Path key = Files.createFile(dir.resolve("key"));
+    try (BrokerProcess broker =
+        BrokerProcess.launch(
+            data,
+            "-Dquarkus.http.ssl-port=0",
+            "-Dquarkus.http.ssl.certificate.files=" + pipe,
+            "-Dquarkus.http.ssl.certificate.key-files=" + key)) {
+      try (OutputStream _ = Files.newOutputStream(pipe)) {
+        await(() -> acceptsConnections(broker.port()));
+        createTopic(broker, 1);
+        assertFalse(broker.output().contains(" serves: "), broker.output());
+      }
+    }
+  }
+
+  @Test
+  void readyLineIsPrintedIfHttpIsDisabled() throws Exception {
+    try (BrokerProcess broker = BrokerProcess.launch(data, "-Dquarkus.http.host-enabled=false")) {
+      await(() -> read(dir.resolve("data.out")).contains(" serves: data port " + broker.port()));
+      assertEquals(143, broker.terminate());
+    }
+  }
+
+  private static boolean acceptsConnections(int port) {
+    try (Socket _ = new Socket(InetAddress.getLoopbackAddress(), port)) {
+      return true;
+    } catch (IOException notYet) {
+      return false;
+    }
+  }
+
   @Test
   void aSecondBrokerOnTheSameDirectoryIsRefusedInOneLine() throws Exception {
     try (BrokerProcess broker = BrokerProcess.startBy(Launcher.AS_SHIPPED, data)) {
@@ -167,7 +207,8 @@ class StartStopIT {
   void aDataDirectoryThatIsRemovedUnderTheBrokerIsToldAsGone() throws Exception {
     try (BrokerProcess broker = BrokerProcess.startBy(Launcher.AS_SHIPPED, data)) {
       createTopic(broker, 1);
-      Launcher.runCommand(Map.of(), List.of("rm", "-r", data.toString()));
+      // In one step: a background checkpoint can create a file while rm -r runs.
+      Files.move(data, dir.resolve("removed"));
       ClientSettings once = ClientSettings.builder(address(broker)).outageMs(0).build();
       try (Producer producer = Producer.open(ProducerSettings.builder(once).build())) {
         var never = producer.send(ProducerRecord.of("t", new byte[10]));
