@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.EOFException;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
@@ -15,6 +14,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -70,6 +70,7 @@ class OutOfMemoryIT {
             });
       }
       AtomicInteger served = new AtomicInteger();
+      AtomicInteger closed = new AtomicInteger();
       List<Thread> senders = new ArrayList<>();
       for (int i = 0; i < 12; i++) {
         senders.add(
@@ -77,28 +78,45 @@ class OutOfMemoryIT {
                 .start(
                     () -> {
                       for (int round = 0; round < 10; round++) {
-                        sendWhole(broker.port(), bearable);
-                        served.incrementAndGet();
+                        // If the machine stalls for a second, the broker closes a slow sender.
+                        for (int attempt = 0; attempt < 5; attempt++) {
+                          if (sendWhole(broker.port(), bearable)) {
+                            served.incrementAndGet();
+                            break;
+                          }
+                          closed.incrementAndGet();
+                        }
                       }
                     }));
       }
       for (Thread sender : senders) {
         sender.join();
       }
-      assertEquals(120, served.get());
+      assertEquals(120, served.get(), broker.output());
+      assertEquals(closedAsSlow(broker), closed.get(), broker.output());
       assertEquals(143, broker.terminate());
     }
   }
 
-  /** A frame of zeros, which is answered with an error. */
-  private static void sendWhole(int port, int frameBytes) {
+  private static int closedAsSlow(BrokerProcess broker) throws Exception {
+    return Pattern.compile(
+            "minikafka_connections_refused_total\\{reason=\"(?:slow sender|paused in a frame)\"} (\\d+)")
+        .matcher(broker.body("/q/metrics"))
+        .results()
+        .mapToInt(sample -> Integer.parseInt(sample.group(1)))
+        .sum();
+  }
+
+  /** Sends a frame of zeros, which gets an error response; false if the connection is closed. */
+  private static boolean sendWhole(int port, int frameBytes) {
     try (Socket client = new Socket(InetAddress.getLoopbackAddress(), port)) {
       ByteBuffer frame = ByteBuffer.allocate(4 + frameBytes).order(ByteOrder.LITTLE_ENDIAN);
       frame.putInt(frameBytes).put((byte) 3).put((byte) 0).putInt(1);
       client.getOutputStream().write(frame.array());
       answered(client);
+      return true;
     } catch (IOException e) {
-      throw new UncheckedIOException(e);
+      return false;
     }
   }
 
