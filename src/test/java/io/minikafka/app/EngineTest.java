@@ -40,6 +40,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import java.util.logging.Handler;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
@@ -105,8 +106,11 @@ class EngineTest {
     CompletableFuture<Boolean> start = CompletableFuture.supplyAsync(engine::start);
     bench.awaitHeld();
     assertEquals(new NodeState.Recovering(0, 2 + OFFSETS_LOG), engine.state());
-    CompletableFuture<Void> stop = CompletableFuture.runAsync(engine::stop);
-    EngineBench.await(() -> engine.state().equals(new NodeState.Draining()));
+    FutureTask<Void> stop = new FutureTask<>(engine::stop, null);
+    Thread stopper = Thread.ofPlatform().start(stop);
+    // The state is Draining before recovery is cancelled; only then does stop() wait for it.
+    EngineBench.await(() -> stopper.getState() == Thread.State.TIMED_WAITING);
+    assertEquals(new NodeState.Draining(), engine.state());
     held.countDown();
     stop.get();
     assertFalse(start.get());
@@ -372,7 +376,8 @@ class EngineTest {
 
   /** Topic t with "a" in partition 0 and "b" in 1, as a broker that was killed leaves it. */
   private void leaveTopicUnclean() throws Exception {
-    Engine engine = bench.started(settings());
+    // A checkpoint would rename files during the copy.
+    Engine engine = bench.started(settings("storage.checkpoint-interval-ms", "3600000"));
     bench.createTopic(engine, "t", 2);
     try (Producer producer = producer(engine)) {
       producer.send(to(0, "a")).get();

@@ -45,8 +45,11 @@ class TimerThreadTest {
   @Test
   void cancelledWorkIsNotDone() throws Exception {
     AtomicInteger done = new AtomicInteger();
-    Timers.Timer cancelled = timers.after(MILLISECONDS.toNanos(20), done::incrementAndGet);
-    cancelled.cancel();
+    // Keeps the timer thread busy, in case this thread pauses before it cancels.
+    CompletableFuture<Void> cancelled = new CompletableFuture<>();
+    timers.after(0, cancelled::join);
+    timers.after(MILLISECONDS.toNanos(20), done::incrementAndGet).cancel();
+    cancelled.complete(null);
     CompletableFuture<Void> later = new CompletableFuture<>();
     timers.after(MILLISECONDS.toNanos(21), () -> later.complete(null));
     later.get(30, SECONDS);

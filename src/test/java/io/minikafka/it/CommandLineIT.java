@@ -217,6 +217,8 @@ class CommandLineIT {
     Process produce = rig.background(out, "produce", "t", "--timeout", "600");
     give(produce, "a\n");
     await(out, () -> consumed().equals("a\n"));
+    // A record is visible before it is acknowledged, but acknowledgements are in offset order.
+    rig.produce("t", 0, 1);
     rig.broker().suspend();
     // More than a pipe holds: the command has taken some of it.
     give(produce, "b\n".repeat(200_000));

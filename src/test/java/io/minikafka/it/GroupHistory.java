@@ -87,7 +87,7 @@ final class GroupHistory {
     List<String> wrong = new ArrayList<>();
     for (Line line : lines) {
       Told told = line.told;
-      if (told.word().equals("assigned")) {
+      if (told.word().equals("assigned") && !expiredDuringPause(line)) {
         told.partitions().forEach(partition -> owners.put(partition, line.member));
       } else if (told.word().equals("got") && !inHand(line)) {
         MemberProcess owner = owners.get(told.partition());
@@ -100,6 +100,19 @@ final class GroupHistory {
       }
     }
     return wrong;
+  }
+
+  /** Whether the member was paused just before it printed this assignment, and lost it unused. */
+  private boolean expiredDuringPause(Line line) {
+    List<Told> lines = byMember.get(line.member);
+    for (Pause pause : line.member.pauses()) {
+      List<Told> next =
+          lines.stream().filter(told -> told.nanos() >= pause.toNs()).limit(2).toList();
+      if (next.size() == 2 && next.get(0).equals(line.told) && next.get(1).word().equals("lost")) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** Whether it was told after a pause and belongs to the poll that had returned before it. */

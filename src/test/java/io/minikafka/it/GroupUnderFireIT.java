@@ -100,7 +100,7 @@ class GroupUnderFireIT {
     int kills = 0;
     Load load = new Load(broker);
     try {
-      while (elapsedS(begin) < seconds) {
+      while (kills < 2 || elapsedS(begin) < seconds) {
         TimeUnit.MILLISECONDS.sleep(200 + random.nextInt(1_000));
         if (kills < 2 && elapsedS(begin) > seconds * (kills + 1) / 3) {
           kills++;

@@ -101,6 +101,12 @@ class HttpWindowsTest {
         producer.send(ProducerRecord.of(topic, new byte[100])).get();
       }
     }
+    // An acknowledgement is timed after its response was passed on.
+    while (scrape()
+            .since(before, "minikafka_acknowledgement_seconds_count", "durability", "flushed")
+        < 7) {
+      Thread.sleep(10);
+    }
     Numbers produced = scrape();
     assertEquals(7, produced.since(before, "minikafka_produced_records_total"));
     assertEquals(7, produced.since(before, "minikafka_produced_batches_total"));

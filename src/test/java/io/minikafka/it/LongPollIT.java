@@ -42,7 +42,8 @@ class LongPollIT {
     broker = BrokerProcess.start(dir.resolve("data"));
     address = new ServerAddress("127.0.0.1", broker.port());
     try (Admin admin = Admin.open(ClientSettings.of(address))) {
-      admin.createTopic("t", 1, Map.of());
+      // Without fsync, so that a busy disk does not count as wake-up time.
+      admin.createTopic("t", 1, Map.of("flush.policy", "none"));
     }
   }
 

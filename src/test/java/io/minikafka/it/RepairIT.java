@@ -16,8 +16,6 @@ import io.minikafka.admin.v1.TopicServiceDescribeResponse;
 import io.minikafka.admin.v1.TopicServiceGrpc;
 import java.io.IOException;
 import java.io.RandomAccessFile;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -45,6 +43,7 @@ class RepairIT {
 
   @TempDir Path dir;
   private CommandLineRig rig;
+  private String topicId;
 
   @BeforeEach
   void start() throws Exception {
@@ -67,6 +66,7 @@ class RepairIT {
 
   private void written() throws Exception {
     rig.ok("topic", "create", "t", "--config", "segment.bytes=3600");
+    topicId = describe("t").getTopic().getId();
     for (int i = 0; i < RECORDS / BATCH; i++) {
       append();
     }
@@ -92,17 +92,8 @@ class RepairIT {
   }
 
   /** The file of our partition that begins with an offset. */
-  private Path segment(long base) throws IOException {
-    try (Stream<Path> files = Files.walk(data())) {
-      List<Path> found =
-          files
-              .filter(path -> path.endsWith("%020d.log".formatted(base)))
-              .filter(path -> !path.toString().contains("quarantine"))
-              .filter(RepairIT::isOurs)
-              .toList();
-      assertEquals(1, found.size(), found::toString);
-      return found.getFirst();
-    }
+  private Path segment(long base) {
+    return data().resolve(topicId, "0", "%020d.log".formatted(base));
   }
 
   private static void flip(Path file, long position) throws IOException {
@@ -349,17 +340,6 @@ class RepairIT {
     long giveUp = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
     while (rig.run("offsets", "t", "--group", "g").exitCode() != 0) {
       assertTrue(System.nanoTime() < giveUp, "groups are not served");
-    }
-  }
-
-  /** Ours hold long values of nothing. */
-  private static boolean isOurs(Path file) {
-    try {
-      return Files.size(file) > 0
-          && new String(Files.readAllBytes(file), StandardCharsets.ISO_8859_1)
-              .contains("\u0000".repeat(250));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
     }
   }
 
