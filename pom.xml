@@ -6,7 +6,7 @@
 
   <groupId>io.minikafka</groupId>
   <artifactId>minikafka</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>0.3.0-SNAPSHOT</version>
   <name>minikafka</name>
   <description>A one-node event log: a partition-log engine, a binary data port, gRPC for administration.</description>
 
@@ -26,6 +26,8 @@
     <tests.apart>%regex[io/minikafka/(admin/.*|it/HttpWindows|.*(Race|Races|Stress))Test.class]</tests.apart>
 
     <quarkus.version>3.33.2</quarkus.version>
+    <!-- Newer than in the Quarkus BOM, for the HTTP/2 security fixes of 4.1.138. -->
+    <netty.version>4.1.141.Final</netty.version>
     <kafka.version>4.4.0</kafka.version>
     <!-- The versions that kafka-clients is built with. They override those of the Quarkus BOM. -->
     <zstd.version>1.5.7-17</zstd.version>
@@ -73,6 +75,13 @@
 
   <dependencyManagement>
     <dependencies>
+      <dependency>
+        <groupId>io.netty</groupId>
+        <artifactId>netty-bom</artifactId>
+        <version>${netty.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
       <dependency>
         <groupId>io.quarkus</groupId>
         <artifactId>quarkus-bom</artifactId>

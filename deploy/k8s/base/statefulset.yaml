@@ -23,7 +23,7 @@ spec:
       containers:
         - name: minikafka
           # The version of the build; an overlay may name another (images: in its kustomization).
-          image: minikafka:0.1.0-SNAPSHOT
+          image: minikafka:0.3.0-SNAPSHOT
           args:
             - serve
             - --data-dir=/var/lib/minikafka/data
