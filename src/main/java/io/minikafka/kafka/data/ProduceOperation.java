@@ -325,9 +325,8 @@ final class ProduceOperation {
         return;
       }
       pending.incrementAndGet();
-      // acks=all follows the topic's flush.policy, which is an fsync by default.
-      boolean byTopic = acks == -1 || transactional || target.topic().entry().own().requiresFsync();
-      Durability durability = byTopic ? Durability.TOPIC : Durability.WRITTEN;
+      // Clients rely on an acknowledged record being visible, so acks=1 follows flush.policy too.
+      Durability durability = acks == 0 ? Durability.WRITTEN : Durability.TOPIC;
       Appender.append(
           call.session(),
           Result.done(target),

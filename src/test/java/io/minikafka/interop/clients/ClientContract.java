@@ -68,8 +68,6 @@ abstract class ClientContract extends ClientFixture {
 
     assertEquals("01234".repeat(codecs().size()), String.join("", offsets));
     for (String codec : codecs()) {
-      // With acks=1, kafka-python's default, the response precedes the fsync that exposes a record.
-      awaitEquals(RECORDS.size(), () -> read(codec).size());
       assertEquals(RECORDS, read(codec), codec);
       assertFirstBatchUses(codec, codec);
     }

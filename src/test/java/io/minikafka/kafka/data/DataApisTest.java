@@ -251,14 +251,21 @@ class DataApisTest {
         count, produced(wire.call(topic.produce(-1, batch("none", "last")), 13), 0).baseOffset());
   }
 
-  @Test
-  void flushMessagesMakesAcksOneWaitForTheFsync() throws IOException {
-    var topic = DataRequests.create(broker, "fsynced", 1, "flush.messages", "1");
+  @ParameterizedTest
+  @CsvSource({
+    "flush.policy, commit",
+    "flush.policy, interval",
+    "flush.policy, none",
+    "flush.messages, 1",
+    "flush.ms, 0",
+    "flush.ms, 60000"
+  })
+  void acksOneRespondsOnceTheRecordIsVisible(String config, String value) throws IOException {
+    var topic = DataRequests.create(broker, config + value, 1, config, value);
     for (int end = 1; end <= 20; end++) {
       wire.send(topic.produce(1, batch("none", "x")), 13);
       wire.send(topic.listOffsets(-1), 7);
       wire.receive();
-      // The end offset moves only after the fsync.
       assertEquals(end, listed(wire.receive()).offset());
     }
   }
