@@ -3,15 +3,39 @@ package io.minikafka.kafkabatch;
 import io.minikafka.record.CheckedBatch;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.ArrayList;
+import java.util.List;
 
-/** Builds the Kafka batch that ends a transaction. It takes one offset. */
+/** The Kafka batch that ends a transaction. It takes one offset. */
 public final class ControlBatch {
   private static final int KEY_BYTES = 4;
   private static final int VALUE_BYTES = 6;
   private static final int RECORD_BYTES = 6 + KEY_BYTES + VALUE_BYTES;
   private static final int BYTES = KafkaBatch.RECORDS + 1 + RECORD_BYTES;
 
+  private static final int KEY_AT = KafkaBatch.RECORDS + 5;
+
   private ControlBatch() {}
+
+  /** The control batch at {@code offset} aborts a transaction of this producer. */
+  public record Abort(long producerId, long offset) {}
+
+  /** Finds the aborts in whole batches of the wire form, between position and limit. */
+  public static List<Abort> aborts(ByteBuffer batches) {
+    ByteBuffer in = batches.slice();
+    List<Abort> aborts = new ArrayList<>();
+    for (int at = 0;
+        at < in.limit();
+        at += KafkaBatch.LEADER_EPOCH + in.getInt(at + KafkaBatch.LENGTH)) {
+      if ((in.getShort(at + KafkaBatch.ATTRIBUTES) & KafkaBatch.CONTROL) != 0
+          && in.getInt(at + KEY_AT) == 0) {
+        aborts.add(
+            new Abort(
+                in.getLong(at + KafkaBatch.PRODUCER_ID), in.getLong(at + KafkaBatch.BASE_OFFSET)));
+      }
+    }
+    return aborts;
+  }
 
   /** The stored form, ready to be appended. */
   public static CheckedBatch stored(long producerId, short epoch, boolean commit, long timestamp) {

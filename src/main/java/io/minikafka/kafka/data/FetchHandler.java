@@ -2,6 +2,7 @@ package io.minikafka.kafka.data;
 
 import static io.minikafka.security.Operation.READ;
 
+import io.minikafka.broker.api.BufferPool;
 import io.minikafka.broker.api.Reply;
 import io.minikafka.broker.data.FetchEncoder;
 import io.minikafka.broker.data.FetchSession;
@@ -18,9 +19,11 @@ import io.minikafka.kafka.BlobRecords;
 import io.minikafka.kafka.KafkaBroker;
 import io.minikafka.kafka.KafkaCall;
 import io.minikafka.kafka.KafkaHandler;
+import io.minikafka.kafkabatch.ControlBatch;
 import io.minikafka.protocol.ErrorCode;
 import io.minikafka.topic.Result;
 import io.minikafka.topic.Topic;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -31,6 +34,7 @@ import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
 import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
 import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.message.FetchResponseData.AbortedTransaction;
 import org.apache.kafka.common.message.FetchResponseData.FetchableTopicResponse;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -235,9 +239,29 @@ final class FetchHandler implements KafkaHandler<FetchRequestData> {
               partition(change)
                   .setErrorCode(call.noteError(error))
                   .setAbortedTransactions(
-                      request.isolationLevel() == READ_COMMITTED ? List.of() : null));
+                      request.isolationLevel() == READ_COMMITTED
+                          ? aborted(change.data().records())
+                          : null));
     }
     return response.setThrottleTimeMs(call.session().fetchDelayMs());
+  }
+
+  /**
+   * Some clients fail at an abort marker whose producer is not listed. The encoder has removed the
+   * aborted records, so each transaction is listed as starting at its marker.
+   */
+  private static List<AbortedTransaction> aborted(Blob records) {
+    if (records.length() == 0) {
+      return List.of();
+    }
+    ByteBuffer batches = ((BufferPool.Loan) records).buffer().limit(records.length());
+    return ControlBatch.aborts(batches).stream()
+        .map(
+            abort ->
+                new AbortedTransaction()
+                    .setProducerId(abort.producerId())
+                    .setFirstOffset(abort.offset()))
+        .toList();
   }
 
   private static FetchResponseData.PartitionData partition(Change change) {

@@ -88,10 +88,10 @@ abstract class TransactionScenarios extends Scenarios {
     session.finish(false);
     session.write("c");
     session.finish(true);
-    assertAborted(1, "b");
+    assertAborted(1, "b", 2);
     assertEquals(List.of(), fetchCommitted(3).abortedTransactions());
     deleteRecords(1).get();
-    assertAborted(1, "b");
+    assertAborted(1, "b", 2);
   }
 
   @Test
@@ -145,7 +145,7 @@ abstract class TransactionScenarios extends Scenarios {
     session.sendOffset(7);
     var successor = new Session("a", 60_000);
     assertEquals(session.producerId, successor.producerId);
-    assertAborted(0, "a");
+    assertAborted(0, "a", 1);
     assertEquals("NONE -1", groupOffset(true));
     assertEquals(Errors.INVALID_PRODUCER_EPOCH, session.send("b", 9));
     assertError(Errors.PRODUCER_FENCED, session.end(true, 3).errorCode());
@@ -278,10 +278,11 @@ abstract class TransactionScenarios extends Scenarios {
   }
 
   /** Kafka leaves the filtering to the client. minikafka does not send aborted records. */
-  private void assertAborted(long offset, String value) throws IOException {
+  private void assertAborted(long offset, String value, long markerOffset) throws IOException {
     var fetched = fetchCommitted(offset);
-    var aborted = new AbortedTransaction().setProducerId(session.producerId).setFirstOffset(0);
-    assertEquals(differs(List.of(aborted), List.of()), fetched.abortedTransactions());
+    var aborted = new AbortedTransaction().setProducerId(session.producerId);
+    assertEquals(
+        List.of(aborted.setFirstOffset(differs(0L, markerOffset))), fetched.abortedTransactions());
     assertEquals(differs(true, false), contents(fetched).contains(offset + ":" + value));
   }
 
