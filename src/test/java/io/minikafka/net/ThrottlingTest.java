@@ -37,25 +37,54 @@ class ThrottlingTest extends DataPortHarness {
   }
 
   @Test
-  void fetchIsShortenedThenDelayedWhileOtherRequestsPass() throws Exception {
+  void fetchIsShortenedThenEmptyUntilItIsWithinItsQuota() throws Exception {
+    WireClient client = overQuota();
+    for (int i = 0; i < 4; i++) {
+      assertEquals(0, fetchWithin500Ms(client));
+    }
+    assertEquals(1, fetchWithin500Ms(client));
+  }
+
+  @Test
+  void connectionsOfOnePrincipalTakeTurns() throws Exception {
+    WireClient eager = overQuota();
+    WireClient patient = connect();
+    assertEquals(0, fetchWithin500Ms(patient));
+    timers.advanceMs(2000);
+    assertEquals(1, fetchWithin500Ms(eager));
+
+    assertEquals(1, fetchWithin500Ms(patient));
+    assertEquals(0, fetchWithin500Ms(patient));
+    assertEquals(0, fetchWithin500Ms(eager));
+  }
+
+  @Test
+  void aShutdownEndsTheDelay() throws Exception {
+    WireClient client = overQuota();
+    client.send(Requests.fetch0(5, 0, "t", 0, 2, 1 << 20), Requests.hello(6)).read();
+    broker.data.stop();
+    timers.advanceMs(500);
+    assertEquals(5, client.read().correlationId());
+  }
+
+  /** A client that has to wait for just over two seconds. */
+  private WireClient overQuota() throws Exception {
     create("t", 1);
     WireClient client = connect();
     client.ask(Requests.produce0(1, "t", 0, RECORD, RECORD, RECORD));
     limit(0, 1000);
     assertEquals(
         1, client.ask(Requests.fetch0(2, 0, "t", 0, 1, 1 << 20)).bytes().length / RECORD.length);
-    assertEquals(
-        4,
-        client
-            .send(Requests.fetch0(3, 0, "t", 0, 2, 1 << 20), Requests.hello(4))
-            .read()
-            .correlationId());
-    timers.advanceMs(3000);
-    assertEquals(1, client.read().bytes().length / RECORD.length);
-    // A shutdown ends the delay.
-    client.send(Requests.fetch0(5, 0, "t", 0, 2, 1 << 20), Requests.hello(6)).read();
-    broker.data.stop();
-    timers.advanceMs(1000);
-    assertEquals(5, client.read().correlationId());
+    return client;
+  }
+
+  /** The number of records. A later request passes the fetch if that has to wait. */
+  private int fetchWithin500Ms(WireClient client) throws Exception {
+    var first = client.send(Requests.fetch0(2, 0, "t", 0, 0, 1 << 20), Requests.hello(3)).read();
+    if (first.correlationId() == 3) {
+      timers.advanceMs(500);
+    }
+    var second = client.read();
+    return (first.correlationId() == 2 ? first : second).bytes().length / RECORD.length;
   }
 }

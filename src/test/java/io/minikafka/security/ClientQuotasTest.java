@@ -17,6 +17,8 @@ import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.message.HeartbeatRequestData;
+import org.apache.kafka.common.message.HeartbeatResponseData;
 import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.quota.ClientQuotaAlteration;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
@@ -27,6 +29,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 @Timeout(120)
 class ClientQuotasTest {
@@ -107,6 +111,37 @@ class ClientQuotasTest {
       FetchResponseData fetched = consumer.call(topic.fetch(0), 12);
       assertEquals(1, DataRequests.records(fetched, 0).size());
       assertTrue(fetched.throttleTimeMs() > 0);
+    }
+  }
+
+  /** Without a session in the oldest and a recent version, and in a session. */
+  @ParameterizedTest
+  @CsvSource({"4, -1", "12, -1", "12, 0"})
+  void aFetchOverQuotaGetsTheThrottleTimeInsteadOfRecords(int version, int sessionEpoch)
+      throws Exception {
+    try (var broker = EmbeddedBroker.start(dir);
+        Admin admin = broker.admin();
+        var consumer = new KafkaWire(broker.port());
+        var reconnected = new KafkaWire(broker.port())) {
+      var topic = DataRequests.create(broker, "t", 1);
+      consumer.call(topic.produce(-1, DataRequests.batch("none", "a")), 9);
+      alter(admin, DEFAULT, FETCH, 1.0);
+      var fetch = topic.fetch(0).setSessionEpoch(sessionEpoch).setMinBytes(1).setMaxWaitMs(600_000);
+      assertEquals(List.of("0=a"), DataRequests.records(consumer.call(fetch, version), 0));
+
+      for (KafkaWire impatient : List.of(consumer, reconnected)) {
+        impatient.send(fetch, version);
+        // Some clients send heartbeats on the connection that fetches.
+        impatient.send(new HeartbeatRequestData().setGroupId("g").setMemberId("m"), 3);
+        FetchResponseData throttled = impatient.receive();
+        assertEquals(List.of(), DataRequests.records(throttled, 0));
+        assertEquals(1, DataRequests.fetched(throttled, 0).highWatermark());
+        assertTrue(throttled.throttleTimeMs() > 0);
+        assertInstanceOf(HeartbeatResponseData.class, impatient.receive());
+      }
+
+      alter(admin, DEFAULT, FETCH, null);
+      assertEquals(List.of("0=a"), DataRequests.records(consumer.call(fetch, version), 0));
     }
   }
 }

@@ -24,6 +24,9 @@ interface FetchPlan<R> {
   /** Reads what is there. What fails for one partition is said in its part of the answer. */
   Attempt<R> read();
 
+  /** Makes {@link #read} return only errors and offsets, for a client over its quota. */
+  void omitRecords();
+
   /** Whether the last {@link #read}, on an event loop, met what only the worker can look at. */
   default boolean isForWorker() {
     return false;

@@ -8,7 +8,6 @@ import io.minikafka.protocol.ErrorCode;
 import java.lang.System.Logger.Level;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -78,15 +77,21 @@ final class FetchRun<R> {
 
   void start() {
     session.waits(this);
-    if (session.fetchDelayMs() == 0) {
+    long waitNanos = session.fetchTurn.take(session.fetchDelayMs(), data.timers().nanoTime());
+    if (waitNanos == 0) {
       read();
       return;
     }
+    if (waitNanos > FetchTurn.MAX_WAIT_NANOS) {
+      plan.omitRecords();
+      last = true;
+    }
     // Only the fetch waits: a native connection also carries heartbeats and commits.
-    CompletableFuture<Void> delay =
-        session.fetchThrottle().afterDelay(session.caller().principal());
-    timer = () -> delay.cancel(false);
-    var _ = delay.thenRunAsync(() -> session.read(this), session.peer());
+    timer =
+        data.timers()
+            .after(
+                Math.min(waitNanos, FetchTurn.MAX_WAIT_NANOS),
+                () -> session.peer().execute(() -> session.read(this)));
   }
 
   private void read() {

@@ -366,6 +366,11 @@ public final class FetchSession {
     }
 
     @Override
+    public void omitRecords() {
+      fetcher.omitRecords();
+    }
+
+    @Override
     public boolean isForWorker() {
       return fetcher.isForWorker();
     }

@@ -135,6 +135,7 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
   private final int rotation;
   private final int budget;
   private final long minBytes;
+  private boolean omitsRecords;
 
   // State of the current read.
   private boolean onWorker;
@@ -214,6 +215,11 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
   }
 
   @Override
+  public void omitRecords() {
+    omitsRecords = true;
+  }
+
+  @Override
   public boolean isForWorker() {
     return needsWorker;
   }
@@ -259,7 +265,7 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
     records = 0;
     bytes = 0;
     long first = limits.sharing == Sharing.IN_ORDER && left >= limits.maxBytes ? 0 : rotation;
-    full = false;
+    full = omitsRecords;
     PartitionData[] results = new PartitionData[positions.size()];
     try {
       for (int i = 0; i < results.length; i++) {

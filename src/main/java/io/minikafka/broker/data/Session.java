@@ -58,6 +58,7 @@ public final class Session {
   int parkedFetches;
 
   @Nullable FetchSession fetchSession;
+  final FetchTurn fetchTurn = new FetchTurn();
 
   private int rotation;
   private boolean held;

@@ -72,6 +72,11 @@ class FetchRunTest {
     }
 
     @Override
+    public void omitRecords() {
+      throw new AssertionError("there is no quota");
+    }
+
+    @Override
     public List<Partition> watched() {
       return List.of(partition);
     }

@@ -1,0 +1,34 @@
+package io.minikafka.broker.data;
+
+import java.util.concurrent.TimeUnit;
+
+/**
+ * When a connection that is over its fetch quota may read again. Later charges by other connections
+ * of the principal do not postpone that time, so they take turns. The connection's thread only.
+ */
+final class FetchTurn {
+  /**
+   * A fetch waits this long for its turn, then responds without records (KIP-219). The wait keeps a
+   * client that ignores the throttle time from spinning, and is too short to expire its heartbeats.
+   */
+  static final long MAX_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+  private boolean reserved;
+  private long dueNanos;
+
+  /**
+   * Returns the time until the turn. If that is at most {@link #MAX_WAIT_NANOS}, the caller has
+   * taken the turn. Otherwise it stays reserved for a later fetch.
+   *
+   * @param delayMs how long the principal must wait to be within its quota
+   */
+  long take(int delayMs, long nowNanos) {
+    long waitNanos = TimeUnit.MILLISECONDS.toNanos(delayMs);
+    if (reserved) {
+      waitNanos = Math.clamp(dueNanos - nowNanos, 0, waitNanos);
+    }
+    dueNanos = nowNanos + waitNanos;
+    reserved = waitNanos > MAX_WAIT_NANOS;
+    return waitNanos;
+  }
+}
