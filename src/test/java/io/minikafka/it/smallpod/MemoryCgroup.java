@@ -1,0 +1,67 @@
+package io.minikafka.it.smallpod;
+
+import static org.junit.jupiter.api.Assumptions.abort;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+
+/** A child of this process's cgroup (v1 or v2) with a memory limit and no swap. */
+final class MemoryCgroup implements AutoCloseable {
+  private static final Path ROOT = Path.of("/sys/fs/cgroup");
+
+  private final boolean v1 = Files.isDirectory(ROOT.resolve("memory"));
+  private final Path dir;
+
+  /** Skips the test if this user cannot create one. */
+  MemoryCgroup(long limitBytes) throws IOException {
+    if (!Files.isDirectory(ROOT)) {
+      abort("needs Linux cgroups");
+    }
+    dir = ownCgroup().resolve("minikafka-test-" + ProcessHandle.current().pid());
+    try {
+      Files.createDirectory(dir);
+      Files.writeString(dir.resolve(v1 ? "memory.limit_in_bytes" : "memory.max"), "" + limitBytes);
+      Path swap = dir.resolve(v1 ? "memory.memsw.limit_in_bytes" : "memory.swap.max");
+      if (Files.exists(swap)) {
+        Files.writeString(swap, "" + (v1 ? limitBytes : 0));
+      }
+    } catch (IOException e) {
+      close();
+      abort("cannot create a memory cgroup: " + e);
+    }
+  }
+
+  private Path ownCgroup() throws IOException {
+    String controller = v1 ? "memory" : "";
+    for (String line : Files.readAllLines(Path.of("/proc/self/cgroup"))) {
+      String[] fields = line.split(":", 3);
+      if (fields[1].equals(controller)) {
+        Path own = ROOT.resolve(controller).resolve(fields[2].substring(1));
+        // A container may see its own cgroup as the root.
+        return Files.isDirectory(own) ? own : ROOT.resolve(controller);
+      }
+    }
+    return abort("this process has no memory cgroup");
+  }
+
+  /** A prefix that runs a command in this cgroup, with the launcher's own JVM options. */
+  List<String> prefix() {
+    String join = "echo $$ >\"$0\" && exec env -u JAVA_OPTS \"$@\"";
+    return List.of("sh", "-c", join, dir.resolve("cgroup.procs").toString());
+  }
+
+  long anonymousBytes() throws IOException {
+    String key = v1 ? "rss " : "anon ";
+    return Files.readAllLines(dir.resolve("memory.stat")).stream()
+        .filter(line -> line.startsWith(key))
+        .mapToLong(line -> Long.parseLong(line.substring(key.length())))
+        .sum();
+  }
+
+  @Override
+  public void close() throws IOException {
+    Files.deleteIfExists(dir);
+  }
+}

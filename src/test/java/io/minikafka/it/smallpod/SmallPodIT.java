@@ -1,0 +1,148 @@
+package io.minikafka.it.smallpod;
+
+import static org.junit.jupiter.api.Assertions.assertAll;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.grpc.ManagedChannel;
+import io.grpc.netty.NettyChannelBuilder;
+import io.minikafka.it.BrokerProcess;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * A broker with default settings and a 256 MiB memory limit survives demanding and stalled clients,
+ * and keeps serving a well-behaved producer and consumer. {@code -Dsmallpod.seconds} sets the
+ * duration.
+ */
+@EnabledIfSystemProperty(
+    named = "chaos",
+    matches = "true",
+    disabledReason = "runs for 15 minutes in a cgroup; enable with -Pchaos")
+@Timeout(value = 30, unit = TimeUnit.MINUTES)
+class SmallPodIT {
+  private static final Duration DURATION =
+      Duration.ofSeconds(Long.getLong("smallpod.seconds", 900));
+  private static final long MAX_WAIT_MS = 5_000;
+
+  private final Workload load = new Workload();
+
+  @Test
+  void staysUpAndKeepsServing(@TempDir Path dir) throws Exception {
+    try (var cgroup = new MemoryCgroup(256 << 20);
+        var broker = BrokerProcess.startBy(cgroup.prefix(), dir.resolve("data"))) {
+      ManagedChannel admin =
+          NettyChannelBuilder.forAddress("127.0.0.1", broker.httpPort()).usePlaintext().build();
+      List<Throwable> failures;
+      try {
+        Clients clients = new Clients(load, broker.port(), admin);
+        createTopics(clients);
+        start(clients);
+        long endNanos = System.nanoTime() + DURATION.toNanos();
+        while (load.pause(100) && System.nanoTime() < endNanos) {
+          load.max("peak anonymous MiB", cgroup.anonymousBytes() >> 20);
+        }
+      } finally {
+        failures = load.stop();
+        admin.shutdownNow();
+        load.figures().forEach((name, value) -> System.out.println(name + ": " + value));
+      }
+
+      int exitCode = broker.terminate();
+      String output = broker.output();
+      System.out.println(output);
+      assertEquals(143, exitCode, output);
+      assertAll(
+          failures.stream()
+              .map(
+                  failure ->
+                      () -> {
+                        throw failure;
+                      }));
+      assertFalse(output.contains("ERROR"), output);
+      assertFigures(load.figures());
+    }
+  }
+
+  private static void createTopics(Clients clients) throws Exception {
+    Map<String, String> large =
+        Map.of(
+            "max.message.bytes", "7000000",
+            "segment.bytes", "67108864",
+            "retention.bytes", "536870912");
+    try (Admin admin = Admin.create(clients.config(Map.of()))) {
+      admin
+          .createTopics(
+              List.of(
+                  new NewTopic("steady", 1, (short) 1),
+                  new NewTopic("sink", 1, (short) 1),
+                  new NewTopic("wide", Clients.WIDE_PARTITIONS, (short) 1),
+                  new NewTopic("large", 1, (short) 1).configs(large),
+                  new NewTopic("stalled", 1, (short) 1).configs(large)))
+          .all()
+          .get();
+    }
+    try (var producer = clients.producer(Map.of("max.request.size", 7_000_000))) {
+      producer.send(new ProducerRecord<>("stalled", new byte[6_000_000])).get();
+    }
+  }
+
+  private void start(Clients clients) throws InterruptedException {
+    load.start("steady consumer", clients::steadyConsumer);
+    // The first rebalance of a group waits for more members, which is not a stall.
+    while (!load.figures().containsKey("steady consumer joined")) {
+      assertTrue(load.pause(20), "the steady consumer failed");
+    }
+    load.start("steady producer", clients::steadyProducer);
+    for (String codec : List.of("gzip", "snappy", "lz4", "zstd")) {
+      load.start(codec + " producer", () -> clients.largeProducer(codec));
+    }
+    load.start("Kafka reader", clients::largeKafkaReader);
+    load.start("gRPC reader", clients::largeGrpcReader);
+    load.start("wide producer", clients::wideProducer);
+    for (int i = 0; i < 2; i++) {
+      load.start("native reader", () -> clients.largeNativeReader(0));
+      load.start("stalled native reader", clients::stalledNativeReader);
+      load.start("stalled gRPC reader", clients::stalledGrpcReader);
+    }
+    for (int i = 0; i < 4; i++) {
+      load.start("stalled Kafka reader", clients::stalledKafkaReader);
+    }
+    for (int i = 0; i < 8; i++) {
+      load.start("sessionless reader", clients::sessionlessReader);
+    }
+    load.start("throwaway groups", clients::throwawayGroups);
+    load.start("throwaway transactional ids", clients::throwawayTransactionalIds);
+    load.start("checkpointing sink", clients::checkpointingSink);
+  }
+
+  private static void assertFigures(Map<String, Long> figures) {
+    for (String wait : List.of("send", "delivery", "commit", "sessionless fetch")) {
+      assertTrue(figures.get("longest " + wait + " ms") <= MAX_WAIT_MS, figures::toString);
+    }
+    // Records from the last five seconds may be unread; the producer sends at most 20 a second.
+    long unread = figures.get("steady records sent") - figures.get("steady records read");
+    assertTrue(unread <= 100, figures::toString);
+    for (String progress :
+        List.of(
+            "large records read, Kafka",
+            "large records read, native",
+            "large records read, gRPC",
+            "wide records read",
+            "throwaway groups, NONE",
+            "transactions")) {
+      assertTrue(figures.containsKey(progress), () -> "no " + progress + " in " + figures);
+    }
+  }
+}

@@ -1,0 +1,2 @@
+/** A long mixed workload against a broker with a real 256 MiB memory limit. */
+package io.minikafka.it.smallpod;
