@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Usage: write-fixtures.sh LAUNCHER OUTPUT_DIR (needs kcat and confluent-kafka for Python)
-# Writes the fixtures of a format version with the build that introduced it: a data directory after
-# SIGKILL, the same one after a clean shutdown, and what that build reads from them (expected.txt).
+# Writes the fixtures of a format version with the build that introduced it: a backup archive, the
+# data directory after SIGKILL and after a clean shutdown, and what that build reads (expected.txt).
 # StoredFormatsIT opens every fixture. Never regenerate those of a released version.
 set -euo pipefail
 m=$(realpath "$1")
@@ -89,6 +89,11 @@ for offset, (value, end) in enumerate(ends.items(), 1):
     end()
 EOF
 
+echo secret-password | "$m" user create alice --new-password-file /dev/stdin
+"$m" quota set alice --produce 1MiB
+
+"$m" backup create archive.backup
+gzip -9n <archive.backup >"$out/archive.backup.gz"
 stop KILL killed
 start
 stop TERM clean
@@ -106,4 +111,6 @@ start
   expect offsets kafka --group classic
   expect consume transactions
   expect offsets orders --group transactional
+  expect user list
+  expect quota list
 } >"$out/expected.txt"

@@ -26,20 +26,22 @@ import javassist.Modifier;
 import javassist.NotFoundException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** The public client API stays source and binary compatible with the released jar. */
+/** The public client API stays source and binary compatible with every released jar. */
 class ClientApiTest {
-  private static final Path RELEASED =
-      Path.of("src/test/resources/released/minikafka-client-a090840.jar");
+  private static final Path RELEASED = Path.of("src/test/resources/released");
   private static final Path CLASSES = Path.of("target/classes");
   private static final Pattern CLIENT_CLASS =
       Pattern.compile("io/minikafka/((codec|record|protocol|client)/.+|[^/]+)\\.class");
 
   @TempDir Path dir;
 
-  @Test
-  void isCompatibleWithTheRelease() throws Exception {
-    assertEquals("", incompatibilities(currentJar()));
+  @ParameterizedTest
+  @ValueSource(strings = {"0.1.0", "0.2.0"})
+  void isCompatibleWith(String release) throws Exception {
+    assertEquals("", incompatibilities(release, currentJar()));
   }
 
   @Test
@@ -51,7 +53,7 @@ class ClientApiTest {
       Files.write(entries.getPath("io/minikafka/TopicPartition.class"), type.toBytecode());
     }
 
-    String found = incompatibilities(jar);
+    String found = incompatibilities("0.2.0", jar);
 
     assertTrue(found.contains("io.minikafka.TopicPartition: CONSTRUCTOR_REMOVED"), found);
   }
@@ -71,12 +73,12 @@ class ClientApiTest {
     return jar;
   }
 
-  private static String incompatibilities(Path jar) throws NotFoundException {
+  private static String incompatibilities(String release, Path jar) throws NotFoundException {
+    File released = RELEASED.resolve("minikafka-client-" + release + ".jar").toFile();
     List<JApiClass> types =
         new JarArchiveComparator(new JarArchiveComparatorOptions())
             .compare(
-                new JApiCmpArchive(RELEASED.toFile(), "released"),
-                new JApiCmpArchive(jar.toFile(), "current"));
+                new JApiCmpArchive(released, release), new JApiCmpArchive(jar.toFile(), "current"));
     StringBuilder report = new StringBuilder();
     for (JApiClass type : types) {
       if (type.getOldClass().isPresent() && !isAccessible(type.getOldClass().get())) {

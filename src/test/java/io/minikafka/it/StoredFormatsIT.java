@@ -10,12 +10,15 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Opens the data directories that {@code formats/write-fixtures.sh} wrote with earlier builds. */
+/**
+ * Opens the data directories and backups that earlier builds wrote with {@code write-fixtures.sh}.
+ */
 @Timeout(240)
 class StoredFormatsIT {
   private static final ObjectMapper JSON = new ObjectMapper();
@@ -24,15 +27,15 @@ class StoredFormatsIT {
 
   static List<Path> fixtures() throws IOException {
     try (Stream<Path> files = Files.walk(Path.of("src/test/resources/formats").toAbsolutePath())) {
-      return files.filter(file -> file.toString().endsWith(".tar.gz")).sorted().toList();
+      return files.filter(file -> file.toString().endsWith(".gz")).sorted().toList();
     }
   }
 
   @ParameterizedTest
   @MethodSource("fixtures")
   void opensWholeAndAcceptsWrites(Path fixture) throws Exception {
-    List<String> unpack = List.of("tar", "-xzf", fixture.toString(), "-C", dir.toString());
-    assertEquals(0, Launcher.runCommand(Map.of(), unpack).exitCode());
+    Launcher.Result unpacked = unpack(fixture);
+    assertEquals(0, unpacked.exitCode(), unpacked::err);
 
     try (CommandLineRig rig = new CommandLineRig(dir)) {
       assertTranscript(rig, fixture.resolveSibling("expected.txt"));
@@ -44,10 +47,24 @@ class StoredFormatsIT {
 
       assertEquals("after upgrade\n", rig.ok("consume", "orders", "--group", "audit"));
       rig.ok("log", "verify");
-      if (fixture.getParent().endsWith("v2-transactions")) {
+      if (Files.readString(fixture.resolveSibling("expected.txt"))
+          .contains("consume transactions")) {
         assertOpenTransactionTimesOut(rig);
       }
     }
+  }
+
+  private Launcher.Result unpack(Path fixture) throws Exception {
+    if (fixture.toString().endsWith(".tar.gz")) {
+      return Launcher.runCommand(
+          Map.of(), List.of("tar", "-xzf", fixture.toString(), "-C", dir.toString()));
+    }
+    Path archive = dir.resolve("archive.backup");
+    try (var in = new GZIPInputStream(Files.newInputStream(fixture))) {
+      Files.copy(in, archive);
+    }
+    return WarmCommands.run(
+        "backup", "restore", archive.toString(), "--data-dir", dir.resolve("data").toString());
   }
 
   private static void assertOpenTransactionTimesOut(CommandLineRig rig) throws Exception {
