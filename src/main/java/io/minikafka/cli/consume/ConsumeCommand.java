@@ -65,6 +65,7 @@ import picocli.CommandLine.Spec;
       "  minikafka consume --pattern 'log-.*' --group archive --follow"
     })
 public final class ConsumeCommand implements Callable<Integer> {
+  private static final int MAX_FETCH_BYTES = 4 << 20;
 
   @Parameters(paramLabel = "TOPIC", arity = "0..*", description = "Topics to read.")
   List<String> topics = new ArrayList<>();
@@ -126,8 +127,14 @@ public final class ConsumeCommand implements Callable<Integer> {
     Optional<GroupSettings> member = group.settings(spec);
     checkWhatToRead(member.isPresent());
     ClientSettings client = follow ? broker.patientSettings() : broker.settings();
+    // The consumer holds about three responses, and the heap is small next to a broker.
+    int fetchBytes = (int) Math.min(MAX_FETCH_BYTES, Runtime.getRuntime().maxMemory() / 24);
     ConsumerSettings settings =
-        ConsumerSettings.builder(client).reset(ResetPolicy.FAIL).losses(this::lost).build();
+        ConsumerSettings.builder(client)
+            .fetchMaxBytes(fetchBytes)
+            .reset(ResetPolicy.FAIL)
+            .losses(this::lost)
+            .build();
     try (Consumer consumer = Consumer.open(settings)) {
       consume(consumer, client, member, printer);
     }

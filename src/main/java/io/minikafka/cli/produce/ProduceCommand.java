@@ -49,6 +49,8 @@ import picocli.CommandLine.Parameters;
       "  minikafka produce access --file access.log --output json"
     })
 public final class ProduceCommand extends BaseCommand implements Change {
+  private static final int MAX_BUFFERED_BYTES = 32 << 20;
+
   @Parameters(paramLabel = "TOPIC", description = "Topic name. The topic must exist.")
   String topic = "";
 
@@ -233,7 +235,10 @@ public final class ProduceCommand extends BaseCommand implements Change {
   }
 
   private ProducerSettings settings() {
+    // Buffers take up to twice their content, and the heap is small next to a broker.
+    int bufferedBytes = (int) Math.min(MAX_BUFFERED_BYTES, Runtime.getRuntime().maxMemory() / 5);
     return ProducerSettings.builder(broker.settings())
+        .maxBufferedBytes(bufferedBytes)
         .batchRecords(batch)
         .lingerMs(lingerMs)
         .idempotence(!noIdempotence)
