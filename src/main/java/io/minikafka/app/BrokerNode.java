@@ -7,6 +7,7 @@ import io.minikafka.app.settings.BrokerSettings;
 import io.minikafka.app.settings.ChangedSettings;
 import io.minikafka.app.settings.SettingBounds;
 import io.minikafka.app.settings.SettingsFile;
+import io.minikafka.app.settings.TextSettings;
 import io.minikafka.app.settings.UnreadVariables;
 import io.minikafka.broker.HttpUse;
 import io.minikafka.coordinator.Status;
@@ -95,6 +96,11 @@ public class BrokerNode implements NodeStatus, BrokerAccess {
             });
     UnreadVariables.warnings(System.getenv()).forEach(line -> LOG.log(Level.WARNING, line));
     SettingsFile.warnings().forEach(line -> LOG.log(Level.WARNING, line));
+    SmallRyeConfig config = ConfigProvider.getConfig().unwrap(SmallRyeConfig.class);
+    TextSettings.warnings(config).forEach(line -> LOG.log(Level.WARNING, line));
+    NearbyData.of(settings.dataDir(), config)
+        .warning()
+        .ifPresent(line -> LOG.log(Level.WARNING, line));
     Engine made =
         new Engine(
             settings,
@@ -103,7 +109,7 @@ public class BrokerNode implements NodeStatus, BrokerAccess {
                 vertx,
                 new LocalDisk(),
                 registry,
-                ChangedSettings.of(ConfigProvider.getConfig().unwrap(SmallRyeConfig.class)),
+                ChangedSettings.of(config),
                 tls.start(registry)),
             this::storageFailed);
     engine = Optional.of(made);

@@ -2,7 +2,9 @@ package io.minikafka.main;
 
 import io.minikafka.cli.Commands;
 import io.minikafka.cli.command.Failures;
+import io.minikafka.text.UserPath;
 import java.io.PrintWriter;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -123,6 +125,8 @@ final class CommandTree {
     }
     tellVersion(root);
     return Failures.toldBy(root)
+        // A shell does not expand the tilde in --data-dir=~/events.
+        .registerConverter(Path.class, text -> Path.of(UserPath.expand(text)))
         .setOut(out)
         .setErr(err)
         .setColorScheme(CommandLine.Help.defaultColorScheme(ansi))

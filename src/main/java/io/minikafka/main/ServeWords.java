@@ -4,6 +4,7 @@ import io.minikafka.app.Descriptors;
 import io.minikafka.app.Ending;
 import io.minikafka.app.HttpAddress;
 import io.minikafka.app.ListenAddress;
+import io.minikafka.app.NearbyData;
 import io.minikafka.app.TlsSetup;
 import io.minikafka.app.settings.BrokerSettings;
 import io.minikafka.app.settings.SettingsReader;
@@ -130,6 +131,7 @@ record ServeWords(Map<String, String> flags, Map<String, String> properties) {
             .or(
                 () ->
                     inTheWay(settings, http)
+                        .or(() -> NearbyData.of(settings.dataDir(), config).error())
                         .map(
                             problem -> tell(say, inTheWordsOfTheFlags(problem), ExitCode.SOFTWARE)))
             .orElseGet(() -> run(settings, say));

@@ -36,9 +36,9 @@ class ContainerfileTest {
             container.getPorts().stream()
                 .map(port -> " " + port.getContainerPort())
                 .collect(joining("", "\nEXPOSE", "\n")),
-            container.getArgs().stream()
-                .map(argument -> "\"" + argument + "\"")
-                .collect(joining(", ", "\nCMD [", "]\n")));
+            // Arguments after the image name replace CMD, so it must not carry a setting.
+            "\nCMD [\"serve\"]\n",
+            "\nENV MINIKAFKA_DEFAULT_DATA_DIR=" + mountOf("data", container) + "/data\n");
     String containerfile = Files.readString(CONTAINERFILE);
     assertEquals(
         List.of(), expected.stream().filter(line -> !containerfile.contains(line)).toList());

@@ -1,6 +1,7 @@
 package io.minikafka.app.settings;
 
 import io.minikafka.text.Units;
+import io.minikafka.text.UserPath;
 import io.smallrye.config.ConfigSourceInterceptor;
 import io.smallrye.config.ConfigSourceInterceptorContext;
 import io.smallrye.config.ConfigValue;
@@ -15,9 +16,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Accepts units, any letter case and surrounding spaces or quotes in {@code minikafka.} settings
- * from every config source. Loaded as a service by the config library. Thread-safe.
+ * from every config source, and {@code ~} in paths. Loaded as a service by the config library.
+ * Thread-safe.
  */
 public final class SettingNormalizer implements ConfigSourceInterceptor {
+  public static final String DATA_DIR = "minikafka.data-dir";
+
+  /** Set by the container image. Unlike MINIKAFKA_DATA_DIR, it does not override the file. */
+  public static final String IMAGE_DATA_DIR = "MINIKAFKA_DEFAULT_DATA_DIR";
+
   static final String PREFIX = "minikafka.";
   private static final long serialVersionUID = 1;
 
@@ -42,9 +49,18 @@ public final class SettingNormalizer implements ConfigSourceInterceptor {
     if (other != null && (found == null || other.getSourceOrdinal() > found.getSourceOrdinal())) {
       found = other.withName(name);
     }
+    if (name.equals(DATA_DIR) && found != null && isDefault(found)) {
+      ConfigValue image = context.proceed(IMAGE_DATA_DIR);
+      found = image == null ? found : found.withValue(image.getValue());
+    }
     return found == null || found.getValue() == null || found.getValue().isBlank()
         ? found
         : found.withValue(normalize(name, found.getValue()));
+  }
+
+  /** Whether no flag, variable or file gave the value. */
+  public static boolean isDefault(ConfigValue value) {
+    return value.getSourceOrdinal() < 0;
   }
 
   private Map<String, String> spellings(ConfigSourceInterceptorContext context) {
@@ -69,11 +85,14 @@ public final class SettingNormalizer implements ConfigSourceInterceptor {
   }
 
   private static String normalize(String name, String value) {
-    if (name.equals("minikafka.data-dir") && new File(value).isDirectory()) {
+    if (name.equals(DATA_DIR) && new File(value).isDirectory()) {
       // Stripping a space from the name of an existing directory would hide its data.
       return value;
     }
     String unquoted = value.strip().replaceAll("^([\"'])(.*)\\1$", "$2");
+    if (TextSettings.isPath(name)) {
+      return UserPath.expand(unquoted);
+    }
     String plain = Units.normalize(name.replace("-per-second", ""), unquoted);
     return name.endsWith("-policy") ? plain.toLowerCase(Locale.ROOT) : plain;
   }

@@ -70,12 +70,20 @@ public final class SettingsFile extends PropertiesConfigSource {
   }
 
   /** The setting that Kafka's name, or a name without the prefix, corresponds to. */
-  private static Optional<String> equivalent(String name) {
+  static Optional<String> equivalent(String name) {
     String suffix =
         "."
             + name.toLowerCase(Locale.ROOT)
                 .replaceAll("[-_]", ".")
                 .replaceAll("^log\\.dirs?$", "data.dir")
+                .replaceAll("^advertised\\.(listeners|host\\.name)$", "advertised.host")
+                .replaceAll("^listeners$", "host")
+                .replaceAll("^broker\\.id$", "node.id")
+                .replaceAll("^num\\.partitions$", "default.partitions")
+                .replaceAll("^message\\.max\\.bytes$", "max.message.bytes")
+                .replaceAll("^(auto\\.create\\.topics)\\.enable$", "$1")
+                .replaceAll("^(sasl|authorizer)\\..*", "security.enabled")
+                .replaceAll("^ssl\\.keystore\\..*", "tls.cert.file")
                 .replaceAll("\\.(hours|minutes)$", ".ms");
     return ConfigClass.configClass(BrokerSettings.class).getProperties().keySet().stream()
         .filter(known -> ("." + known.replace('-', '.')).endsWith(suffix))

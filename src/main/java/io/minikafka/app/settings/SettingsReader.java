@@ -3,6 +3,7 @@ package io.minikafka.app.settings;
 import io.quarkus.runtime.configuration.ConfigUtils;
 import io.smallrye.config.ConfigValidationException;
 import io.smallrye.config.SmallRyeConfig;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.Objects;
@@ -45,7 +46,8 @@ public final class SettingsReader {
       return new Outcome.Refused(List.of(ConfigProblems.inOneLine(String.valueOf(e.getMessage()))));
     }
     BrokerSettings settings = config.getConfigMapping(BrokerSettings.class);
-    List<String> violations = SettingBounds.violations(settings);
+    List<String> violations = new ArrayList<>(SettingBounds.violations(settings));
+    violations.addAll(TextSettings.errors(config));
     return violations.isEmpty()
         ? new Outcome.Valid(settings, config)
         : new Outcome.Refused(violations);

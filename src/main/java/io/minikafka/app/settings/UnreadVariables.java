@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -21,9 +22,14 @@ import java.util.regex.Pattern;
 public final class UnreadVariables {
   private static final String PREFIX = "MINIKAFKA_";
 
-  /** Of the command line. */
+  /** Kafka's container images take their settings from variables with this prefix. */
+  private static final Pattern KAFKA_PREFIX = Pattern.compile("^KAFKA_(?:CFG_)?");
+
+  /** Variables that have another purpose, most of them for the command line. */
   private static final Set<String> OTHERS =
       Set.of(
+          "KAFKA_HOME",
+          SettingNormalizer.IMAGE_DATA_DIR,
           "MINIKAFKA_BROKER",
           "MINIKAFKA_ADMIN",
           "MINIKAFKA_TRACE",
@@ -50,14 +56,15 @@ public final class UnreadVariables {
   /** A line for each, by name. */
   public static List<String> warnings(Map<String, String> environment) {
     Map<String, String> ours = new TreeMap<>(environment);
-    ours.keySet().removeIf(name -> !name.startsWith(PREFIX) || OTHERS.contains(name));
+    ours.keySet()
+        .removeIf(name -> !(name.startsWith(PREFIX) || isKafkas(name)) || OTHERS.contains(name));
     ours.entrySet().removeIf(UnreadVariables::isOfAService);
     if (ours.isEmpty()) {
       return List.of();
     }
     Set<String> known = new TreeSet<>();
     for (String setting : ConfigClass.configClass(BrokerSettings.class).getProperties().keySet()) {
-      known.add(setting.replaceAll("[.-]", "_").toUpperCase(Locale.ROOT));
+      known.add(variable(setting));
     }
     List<String> warnings = new ArrayList<>();
     for (String name : ours.keySet()) {
@@ -66,12 +73,27 @@ public final class UnreadVariables {
             "Ignoring unknown environment variable %s%s"
                 .formatted(
                     name,
-                    Spelling.nearest(name, known, (name.length() - PREFIX.length()) / 3)
+                    suggestion(name, known)
                         .map("; did you mean %s?"::formatted)
                         .orElse("; see docs/SETTINGS.md")));
       }
     }
     return warnings;
+  }
+
+  private static Optional<String> suggestion(String name, Set<String> known) {
+    return isKafkas(name)
+        ? SettingsFile.equivalent(KAFKA_PREFIX.matcher(name).replaceFirst(""))
+            .map(UnreadVariables::variable)
+        : Spelling.nearest(name, known, (name.length() - PREFIX.length()) / 3);
+  }
+
+  private static boolean isKafkas(String name) {
+    return KAFKA_PREFIX.matcher(name).lookingAt();
+  }
+
+  private static String variable(String setting) {
+    return setting.replaceAll("[.-]", "_").toUpperCase(Locale.ROOT);
   }
 
   private static boolean isOfAService(Map.Entry<String, String> variable) {

@@ -2,6 +2,7 @@ package io.minikafka.app.settings;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.app.settings.SettingsReader.Outcome;
 import io.minikafka.partition.FlushPolicy;
@@ -10,10 +11,14 @@ import io.minikafka.partition.StoreSettings;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.Properties;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class SettingsReaderTest {
   private final Properties before = (Properties) System.getProperties().clone();
@@ -184,6 +189,86 @@ class SettingsReaderTest {
         List.of(
             "minikafka.storage.accept-missing-catalog is \"maybe\", must be one of true, false"),
         refused("minikafka.storage.accept-missing-catalog", "maybe"));
+  }
+
+  @Test
+  void expandsATildeInEveryPath() {
+    System.setProperty("user.home", "/home/kim");
+    System.setProperty("minikafka.data-dir", "\"~/events\"");
+    System.setProperty("minikafka.tls.key-file", "~/tls.key");
+    System.setProperty("minikafka.security.admin-password-file", "~/password");
+    BrokerSettings settings = valid();
+    assertEquals(Path.of("/home/kim/events"), settings.dataDir());
+    assertEquals(Optional.of("/home/kim/tls.key"), settings.tls().keyFile());
+    assertEquals(Optional.of("/home/kim/password"), settings.security().adminPasswordFile());
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "data-dir | events # the data | comment",
+        "data-dir | events ; the data | comment",
+        "data-dir | ~kim/events | absolute path",
+        "data-dir | $HOME/events | ${NAME}",
+        "data-dir | file:///var/events | URL",
+        "data-dir | /disk1/events,/disk2/events | one path",
+        "tls.cert-file | tls.crt # renewed monthly | comment",
+        "security.admin-password-file | $SECRETS/password | ${NAME}"
+      })
+  void refusesAPathThatWouldBeTakenLiterally(String name, String value, String hint) {
+    String problem = refused("minikafka." + name, value).getFirst();
+    assertTrue(problem.startsWith("minikafka.%s is \"%s\"".formatted(name, value)), problem);
+    assertTrue(problem.contains(hint), problem);
+  }
+
+  @Test
+  void keepsAnExistingDataDirectoryWithACommentInItsName(@TempDir Path dir) throws Exception {
+    Path data = Files.createDirectory(dir.resolve("events # the data"));
+    System.setProperty("minikafka.data-dir", data.toString());
+    assertEquals(data, valid().dataDir());
+  }
+
+  @Test
+  void theImagesDataDirectoryIsOnlyADefault() {
+    System.setProperty("MINIKAFKA_DEFAULT_DATA_DIR", "/volume/data");
+    assertEquals(Path.of("/volume/data"), valid().dataDir());
+    System.setProperty("minikafka.data-dir", "minikafka-data");
+    assertEquals(Path.of("minikafka-data"), valid().dataDir());
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "minikafka.advertised-host | mk:29092 | use mk, and set minikafka.advertised-port to 29092",
+        "minikafka.advertised-host | PLAINTEXT://mk:29092 | use mk, and set minikafka.advertised-port",
+        "minikafka.advertised-host | [::1]:29092 | use ::1, and set minikafka.advertised-port",
+        "minikafka.advertised-host | https://mk.example/ | use mk.example",
+        "minikafka.advertised-host | A://mk:1,B://localhost:2 | one host name or IP address",
+        "minikafka.advertised-host | mk # outside | one host name or IP address",
+        "minikafka.advertised-host | mk.$(POD_NAMESPACE).svc | one host name or IP address",
+        "minikafka.advertised-host | mk..svc | one host name or IP address",
+        "minikafka.host | 0.0.0.0:9093 | use 0.0.0.0, and set minikafka.port to 9093",
+        "minikafka.host | PLAINTEXT://:9093 | use 0.0.0.0, and set minikafka.port to 9093",
+        "quarkus.http.host | localhost:8081 | use localhost, and set quarkus.http.port to 8081"
+      })
+  void refusesAHostWithAnythingElseInIt(String name, String value, String hint) {
+    List<String> problems = refused(name, value);
+    assertEquals(1, problems.size(), problems::toString);
+    assertTrue(problems.getFirst().startsWith(name + " is \"" + value), problems::toString);
+    assertTrue(problems.getFirst().contains(hint), problems::toString);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"my_broker-1", "mk.ns.svc.", "192.0.2.1", "::", "[::1]", "fe80::1%eth9"})
+  void acceptsHostNamesAndAddresses(String host) {
+    System.setProperty("minikafka.advertised-host", host);
+    assertEquals(host, valid().advertisedHost());
+  }
+
+  private static BrokerSettings valid() {
+    return assertInstanceOf(Outcome.Valid.class, SettingsReader.read()).settings();
   }
 
   private static List<String> refused(String name, String value) {

@@ -6,6 +6,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class UnreadVariablesTest {
   @Test
@@ -25,6 +27,23 @@ class UnreadVariablesTest {
                 "PATH", "/bin")));
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "KAFKA_NODE_ID, did you mean MINIKAFKA_NODE_ID?",
+    "KAFKA_ADVERTISED_LISTENERS, did you mean MINIKAFKA_ADVERTISED_HOST?",
+    "KAFKA_AUTO_CREATE_TOPICS_ENABLE, did you mean MINIKAFKA_KAFKA_AUTO_CREATE_TOPICS?",
+    "KAFKA_CFG_NUM_PARTITIONS, did you mean MINIKAFKA_KAFKA_DEFAULT_PARTITIONS?",
+    "KAFKA_LOG_RETENTION_HOURS, did you mean MINIKAFKA_LOG_RETENTION_MS?",
+    "KAFKA_LOG_DIRS, did you mean MINIKAFKA_DATA_DIR?",
+    "KAFKA_SASL_ENABLED_MECHANISMS, did you mean MINIKAFKA_SECURITY_ENABLED?",
+    "KAFKA_PROCESS_ROLES, see docs/SETTINGS.md"
+  })
+  void warnsOfKafkasVariables(String name, String hint) {
+    assertEquals(
+        List.of("Ignoring unknown environment variable %s; %s".formatted(name, hint)),
+        UnreadVariables.warnings(Map.of(name, "1")));
+  }
+
   @Test
   void variableOfEachSettingIsKnown() {
     Map<String, String> all = new TreeMap<>();
@@ -37,6 +56,8 @@ class UnreadVariablesTest {
     all.put("MINIKAFKA_STORAGE_ACCEPT_MISSING_CATALOG", "true");
     all.put("MINIKAFKA_BROKER", "localhost:9092");
     all.put("MINIKAFKA_TRACE", "1");
+    all.put("MINIKAFKA_DEFAULT_DATA_DIR", "d");
+    all.put("KAFKA_HOME", "/opt/kafka");
     assertEquals(List.of(), UnreadVariables.warnings(all));
   }
 
@@ -44,7 +65,8 @@ class UnreadVariablesTest {
   @Test
   void variablesOfServicesAreNotSpokenOf() {
     Map<String, String> links = new TreeMap<>();
-    for (String service : List.of("MINIKAFKA", "MINIKAFKA_HEADLESS", "MINIKAFKA_ADVERTISED")) {
+    for (String service :
+        List.of("KAFKA", "MINIKAFKA", "MINIKAFKA_HEADLESS", "MINIKAFKA_ADVERTISED")) {
       links.put(service + "_SERVICE_HOST", "10.0.0.1");
       links.put(service + "_SERVICE_PORT", "9092");
       links.put(service + "_SERVICE_PORT_DATA", "9092");

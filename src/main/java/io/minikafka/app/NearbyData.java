@@ -1,0 +1,97 @@
+package io.minikafka.app;
+
+import io.minikafka.app.settings.SettingNormalizer;
+import io.smallrye.config.SmallRyeConfig;
+import java.io.File;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+
+/**
+ * Finds the data that an operator probably meant, so that the broker does not start empty beside
+ * it. Only reads; may block.
+ *
+ * @param directory the data directory; all paths are absolute
+ * @param isDefault whether no setting names it
+ * @param imageDefault the container image's default data directory, if this is a container
+ */
+public record NearbyData(
+    Path directory, boolean isDefault, Optional<Path> imageDefault, Path workDir, Path home) {
+  private static final String DEFAULT_NAME = "minikafka-data";
+  private static final List<String> USUAL_NAMES = List.of("data", DEFAULT_NAME);
+  private static final long NEVER = -1;
+
+  public static NearbyData of(Path directory, SmallRyeConfig config) {
+    return new NearbyData(
+        directory.toAbsolutePath().normalize(),
+        SettingNormalizer.isDefault(config.getConfigValue(SettingNormalizer.DATA_DIR)),
+        config.getOptionalValue(SettingNormalizer.IMAGE_DATA_DIR, String.class).map(Path::of),
+        Path.of("").toAbsolutePath(),
+        Path.of(System.getProperty("user.home")).toAbsolutePath());
+  }
+
+  /** Why the broker must not start, naming both directories. */
+  public Optional<String> error() {
+    long usedMs = lastUsedMs(directory);
+    if (usedMs == NEVER) {
+      return candidates().stream()
+          .filter(other -> lastUsedMs(other) != NEVER)
+          .findFirst()
+          .map(other -> hasNoData(other) + "; set --data-dir to that directory, or move it away");
+    }
+    // The image of 0.2.0 switched to this directory when serve was given any flag.
+    Path former = workDir.resolve(DEFAULT_NAME);
+    if (isDefault && !former.equals(directory) && lastUsedMs(former) > usedMs) {
+      return Optional.of(
+          ("%s was used more recently than the default data directory %s; choose one with"
+                  + " --data-dir or MINIKAFKA_DATA_DIR")
+              .formatted(former, directory));
+    }
+    return Optional.empty();
+  }
+
+  /** The image of 0.2.0 ignored MINIKAFKA_DATA_DIR and kept the data in its default directory. */
+  Optional<String> warning() {
+    return imageDefault
+        .filter(other -> lastUsedMs(directory) == NEVER && lastUsedMs(other) != NEVER)
+        .map(other -> "Starting empty: " + hasNoData(other));
+  }
+
+  private String hasNoData(Path other) {
+    return "the data directory %s has no data, but %s has".formatted(directory, other);
+  }
+
+  private List<Path> candidates() {
+    List<Path> candidates = new ArrayList<>();
+    // A volume's root and the data directory in it are easily confused.
+    USUAL_NAMES.forEach(name -> candidates.add(directory.resolve(name)));
+    if (isDefault) {
+      candidates.add(workDir.resolve(DEFAULT_NAME));
+    }
+    // Release 0.2.0 took a tilde and a trailing comment literally.
+    if (directory.startsWith(home)) {
+      candidates.add(workDir.resolve("~").resolve(home.relativize(directory)));
+    }
+    Path parent = directory.getParent();
+    if (parent != null) {
+      String name = String.valueOf(directory.getFileName());
+      if (USUAL_NAMES.contains(name)) {
+        candidates.add(parent);
+      }
+      Arrays.stream(Objects.requireNonNullElse(parent.toFile().listFiles(), new File[0]))
+          .filter(file -> file.getName().replaceFirst("\\s+[#;].*", "").equals(name))
+          .forEach(file -> candidates.add(file.toPath()));
+    }
+    return candidates;
+  }
+
+  private static long lastUsedMs(Path data) {
+    File checkpoint = data.resolve("checkpoint").toFile();
+    return checkpoint.isFile() && data.resolve("meta").toFile().isDirectory()
+        ? checkpoint.lastModified()
+        : NEVER;
+  }
+}
