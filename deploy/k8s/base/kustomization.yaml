@@ -10,3 +10,11 @@ resources:
   - service.yaml
   - service-headless.yaml
   - statefulset.yaml
+configMapGenerator:
+  - name: minikafka-settings
+    literals:
+      # Kafka clients reconnect to this name; the broker expands the variable.
+      # Change it if an overlay renames the Service.
+      - MINIKAFKA_ADVERTISED_HOST=minikafka.${POD_NAMESPACE}.svc
+      # Time for endpoints to forget the pod before its ports close.
+      - MINIKAFKA_SHUTDOWN_DELAY_MS=5000

@@ -6,6 +6,8 @@ spec:
   serviceName: minikafka-headless
   # One node: the data directory has one owner.
   replicas: 1
+  # Otherwise a pod that cannot start is never replaced, even after its settings are corrected.
+  podManagementPolicy: Parallel
   template:
     spec:
       automountServiceAccountToken: false
@@ -24,21 +26,15 @@ spec:
         - name: minikafka
           # The version of the build; an overlay may name another (images: in its kustomization).
           image: minikafka:0.3.0-SNAPSHOT
-          args:
-            - serve
-            - --data-dir=/var/lib/minikafka/data
+          # Settings belong in the ConfigMap; args and env would override it.
+          envFrom:
+            - configMapRef:
+                name: minikafka-settings
           env:
             - name: POD_NAMESPACE
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.namespace
-            # Kafka clients reconnect to this name, which resolves in every namespace.
-            # Change it if an overlay renames the Service.
-            - name: MINIKAFKA_ADVERTISED_HOST
-              value: minikafka.$(POD_NAMESPACE).svc
-            # Time for endpoints to forget the pod before its ports close.
-            - name: MINIKAFKA_SHUTDOWN_DELAY_MS
-              value: "5000"
           ports:
             - name: data
               containerPort: 9092

@@ -5,8 +5,10 @@ resources:
   - ../../base
 configMapGenerator:
   - name: minikafka-settings
+    behavior: merge
     literals:
       - MINIKAFKA_LOG_RETENTION_MS=7d
+      - MINIKAFKA_SHUTDOWN_DELAY_MS=0
 patches:
   - path: statefulset.yaml
   - target:

@@ -7,12 +7,6 @@ spec:
     spec:
       containers:
         - name: minikafka
-          envFrom:
-            - configMapRef:
-                name: minikafka-settings
-          env:
-            - name: MINIKAFKA_SHUTDOWN_DELAY_MS
-              value: "0"
           resources:
             requests:
               cpu: 100m

@@ -8,6 +8,7 @@ resources:
   - network-policy.yaml
 configMapGenerator:
   - name: minikafka-settings
+    behavior: merge
     literals:
       - MINIKAFKA_TLS_CERT_FILE=/etc/minikafka/tls/tls.crt
       - MINIKAFKA_TLS_KEY_FILE=/etc/minikafka/tls/tls.key

@@ -7,9 +7,6 @@ spec:
     spec:
       containers:
         - name: minikafka
-          envFrom:
-            - configMapRef:
-                name: minikafka-settings
           startupProbe:
             httpGet:
               scheme: HTTPS

@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.fabric8.kubernetes.api.model.ConfigMap;
+import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
@@ -52,6 +54,34 @@ class KustomizeTest {
       assertTrue(labels.entrySet().containsAll(selector.entrySet()), service::toString);
     }
     assertEquals(set.getSpec().getSelector().getMatchLabels(), labels);
+  }
+
+  /** Arguments and {@code env} both take precedence over {@code envFrom}. */
+  @ParameterizedTest
+  @MethodSource("kustomizations")
+  void nothingOverridesTheConfigMap(Path directory) throws Exception {
+    Files.writeString(
+        dir.resolve("kustomization.yaml"),
+        """
+        resources: ['%s']
+        configMapGenerator:
+          - name: minikafka-settings
+            behavior: merge
+            literals: [MINIKAFKA_ADVERTISED_HOST=events.example]
+        """
+            .formatted(dir.toRealPath().relativize(directory.toRealPath())));
+    List<HasMetadata> resources = Manifests.resources(build(dir));
+    var pod = only(StatefulSet.class, resources).getFirst().getSpec().getTemplate().getSpec();
+    var broker = pod.getContainers().getFirst();
+    assertEquals(List.of(), broker.getArgs());
+    assertEquals(List.of("POD_NAMESPACE"), broker.getEnv().stream().map(EnvVar::getName).toList());
+    String name = broker.getEnvFrom().getFirst().getConfigMapRef().getName();
+    assertEquals(
+        List.of("events.example"),
+        only(ConfigMap.class, resources).stream()
+            .filter(map -> map.getMetadata().getName().equals(name))
+            .map(map -> map.getData().get("MINIKAFKA_ADVERTISED_HOST"))
+            .toList());
   }
 
   @Test

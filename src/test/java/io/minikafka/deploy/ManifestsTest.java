@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.ContainerPort;
-import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.Probe;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
@@ -99,6 +98,12 @@ class ManifestsTest {
     assertEquals("/q/health/live", broker.getLivenessProbe().getHttpGet().getPath());
   }
 
+  /** Under the default policy, a rollout waits for the broken pod to become ready. */
+  @Test
+  void aCorrectedSettingReplacesAPodThatIsNotReady() throws IOException {
+    assertEquals("Parallel", statefulSet().getSpec().getPodManagementPolicy());
+  }
+
   @Test
   void theBrokerIsGivenTheTimeItMayTakeToStop() throws IOException {
     BrokerSettings settings =
@@ -109,9 +114,9 @@ class ManifestsTest {
             .getConfigMapping(BrokerSettings.class);
     PodSpec pod = statefulSet().getSpec().getTemplate().getSpec();
     Duration delay =
-        pod.getContainers().getFirst().getEnv().stream()
-            .filter(variable -> variable.getName().equals("MINIKAFKA_SHUTDOWN_DELAY_MS"))
-            .map(EnvVar::getValue)
+        Files.readAllLines(DIRECTORY.resolve("base/kustomization.yaml")).stream()
+            .filter(line -> line.contains("MINIKAFKA_SHUTDOWN_DELAY_MS="))
+            .map(line -> line.substring(line.indexOf('=') + 1))
             .map(value -> Duration.ofMillis(Long.parseLong(value)))
             .findFirst()
             .orElseThrow();
