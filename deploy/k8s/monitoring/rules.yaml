@@ -146,3 +146,27 @@ spec:
           annotations:
             summary: A transaction has been open for more than 5 minutes.
             runbook: docs/MONITORING.md#minikafkatransactionstuck
+        - alert: MinikafkaGroupLimit
+          expr: minikafka_group_capacity_used_ratio > 0.9
+          for: 5m
+          labels:
+            severity: warning
+          annotations:
+            summary: New consumer groups are refused, or soon will be.
+            runbook: docs/MONITORING.md#minikafkagrouplimit
+        - alert: MinikafkaTransactionLimit
+          expr: minikafka_transaction_capacity_used_ratio > 0.9
+          for: 5m
+          labels:
+            severity: warning
+          annotations:
+            summary: Open transactions are near their memory or count limit.
+            runbook: docs/MONITORING.md#minikafkatransactionlimit
+        - alert: MinikafkaTransactionalIdsEvictedEarly
+          expr: increase(minikafka_transactional_ids_evicted_total[15m]) > 0 and minikafka_transactional_id_oldest_idle_seconds < 3600
+          for: 5m
+          labels:
+            severity: warning
+          annotations:
+            summary: Transactional ids are evicted after less than an hour of idleness.
+            runbook: docs/MONITORING.md#minikafkatransactionalidsevictedearly

@@ -152,6 +152,32 @@ tests:
       - expr: count by (instance) (ALERTS{alertname="MinikafkaTransactionStuck",alertstate="firing"})
         eval_time: 1h
         exp_samples: [{labels: '{instance="broken"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'minikafka_group_capacity_used_ratio{instance="healthy"}', values: 0.5x60}
+      - {series: 'minikafka_group_capacity_used_ratio{instance="broken"}', values: 0.95x60}
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="MinikafkaGroupLimit",alertstate="firing"})
+        eval_time: 1h
+        exp_samples: [{labels: '{instance="broken"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'minikafka_transaction_capacity_used_ratio{instance="healthy"}', values: 0.5x60}
+      - {series: 'minikafka_transaction_capacity_used_ratio{instance="broken"}', values: 0.95x60}
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="MinikafkaTransactionLimit",alertstate="firing"})
+        eval_time: 1h
+        exp_samples: [{labels: '{instance="broken"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'minikafka_transactional_ids_evicted_total{instance="healthy"}', values: 0+5x60}
+      - {series: 'minikafka_transactional_ids_evicted_total{instance="broken"}', values: 0+5x60}
+      - {series: 'minikafka_transactional_id_oldest_idle_seconds{instance="healthy"}', values: 86400x60}
+      - {series: 'minikafka_transactional_id_oldest_idle_seconds{instance="broken"}', values: 600x60}
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="MinikafkaTransactionalIdsEvictedEarly",alertstate="firing"})
+        eval_time: 1h
+        exp_samples: [{labels: '{instance="broken"}', value: 1}]
   # The target is missing altogether.
   - interval: 1m
     promql_expr_test:

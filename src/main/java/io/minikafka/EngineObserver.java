@@ -113,8 +113,14 @@ public interface EngineObserver {
   /** A commit lay beyond the log that recovery left and was set back. */
   default void onCommitClamped() {}
 
-  /** A commit was dropped because nobody used it any more and its data is gone. */
+  /** A commit of an empty group expired. */
   default void onCommitExpired() {}
+
+  /** A group's offsets were past their retention and were deleted to make space. */
+  default void onGroupEvicted() {}
+
+  /** A transactional id without an open transaction was deleted to make space. */
+  default void onTransactionalIdEvicted() {}
 
   /**
    * A rebalance of a group has ended.

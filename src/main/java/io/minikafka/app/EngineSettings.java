@@ -109,7 +109,8 @@ final class EngineSettings {
             group.rebalancesKept(),
             group.maxBytes() == 0
                 ? budget.bytes(Share.GROUPS)
-                : budget.atMost(budget.bytes(Share.GROUPS), "group.max-bytes", group.maxBytes())),
+                : budget.atMost(budget.bytes(Share.GROUPS), "group.max-bytes", group.maxBytes()),
+            group.strictOffsetsRetention()),
         group.offsetsCheckIntervalMs(),
         budget.heapBytes() / 2,
         new TransactionLimits(

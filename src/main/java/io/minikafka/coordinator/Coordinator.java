@@ -190,6 +190,11 @@ public final class Coordinator {
     return look(groups -> groups.describe(group, nowMs()));
   }
 
+  /** {@link Groups#usage}, as {@link #look} sees it. */
+  public CompletableFuture<Double> usage() {
+    return look(groups -> groups.usage(around.wallClock().millis()));
+  }
+
   /** Where the logs of partitions start; asked when it matters. */
   public LogStarts logStarts() {
     return around::logStart;

@@ -6,6 +6,7 @@ import io.minikafka.PartitionId;
 import io.minikafka.group.GroupNews;
 import io.minikafka.group.Rebalance;
 import java.lang.System.Logger.Level;
+import java.time.Instant;
 
 /** Passes on what has happened to groups: to the log what is rare, to the metrics all of it. */
 final class NewsDesk {
@@ -20,9 +21,25 @@ final class NewsDesk {
   void publish(GroupNews news) {
     switch (news) {
       case GroupNews.TransactionAborted(String id, String reason) ->
+          LOG.log(Level.WARNING, "Aborted transaction '%s': %s".formatted(printable(id), reason));
+      case GroupNews.GroupEvicted(String group, int offsets, long lastUsedMs) -> {
+        if (offsets > 0) {
+          observer.onGroupEvicted();
           LOG.log(
-              Level.WARNING,
-              "Aborted transaction '%s': %s".formatted(id.replaceAll("\\p{Cc}", "?"), reason));
+              Level.INFO,
+              "Deleted group '%s' with %s to make space; it was last used at %s"
+                  .formatted(
+                      printable(group),
+                      Counted.of(offsets, "offset"),
+                      Instant.ofEpochMilli(lastUsedMs)));
+        }
+      }
+      case GroupNews.TransactionalIdEvicted(String id) -> {
+        observer.onTransactionalIdEvicted();
+        LOG.log(
+            Level.DEBUG,
+            () -> "Deleted idle transactional id '%s' to make space".formatted(printable(id)));
+      }
       case GroupNews.Granted granted ->
           LOG.log(
               Level.DEBUG,
@@ -58,9 +75,9 @@ final class NewsDesk {
         LOG.log(
             Level.INFO,
             () ->
-                "group '%s': committed offset of %s at %d expired; the group is empty and the records were deleted"
+                "group '%s': committed offset of %s at %d expired; the group is empty and past its retention"
                     .formatted(
-                        expired.group(),
+                        printable(expired.group()),
                         named(expired.topic(), expired.partition()),
                         expired.offset()));
       }
@@ -78,6 +95,10 @@ final class NewsDesk {
                         Counted.of(rebalance.partitionsMoved(), "partition")));
       }
     }
+  }
+
+  private static String printable(String name) {
+    return name.replaceAll("\\p{Cc}", "?");
   }
 
   /** As people know it, and where its files are; by its id alone if its topic is gone. */

@@ -450,7 +450,7 @@ final class Runner implements Mailbox.Handler<Mail> {
     if (groups.memoryBytes() > settings.limits().maxBytes()) {
       LOG.log(
           Level.WARNING,
-          "Groups use {0} bytes, above their limit of {1}. New members and offsets are refused until groups are deleted or the heap is increased",
+          "Groups use {0} bytes, above their limit of {1}. New groups and offsets are refused until groups expire or are deleted, or the heap is increased",
           groups.memoryBytes(),
           settings.limits().maxBytes());
     }

@@ -42,7 +42,7 @@ final class AdminRules {
     Group group = found.get();
     List<FetchedOffset> previous = group.offsets.fetchAll();
     if (!delete.validateOnly()) {
-      forget(group);
+      group.delete(turn);
     }
     turn.answer(delete.ticket(), new GroupResult.OffsetsSet(group.generation(), previous));
   }
@@ -50,14 +50,14 @@ final class AdminRules {
   void on(GroupEvent.Sweep sweep) {
     new TransactionRules(turn).lifecycle().sweep();
     for (Group group : List.copyOf(turn.table.groups.values())) {
-      if (group.isInUse()) {
+      if (group.isInUse() || !turn.table.transactions.ofGroup(group.name).isEmpty()) {
         continue;
       }
       for (PartitionId partition : List.copyOf(group.offsets.commits.keySet())) {
         CommittedOffset commit = group.offsets.get(partition).orElseThrow();
         long sinceMs = Math.max(group.saved.emptySinceMs(), commit.committedAtMs());
         if (turn.wallMs - sinceMs >= limits.offsetsRetentionMs()
-            && isOfNothing(commit.offset(), partition, sweep)) {
+            && (limits.strictRetention() || isOfNothing(commit.offset(), partition, sweep))) {
           group.offsets.delete(turn, partition);
           turn.tell(
               new GroupNews.OffsetExpired(
@@ -66,7 +66,7 @@ final class AdminRules {
       }
       if (group.offsets.commits.isEmpty()
           && turn.wallMs - group.saved.emptySinceMs() >= limits.maxSessionMs()) {
-        forget(group);
+        group.delete(turn);
       }
     }
   }
@@ -77,11 +77,6 @@ final class AdminRules {
     return start.isPresent()
         && (offset < start.getAsLong()
             || (offset == start.getAsLong() && sweep.ends().end(partition).equals(start)));
-  }
-
-  private void forget(Group group) {
-    group.offsets.deleteIf(turn, partition -> true);
-    turn.delete(group.saved.key());
   }
 
   /** The group, if nobody uses it; else the request has been answered. */

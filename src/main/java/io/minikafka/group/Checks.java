@@ -90,14 +90,6 @@ final class Checks {
                 .formatted(bytes, limits.maxMetadataBytes()));
   }
 
-  /** Refuses one more group than there may be. */
-  static Optional<Refused> room(GroupTable table, String group) {
-    int limit = table.limits.maxGroups();
-    return table.group(group).isPresent() || table.groups.size() < limit
-        ? Optional.empty()
-        : GroupError.LIMIT_REACHED.refuse("too many groups; the limit is %d".formatted(limit));
-  }
-
   /** Refuses a change that must be written as one batch and is too large for that. */
   static Optional<Refused> oneBatch(String what, long bytes) {
     return bytes <= MAX_CHANGE_BYTES
@@ -113,15 +105,6 @@ final class Checks {
 
   private static long utf8Bytes(String text) {
     return text.getBytes(StandardCharsets.UTF_8).length;
-  }
-
-  /** Refuses what all groups together have no memory for. */
-  static Optional<Refused> memory(GroupTable table, String group, long moreBytes) {
-    return table.hasRoomFor(group, moreBytes)
-        ? Optional.empty()
-        : GroupError.LIMIT_REACHED.refuse(
-            "group memory limit of %d bytes reached; delete unused groups, or increase the heap and minikafka.group.max-bytes"
-                .formatted(table.limits.maxBytes()));
   }
 
   /** The group of that name; if there is none, the request has been answered. */

@@ -26,6 +26,8 @@ final class ClassicGroup extends Group {
   /** All members are stored in one record, which must fit in a batch. */
   private static final long MAX_MEMBERSHIP_BYTES = 16 << 20;
 
+  private static final long MIN_PENDING_ID_BYTES = 16 << 10;
+
   private final GroupTable table;
 
   /** Replaced by {@link #open}. It runs ahead of the saved record during a rebalance. */
@@ -81,6 +83,11 @@ final class ClassicGroup extends Group {
   /** A rebalance is not enough: cooperative consumers would keep their positions through it. */
   @Override
   void fence(Turn turn, Set<PartitionId> partitions, String reason) {
+    removeMembers(turn, reason);
+  }
+
+  @Override
+  void removeMembers(Turn turn, String reason) {
     if (isInUse()) {
       change(turn, context -> membership.evictAll(context, reason));
     }
@@ -195,7 +202,7 @@ final class ClassicGroup extends Group {
             .count();
   }
 
-  private Optional<Refused> checkGrowth(int moreMembers, long moreBytes) {
+  private Optional<Refused> checkGrowth(Turn turn, int moreMembers, long moreBytes) {
     if (moreMembers > 0 && membership.size() + moreMembers > table.limits.maxMembers()) {
       return GroupError.LIMIT_REACHED.refuse(
           "too many members; minikafka.group.max-members is " + table.limits.maxMembers());
@@ -206,7 +213,7 @@ final class ClassicGroup extends Group {
           "the members need %d bytes; the limit for one group is %d"
               .formatted(bytes, MAX_MEMBERSHIP_BYTES));
     }
-    return Checks.memory(table, name, bytes - savedBytes - reservedBytes);
+    return turn.capacity.checkMembers(name, bytes - savedBytes - reservedBytes);
   }
 
   private final class Context implements ClassicContext {
@@ -227,13 +234,18 @@ final class ClassicGroup extends Group {
     }
 
     @Override
+    public long maxPendingIdBytes() {
+      return Math.max(MIN_PENDING_ID_BYTES, table.limits.maxBytes() / 32);
+    }
+
+    @Override
     public UUID uniqueId() {
       return new UUID(event.wallMs, table.nextNumber());
     }
 
     @Override
     public boolean admit(long ticket, int moreMembers, long moreBytes) {
-      return !Checks.refused(event, ticket, checkGrowth(moreMembers, moreBytes));
+      return !Checks.refused(event, ticket, checkGrowth(event, moreMembers, moreBytes));
     }
 
     @Override

@@ -14,6 +14,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -73,7 +74,7 @@ final class ClassicRules {
         || join.protocolType().isEmpty()
         || member.protocols().isEmpty()) {
       respond(ClassicError.INCONSISTENT_GROUP_PROTOCOL);
-    } else if (admit(member.heapBytes())) {
+    } else if (admit(turn.capacity.checkMembers(name, member.heapBytes()))) {
       ClassicGroup group = create();
       group.change(turn, context -> group.membership.join(context, ticket, join));
     }
@@ -188,7 +189,8 @@ final class ClassicRules {
       growth += current.growth(offset.partition(), offset.metadata());
       written += Checks.written(name, offset.metadata());
     }
-    return !Checks.refused(turn, ticket, Checks.oneBatch("a commit", written)) && admit(growth);
+    return !Checks.refused(turn, ticket, Checks.oneBatch("a commit", written))
+        && admit(turn.capacity.checkMemory(name, growth));
   }
 
   void store(Collection<Offset> changes) {
@@ -235,9 +237,8 @@ final class ClassicRules {
     respond(errors);
   }
 
-  private boolean admit(long moreBytes) {
-    return !Checks.refused(
-        turn, ticket, Checks.room(table, name).or(() -> Checks.memory(table, name, moreBytes)));
+  private boolean admit(Optional<GroupResult.Refused> memory) {
+    return !Checks.refused(turn, ticket, turn.capacity.checkCount(name).or(() -> memory));
   }
 
   private void respond(ClassicError error) {

@@ -17,6 +17,12 @@ final class CommittedOffsets {
   final Map<PartitionId, CommittedOffset> commits = new TreeMap<>(CommittedOffsets::compare);
   final Map<PartitionId, ResetOffset> resets = new TreeMap<>(CommittedOffsets::compare);
 
+  /** The estimated heap use. */
+  long bytes;
+
+  /** The wall clock time of the newest commit, even if that was deleted since. */
+  long lastCommitMs;
+
   private final String group;
 
   CommittedOffsets(String group) {
@@ -36,13 +42,25 @@ final class CommittedOffsets {
             ? Footprint.of(commit.value())
                 - Footprint.of(commits.put(key.partition(), commit.value()))
             : -Footprint.of(commits.remove(key.partition()));
-    return growth + (commits.size() - before) * Footprint.ofOffsetKey(group);
+    growth += (commits.size() - before) * Footprint.ofOffsetKey(group);
+    bytes += growth;
+    if (record instanceof GroupRecord.Commit commit) {
+      lastCommitMs = Math.max(lastCommitMs, commit.value().committedAtMs());
+    }
+    return growth;
   }
 
   long apply(ResetKey key, GroupRecord record) {
-    return record instanceof GroupRecord.Reset reset
-        ? Footprint.of(reset.value()) - Footprint.of(resets.put(key.partition(), reset.value()))
-        : -Footprint.of(resets.remove(key.partition()));
+    long growth =
+        record instanceof GroupRecord.Reset reset
+            ? Footprint.of(reset.value()) - Footprint.of(resets.put(key.partition(), reset.value()))
+            : -Footprint.of(resets.remove(key.partition()));
+    bytes += growth;
+    return growth;
+  }
+
+  boolean isEmpty() {
+    return commits.isEmpty() && resets.isEmpty();
   }
 
   /** The change in memory use that a commit with this metadata would cause. */

@@ -117,7 +117,7 @@ final class ConsumerGroup extends Group {
    * Evicted members learn of the limit when they rejoin. Unassigned partitions would go unnoticed.
    */
   private boolean fitsOrEvicts(Turn turn) {
-    var refusal = Checks.memory(table, name, growth(membership.subscribedTopics()));
+    var refusal = turn.capacity.checkMembers(name, growth(membership.subscribedTopics()));
     refusal.ifPresent(limit -> evictAll(turn, limit.message()));
     return refusal.isEmpty();
   }
@@ -157,6 +157,11 @@ final class ConsumerGroup extends Group {
 
   @Override
   void fence(Turn turn, Set<PartitionId> partitions, String reason) {
+    removeMembers(turn, reason);
+  }
+
+  @Override
+  void removeMembers(Turn turn, String reason) {
     if (isInUse()) {
       evictAll(turn, reason);
     }
@@ -352,8 +357,12 @@ final class ConsumerGroup extends Group {
       }
       Set<String> topics = membership.subscribedTopics();
       topics.addAll(after.subscription().topics());
-      return Checks.room(table, name)
-          .or(() -> Checks.memory(table, name, bytes(after) - bytes(before) + growth(topics)))
+      return event
+          .capacity
+          .checkCount(name)
+          .or(
+              () ->
+                  event.capacity.checkMembers(name, bytes(after) - bytes(before) + growth(topics)))
           .map(GroupResult.Refused::message);
     }
 

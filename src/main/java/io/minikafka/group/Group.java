@@ -56,6 +56,22 @@ abstract sealed class Group extends Timed permits NativeGroup, ClassicGroup, Con
     return (isSaved ? Footprint.ofGroup(saved) : 0) - before;
   }
 
+  /** The memory that the group takes without its members. */
+  long storedBytes() {
+    return offsets.bytes + (isSaved ? Footprint.ofGroup(name) : 0);
+  }
+
+  /** When a group without members last had one or a commit, on the wall clock. */
+  long lastUsedMs() {
+    return Math.max(saved.emptySinceMs(), offsets.lastCommitMs);
+  }
+
+  /** Deletes a group without members, and its offsets. */
+  void delete(Turn turn) {
+    offsets.deleteIf(turn, _ -> true);
+    turn.delete(saved.key());
+  }
+
   /** Whether a member is in the group, is joining, or has left but still owns partitions. */
   abstract boolean isInUse();
 
@@ -81,6 +97,9 @@ abstract sealed class Group extends Timed permits NativeGroup, ClassicGroup, Con
 
   /** Prevents current members from overwriting offsets that are reset in this turn. */
   abstract void fence(Turn turn, Set<PartitionId> partitions, String reason);
+
+  /** Removes all members at once, without waiting for their sessions to expire. */
+  abstract void removeMembers(Turn turn, String reason);
 
   /** Runs at the end of every turn that called {@link Turn#begin} for this group. */
   abstract void finish(Turn turn);

@@ -273,7 +273,9 @@ public sealed interface GroupEvent {
   /** A repair truncated the partition while the broker was running. */
   record PartitionTruncated(PartitionId partition) implements GroupEvent {}
 
-  /** The offsets log comes from a backup. Sent before {@link RecoverTransactions}. */
+  /**
+   * The offsets log comes from a backup. Sent before {@link RecoverTransactions} and any request.
+   */
   record Restored() implements GroupEvent {}
 
   /** Sent once after opening, before any request. */

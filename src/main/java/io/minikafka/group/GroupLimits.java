@@ -11,9 +11,10 @@ package io.minikafka.group;
  * @param minSessionMs shortest session; also the shortest rebalance timeout
  * @param maxSessionMs longest session; also the longest rebalance timeout
  * @param joinWindowMs how long joins are gathered into one rebalance; 0: each is one
- * @param offsetsRetentionMs how long an empty group's commits are kept whose data is gone
+ * @param offsetsRetentionMs how long an empty group's commits are kept at least
  * @param maxRebalances how many past rebalances of each group are remembered
  * @param maxBytes of the heap that commits and members of all groups may take
+ * @param strictRetention whether commits past their retention expire even if their records exist
  */
 public record GroupLimits(
     int maxGroups,
@@ -26,7 +27,8 @@ public record GroupLimits(
     int joinWindowMs,
     long offsetsRetentionMs,
     int maxRebalances,
-    long maxBytes) {
+    long maxBytes,
+    boolean strictRetention) {
 
   /** What applies when nothing is set. */
   public static final GroupLimits DEFAULTS =
@@ -42,6 +44,33 @@ public record GroupLimits(
           7L * 24 * 3600 * 1000,
           20,
           1L << 30);
+
+  public GroupLimits(
+      int maxGroups,
+      int maxMembers,
+      int maxTopics,
+      int maxNameLength,
+      int maxMetadataBytes,
+      int minSessionMs,
+      int maxSessionMs,
+      int joinWindowMs,
+      long offsetsRetentionMs,
+      int maxRebalances,
+      long maxBytes) {
+    this(
+        maxGroups,
+        maxMembers,
+        maxTopics,
+        maxNameLength,
+        maxMetadataBytes,
+        minSessionMs,
+        maxSessionMs,
+        joinWindowMs,
+        offsetsRetentionMs,
+        maxRebalances,
+        maxBytes,
+        false);
+  }
 
   public GroupLimits {
     if (minSessionMs < 3 || maxSessionMs < minSessionMs) {

@@ -48,12 +48,23 @@ public sealed interface GroupNews {
       implements GroupNews {}
 
   /**
-   * A commit was dropped: nobody used it and its data is gone.
+   * A commit of an empty group expired.
    *
    * @param topic the topic's name
    */
   record OffsetExpired(String group, String topic, PartitionId partition, long offset)
       implements GroupNews {}
+
+  /** An unused group was deleted to make space. The time is wall clock. */
+  record GroupEvicted(String group, int offsets, long lastUsedMs) implements GroupNews {}
+
+  /** A transactional id without an open transaction was deleted to make space. */
+  record TransactionalIdEvicted(String id) implements GroupNews {
+    @Override
+    public String group() {
+      return "";
+    }
+  }
 
   /** A rebalance has ended: every partition is with its owner, or the next one has begun. */
   record Rebalanced(String group, Rebalance rebalance) implements GroupNews {}

@@ -37,6 +37,9 @@ final class GroupTable {
   /** What all of it takes of the heap, {@link Footprint}, reservations included. */
   private long bytes;
 
+  /** The part of {@link #bytes} that stays when all members leave. */
+  private long storedBytes;
+
   /** The size of each rebalance history, least recently changed first. */
   private final LinkedHashMap<History, Long> histories = new LinkedHashMap<>();
 
@@ -72,10 +75,12 @@ final class GroupTable {
           opening = record instanceof GroupRecord.Opening made ? made.number() : 0;
       case GroupRecord.GroupKey key -> {
         Group group = record instanceof GroupRecord.Group saved ? obtainFor(saved) : obtain(name);
+        storedBytes -= group.storedBytes();
         bytes += group.apply(record);
+        storedBytes += group.storedBytes();
       }
-      case GroupRecord.CommitKey key -> bytes += obtain(name).offsets.apply(key, record);
-      case GroupRecord.ResetKey key -> bytes += obtain(name).offsets.apply(key, record);
+      case GroupRecord.CommitKey key -> offsetsChanged(obtain(name).offsets.apply(key, record));
+      case GroupRecord.ResetKey key -> offsetsChanged(obtain(name).offsets.apply(key, record));
       case GroupRecord.ConsumerKey key -> {
         if (record instanceof GroupRecord.Consumer || groups.get(name) instanceof ConsumerGroup) {
           bytes += obtainConsumer(name).applyMember(key.member(), record);
@@ -91,6 +96,15 @@ final class GroupTable {
     if (record instanceof GroupRecord.Tombstone) {
       group(name).ifPresent(this::dropIfBare);
     }
+  }
+
+  private void offsetsChanged(long growth) {
+    bytes += growth;
+    storedBytes += growth;
+  }
+
+  long memberBytes() {
+    return bytes - storedBytes;
   }
 
   long bytes() {
@@ -121,15 +135,6 @@ final class GroupTable {
   }
 
   /**
-   * Whether the state of a group may grow by so many bytes, and by the group itself if there is
-   * none of the name. It may always stay as large as it is.
-   */
-  boolean hasRoomFor(String group, long moreBytes) {
-    long more = moreBytes + (groups.containsKey(group) ? 0 : Footprint.ofGroup(group));
-    return more <= 0 || bytes() + more <= limits.maxBytes();
-  }
-
-  /**
    * An assignment number above all that were ever used, also by earlier runs and by earlier members
    * of the same id: enough for 2⁴⁰ in each of 2²³ openings.
    */
@@ -139,10 +144,7 @@ final class GroupTable {
 
   /** Nothing is remembered of a group that has nothing in the log. */
   void dropIfBare(Group group) {
-    if (!group.isSaved
-        && !group.isInUse()
-        && group.offsets.commits.isEmpty()
-        && group.offsets.resets.isEmpty()) {
+    if (!group.isSaved && !group.isInUse() && group.offsets.isEmpty()) {
       groups.remove(group.name, group);
       deadlines.forget(group);
       gathering.remove(group);

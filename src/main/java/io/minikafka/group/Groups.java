@@ -85,7 +85,8 @@ public final class Groups {
       group.open(turn);
       table.reserve(group);
     }
-    return finished(turn);
+    finishGroups(turn);
+    return turn.done();
   }
 
   /**
@@ -137,13 +138,24 @@ public final class Groups {
       }
       case GroupEvent.PartitionTruncated(var partition) ->
           new TransactionRules(turn).lifecycle().truncated(partition);
-      case GroupEvent.Restored _ -> new TransactionRules(turn).lifecycle().fenceAll();
+      case GroupEvent.Restored _ -> restored(turn);
       case GroupEvent.RecoverTransactions(var lostWrites) ->
           new TransactionRules(turn).lifecycle().recover(lostWrites);
       case GroupEvent.OpenInPartitions(var found) ->
           new TransactionRules(turn).lifecycle().abortOrphans(found);
     }
-    return finished(turn);
+    finishGroups(turn);
+    turn.capacity.evict(turn);
+    table.trimHistories();
+    return turn.done();
+  }
+
+  /** The members and producers in a backup belong to sessions that ended with the old broker. */
+  private void restored(Turn turn) {
+    for (Group group : List.copyOf(table.groups.values())) {
+      group.removeMembers(turn, "the broker was restored from a backup");
+    }
+    new TransactionRules(turn).lifecycle().fenceAll();
   }
 
   private void tick(Turn turn) {
@@ -171,20 +183,23 @@ public final class Groups {
     }
   }
 
-  private Step finished(Turn turn) {
+  private void finishGroups(Turn turn) {
     // Finishing one group touches no other.
     for (Group group : List.copyOf(turn.begun())) {
       group.finish(turn);
       table.reserve(group);
       table.dropIfBare(group);
     }
-    table.trimHistories();
-    return turn.done();
   }
 
   /** The estimated heap use of offsets and members. */
   public long memoryBytes() {
     return table.bytes();
+  }
+
+  /** The share of the space for new groups that eviction cannot free. At 1 they are refused. */
+  public double usage(long wallMs) {
+    return new Capacity(table, wallMs).usage();
   }
 
   /** For groups that go on where these are given up. */

@@ -41,7 +41,8 @@ final class Joins {
     long more = Footprint.ofMember(join.topics()) - before;
     long members = turn.table.nativeGroup(join.group()).map(group -> group.memberBytes).orElse(0L);
     refusal =
-        Checks.memory(turn.table, join.group(), more + assignmentGrowth(join))
+        turn.capacity
+            .checkMembers(join.group(), more + assignmentGrowth(join))
             .or(() -> more <= 0 ? Optional.empty() : Checks.oneBatch("members", members + more));
     if (Checks.refused(turn, join.ticket(), refusal)) {
       return;
@@ -128,7 +129,7 @@ final class Joins {
 
   private void fromNew(GroupEvent.Join join) {
     Optional<NativeGroup> existing = turn.table.nativeGroup(join.group());
-    if (Checks.refused(turn, join.ticket(), Checks.room(turn.table, join.group()))) {
+    if (Checks.refused(turn, join.ticket(), turn.capacity.checkCount(join.group()))) {
       return;
     }
     if (existing.isPresent()

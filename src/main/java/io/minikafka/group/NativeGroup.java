@@ -338,6 +338,16 @@ final class NativeGroup extends Group {
   }
 
   @Override
+  void removeMembers(Turn turn, String reason) {
+    if (!members.isEmpty()) {
+      turn.begin(this).reasons.add(reason);
+      Balance balance = new Balance(turn);
+      List.copyOf(members.values())
+          .forEach(member -> balance.remove(member, GroupNews.EndReason.EXPIRED));
+    }
+  }
+
+  @Override
   void finish(Turn turn) {
     new Balance(turn).finish(this);
   }

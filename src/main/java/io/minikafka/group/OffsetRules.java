@@ -73,7 +73,7 @@ final class OffsetRules {
       }
     }
     Optional<Refused> refusal = Checks.oneBatch("a commit", written);
-    return refusal.isPresent() ? refusal : Checks.memory(turn.table, group, growth);
+    return refusal.isPresent() ? refusal : turn.capacity.checkMemory(group, growth);
   }
 
   private Optional<Refused> check(CommitPart part, LogEnds ends) {
@@ -101,7 +101,7 @@ final class OffsetRules {
     return turn.table.group(group).filter(Group::isInUse).isPresent()
         ? GroupError.UNKNOWN_MEMBER.refuse(
             "group %s has members; a commit requires a member id".formatted(group))
-        : Checks.room(turn.table, group);
+        : turn.capacity.checkCount(group);
   }
 
   /**

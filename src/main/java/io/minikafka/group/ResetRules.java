@@ -88,7 +88,7 @@ final class ResetRules {
     }
     Optional<Refused> refusal =
         Checks.groupName(turn.table, set.group())
-            .or(() -> Checks.room(turn.table, set.group()))
+            .or(() -> turn.capacity.checkCount(set.group()))
             .or(() -> set.force() ? Optional.empty() : checkIdle(set.group()));
     if (refusal.isPresent()) {
       return refusal;
@@ -132,7 +132,7 @@ final class ResetRules {
                 + Footprint.ofOffsetKey(set.group());
       }
     }
-    Optional<Refused> refusal = Checks.memory(turn.table, set.group(), growth);
+    Optional<Refused> refusal = turn.capacity.checkMemory(set.group(), growth);
     return refusal.isPresent() ? refusal : Checks.oneBatch("a reset", written);
   }
 

@@ -37,7 +37,7 @@ final class Subscriptions {
   private void reserveOrEvict(NativeGroup group) {
     long partitions = turn.table.topics.partitionCount(group.subscribedTopics());
     Optional<GroupResult.Refused> refusal =
-        Checks.memory(turn.table, group.name, group.growthFor(partitions));
+        turn.capacity.checkMembers(group.name, group.growthFor(partitions));
     if (refusal.isPresent()) {
       new Departures(turn).evictAll(group, refusal.get());
     } else {

@@ -70,6 +70,11 @@ record TransactionRules(Turn turn) implements TransactionContext {
   }
 
   @Override
+  public void evicted(String id) {
+    turn.tell(new GroupNews.TransactionalIdEvicted(id));
+  }
+
+  @Override
   public void commitOffsets(PendingOffsets pending) {
     var offsets =
         pending.offsets().stream()

@@ -17,6 +17,12 @@ final class Turn {
   final GroupTable table;
   final long nowMs;
   final long wallMs;
+  final Capacity capacity;
+
+  /** The memory use and the number of groups before the event. */
+  final long bytesBefore;
+
+  final int groupsBefore;
   final List<PartitionTask> tasks = new ArrayList<>();
 
   /** Groups whose loose ends are tied up when the event was dealt with. */
@@ -32,6 +38,9 @@ final class Turn {
     this.table = table;
     this.nowMs = nowMs;
     this.wallMs = wallMs;
+    this.capacity = new Capacity(table, wallMs);
+    this.bytesBefore = table.bytes();
+    this.groupsBefore = table.groups.size();
   }
 
   /** {@code group} is looked at again at the end. */

@@ -13,8 +13,10 @@ import java.util.concurrent.CompletableFuture;
  * disk. Any thread; one look at a time.
  */
 public final class GroupGauges {
+  private final Coordinator coordinator;
   private final LagMeters lags;
 
+  private volatile double usage;
   private volatile Totals totals = new Totals(0, 0, 0);
 
   private record Totals(int groups, long members, long generations) {
@@ -30,7 +32,9 @@ public final class GroupGauges {
    * @param maxPartitions of groups that have series of their own, and most groups that have one
    */
   public GroupGauges(MeterRegistry registry, Coordinator coordinator, int maxPartitions) {
+    this.coordinator = coordinator;
     Meters meters = new Meters(registry);
+    meters.gauge(MeterNames.GROUP_CAPACITY, () -> usage);
     meters.gauge(MeterNames.GROUPS, () -> totals.groups);
     meters.gauge(MeterNames.GROUP_MEMBERS, () -> totals.members);
     meters.gauge(MeterNames.GROUP_GENERATIONS, () -> totals.generations);
@@ -46,6 +50,7 @@ public final class GroupGauges {
    * @return completes when it has ended, always well: a look that failed shows in what is measured
    */
   public CompletableFuture<Void> look(GroupInspection inspection) {
+    var _ = coordinator.usage().thenAccept(sampled -> usage = sampled);
     Looking looking = new Looking();
     lags.begin();
     return inspection

@@ -13,6 +13,8 @@ final class GroupMeters {
   private final Counter commits;
   private final Counter clamped;
   private final Counter expired;
+  private final Counter evictedGroups;
+  private final Counter evictedIds;
   private final Timer rebalance;
   private final Counter overtaken;
   private final Counter moved;
@@ -26,6 +28,8 @@ final class GroupMeters {
     commits = meters.counter(MeterNames.COMMITS);
     clamped = meters.counter(MeterNames.COMMITS_CLAMPED);
     expired = meters.counter(MeterNames.COMMITS_EXPIRED);
+    evictedGroups = meters.counter(MeterNames.GROUPS_EVICTED);
+    evictedIds = meters.counter(MeterNames.TRANSACTIONAL_IDS_EVICTED);
     rebalance = meters.timer(MeterNames.REBALANCE);
     overtaken = meters.counter(MeterNames.REBALANCES_OVERTAKEN);
     moved = meters.counter(MeterNames.PARTITIONS_MOVED);
@@ -45,6 +49,14 @@ final class GroupMeters {
 
   void expired() {
     expired.increment();
+  }
+
+  void groupEvicted() {
+    evictedGroups.increment();
+  }
+
+  void transactionalIdEvicted() {
+    evictedIds.increment();
   }
 
   /**

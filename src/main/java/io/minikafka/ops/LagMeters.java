@@ -5,16 +5,17 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.minikafka.TopicPartition;
 import io.minikafka.broker.groups.GroupLag;
 import io.minikafka.broker.groups.PartitionLag;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.SequencedMap;
 import java.util.function.Function;
 
 /**
  * The lag of groups as of the last look: of at most so many partitions, and of at most so many
- * groups, since whoever watches pays for every series. First come, first served; what is not seen
- * with a look loses its series, and makes room for others with the next.
+ * groups, since whoever watches pays for every series. At the limit, groups with members take the
+ * series of groups without. What a look does not see loses its series.
  *
  * <p>A look is {@link #begin}, {@link #add} for each group, and {@link #end} or {@link #forget}.
  * Any thread; one look at a time.
@@ -26,8 +27,10 @@ final class LagMeters {
   private final int max;
 
   // Guarded by this.
-  private final Map<Key, Row> partitions = new HashMap<>();
-  private final Map<String, Row> groups = new HashMap<>();
+  /** In both maps, the rows of groups without members come first. */
+  private final SequencedMap<Key, Row> partitions = new LinkedHashMap<>();
+
+  private final SequencedMap<String, Row> groups = new LinkedHashMap<>();
   private long look;
   private int leftOut;
 
@@ -44,6 +47,7 @@ final class LagMeters {
     // Guarded by the meters.
     private List<Meter> meters = List.of();
     private long seenIn;
+    private boolean hasMembers;
   }
 
   /**
@@ -62,9 +66,11 @@ final class LagMeters {
 
   synchronized void add(GroupLag lag) {
     String group = lag.summary().group();
+    boolean hasMembers = lag.summary().members() > 0;
     set(
         groups,
         group,
+        hasMembers,
         lag.uncommitted(),
         0,
         0,
@@ -75,6 +81,7 @@ final class LagMeters {
             set(
                     partitions,
                     new Key(group, partition.partition()),
+                    hasMembers,
                     partition.lagRecords().getAsLong(),
                     seconds(partition.lagMs()),
                     partition.deletedUnread(),
@@ -100,8 +107,9 @@ final class LagMeters {
    * @return false if there is no room for it
    */
   private <K> boolean set(
-      Map<K, Row> rows,
+      SequencedMap<K, Row> rows,
       K key,
+      boolean hasMembers,
       double first,
       double second,
       double third,
@@ -109,12 +117,17 @@ final class LagMeters {
     Row row = rows.get(key);
     boolean isNew = row == null;
     if (row == null) {
-      if (rows.size() >= max) {
+      if (rows.size() >= max && !(hasMembers && removeOneWithoutMembers(rows))) {
         return false;
       }
       row = new Row();
-      rows.put(key, row);
     }
+    if (hasMembers) {
+      rows.putLast(key, row);
+    } else {
+      rows.putFirst(key, row);
+    }
+    row.hasMembers = hasMembers;
     row.first = first;
     row.second = second;
     row.third = third;
@@ -122,6 +135,14 @@ final class LagMeters {
     if (isNew) {
       row.meters = register.apply(row);
     }
+    return true;
+  }
+
+  private boolean removeOneWithoutMembers(SequencedMap<?, Row> rows) {
+    if (rows.isEmpty() || rows.firstEntry().getValue().hasMembers) {
+      return false;
+    }
+    rows.pollFirstEntry().getValue().meters.forEach(meters::remove);
     return true;
   }
 

@@ -148,6 +148,21 @@ public enum MeterNames {
       "",
       "Known corrupt offset ranges that have not been repaired or deleted."),
   TRANSACTIONAL_IDS("transactional.ids", Kind.GAUGE, "", "Registered transactional ids."),
+  TRANSACTIONAL_IDS_EVICTED(
+      "transactional.ids.evicted",
+      Kind.COUNTER,
+      "",
+      "Idle transactional ids deleted to make space."),
+  TRANSACTIONAL_ID_OLDEST_IDLE(
+      "transactional.id.oldest.idle",
+      Kind.GAUGE,
+      "seconds",
+      "Idle time of the next id to be evicted, or 0."),
+  TRANSACTION_CAPACITY(
+      "transaction.capacity.used",
+      Kind.GAUGE,
+      "ratio",
+      "Share of the memory or id limit that open transactions take."),
   TRANSACTIONS_OPEN(
       "transactions.open", Kind.GAUGE, "", "Transactions that are ongoing or still completing."),
   TRANSACTION_OLDEST_AGE(
@@ -191,6 +206,16 @@ public enum MeterNames {
       "recovery.cut", Kind.GAUGE, "bytes", "Bytes of torn writes truncated by the last recovery."),
 
   GROUPS("groups", Kind.GAUGE, "", "Consumer groups that have members or commits."),
+  GROUP_CAPACITY(
+      "group.capacity.used",
+      Kind.GAUGE,
+      "ratio",
+      "Share of the memory or count limit for new groups that eviction cannot free; at 1 they are refused."),
+  GROUPS_EVICTED(
+      "groups.evicted",
+      Kind.COUNTER,
+      "",
+      "Groups past their retention whose offsets were deleted to make space."),
   GROUP_MEMBERS("group.members", Kind.GAUGE, "", "Members of all groups."),
   GROUP_GENERATIONS(
       "group.generations",

@@ -266,6 +266,16 @@ public class MetricsObserver implements EngineObserver {
   }
 
   @Override
+  public void onGroupEvicted() {
+    groups.groupEvicted();
+  }
+
+  @Override
+  public void onTransactionalIdEvicted() {
+    groups.transactionalIdEvicted();
+  }
+
+  @Override
   public void onRebalanced(int partitionsMoved, long durationMs) {
     groups.rebalanced(partitionsMoved, durationMs);
   }

@@ -149,6 +149,24 @@ public final class Lifecycle {
     }
   }
 
+  /** Frees up to this much memory for groups. */
+  public void evictSurplus(long bytes) {
+    evict(Math.min(bytes, table.surplusBytes()));
+  }
+
+  /**
+   * Deletes finished ids, oldest first, until they have freed this much. As after expiry, their
+   * producers stay fenced: an unknown id cannot write, and it registers with a new producer id.
+   */
+  void evict(long bytes) {
+    for (long left = bytes; left > 0; ) {
+      Transaction oldest = table.oldestFinished().orElseThrow();
+      left -= oldest.heapBytes();
+      context.delete(oldest.id());
+      context.evicted(oldest.id());
+    }
+  }
+
   /** As in Kafka, a later commit or deletion outside the transaction replaces a pending offset. */
   public void dropOffsets(String group, Set<PartitionId> partitions) {
     for (Transaction open : table.ofGroup(group)) {

@@ -58,6 +58,7 @@ public final class RequestRules {
     } else if (entry != null) {
       reinit(entry, init);
     } else if (withinLimit(table.checkNewId(id))) {
+      lifecycle.evict(table.shortfallForId(id));
       register(new ProducerEpoch(init.spareId(), (short) 0), init);
     }
   }
@@ -136,7 +137,10 @@ public final class RequestRules {
       return false;
     }
     if (!after.equals(before)) {
+      long shortfall = table.shortfall(after.heapBytes() - before.heapBytes());
+      // Written first, so that this id is open and cannot be evicted.
       context.write(after);
+      lifecycle.evict(shortfall);
     }
     if (before.state() != ONGOING) {
       table.schedule(entry, context.nowMs() + after.timeoutMs());

@@ -20,6 +20,9 @@ public interface TransactionContext {
 
   void refuseForLimit(long ticket, String message);
 
+  /** Reports an id that was deleted before it expired. */
+  void evicted(String id);
+
   /** Reports an abort that the producer did not request. */
   void aborted(String id, String reason);
 }

@@ -18,7 +18,13 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** All transactional ids, with their deadlines, pending offsets and memory use. */
+/**
+ * All transactional ids, with their deadlines, pending offsets and memory use.
+ *
+ * <p>They share their memory with groups. Ids get between an eighth and a third of it, and between
+ * a quarter and a half together with their transactions, depending on what groups leave. The checks
+ * count finished ids, which have no open transaction, as free: {@link Lifecycle} evicts them.
+ */
 public final class TransactionTable {
   /** Keeps a decision and its offsets within one batch of the offsets log. */
   private static final int MAX_TRANSACTION_BYTES = 16 << 20;
@@ -34,7 +40,13 @@ public final class TransactionTable {
       new TreeSet<>(
           Comparator.comparingLong((Entry entry) -> entry.deadlineMs)
               .thenComparing(entry -> entry.value.id()));
+  private final NavigableSet<Transaction> finished = new TreeSet<>(TransactionTable::byAge);
   private long bytes;
+
+  /** The part of {@link #bytes} that stays when all transactions end. */
+  private long idBytes;
+
+  private long finishedBytes;
 
   /** A transactional id and the part of its state that is not stored. */
   static final class Entry {
@@ -56,11 +68,15 @@ public final class TransactionTable {
     }
   }
 
-  /** Transactions use at most half of the {@code sharedBytes} that they share with groups. */
   public TransactionTable(TransactionLimits limits, long sharedBytes, LongSupplier groupBytes) {
     this.limits = limits;
     this.sharedBytes = sharedBytes;
     this.groupBytes = groupBytes;
+  }
+
+  private static int byAge(Transaction one, Transaction other) {
+    int byTime = Long.compare(one.updatedMs(), other.updatedMs());
+    return byTime != 0 ? byTime : one.id().compareTo(other.id());
   }
 
   public void put(Transaction value) {
@@ -71,12 +87,16 @@ public final class TransactionTable {
       entry.unsaved = false;
     }
     bytes += value.heapBytes();
+    idBytes += Transaction.heapBytes(value.id());
     value
         .groups()
         .forEach(
             one -> idsByGroup.computeIfAbsent(one.group(), _ -> new TreeSet<>()).add(value.id()));
     if (value.state().isOpen()) {
       open.put(value.id(), value);
+    } else {
+      finished.add(value);
+      finishedBytes += value.heapBytes();
     }
   }
 
@@ -89,7 +109,11 @@ public final class TransactionTable {
 
   private void unindex(Transaction old) {
     bytes -= old.heapBytes();
+    idBytes -= Transaction.heapBytes(old.id());
     open.remove(old.id());
+    if (finished.remove(old)) {
+      finishedBytes -= old.heapBytes();
+    }
     for (PendingOffsets pending : old.groups()) {
       idsByGroup.computeIfPresent(
           pending.group(), (_, ids) -> ids.remove(old.id()) && ids.isEmpty() ? null : ids);
@@ -128,35 +152,85 @@ public final class TransactionTable {
         .collect(Collectors.toSet());
   }
 
+  /** The finished id that was used least recently. */
+  public Optional<Transaction> oldestFinished() {
+    return finished.isEmpty() ? Optional.empty() : Optional.of(finished.first());
+  }
+
+  /** The memory of finished ids that groups may claim. */
+  public long surplusBytes() {
+    return Math.max(0, finishedBytes - minIdBytes());
+  }
+
+  /** The memory in use that groups cannot claim, however full they are. */
+  public long keptBytes() {
+    return Math.min(bytes, minIdBytes());
+  }
+
+  /** The share of the limits that open transactions take. At 1 new ids or writes are refused. */
+  public double usage() {
+    return Math.max(
+        (double) open.size() / limits.maxIds(),
+        Math.max(
+            (double) (idBytes - finishedBytes) / maxIdBytes(),
+            (double) (bytes - finishedBytes) / maxBytes()));
+  }
+
   /** The limit that prevents registering this id, if any. */
   public Optional<String> checkNewId(String id) {
     if (entries.containsKey(id)) {
       return Optional.empty();
     }
-    // Idle ids must leave memory for the transactions of active ones.
-    return size() < limits.maxIds()
-        ? checkMemory(Transaction.heapBytes(id), sharedBytes / 3)
-        : Optional.of(
-            "too many transactional ids; minikafka.kafka.max-transactional-ids is "
-                + limits.maxIds());
+    if (size() >= limits.maxIds() && finished.isEmpty()) {
+      return Optional.of(
+          "too many open transactions; minikafka.kafka.max-transactional-ids is "
+              + limits.maxIds());
+    }
+    return checkMemory(shortfallForId(id), finishedBytes);
   }
 
   Optional<String> checkGrowth(Transaction before, Transaction after) {
     long size = after.heapBytes();
     return size <= MAX_TRANSACTION_BYTES
-        ? checkMemory(size - before.heapBytes(), sharedBytes / 2)
+        ? checkMemory(
+            shortfall(size - before.heapBytes()),
+            finishedBytes - (before.state().isOpen() ? 0 : before.heapBytes()))
         : Optional.of(
             "the partitions and offsets of the transaction need %d bytes; the limit is %d"
                 .formatted(size, MAX_TRANSACTION_BYTES));
   }
 
-  private Optional<String> checkMemory(long more, long share) {
-    long limit = Math.clamp(sharedBytes - groupBytes.getAsLong(), 0, share);
-    return more <= 0 || bytes + more <= limit
+  private Optional<String> checkMemory(long shortfall, long evictableBytes) {
+    return shortfall <= evictableBytes
         ? Optional.empty()
         : Optional.of(
-            "transaction memory limit of %d bytes reached; lower minikafka.kafka.transactional-id-expiration-ms, or increase the heap and minikafka.group.max-bytes"
-                .formatted(limit));
+            "transaction memory limit reached with %d bytes in open transactions; increase the heap and minikafka.group.max-bytes"
+                .formatted(bytes - finishedBytes));
+  }
+
+  /** The bytes to evict for a new id. Any positive amount evicts at least one id. */
+  long shortfallForId(String id) {
+    long more = Transaction.heapBytes(id);
+    long forIds = Math.clamp(idBytes + more - maxIdBytes(), size() < limits.maxIds() ? 0 : 1, more);
+    return Math.max(forIds, shortfall(more));
+  }
+
+  /** The bytes to evict for this growth. State that is already above the limit may be replaced. */
+  long shortfall(long more) {
+    return Math.min(more, bytes + more - maxBytes());
+  }
+
+  private long minIdBytes() {
+    return sharedBytes / 8;
+  }
+
+  /** Idle ids leave the last quarter to members of groups and to open transactions. */
+  private long maxIdBytes() {
+    return Math.clamp(sharedBytes / 4 * 3 - groupBytes.getAsLong(), minIdBytes(), sharedBytes / 3);
+  }
+
+  private long maxBytes() {
+    return Math.clamp(sharedBytes - groupBytes.getAsLong(), sharedBytes / 4, sharedBytes / 2);
   }
 
   Entry entry(String id) {

@@ -122,13 +122,13 @@ class GroupMemoryTest {
 
   @Test
   void stateAboveTheLimitLoadsUnlessItWouldExhaustTheHeap() {
-    IntStream.range(0, 40).forEach(i -> rig.commit("g" + i, 0, i));
+    IntStream.range(0, 30).forEach(i -> rig.commit("g" + i, 0, i));
     Rig tooSmall = rig(1000, 10_000);
     tooSmall.start();
     String reason =
         assertInstanceOf(Status.Unavailable.class, tooSmall.coordinator.status()).reason();
     assertTrue(reason.contains("increase the heap"), reason);
-    assertEquals(39, rig(1000, LIMIT).started().committed("g39", 0));
+    assertEquals(29, rig(1000, LIMIT).started().committed("g29", 0));
   }
 
   private Rig rig(long maxBytes, long maxLoadBytes) {

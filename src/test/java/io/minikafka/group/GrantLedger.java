@@ -23,7 +23,9 @@ final class GrantLedger {
 
   void apply(GroupNews news) {
     switch (news) {
-      case GroupNews.TransactionAborted _ -> {}
+      case GroupNews.TransactionAborted _,
+          GroupNews.TransactionalIdEvicted _,
+          GroupNews.GroupEvicted _ -> {}
       case GroupNews.Granted granted -> {
         Entry now = new Entry(granted.member(), granted.grant());
         Entry before = owners.put(granted.partition(), now);

@@ -81,7 +81,9 @@ final class Transcript {
 
   private void news(GroupNews news) {
     switch (news) {
-      case GroupNews.TransactionAborted _ -> throw new AssertionError(news);
+      case GroupNews.TransactionAborted _, GroupNews.TransactionalIdEvicted _ ->
+          throw new AssertionError(news);
+      case GroupNews.GroupEvicted evicted -> say("evicted %s", evicted.group());
       case GroupNews.Granted granted -> {} // The member's record says it.
       case GroupNews.Ended ended ->
           say("%s no longer owns %s: %s", ended.member(), name(ended.partition()), ended.reason());

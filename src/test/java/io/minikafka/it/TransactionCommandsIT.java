@@ -26,11 +26,11 @@ class TransactionCommandsIT {
         var producer = producer(broker, "tx");
         var another = producer(broker, "another")) {
       producer.initTransactions();
+      producer.beginTransaction();
+      producer.send(new ProducerRecord<>("t", "open")).get();
       assertContains(
           "max-transactional-ids is 1",
           assertThrows(KafkaException.class, another::initTransactions).getMessage());
-      producer.beginTransaction();
-      producer.send(new ProducerRecord<>("t", "open")).get();
       run("group reset g --topic t --to-earliest --yes");
 
       assertContains("t-0 is blocked at offset 0", run("group describe g"));

@@ -34,6 +34,15 @@ class LagMetersTest {
   }
 
   @Test
+  void groupWithMembersTakesTheSeriesOfAnUnusedOne() {
+    GroupLag unused = SomeLag.withoutMembers(SomeLag.of("unused", "t", 3));
+    look(unused);
+    look(SomeLag.of("g", "t", 3), unused);
+    assertEquals(Set.of("g t-0", "g t-1", "g t-2"), measured(RECORDS));
+    assertEquals(3, registry.get(UNMEASURED).gauge().value());
+  }
+
+  @Test
   void lagIsWhatTheLastLookSaw() {
     look(SomeLag.of("g", "t", 3));
     assertEquals(2, value(RECORDS, "2"));

@@ -29,6 +29,18 @@ final class SomeLag {
             .toList());
   }
 
+  static GroupLag withoutMembers(GroupLag lag) {
+    var summary =
+        new GroupSummary(
+            lag.summary().group(),
+            GroupSummary.State.EMPTY,
+            7,
+            "range",
+            0,
+            lag.partitions().size());
+    return new GroupLag(summary, 0, 0, 0, OptionalLong.empty(), lag.partitions());
+  }
+
   static GroupLag group(String group, int uncommitted, List<PartitionLag> partitions) {
     return new GroupLag(
         new GroupSummary(

@@ -209,8 +209,14 @@ class TransactionsTest {
     assertRefused(
         "memory limit",
         driver.send("tx", new TransactionRequest.AddOffsets(producer, "x".repeat(20_000))));
-    granted(driver.init("b", ProducerEpoch.NONE));
+    granted(driver.init("evicted", ProducerEpoch.NONE));
+    granted(driver.add(producer));
+    ProducerEpoch other = granted(driver.init("b", ProducerEpoch.NONE));
+    granted(driver.send("b", new TransactionRequest.AddOffsets(other, "g")));
     assertRefused("max-transactional-ids is 2", driver.init("c", ProducerEpoch.NONE));
+    var aborted = driver.send("b", new TransactionRequest.End(other, false, false, -1));
+    driver.finishAll();
+    granted(aborted);
     end(producer, true);
     sweepAfter(TransactionDriver.EXPIRATION_MS - 1);
     assertEquals(2, driver.groups.transactions().size());

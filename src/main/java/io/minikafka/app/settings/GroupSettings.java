@@ -1,5 +1,6 @@
 package io.minikafka.app.settings;
 
+import io.smallrye.config.WithConverter;
 import io.smallrye.config.WithDefault;
 
 /** Bounds of consumer groups, {@code minikafka.group.}; at each the client gets an error. */
@@ -20,9 +21,8 @@ public interface GroupSettings {
   int maxTopics();
 
   /**
-   * Bytes of memory that commits and members of all groups may take; what would add to it is then
-   * refused, and what only moves an offset is not. 0: the maximum, which is the share of groups in
-   * the memory budget.
+   * Bytes of memory that commits and members of all groups may take. New groups stop at three
+   * quarters of it. 0: the maximum, which is the share of groups in the memory budget.
    */
   @WithDefault("0")
   long maxBytes();
@@ -53,13 +53,18 @@ public interface GroupSettings {
   int joinWindowMs();
 
   /**
-   * Milliseconds the commits of a group without members are kept once their data is gone. More:
-   * more memory. Less: a group that is away for long begins anew.
+   * Milliseconds that a group without members keeps its offsets at least. After that they expire
+   * when their records are deleted or their memory is needed.
    */
   @WithDefault("604800000")
   long offsetsRetentionMs();
 
-  /** Milliseconds between two looks for such commits. */
+  /** Whether offsets past their retention always expire, as in Kafka. */
+  @WithDefault("false")
+  @WithConverter(TrueOrFalse.class)
+  boolean strictOffsetsRetention();
+
+  /** Milliseconds between two checks for expired offsets. */
   @WithDefault("600000")
   long offsetsCheckIntervalMs();
 

@@ -11,6 +11,9 @@ public interface ClassicContext {
   /** How long the first rebalance of an empty group waits for another member. */
   int joinWindowMs();
 
+  /** The memory for member ids that were handed out and not used yet. */
+  long maxPendingIdBytes();
+
   /** A value that no earlier call returned, even before a restart. */
   UUID uniqueId();
 

@@ -57,6 +57,10 @@ final class JoinRules {
     } else if (context.admit(ticket, 1, Roster.PENDING_ID_BYTES)) {
       // A client that retries a lost join reuses this id instead of adding a second member.
       roster.pendingIds.put(id, context.nowMs() + sent.sessionMs());
+      // Ids that are never used must not fill the memory. A late client just gets another one.
+      if ((long) roster.pendingIds.size() * Roster.PENDING_ID_BYTES > context.maxPendingIdBytes()) {
+        roster.pendingIds.pollFirstEntry();
+      }
       context.respond(ticket, new ClassicResponse.MemberIdRequired(id));
     }
   }

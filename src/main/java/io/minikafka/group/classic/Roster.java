@@ -9,6 +9,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.SequencedMap;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -21,7 +22,7 @@ final class Roster {
   static final int PENDING_ID_BYTES = 800;
 
   /** Ids sent with MEMBER_ID_REQUIRED and not used yet, with the time at which each expires. */
-  final Map<String, Long> pendingIds = new TreeMap<>();
+  final SequencedMap<String, Long> pendingIds = new LinkedHashMap<>();
 
   private final Map<String, ClassicMember> byId = new LinkedHashMap<>();
   private final Map<String, ClassicMember> byInstance = new TreeMap<>();

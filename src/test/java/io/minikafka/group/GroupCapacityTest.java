@@ -1,0 +1,297 @@
+package io.minikafka.group;
+
+import static io.minikafka.group.ClassicDriver.LIMITS;
+import static io.minikafka.group.ClassicDriver.PARTITION;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.minikafka.PartitionId;
+import io.minikafka.group.classic.ClassicError;
+import io.minikafka.group.classic.ClassicRequest;
+import io.minikafka.group.classic.ClassicResponse;
+import io.minikafka.group.consumer.ConsumerHeartbeat;
+import io.minikafka.group.consumer.ConsumerMember;
+import io.minikafka.group.consumer.ConsumerResponse;
+import io.minikafka.transaction.ProducerEpoch;
+import io.minikafka.transaction.TransactionError;
+import io.minikafka.transaction.TransactionRequest;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Unused groups and finished transactional ids do not lock out other clients. */
+class GroupCapacityTest {
+  private static final int PARTITIONS = 40;
+  private static final long RETENTION_MS = LIMITS.offsetsRetentionMs();
+
+  private final ClassicDriver driver = new ClassicDriver();
+  private long producerIds;
+
+  @BeforeEach
+  void growTopic() {
+    driver.topics =
+        TopicsView.of(
+            List.of(new TopicsView.TopicView("t", PARTITION.topicId(), PARTITIONS, false)));
+    driver.restart();
+  }
+
+  @AfterEach
+  void logReproducesTheState() {
+    assertEquals(driver.groups.snapshot(), driver.replay(true).snapshot());
+    assertEquals(driver.groups.snapshot(), driver.replay(false).snapshot());
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void existingGroupRejoinsAndCommitsWhileNewOnesAreRefused(GroupSummary.Kind kind) {
+    commit("g", 1);
+    int admitted = fillWithGroups();
+    fillWithIds();
+
+    assertEquals(ClassicError.NONE, commit("g", PARTITIONS));
+    join(kind, "");
+    assertEquals(1 + admitted, names().size());
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void existingGroupRejoinsWhenOffsetsFillAllMemory(GroupSummary.Kind kind) {
+    commit("g", 1);
+    fillWithOffsets();
+    driver.restart();
+
+    join(kind, "");
+    assertEquals(List.of("g", "large"), names());
+  }
+
+  @Test
+  void onlyGroupsPastTheirRetentionAreEvictedOldestFirst() {
+    int admitted = fillWithGroups();
+    commit("unused0", PARTITIONS);
+    driver.advance(RETENTION_MS - admitted);
+    assertEquals(GroupError.LIMIT_REACHED, commit("new", PARTITIONS));
+    assertEquals(admitted, names().size());
+    assertTrue(driver.groups.usage(0) >= 1);
+
+    driver.advance(admitted);
+    assertEquals(0, driver.groups.usage(2 * RETENTION_MS));
+    assertEquals(ClassicError.NONE, commit("new", PARTITIONS));
+    assertFalse(names().contains("unused1"));
+    assertTrue(names().containsAll(List.of("unused0", "unused" + (admitted - 1))));
+  }
+
+  @Test
+  void offsetsPastTheirRetentionStayWhileThereIsSpace() {
+    commit("old", PARTITIONS);
+    driver.advance(10 * RETENTION_MS);
+    commit("new", PARTITIONS);
+    driver.tell(new GroupEvent.Sweep(_ -> OptionalLong.of(0), _ -> OptionalLong.of(100)));
+    assertEquals(List.of("new", "old"), names());
+  }
+
+  @Test
+  void groupWithoutOffsetsGivesWayAtTheCountLimit() {
+    driver.joinNative();
+    IntStream.range(1, LIMITS.maxGroups()).forEach(i -> commit("unused" + i, 1));
+    assertEquals(GroupError.LIMIT_REACHED, commit("new", 1));
+
+    driver.ask(ticket -> new GroupEvent.Leave(ticket, 1, "g", "n", false)).resultNow();
+    assertEquals(ClassicError.NONE, commit("new", 1));
+    assertFalse(names().contains("g"));
+  }
+
+  @Test
+  void dryRunEvictsNothing() {
+    int admitted = fillWithGroups();
+    driver.advance(RETENTION_MS);
+    var change = new GroupEvent.OffsetChange(PARTITION, Optional.empty(), 0, 0, "");
+    var result =
+        driver.ask(
+            ticket ->
+                new GroupEvent.SetOffsets(
+                    ticket,
+                    "new",
+                    List.of(change),
+                    false,
+                    true,
+                    OptionalLong.empty(),
+                    _ -> OptionalLong.empty(),
+                    _ -> OptionalLong.empty()));
+    assertInstanceOf(GroupResult.OffsetsSet.class, result.resultNow());
+    assertEquals(admitted, names().size());
+  }
+
+  @Test
+  void groupWithOffsetsInAnOpenTransactionIsNotEvicted() {
+    fillWithGroups();
+    driver.advance(RETENTION_MS);
+    transact("tx", new TransactionRequest.AddOffsets(init("tx"), "unused0"));
+
+    assertEquals(ClassicError.NONE, commit("new", PARTITIONS));
+    assertTrue(names().contains("unused0"));
+    assertFalse(names().contains("unused1"));
+  }
+
+  @Test
+  void finishedIdsGiveWayOldestFirstAndTheirProducersCannotWrite() {
+    ProducerEpoch open = init("open");
+    assertEquals(TransactionError.NONE, begin("open", open));
+    ProducerEpoch zombie = init("idle");
+    fillWithIds();
+
+    assertEquals(TransactionError.NONE, begin("open", open));
+    assertTrue(driver.groups.transactions().find("id0").isEmpty());
+    assertTrue(driver.groups.transactions().find("id190").isPresent());
+    assertEquals(TransactionError.INVALID_PRODUCER_ID_MAPPING, begin("idle", zombie));
+
+    ProducerEpoch successor = init("idle");
+    assertEquals(TransactionError.INVALID_PRODUCER_ID_MAPPING, begin("idle", zombie));
+    assertEquals(
+        TransactionError.PRODUCER_FENCED,
+        transact("idle", new TransactionRequest.Init(zombie, 60_000, ++producerIds)).error());
+    assertEquals(TransactionError.NONE, begin("idle", successor));
+  }
+
+  @Test
+  void finishedIdsDoNotKeepGroupsOut() {
+    fillWithIds();
+    assertTrue(fillWithGroups() >= 6);
+  }
+
+  @Test
+  void transactionsWorkWhenOffsetsFillAllMemory() {
+    fillWithOffsets();
+    fillWithIds();
+    assertEquals(TransactionError.NONE, begin("tx", init("tx")));
+  }
+
+  @Test
+  void abandonedFirstJoinsDoNotFillTheMemory() {
+    for (int i = 0; i < 200; i++) {
+      var client = driver.client("");
+      client.modern = true;
+      assertInstanceOf(ClassicResponse.MemberIdRequired.class, client.join().resultNow());
+    }
+    assertEquals(ClassicError.NONE, commit("new", PARTITIONS));
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void restoreRemovesMembersAndKeepsOffsets(GroupSummary.Kind kind) {
+    commit("g", PARTITIONS);
+    join(kind, "static");
+    var offsets = driver.groups.positions("g").orElseThrow().commits();
+
+    // The second pass is the start after a crash that left the restored flag in place.
+    for (int pass = 0; pass < 2; pass++) {
+      driver.restart();
+      driver.tell(new GroupEvent.Restored());
+      driver.restart();
+      assertEquals(List.of(), driver.groups.describe("g", 0).orElseThrow().members());
+      assertEquals(offsets, driver.groups.positions("g").orElseThrow().commits());
+    }
+    driver.advance(RETENTION_MS - 1);
+    assertEquals(ClassicError.NONE, commit("g", 1));
+    join(kind, "static");
+  }
+
+  /** Returns how many groups were admitted, one per millisecond. */
+  private int fillWithGroups() {
+    int count = 0;
+    while (commit("unused" + count, PARTITIONS) == ClassicError.NONE) {
+      driver.advance(1);
+      count++;
+    }
+    return count;
+  }
+
+  /** Leaves less free memory than a member or a transactional id needs. */
+  private void fillWithOffsets() {
+    commit("large", PARTITIONS);
+    int length = 1;
+    while (commit("large", PARTITIONS, "x".repeat(length)) == ClassicError.NONE) {
+      length += 5;
+    }
+  }
+
+  private void fillWithIds() {
+    for (int i = 0; i < 200; i++) {
+      driver.advance(1);
+      init("id" + i);
+    }
+  }
+
+  private Object commit(String group, int partitions) {
+    return commit(group, partitions, "");
+  }
+
+  private Object commit(String group, int partitions, String metadata) {
+    var offsets =
+        IntStream.range(0, partitions)
+            .mapToObj(i -> new PartitionId(PARTITION.topicId(), i))
+            .map(partition -> new ClassicRequest.Offset(partition, 1, -1, metadata))
+            .toList();
+    var commit = new ClassicRequest.Commit(new ClassicRequest.Identity("", ""), -1, offsets);
+    return driver.ask(ticket -> new GroupEvent.Classic(ticket, group, commit)).resultNow();
+  }
+
+  private void join(GroupSummary.Kind kind, String instance) {
+    switch (kind) {
+      case NATIVE -> {
+        var joined =
+            driver.ask(
+                ticket ->
+                    new GroupEvent.Join(
+                        ticket, 1, 1, "g", "m" + ticket, instance, 1000, 1000, "", List.of("t")));
+        assertInstanceOf(GroupResult.Joined.class, joined.resultNow());
+      }
+      case CLASSIC -> {
+        var client = driver.client(instance);
+        var joined = client.join();
+        driver.advance(ClassicDriver.WINDOW_MS);
+        assertInstanceOf(ClassicResponse.Joined.class, joined.resultNow());
+        assertInstanceOf(ClassicResponse.Synced.class, client.sync().resultNow());
+      }
+      case CONSUMER -> {
+        var result =
+            driver.ask(ticket -> new GroupEvent.Consumer(ticket, "g", first(ticket, instance)));
+        assertInstanceOf(
+            ConsumerResponse.Accepted.class,
+            ((GroupResult.Consumer) result.resultNow()).response());
+      }
+    }
+  }
+
+  private static ConsumerHeartbeat first(long member, String instance) {
+    var sender = new ConsumerMember.Client("m" + member, instance, "", "c", "h", 1000, 1000);
+    return new ConsumerHeartbeat(sender, 0, List.of("t"), null, null, Set.of(), _ -> true);
+  }
+
+  private ProducerEpoch init(String id) {
+    return transact(id, new TransactionRequest.Init(ProducerEpoch.NONE, 60_000, ++producerIds))
+        .producer();
+  }
+
+  private TransactionError begin(String id, ProducerEpoch producer) {
+    return transact(id, new TransactionRequest.AddPartitions(producer, List.of(PARTITION))).error();
+  }
+
+  private GroupResult.Transactional transact(String id, TransactionRequest request) {
+    return assertInstanceOf(
+        GroupResult.Transactional.class,
+        driver.ask(ticket -> new GroupEvent.Transactional(ticket, id, request)).resultNow());
+  }
+
+  private List<String> names() {
+    return driver.groups.list().stream().map(GroupSummary::group).toList();
+  }
+}
