@@ -91,7 +91,7 @@ public final class LogDirectory implements PartitionStores {
   private final LogRecovery recoverer;
   private final CleanEnd cleanEnd;
   private final boolean restored;
-  private volatile BooleanSupplier transactionsRecovered = () -> true;
+  private volatile BooleanSupplier transactionsRecovered;
   private final JournalCommitter journal;
 
   /** Partitions whose journal entries could not be replayed, with the cause. */
@@ -193,6 +193,7 @@ public final class LogDirectory implements PartitionStores {
     this.around = around;
     this.cleanEnd = new CleanEnd(disk, data, loaded.clean());
     this.restored = disk.exists(LogFiles.restored(data));
+    this.transactionsRecovered = () -> !restored;
     this.reserve = new Reserve(disk, LogFiles.reserve(data));
     this.strangers = new UnrecognizedFiles(disk, data, around.observer());
     Quarantine quarantine =
@@ -446,12 +447,10 @@ public final class LogDirectory implements PartitionStores {
       if (context.committer().hasFailed()) {
         return;
       }
-      if (!cleanEnd.wasClean()
-          && meta.formatVersion() >= FormatVersion.KAFKA
-          && !transactionsRecovered.getAsBoolean()) {
-        cleanEnd.spoil();
-      } else {
+      if (transactionsRecovered.getAsBoolean()) {
         clearRestoredFlag();
+      } else if (!cleanEnd.wasClean() && meta.formatVersion() >= FormatVersion.KAFKA) {
+        cleanEnd.spoil();
       }
       if (allClosed && unreplayed.isEmpty()) {
         Journal.delete(disk, data);
@@ -483,10 +482,11 @@ public final class LogDirectory implements PartitionStores {
     this.transactionsRecovered = transactionsRecovered;
   }
 
-  /** The producers from before a restore are durably fenced, so later starts need not do it. */
+  /** Call once the group members and producers from before a restore are durably fenced. */
   public void clearRestoredFlag() throws IOException {
     if (restored && disk.exists(LogFiles.restored(data))) {
       disk.delete(LogFiles.restored(data));
+      disk.forceDirectory(LogFiles.meta(data));
     }
   }
 }

@@ -86,6 +86,18 @@ public final class Restore {
       reader.finish();
       extractor.finish();
     }
+    markRestored();
+  }
+
+  /** Tells the first start to remove group members and fence producers. Archives may lack it. */
+  private void markRestored() throws IOException {
+    if (!disk.exists(LogFiles.restored(data))) {
+      disk.createDirectories(LogFiles.meta(data));
+      try (DiskFile flag = disk.open(LogFiles.restored(data), Disk.Mode.CREATE)) {
+        flag.force();
+      }
+      disk.forceDirectory(LogFiles.meta(data));
+    }
   }
 
   private void rollBack(Exception cause) {

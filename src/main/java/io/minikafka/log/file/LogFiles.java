@@ -262,7 +262,7 @@ public final class LogFiles {
     return partition.resolve(KAFKA_BATCHES);
   }
 
-  /** The empty file that marks a restored directory until its producers are fenced. */
+  /** The empty file that marks a restored directory until its members and producers are fenced. */
   public static Path restored(Path data) {
     return meta(data).resolve("restored.flag");
   }
