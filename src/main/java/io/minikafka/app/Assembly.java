@@ -242,7 +242,8 @@ final class Assembly {
             new Topics.Start(
                 settings.storage().parallelRecoveries(),
                 settings.storage().acceptMissingCatalog(),
-                budget.bytes(MemoryBudget.Share.METADATA)),
+                budget.bytes(MemoryBudget.Share.METADATA),
+                EngineSettings.limits(settings).maxBatchBytes()),
             new TopicEvents(
                 parkedFetches,
                 partitionMeters,
@@ -361,7 +362,7 @@ final class Assembly {
   }
 
   TopicAdministration makeAdministration(Topics topics) {
-    return new TopicAdministration(topics, threads.worker(), EngineSettings.limits(settings));
+    return new TopicAdministration(topics, threads.worker());
   }
 
   /**

@@ -1,14 +1,19 @@
 package io.minikafka.app;
 
 import io.minikafka.app.settings.BrokerSettings;
+import io.minikafka.group.consumer.Subscription;
+import io.minikafka.kafka.KafkaRelease;
 import io.minikafka.kafka.admin.AdminOptions;
 import io.minikafka.kafka.admin.AdminOptions.ReadOnly;
+import io.minikafka.protocol.Authenticate;
+import io.minikafka.security.Authorizer;
 import io.minikafka.topic.SettingKey;
 import io.smallrye.config.ConfigMappings.ConfigClass;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 
 /** Maps the startup settings to the broker configs that Kafka's tools look for. */
 final class KafkaConfigs {
@@ -22,7 +27,7 @@ final class KafkaConfigs {
     return new AdminOptions(
         settings.kafka().maxReplicationFactor(),
         configs.topicDefaults(),
-        configs.readOnly(settings));
+        Stream.concat(configs.readOnly(settings).stream(), security(settings).stream()).toList());
   }
 
   private Map<SettingKey, String> topicDefaults() {
@@ -38,17 +43,47 @@ final class KafkaConfigs {
 
   private List<ReadOnly> readOnly(BrokerSettings settings) {
     var group = settings.group();
-    String host = settings.host().contains(":") ? "[" + settings.host() + "]" : settings.host();
+    var net = settings.net();
     return List.of(
         mapped("broker.id", "node-id", settings.nodeId()),
         mapped("node.id", "node-id", settings.nodeId()),
-        mapped("log.dirs", "data-dir", settings.dataDir().toAbsolutePath().normalize().toString()),
+        mapped("log.dirs", "data-dir", List.of(settings.dataDir().toAbsolutePath().normalize())),
         mapped(
             "auto.create.topics.enable",
             "kafka.auto-create-topics",
             settings.kafka().autoCreateTopics()),
         mapped("num.partitions", "kafka.default-partitions", settings.kafka().defaultPartitions()),
-        mapped("socket.request.max.bytes", "net.max-frame-bytes", settings.net().maxFrameBytes()),
+        mapped(
+            "socket.request.max.bytes",
+            "net.max-frame-bytes",
+            EngineSettings.limits(settings).maxFrameBytes()),
+        mapped("fetch.max.bytes", "net.max-fetch-bytes", net.maxFetchBytes()),
+        mapped(
+            "connections.max.idle.ms",
+            "net.idle-timeout-ms",
+            net.idleTimeoutMs() == 0 ? -1 : net.idleTimeoutMs()),
+        mapped(
+            "log.retention.check.interval.ms",
+            "storage.retention-check-interval-ms",
+            settings.storage().retentionCheckIntervalMs()),
+        mapped(
+            "producer.id.expiration.ms",
+            "storage.producer-id-expiration-ms",
+            settings.storage().producerIdExpirationMs()),
+        mapped("group.initial.rebalance.delay.ms", "group.join-window-ms", group.joinWindowMs()),
+        mapped(
+            "group.consumer.session.timeout.ms",
+            "kafka.consumer-session-ms",
+            settings.kafka().consumerSessionMs()),
+        mapped("group.consumer.max.size", "group.max-members", group.maxMembers()),
+        mapped(
+            "offsets.retention.check.interval.ms",
+            "group.offsets-check-interval-ms",
+            group.offsetsCheckIntervalMs()),
+        mapped(
+            "offsets.topic.segment.bytes",
+            "group.offsets-segment-bytes",
+            group.offsetsSegmentBytes()),
         mapped("group.min.session.timeout.ms", "group.min-session-ms", group.minSessionMs()),
         mapped("group.max.session.timeout.ms", "group.max-session-ms", group.maxSessionMs()),
         mapped(
@@ -66,16 +101,51 @@ final class KafkaConfigs {
             minutes(group.offsetsRetentionMs()),
             String.valueOf(minutes(Long.parseLong(builtIn("group.offsets-retention-ms")))),
             "Set by minikafka.group.offsets-retention-ms."),
-        new ReadOnly(
-            "listeners",
-            securityProtocol(settings) + "://" + host + ":" + settings.port(),
-            "",
-            "Set by minikafka.host and minikafka.port."),
+        // Kafka 4 has only the feature metadata.version. Older tools read the release from here.
+        fixed("inter.broker.protocol.version", KafkaRelease.NAME),
+        fixed("group.coordinator.rebalance.protocols", List.of("classic", "consumer")),
+        fixed("group.consumer.assignors", Subscription.ASSIGNORS),
+        fixed("group.consumer.migration.policy", "disabled"),
+        fixed("transaction.two.phase.commit.enable", false),
+        fixed("transaction.state.log.replication.factor", (short) 1),
+        fixed("transaction.state.log.min.isr", 1),
+        fixed("remote.log.storage.system.enable", false),
         fixed("default.replication.factor", 1),
-        fixed("offsets.topic.replication.factor", 1),
+        fixed("offsets.topic.replication.factor", (short) 1),
         fixed("offsets.topic.num.partitions", 1),
         fixed("delete.topic.enable", true),
         fixed("log.cleaner.enable", true));
+  }
+
+  private static List<ReadOnly> security(BrokerSettings settings) {
+    boolean enabled = settings.security().enabled();
+    String bySecurity = "Set by minikafka.security.enabled.";
+    String protocol = securityProtocol(settings);
+    String host = settings.host().contains(":") ? "[" + settings.host() + "]" : settings.host();
+    return List.of(
+        new ReadOnly(
+            "listeners",
+            List.of(protocol + "://" + host + ":" + settings.port()),
+            "",
+            "Set by minikafka.host and minikafka.port."),
+        new ReadOnly(
+            "listener.security.protocol.map",
+            protocol + ":" + protocol,
+            "PLAINTEXT:PLAINTEXT",
+            "Set by minikafka.security.enabled and minikafka.tls.cert-file."),
+        new ReadOnly(
+            "authorizer.class.name", enabled ? Authorizer.class.getName() : "", "", bySecurity),
+        new ReadOnly(
+            "sasl.enabled.mechanisms",
+            enabled ? Authenticate.MECHANISMS : List.of(),
+            "",
+            bySecurity),
+        new ReadOnly(
+            "ssl.client.auth",
+            settings.tls().clientCaFile().isPresent() ? "requested" : "none",
+            "none",
+            "Set by minikafka.tls.client-ca-file."),
+        fixed("allow.everyone.if.no.acl.found", false));
   }
 
   private static int minutes(long ms) {
@@ -91,7 +161,7 @@ final class KafkaConfigs {
   }
 
   private static ReadOnly fixed(String name, Object value) {
-    return new ReadOnly(name, value, value.toString(), "Not configurable.");
+    return new ReadOnly(name, value, ReadOnly.text(value), "Not configurable.");
   }
 
   private static String securityProtocol(BrokerSettings settings) {

@@ -13,7 +13,9 @@ public enum CleanupPolicy {
   /** Compaction keeps the newest record of each key; retention does nothing. */
   COMPACT("compact"),
   /** Both. */
-  COMPACT_DELETE("compact,delete");
+  COMPACT_DELETE("compact,delete"),
+  /** Neither: every record is kept. */
+  NONE("");
 
   private final String text;
 
@@ -27,11 +29,11 @@ public enum CleanupPolicy {
   }
 
   public boolean deletes() {
-    return this != COMPACT;
+    return this == DELETE || this == COMPACT_DELETE;
   }
 
   public boolean compacts() {
-    return this != DELETE;
+    return this == COMPACT || this == COMPACT_DELETE;
   }
 
   /** The words may stand in any order. */

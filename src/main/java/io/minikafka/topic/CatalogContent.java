@@ -61,7 +61,10 @@ record CatalogContent(
     return new CatalogContent(topics, deleting, changed);
   }
 
-  /** The lowest {@link FormatVersion} whose builds read this content correctly. */
+  /**
+   * The lowest {@link FormatVersion} whose builds do not misread this content. Newer settings are
+   * guarded by the version of the {@link CatalogFormat}.
+   */
   int requiredFormat() {
     return defaults.isEmpty()
             && topics.values().stream().allMatch(CatalogContent::fitsInitialFormat)

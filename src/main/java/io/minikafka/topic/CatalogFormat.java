@@ -18,25 +18,26 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.stream.Stream;
 
 /**
  * The bytes of the catalog, little-endian.
  *
  * <pre>
  *  0  u32 magic     "MKT1"
- *  4  u16 version   1, or 2 if there are dynamic defaults
+ *  4  u16 version   1; 2 with dynamic defaults; 3 with settings that version 2 rejects
  *  6  u16 flags     0
  *  8  u32 crc32c    of all that follows
  * 12  list(str name, id, u32 partitions, list(str key, str value))   topics
  *     list(id)                                                      deleting
- *     list(str key, str value), twice       version 2: cluster and node defaults
+ *     list(str key, str value), twice       from version 2: cluster and node defaults
  * </pre>
  *
  * <p>Stateless; any thread.
  */
 final class CatalogFormat {
   static final int MAGIC = 'M' | 'K' << 8 | 'T' << 16 | '1' << 24;
-  static final int VERSION = 2;
+  static final int VERSION = 3;
   private static final int HEADER_BYTES = 12;
 
   private record Setting(String key, String value) {}
@@ -86,7 +87,7 @@ final class CatalogFormat {
             List.copyOf(content.deleting()),
             stored(content.defaults().cluster()),
             stored(content.defaults().node()));
-    int version = content.defaults().isEmpty() ? 1 : VERSION;
+    int version = version(content);
     ByteBuffer body = BufferSink.encode(version == 1 ? V1 : V2, rows);
     return ByteBuffer.allocate(HEADER_BYTES + body.remaining())
         .order(ByteOrder.LITTLE_ENDIAN)
@@ -96,6 +97,21 @@ final class CatalogFormat {
         .putInt(Crc32c.of(body, body.position(), body.remaining()))
         .put(body)
         .flip();
+  }
+
+  /** The lowest that holds the content, so removing a setting lets older builds start again. */
+  private static int version(CatalogContent content) {
+    DynamicDefaults defaults = content.defaults();
+    boolean fitsVersion2 =
+        Stream.concat(
+                content.topics().values().stream().map(TopicEntry::own),
+                Stream.of(defaults.cluster(), defaults.node()))
+            .flatMap(settings -> settings.own().entrySet().stream())
+            .allMatch(own -> own.getKey().fitsCatalogVersion2(own.getValue()));
+    if (!fitsVersion2) {
+      return VERSION;
+    }
+    return defaults.isEmpty() ? 1 : 2;
   }
 
   /**

@@ -32,7 +32,7 @@ public record SettingChange(String key, Optional<String> value, Operation operat
         value.map(
             text ->
                 name.endsWith(".policy")
-                    ? text.strip().toLowerCase(Locale.ROOT).replaceAll(" ?, ?", ",")
+                    ? text.strip().toLowerCase(Locale.ROOT)
                     : Units.normalize(name, text));
   }
 

@@ -23,7 +23,7 @@ public enum SettingKey {
       1 << 30,
       defaults -> String.valueOf(defaults.store().segmentBytes()),
       "Size at which the active segment rolls. Smaller segments make retention and "
-          + "recovery finer-grained but need more files."),
+          + "recovery finer-grained but need more files. Larger values are capped."),
   SEGMENT_MS(
       "segment.ms",
       Unit.MS,
@@ -38,14 +38,15 @@ public enum SettingKey {
       1,
       1 << 30,
       defaults -> String.valueOf(defaults.store().indexIntervalBytes()),
-      "Log bytes between index entries. Larger values give smaller indexes and longer scans."),
+      "Log bytes between index entries. Larger values give smaller indexes and longer scans."
+          + " 0 acts as 1, and values above the range are capped."),
   RETENTION_BYTES(
       "retention.bytes",
       Unit.BYTES,
       0,
       Long.MAX_VALUE,
       defaults -> String.valueOf(defaults.store().retentionBytes()),
-      "Size limit per partition; -1 for no limit. Only whole segments are deleted, so up "
+      "Size limit per partition; any negative value for no limit. Only whole segments are deleted, so up "
           + "to one more segment is kept."),
   RETENTION_MS(
       "retention.ms",
@@ -77,7 +78,8 @@ public enum SettingKey {
       1,
       60 << 20,
       defaults -> String.valueOf(defaults.maxMessageBytes()),
-      "Maximum size of a produced batch, including its header."),
+      "Maximum size of a produced batch, including its header. 0 rejects every batch. Larger"
+          + " values are capped."),
   CLEANUP_POLICY(
       "cleanup.policy",
       Unit.CHOICE,
@@ -86,7 +88,7 @@ public enum SettingKey {
       defaults -> defaults.store().cleanup().policy().text(),
       "delete: remove old segments by retention.bytes and retention.ms. compact: keep the"
           + " newest record of each key, and reject records without a key. compact,delete: "
-          + "both."),
+          + "both. Empty: neither."),
   DELETE_RETENTION_MS(
       "delete.retention.ms",
       Unit.MS,
@@ -185,14 +187,14 @@ public enum SettingKey {
       0,
       0,
       "",
-      "No effect: there is one replica."),
+      "No effect. Only the first 1024 characters are stored."),
   FOLLOWER_REPLICATION_THROTTLED_REPLICAS(
       "follower.replication.throttled.replicas",
       Unit.REPLICAS,
       0,
       0,
       "",
-      "No effect: there is one replica."),
+      "No effect. Only the first 1024 characters are stored."),
   SEGMENT_INDEX_BYTES(
       "segment.index.bytes",
       Unit.BYTES,
@@ -204,7 +206,48 @@ public enum SettingKey {
   PREALLOCATE("preallocate", Unit.CHOICE, 0, 0, "false", "No effect."),
   FILE_DELETE_DELAY_MS("file.delete.delay.ms", Unit.MS, 0, Long.MAX_VALUE, "60000", "No effect."),
   REMOTE_STORAGE_ENABLE(
-      "remote.storage.enable", Unit.CHOICE, 0, 0, "false", "Tiered storage is not supported.");
+      "remote.storage.enable", Unit.CHOICE, 0, 0, "false", "Tiered storage is not supported."),
+
+  // The rest need catalog version 3.
+  LOCAL_RETENTION_MS(
+      "local.retention.ms",
+      Unit.MS,
+      -2,
+      Long.MAX_VALUE,
+      "-2",
+      "No effect: only retention.ms applies."),
+  LOCAL_RETENTION_BYTES(
+      "local.retention.bytes",
+      Unit.BYTES,
+      -2,
+      Long.MAX_VALUE,
+      "-2",
+      "No effect: only retention.bytes applies."),
+  REMOTE_COPY_LAG_MS("remote.copy.lag.ms", Unit.MS, -1, Long.MAX_VALUE, "0", "No effect."),
+  REMOTE_COPY_LAG_BYTES(
+      "remote.copy.lag.bytes", Unit.BYTES, -1, Long.MAX_VALUE, "-1", "No effect."),
+  REMOTE_LOG_COPY_DISABLE("remote.log.copy.disable", Unit.CHOICE, 0, 0, "false", "No effect."),
+  REMOTE_LOG_DELETE_ON_DISABLE(
+      "remote.log.delete.on.disable", Unit.CHOICE, 0, 0, "false", "No effect."),
+  COMPRESSION_GZIP_LEVEL("compression.gzip.level", Unit.COUNT, 1, 9, "-1", "No effect."),
+  COMPRESSION_LZ4_LEVEL("compression.lz4.level", Unit.COUNT, 1, 17, "9", "No effect."),
+  COMPRESSION_ZSTD_LEVEL("compression.zstd.level", Unit.COUNT, -131_072, 22, "3", "No effect."),
+  MAX_DECOMPRESSED_MESSAGE_BYTES(
+      "max.decompressed.message.bytes",
+      Unit.BYTES,
+      1,
+      Integer.MAX_VALUE - 8,
+      "2147483639",
+      "No effect: a record is limited to 16 MiB."),
+  ERRORS_DEADLETTERQUEUE_GROUP_ENABLE(
+      "errors.deadletterqueue.group.enable", Unit.CHOICE, 0, 0, "false", "No effect."),
+  INTERNAL_SEGMENT_BYTES(
+      "internal.segment.bytes",
+      Unit.BYTES,
+      Integer.MIN_VALUE,
+      Integer.MAX_VALUE,
+      "0",
+      "No effect.");
 
   /** What the value of a setting is. */
   public enum Unit {
@@ -229,17 +272,13 @@ public enum SettingKey {
     }
   }
 
-  /** Allows an exponent, because ratios below 0.001 are stored with one. */
-  private static final Pattern RATIO_TEXT =
-      Pattern.compile("-?([0-9]{1,9}([.][0-9]{0,20})?|[.][0-9]{1,20})([eE]-?[0-9]{1,3})?");
-
   private static final Pattern REPLICA = Pattern.compile("[0-9]+:[0-9]+");
 
   /** Keeps a topic within its share of the heap. */
   private static final int MAX_LIST_LENGTH = 1024;
 
   /** A computer's digits only: others look alike and are found by no search. */
-  private static final Pattern WHOLE_NUMBER = Pattern.compile("-?[0-9]+");
+  private static final Pattern WHOLE_NUMBER = Pattern.compile("[-+]?[0-9]+");
 
   private final String key;
   private final Unit unit;
@@ -290,7 +329,7 @@ public enum SettingKey {
     return unit;
   }
 
-  /** Smallest value; 0 for a choice. */
+  /** Smallest effective value; 0 for a choice. */
   public long min() {
     return min;
   }
@@ -317,11 +356,41 @@ public enum SettingKey {
   /** Whether a build that knows only the initial data format accepts this stored value. */
   boolean fitsInitialFormat(String value) {
     return compareTo(MAX_COMPACTION_LAG_MS) < 0
+        && fitsCatalogVersion2(value)
         && switch (unit) {
           case BYTES, MS -> value.equals("-1") || Long.parseLong(value) >= staticMin();
           case RATIO -> !value.contains("E");
           default -> true;
         };
+  }
+
+  /** Whether a build that knows only catalog versions 1 and 2 accepts this stored value. */
+  boolean fitsCatalogVersion2(String value) {
+    return compareTo(REMOTE_STORAGE_ENABLE) <= 0
+        && switch (unit) {
+          case BYTES, MS, COUNT -> isInRange(Long.parseLong(value));
+          case CHOICE -> !value.isEmpty();
+          case RATIO, REPLICAS -> true;
+        };
+  }
+
+  private boolean isInRange(long number) {
+    return (min <= number && number <= max) || off().equals(OptionalLong.of(number));
+  }
+
+  /** Kafka's range is wider for some settings. Such values are stored, and then capped. */
+  private boolean isAccepted(long number) {
+    return switch (this) {
+      case SEGMENT_BYTES -> min <= number && number <= Integer.MAX_VALUE;
+      case INDEX_INTERVAL_BYTES, MAX_MESSAGE_BYTES -> 0 <= number && number <= Integer.MAX_VALUE;
+      case RETENTION_BYTES -> true;
+      default -> isInRange(number);
+    };
+  }
+
+  /** The number that applies when {@code stored} is set. */
+  long effective(String stored) {
+    return Math.clamp(Long.parseLong(stored), off().orElse(min), max);
   }
 
   /** The valid values of a choice; empty for other units. */
@@ -332,20 +401,25 @@ public enum SettingKey {
       case FLUSH_POLICY -> Arrays.stream(FlushPolicy.values()).map(FlushPolicy::text).toList();
       case MESSAGE_TIMESTAMP_TYPE -> List.of("CreateTime", "LogAppendTime");
       case COMPRESSION_TYPE -> List.of("producer", "uncompressed", "gzip", "snappy", "lz4", "zstd");
-      case UNCLEAN_LEADER_ELECTION_ENABLE, PREALLOCATE -> List.of("false", "true");
+      case UNCLEAN_LEADER_ELECTION_ENABLE,
+          PREALLOCATE,
+          REMOTE_LOG_COPY_DISABLE,
+          REMOTE_LOG_DELETE_ON_DISABLE,
+          ERRORS_DEADLETTERQUEUE_GROUP_ENABLE ->
+          List.of("false", "true");
       case REMOTE_STORAGE_ENABLE -> List.of("false");
       default -> List.of();
     };
   }
 
-  /** Largest value; 0 for a choice. */
+  /** Largest effective value; 0 for a choice. */
   public long max() {
     return max;
   }
 
   /** The one value below {@link #min} that switches the thing off. */
   public OptionalLong off() {
-    return this == RETENTION_BYTES || this == RETENTION_MS
+    return this == RETENTION_BYTES || this == RETENTION_MS || this == COMPRESSION_GZIP_LEVEL
         ? OptionalLong.of(-1)
         : OptionalLong.empty();
   }
@@ -364,17 +438,18 @@ public enum SettingKey {
   public String bounds() {
     if (unit == Unit.CHOICE) {
       // A policy may hold a comma.
-      return String.join(isList() ? " or " : ", ", choices());
+      return choices().stream()
+          .map(choice -> choice.isEmpty() ? "empty" : choice)
+          .collect(Collectors.joining(isList() ? " or " : ", "));
     }
     if (unit == Unit.REPLICAS) {
-      return "* or a list of partition:broker, up to " + MAX_LIST_LENGTH + " characters";
+      return "* or a list of partition:broker";
     }
-    if (unit == Unit.RATIO || unit == Unit.COUNT) {
-      return min + " to " + max;
+    String range = min + " to " + max;
+    if (!unit.text().isEmpty()) {
+      range = (max == Long.MAX_VALUE ? "at least " + min : range) + " " + unit.text();
     }
-    String range = max == Long.MAX_VALUE ? "at least " + min : min + " to " + max;
-    String withUnit = range + " " + unit.text();
-    return off().isPresent() ? off().getAsLong() + " or " + withUnit : withUnit;
+    return off().isPresent() ? off().getAsLong() + " or " + range : range;
   }
 
   /** Why {@code value} is none for this setting, naming it and its bound; empty if it is one. */
@@ -392,9 +467,15 @@ public enum SettingKey {
     return switch (unit) {
       case CHOICE -> choice(legal).orElseThrow();
       case RATIO -> String.valueOf(Double.parseDouble(legal));
-      case REPLICAS -> String.join(",", items(legal));
+      case REPLICAS -> truncate(String.join(",", items(legal)));
       case BYTES, MS, COUNT -> String.valueOf(Long.parseLong(legal));
     };
+  }
+
+  private static String truncate(String list) {
+    return list.length() <= MAX_LIST_LENGTH
+        ? list
+        : list.substring(0, Math.max(0, list.lastIndexOf(',', MAX_LIST_LENGTH)));
   }
 
   static List<String> items(String list) {
@@ -405,19 +486,21 @@ public enum SettingKey {
   }
 
   private Optional<String> replicasError(String value) {
-    boolean valid =
-        value.equals("*")
-            || (value.length() <= MAX_LIST_LENGTH
-                && items(value).stream().allMatch(REPLICA.asMatchPredicate()));
+    boolean valid = value.equals("*") || items(value).stream().allMatch(REPLICA.asMatchPredicate());
     return valid
         ? Optional.empty()
         : Optional.of("%s is '%s', must be %s".formatted(key, Echo.of(value), bounds()));
   }
 
   private Optional<String> choice(String value) {
-    return this == CLEANUP_POLICY
-        ? CleanupPolicy.of(value).map(_ -> value)
-        : choices().stream().filter(value::equalsIgnoreCase).findFirst();
+    if (this != CLEANUP_POLICY) {
+      return choices().stream().filter(value::equalsIgnoreCase).findFirst();
+    }
+    // As in Kafka, a repeated item counts once and an empty item is an error.
+    List<String> items = Arrays.stream(value.split(",", -1)).map(String::strip).distinct().toList();
+    return Optional.of(String.join(",", items))
+        .filter(_ -> value.isEmpty() || !items.contains(""))
+        .filter(policy -> CleanupPolicy.of(policy).isPresent());
   }
 
   private Optional<String> choiceError(String value) {
@@ -427,15 +510,22 @@ public enum SettingKey {
   }
 
   private Optional<String> ratioError(String value) {
-    boolean isNumber = RATIO_TEXT.matcher(value).matches();
-    if (!isNumber) {
+    double number = decimal(value);
+    if (Double.isNaN(number)) {
       return Optional.of(
           "%s is '%s', must be a decimal number, %s".formatted(key, Echo.of(value), bounds()));
     }
-    double number = Double.parseDouble(value);
     return min <= number && number <= max
         ? Optional.empty()
         : Optional.of("%s is %s, must be %s".formatted(key, Echo.of(value), bounds()));
+  }
+
+  private static double decimal(String value) {
+    try {
+      return Double.parseDouble(value);
+    } catch (NumberFormatException e) {
+      return Double.NaN;
+    }
   }
 
   private Optional<String> numberError(String value) {
@@ -448,8 +538,7 @@ public enum SettingKey {
     } catch (NumberFormatException e) {
       return noWholeNumber(value);
     }
-    boolean within = (min <= number && number <= max) || off().equals(OptionalLong.of(number));
-    return within
+    return isAccepted(number)
         ? Optional.empty()
         : Optional.of("%s is %d, must be %s".formatted(key, number, bounds()));
   }

@@ -101,6 +101,9 @@ final class TopicChanges {
   private CompletableFuture<Result<TopicEntry>> alter(
       Topic before, TopicSettings own, boolean validateOnly) {
     TopicEntry entry = before.entry();
+    if (own.equals(entry.own())) {
+      return now(Result.done(entry));
+    }
     TopicEntry changed = new TopicEntry(entry.name(), entry.id(), entry.partitions(), own);
     if (validateOnly) {
       return now(Result.done(changed));
@@ -122,6 +125,9 @@ final class TopicChanges {
   private CompletableFuture<Result<TopicEntry>> addPartitions(
       Topic before, int partitions, boolean validateOnly) {
     int present = before.partitions().size();
+    if (partitions == present) {
+      return now(Result.done(before.entry()));
+    }
     TopicEntry entry = new TopicEntry(before.name(), before.id(), partitions, before.entry().own());
     Optional<Refusal> error =
         partitions > present
@@ -147,6 +153,10 @@ final class TopicChanges {
 
   CompletableFuture<Result<DynamicDefaults>> replaceDefaults(
       DynamicDefaults changed, boolean validateOnly) {
+    DynamicDefaults current = catalog.content().defaults();
+    if (changed.equals(current)) {
+      return now(answer(catalog.unsure(), current));
+    }
     Optional<Refusal> error =
         validateOnly
             ? catalog.unsure()

@@ -98,16 +98,19 @@ public final class TopicSettings {
     return values;
   }
 
-  /** The effective settings in table order. Those that are not primary are listed only if set. */
-  public List<InForce> inForce(PartitionSettings defaults) {
-    PartitionSettings effective = over(defaults);
+  /**
+   * The effective settings in table order. Those that are not primary are listed only if set.
+   *
+   * @param effective what the topic's partitions use
+   */
+  List<InForce> inForce(PartitionSettings effective) {
     return Arrays.stream(SettingKey.values())
         .filter(key -> key.isPrimary() || values.containsKey(key))
         .map(
             key ->
                 new InForce(
                     key,
-                    key.isPrimary() ? key.defaultIn(effective) : value(key, defaults),
+                    key.isPrimary() ? key.defaultIn(effective) : value(key, effective),
                     values.containsKey(key) ? Source.TOPIC : Source.BROKER_DEFAULT))
         .toList();
   }
@@ -160,7 +163,7 @@ public final class TopicSettings {
   }
 
   private long number(SettingKey key, PartitionSettings defaults) {
-    return Long.parseLong(value(key, defaults));
+    return key.effective(value(key, defaults));
   }
 
   private String value(SettingKey key, PartitionSettings defaults) {

@@ -38,7 +38,9 @@ import java.util.stream.Stream;
  * <p><b>Threads.</b> Lookups: any, without a lock; they see the newest state that was published,
  * all of it or none. Changes: any; they are queued, return at once, and are carried out one at a
  * time on the worker, which may be a single thread. A change is durable, and seen by every lookup,
- * before its answer completes. Cancelling the answer withdraws a change that has not begun.
+ * before its answer completes. Cancelling the answer withdraws a change that has not begun. A
+ * change that changes nothing writes nothing, and returns the same instance that lookups already
+ * return.
  *
  * <p><b>Errors.</b> What is refused is a value ({@link Result.Refused}); an answer that completes
  * exceptionally is a bug, except for {@link #start} and {@link #close}.
@@ -63,6 +65,7 @@ public final class Topics {
   private final Deletions deletions;
   private final MetadataLimit memory;
   private final boolean acceptMissingCatalog;
+  private final int maxBatchBytes;
   private final AtomicInteger opened = new AtomicInteger();
 
   // Written only by the change of the moment.
@@ -96,6 +99,7 @@ public final class Topics {
     this.listener = listener;
     this.opener = new PartitionOpener(stores, around, listener::onVisible, start.parallelOpens);
     this.acceptMissingCatalog = start.acceptMissingCatalog;
+    this.maxBatchBytes = start.maxBatchBytes;
     this.memory = new MetadataLimit(start.metadataBytes);
     this.queue = new ChangeQueue(around.worker());
     this.deletions = new Deletions(stores, around.worker(), this::forget, () -> stopping);
@@ -108,11 +112,13 @@ public final class Topics {
    * @param acceptMissingCatalog whether to go on without topics, and set aside what there is of
    *     them, if the catalog is gone
    * @param metadataBytes heap for topics and partitions; see {@link MetadataLimit}
+   * @param maxBatchBytes the largest batch that a request can carry; caps max.message.bytes
    */
-  public record Start(int parallelOpens, boolean acceptMissingCatalog, long metadataBytes) {
-    /** Without a memory limit. */
+  public record Start(
+      int parallelOpens, boolean acceptMissingCatalog, long metadataBytes, int maxBatchBytes) {
+    /** Without limits. */
     public Start(int parallelOpens, boolean acceptMissingCatalog) {
-      this(parallelOpens, acceptMissingCatalog, Long.MAX_VALUE);
+      this(parallelOpens, acceptMissingCatalog, Long.MAX_VALUE, Integer.MAX_VALUE);
     }
   }
 
@@ -221,7 +227,7 @@ public final class Topics {
    * What a topic gets where it says nothing itself. The broker's own topics keep the newest record
    * of each key, on stable storage, whatever the defaults are.
    */
-  public PartitionSettings defaultsOf(TopicEntry entry) {
+  private PartitionSettings defaultsOf(TopicEntry entry) {
     if (!entry.isInternal()) {
       return dynamicDefaults.over(defaults);
     }
@@ -260,7 +266,16 @@ public final class Topics {
   }
 
   private PartitionSettings settings(TopicEntry entry) {
-    return entry.own().over(defaultsOf(entry));
+    PartitionSettings wanted = entry.own().over(defaultsOf(entry));
+    // The broker's own batches do not arrive in requests.
+    return entry.isInternal() || wanted.maxMessageBytes() <= maxBatchBytes
+        ? wanted
+        : new PartitionSettings(wanted.store(), maxBatchBytes, wanted.timestamps());
+  }
+
+  /** The settings that apply to a topic, after defaults and caps. */
+  public List<TopicSettings.InForce> inForce(TopicEntry entry) {
+    return entry.own().inForce(settings(entry));
   }
 
   /**

@@ -9,7 +9,6 @@ import io.minikafka.broker.ControlPlane;
 import io.minikafka.broker.DiskUse;
 import io.minikafka.broker.HttpUse;
 import io.minikafka.broker.api.BrokerIdentity;
-import io.minikafka.broker.api.BrokerLimits;
 import io.minikafka.broker.api.GroupClients;
 import io.minikafka.broker.api.StopSignal;
 import io.minikafka.broker.data.ParkedFetches;
@@ -59,9 +58,6 @@ import java.util.concurrent.Executors;
 @ApplicationScoped
 public class FakeBroker implements BrokerAccess {
   private static final int WORKERS = 2;
-
-  private static final BrokerLimits LIMITS =
-      new BrokerLimits(64 << 20, 16 << 20, 60_000, 100, 1_000);
 
   /** Of a broker that found some damage when it started. */
   static final BrokerFacts FACTS =
@@ -173,7 +169,7 @@ public class FakeBroker implements BrokerAccess {
     state =
         new State.Serving(
             new ControlPlane(
-                new TopicAdministration(topics, worker, LIMITS),
+                new TopicAdministration(topics, worker),
                 new GroupInspection(
                     coordinator, topics, new GroupClients(), timers, () -> now, worker, 20_000_000),
                 new GroupDeletion(topics, coordinator),

@@ -6,7 +6,6 @@ import io.minikafka.PartitionId;
 import io.minikafka.broker.BrokerAdministration;
 import io.minikafka.broker.ControlPlane;
 import io.minikafka.broker.HttpUse;
-import io.minikafka.broker.api.BrokerLimits;
 import io.minikafka.broker.api.GroupClients;
 import io.minikafka.broker.api.StopSignal;
 import io.minikafka.broker.data.ParkedFetches;
@@ -64,8 +63,6 @@ public class LogBroker implements BrokerAccess {
   private static final long CONNECTION = 7;
   private static final long SESSION_MS = 600_000;
   private static final long CHECK_MS = 1_000;
-  private static final BrokerLimits LIMITS =
-      new BrokerLimits(64 << 20, 16 << 20, 60_000, 100, 1_000);
 
   private volatile State state = new State.Unavailable(Why.STARTING, "not made yet");
   private volatile Instant now = Instant.EPOCH;
@@ -143,7 +140,7 @@ public class LogBroker implements BrokerAccess {
     state =
         new State.Serving(
             new ControlPlane(
-                new TopicAdministration(topics, worker, LIMITS),
+                new TopicAdministration(topics, worker),
                 inspection,
                 new GroupDeletion(topics, coordinator),
                 new TransactionAdministration(topics, coordinator, () -> now),

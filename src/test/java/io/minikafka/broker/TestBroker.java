@@ -104,7 +104,7 @@ public final class TestBroker implements AutoCloseable {
               }
             });
     topics.start().get(10, TimeUnit.SECONDS);
-    administration = new TopicAdministration(topics, worker, limits);
+    administration = new TopicAdministration(topics, worker);
     coordinator =
         new Coordinator(
             new CoordinatorSettings(GroupLimits.DEFAULTS, 600_000),

@@ -109,8 +109,31 @@ class CatalogFormatTest {
 
   @Test
   void newerVersionIsNotTakenForDamage() {
-    ByteBuffer bytes = CatalogFormat.encode(SMALL).putShort(4, (short) 3);
-    assertEquals("it has version 3, but this build supports only versions 1 to 2", refusal(bytes));
+    ByteBuffer bytes = CatalogFormat.encode(SMALL).putShort(4, (short) 4);
+    assertEquals("it has version 4, but this build supports only versions 1 to 3", refusal(bytes));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "remote.storage.enable, false, false",
+    "retention.bytes, -1, false",
+    "max.message.bytes, 62914560, false",
+    "max.message.bytes, 62914561, true",
+    "retention.bytes, -2, true",
+    "index.interval.bytes, 0, true",
+    "cleanup.policy, '', true",
+    "compression.gzip.level, 1, true"
+  })
+  void version3IsWrittenOnlyForSettingsThatOlderBuildsReject(
+      String key, String value, boolean needed) {
+    TopicEntry topic = entry("a", 1, 1, SettingChange.set(key, value));
+    CatalogContent asOverride = CatalogContent.EMPTY.with(topic);
+    CatalogContent asDefault =
+        CatalogContent.EMPTY.withDefaults(new DynamicDefaults(TopicSettings.NONE, topic.own()));
+    assertEquals(needed ? 3 : 1, CatalogFormat.encode(asOverride).getShort(4));
+    assertEquals(needed ? 3 : 2, CatalogFormat.encode(asDefault).getShort(4));
+    assertEquals(asOverride, CatalogFormat.decode(CatalogFormat.encode(asOverride)));
+    assertEquals(asDefault, CatalogFormat.decode(CatalogFormat.encode(asDefault)));
   }
 
   @ParameterizedTest

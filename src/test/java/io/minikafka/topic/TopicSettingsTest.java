@@ -45,17 +45,17 @@ class TopicSettingsTest {
   @ParameterizedTest
   @CsvSource({
     "segment.bytes, 1023, 1024 to 1073741824 bytes",
-    "segment.bytes, 1073741825, 1024 to 1073741824 bytes",
+    "segment.bytes, 2147483648, 1024 to 1073741824 bytes",
     "segment.bytes, -1, 1024 to 1073741824 bytes",
     "segment.ms, 0, at least 1 ms",
-    "index.interval.bytes, 0, 1 to 1073741824 bytes",
-    "index.interval.bytes, 1073741825, 1 to 1073741824 bytes",
-    "retention.bytes, -2, -1 or at least 0 bytes",
+    "index.interval.bytes, -1, 1 to 1073741824 bytes",
+    "index.interval.bytes, 2147483648, 1 to 1073741824 bytes",
+    "compression.gzip.level, 0, -1 or 1 to 9",
     "retention.ms, -2, -1 or at least 0 ms",
     "flush.interval.ms, 0, 1 to 86400000 ms",
     "flush.interval.ms, 86400001, 1 to 86400000 ms",
-    "max.message.bytes, 0, 1 to 62914560 bytes",
-    "max.message.bytes, 62914561, 1 to 62914560 bytes"
+    "max.message.bytes, -1, 1 to 62914560 bytes",
+    "max.message.bytes, 2147483648, 1 to 62914560 bytes"
   })
   void numberBeyondItsBoundIsRefusedWithBoth(String key, long value, String bounds) {
     Refusal error = refused(TopicSettings.NONE.with(List.of(SettingChange.set(key, "" + value))));
@@ -80,7 +80,6 @@ class TopicSettingsTest {
     "'', ''",
     "64k, 64k",
     "1.5, 1.5",
-    "+2048, +2048",
     "２０４８, ２０４８",
     "9223372036854775808, 9223372036854775808"
   })
@@ -90,6 +89,38 @@ class TopicSettingsTest {
             .formatted(shown),
         refused(TopicSettings.NONE.with(List.of(SettingChange.set("segment.bytes", value))))
             .message());
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "segment.bytes, 2147483647, 1073741824",
+    "index.interval.bytes, 0, 1",
+    "index.interval.bytes, 2147483647, 1073741824",
+    "retention.bytes, -5, -1",
+    "max.message.bytes, 2147483647, 62914560"
+  })
+  void kafkasWiderRangesAreStoredAndCapped(String key, String value, String effective) {
+    TopicSettings own = done(TopicSettings.NONE.with(List.of(SettingChange.set(key, value))));
+    assertEquals(Map.of(key(key), value), own.own());
+    assertEquals(effective, key(key).defaultIn(own.over(DEFAULTS)));
+  }
+
+  @Test
+  void longReplicaListIsTruncatedAfterAWholeItem() {
+    String key = "leader.replication.throttled.replicas";
+    assertEquals(
+        Map.of(key(key), "100:1" + ",100:1".repeat(169)),
+        own(SettingChange.set(key, "100:1,".repeat(1000))));
+  }
+
+  @Test
+  void emptyCleanupPolicyNeitherDeletesNorCompacts() {
+    var cleanup =
+        done(TopicSettings.NONE.with(List.of(SettingChange.set("cleanup.policy", ""))))
+            .over(DEFAULTS)
+            .store()
+            .cleanup();
+    assertEquals(List.of(false, false), List.of(cleanup.deletes(), cleanup.compacts()));
   }
 
   @Test
@@ -156,23 +187,21 @@ class TopicSettingsTest {
     assertEquals(
         done(TopicSettings.NONE.with(
                 List.of(SettingChange.set("cleanup.policy", "compact,delete"))))
-            .inForce(DEFAULTS),
+            .over(DEFAULTS),
         done(TopicSettings.NONE.with(
                 List.of(SettingChange.set("cleanup.policy", "delete,compact"))))
-            .inForce(DEFAULTS));
+            .over(DEFAULTS));
   }
 
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
       value = {
-        "cleanup.policy | compress | must be one of delete or compact or compact,delete",
-        "cleanup.policy | compact,compact | must be one of delete or compact or compact,delete",
-        "cleanup.policy | '' | must be one of delete or compact or compact,delete",
+        "cleanup.policy | compress | must be one of delete or compact or compact,delete or empty",
         "min.cleanable.dirty.ratio | 1.01 | must be 0 to 1",
         "min.cleanable.dirty.ratio | -0.1 | must be 0 to 1",
         "min.cleanable.dirty.ratio | NaN | must be a decimal number, 0 to 1",
-        "min.cleanable.dirty.ratio | 0x1p-1 | must be a decimal number, 0 to 1",
+        "min.cleanable.dirty.ratio | half | must be a decimal number, 0 to 1",
         "delete.retention.ms | -1 | must be at least 0 ms",
         "min.compaction.lag.ms | 1.5 | must be a whole number (or have a unit, as in 30s or 7d), at least 0 ms"
       })

@@ -67,6 +67,20 @@ class TopicsAlterTest {
   }
 
   @Test
+  void changesThatChangeNothingSucceedWithoutAWrite() {
+    var retention = List.of(SettingChange.set("retention.ms", "5"));
+    TopicEntry entry = done(topics.create("t", 2, retention, false));
+    done(topics.alterDefaults(DynamicDefaults.Scope.NODE, retention, false));
+    Topic before = topics.topic("t").orElseThrow();
+    stores.full = true;
+
+    assertEquals(entry, done(topics.alter("t", retention, false)));
+    assertEquals(entry, done(topics.addPartitions("t", 2, false)));
+    done(topics.alterDefaults(DynamicDefaults.Scope.NODE, retention, false));
+    assertSame(before, topics.topic("t").orElseThrow());
+  }
+
+  @Test
   void listenerIsToldWhatChangedFromWhatToWhat() {
     List<String> told = new ArrayList<>();
     topics =
@@ -118,14 +132,11 @@ class TopicsAlterTest {
   @Test
   void partitionsCannotBeTakenAwayNorGoBeyondTheBound() {
     create("t", 2);
-    for (long count : new long[] {1, 2}) {
-      Refusal error = refused(topics.addPartitions("t", count, false));
-      assertEquals("partitions", error.fields().getFirst().field());
-      assertEquals(
-          "partition count %d must be greater than the current 2; partitions cannot be removed"
-              .formatted(count),
-          error.message());
-    }
+    Refusal error = refused(topics.addPartitions("t", 1, false));
+    assertEquals("partitions", error.fields().getFirst().field());
+    assertEquals(
+        "partition count 1 must be greater than the current 2; partitions cannot be removed",
+        error.message());
     assertEquals(
         "partition count 10001 must be between 1 and 10000",
         refused(topics.addPartitions("t", 10_001, false)).message());

@@ -234,7 +234,7 @@ class TopicsStartTest {
             Fixtures.DEFAULTS,
             Fixtures.surroundings(Runnable::run),
             () -> new UUID(7, stores.lastId.incrementAndGet()),
-            new Topics.Start(1, false, 64 << 10),
+            new Topics.Start(1, false, 64 << 10, Integer.MAX_VALUE),
             TopicListener.NONE);
     topics.start().join();
 

@@ -232,6 +232,8 @@ class TopicsTest {
     "t, 1, max.message.bytes, 1000, 2",
     "t, 1, max.compaction.lag.ms, 1, 2",
     "t, 1, preallocate, true, 2",
+    "t, 1, segment.bytes, 1073741825, 2",
+    "t, 1, cleanup.policy, '', 2",
     "t, 1, min.cleanable.dirty.ratio, 0.0001, 2"
   })
   void raisesTheFormatOnlyForWhatOlderBuildsCannotRead(

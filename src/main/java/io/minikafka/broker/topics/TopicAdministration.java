@@ -2,7 +2,6 @@ package io.minikafka.broker.topics;
 
 import io.minikafka.Caller;
 import io.minikafka.Counted;
-import io.minikafka.broker.api.BrokerLimits;
 import io.minikafka.broker.api.Paging;
 import io.minikafka.broker.data.Locator;
 import io.minikafka.protocol.ErrorCode;
@@ -11,7 +10,6 @@ import io.minikafka.topic.DynamicDefaults;
 import io.minikafka.topic.Refusal;
 import io.minikafka.topic.Result;
 import io.minikafka.topic.SettingChange;
-import io.minikafka.topic.SettingKey;
 import io.minikafka.topic.Topic;
 import io.minikafka.topic.TopicEntry;
 import io.minikafka.topic.Topics;
@@ -21,6 +19,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Everything a client or an operator can ask about topics, one method each.
@@ -40,12 +39,10 @@ public final class TopicAdministration {
   private static final System.Logger LOG = System.getLogger(TopicAdministration.class.getName());
 
   private final Topics topics;
-  private final BrokerLimits limits;
   private final RecordDeletion recordDeletion;
 
-  public TopicAdministration(Topics topics, Executor worker, BrokerLimits limits) {
+  public TopicAdministration(Topics topics, Executor worker) {
     this.topics = topics;
-    this.limits = limits;
     this.recordDeletion = new RecordDeletion(worker);
   }
 
@@ -59,14 +56,12 @@ public final class TopicAdministration {
       long partitions,
       List<SettingChange> settings,
       boolean validateOnly) {
-    return unlessNoFrameCarries(
-        settings,
-        () ->
-            audited(
-                caller,
-                "created",
-                validateOnly,
-                topics.create(name, partitions, settings, validateOnly)));
+    return audited(
+        caller,
+        "created",
+        validateOnly,
+        null,
+        topics.create(name, partitions, settings, validateOnly));
   }
 
   /**
@@ -107,12 +102,13 @@ public final class TopicAdministration {
   public CompletableFuture<Result<TopicDescription>> delete(
       Caller caller, String name, boolean validateOnly) {
     return unlessInternal(
-        name, () -> audited(caller, "deleted", validateOnly, topics.delete(name, validateOnly)));
+        name,
+        () -> audited(caller, "deleted", validateOnly, null, topics.delete(name, validateOnly)));
   }
 
   /** Deletes a topic by id. Internal topics are reported as unknown. */
   public CompletableFuture<Result<TopicDescription>> delete(Caller caller, UUID id) {
-    return audited(caller, "deleted", false, topics.delete(id));
+    return audited(caller, "deleted", false, null, topics.delete(id));
   }
 
   /** Changes the defaults of existing and future topics, all or none. */
@@ -121,10 +117,14 @@ public final class TopicAdministration {
       DynamicDefaults.Scope scope,
       List<SettingChange> changes,
       boolean validateOnly) {
-    return unlessNoFrameCarries(changes, () -> topics.alterDefaults(scope, changes, validateOnly))
+    DynamicDefaults before = topics.dynamicDefaults();
+    return topics
+        .alterDefaults(scope, changes, validateOnly)
         .thenApply(
             result -> {
-              if (!validateOnly && result instanceof Result.Done<DynamicDefaults>(var defaults)) {
+              if (!validateOnly
+                  && result instanceof Result.Done<DynamicDefaults>(var defaults)
+                  && isChange(before, defaults)) {
                 LOG.log(
                     System.Logger.Level.INFO,
                     "Dynamic topic defaults were set to %s by %s at %s"
@@ -144,18 +144,16 @@ public final class TopicAdministration {
     return unlessInternal(
         name,
         () ->
-            unlessNoFrameCarries(
-                changes,
-                () ->
-                    audited(
-                        caller,
-                        "altered",
-                        validateOnly,
-                        topics.alter(name, changes, validateOnly))));
+            audited(
+                caller,
+                "altered",
+                validateOnly,
+                entry(name),
+                topics.alter(name, changes, validateOnly)));
   }
 
   /**
-   * @param partitions how many there shall be in all: more than there are
+   * @param partitions how many there shall be in all: at least as many as there are
    */
   public CompletableFuture<Result<TopicDescription>> addPartitions(
       Caller caller, String name, long partitions, boolean validateOnly) {
@@ -166,6 +164,7 @@ public final class TopicAdministration {
                 caller,
                 "expanded",
                 validateOnly,
+                entry(name),
                 topics.addPartitions(name, partitions, validateOnly)));
   }
 
@@ -211,45 +210,33 @@ public final class TopicAdministration {
         : change.get();
   }
 
-  /** A topic must not promise to take batches that no request can bring. */
-  private <T> CompletableFuture<Result<T>> unlessNoFrameCarries(
-      List<SettingChange> changes, Supplier<CompletableFuture<Result<T>>> change) {
-    SettingKey key = SettingKey.MAX_MESSAGE_BYTES;
-    int limit = limits.maxBatchBytes();
-    return changes.stream()
-        .filter(asked -> asked.key().equals(key.key()))
-        .flatMap(asked -> asked.value().stream())
-        .filter(value -> key.valueError(value).isEmpty() && Long.parseLong(value) > limit)
-        .findFirst()
-        .map(
-            value ->
-                now(
-                    Result.<T>refused(
-                        Refusal.invalid(
-                            "settings." + key.key(),
-                            ("%s is %s, must be at most %d to fit in a frame of %d bytes"
-                                    + " (minikafka.net.max-frame-bytes) with %d to spare")
-                                .formatted(
-                                    key.key(),
-                                    value,
-                                    limit,
-                                    limits.maxFrameBytes(),
-                                    BrokerLimits.FRAME_ROOM_BYTES)))))
-        .orElseGet(change);
+  private @Nullable TopicEntry entry(String name) {
+    return topics.topic(name).map(Topic::entry).orElse(null);
   }
 
-  /** The answer to a change, described; and a line in the log if it was one. */
+  /** Compares identity: an equal value may have undone a concurrent change, and must be logged. */
+  @SuppressWarnings("ReferenceEquality")
+  private static boolean isChange(@Nullable Object before, Object after) {
+    return before != after;
+  }
+
+  /**
+   * Describes the result of a request, and logs it if it changed something.
+   *
+   * @param before the topic when the request arrived; null if success always means a change
+   */
   private CompletableFuture<Result<TopicDescription>> audited(
       Caller caller,
       String what,
       boolean validateOnly,
+      @Nullable TopicEntry before,
       CompletableFuture<Result<TopicEntry>> change) {
     CompletableFuture<Result<TopicDescription>> answer =
         change.thenApply(
             outcome ->
                 outcome.map(
                     entry -> {
-                      if (!validateOnly) {
+                      if (!validateOnly && isChange(before, entry)) {
                         log(caller, what, entry);
                       }
                       return describe(entry, validateOnly);
@@ -266,16 +253,13 @@ public final class TopicAdministration {
   private TopicDescription describe(TopicEntry entry, boolean validateOnly) {
     Optional<Topic> live = validateOnly ? Optional.empty() : topics.topic(entry.id());
     return live.map(this::describe)
-        .orElseGet(
-            () ->
-                new TopicDescription(
-                    entry, entry.own().inForce(topics.defaultsOf(entry)), List.of()));
+        .orElseGet(() -> new TopicDescription(entry, topics.inForce(entry), List.of()));
   }
 
   private TopicDescription describe(Topic topic) {
     return new TopicDescription(
         topic.entry(),
-        topic.entry().own().inForce(topics.defaultsOf(topic.entry())),
+        topics.inForce(topic.entry()),
         topic.partitions().stream().map(PartitionDescription::of).toList());
   }
 

@@ -50,7 +50,7 @@ final class TopicAlterCommand extends ChangeCommand {
       names = "--partitions",
       paramLabel = "N",
       converter = WholeNumber.PartitionCount.class,
-      description = "New partition count. Must exceed the current count.")
+      description = "New partition count. At least the current count.")
   @Nullable Integer partitions;
 
   @Override

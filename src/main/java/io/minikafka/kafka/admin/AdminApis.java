@@ -20,7 +20,7 @@ public final class AdminApis {
   private AdminApis() {}
 
   public static void register(ApiTable table, KafkaBroker broker, AdminOptions options) {
-    var configs = new Configs(broker.data().topics(), options);
+    var configs = new Configs(broker.data().topics(), broker.data().limits(), options);
     var alter = new AlterConfigsHandler(broker, configs);
     var cluster = new ClusterHandler(broker);
     table.add(

@@ -3,6 +3,7 @@ package io.minikafka.kafka.admin;
 import io.minikafka.topic.SettingKey;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 
 /**
  * The startup settings that the admin APIs need.
@@ -17,7 +18,18 @@ public record AdminOptions(
    * A broker config that cannot change at run time.
    *
    * @param name Kafka's name for it
-   * @param value a Boolean, Integer, Long or String
+   * @param value a Boolean, Short, Integer, Long, String or List
    */
-  public record ReadOnly(String name, Object value, String builtIn, String doc) {}
+  public record ReadOnly(String name, Object value, String builtIn, String doc) {
+    String text() {
+      return text(value);
+    }
+
+    /** A value as Kafka writes it. */
+    public static String text(Object value) {
+      return value instanceof List<?> items
+          ? items.stream().map(String::valueOf).collect(Collectors.joining(","))
+          : value.toString();
+    }
+  }
 }

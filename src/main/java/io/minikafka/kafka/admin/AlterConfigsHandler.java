@@ -3,6 +3,7 @@ package io.minikafka.kafka.admin;
 import io.minikafka.broker.topics.TopicAdministration;
 import io.minikafka.kafka.KafkaBroker;
 import io.minikafka.kafka.KafkaCall;
+import io.minikafka.protocol.Metadata;
 import io.minikafka.topic.DynamicDefaults;
 import io.minikafka.topic.Echo;
 import io.minikafka.topic.SettingChange;
@@ -114,7 +115,7 @@ record AlterConfigsHandler(KafkaBroker broker, Configs configs) {
       Resource resource, boolean validateOnly, KafkaCall call) {
     ApiError error =
         AdminErrors.checkConfigAccess(call.access(), true, resource.type, resource.name)
-            .orElseGet(() -> check(resource));
+            .orElseGet(() -> check(resource, call.node()));
     if (error.isFailure()) {
       return CompletableFuture.completedFuture(error);
     }
@@ -137,11 +138,13 @@ record AlterConfigsHandler(KafkaBroker broker, Configs configs) {
                     : outcome);
   }
 
-  private ApiError check(Resource resource) {
+  private ApiError check(Resource resource, Metadata.Node node) {
     Set<String> seen = new HashSet<>();
     for (Edit edit : resource.edits) {
       Optional<String> problem =
-          seen.add(edit.name) ? problem(resource, edit) : Optional.of("is listed more than once");
+          seen.add(edit.name)
+              ? problem(resource, edit, node)
+              : Optional.of("is listed more than once");
       if (problem.isPresent()) {
         return AdminErrors.invalidRequest(
             "Config '%s' %s".formatted(Echo.of(edit.name), problem.get()));
@@ -150,7 +153,7 @@ record AlterConfigsHandler(KafkaBroker broker, Configs configs) {
     return AdminErrors.checkResource(broker, resource.type, resource.name);
   }
 
-  private Optional<String> problem(Resource resource, Edit edit) {
+  private Optional<String> problem(Resource resource, Edit edit, Metadata.Node node) {
     if (edit.operation < SET || edit.operation > SUBTRACT) {
       return Optional.of("has the unknown operation " + edit.operation);
     }
@@ -162,12 +165,26 @@ record AlterConfigsHandler(KafkaBroker broker, Configs configs) {
     }
     if (resource.type == ConfigResource.Type.BROKER.id()
         && Configs.ofDynamicName(edit.name).isEmpty()) {
-      return Optional.of(
-          configs.isReadOnly(edit.name)
-              ? "is read-only and cannot be updated dynamically"
-              : "cannot be updated dynamically; only topic defaults such as log.retention.ms can");
+      Optional<String> current = configs.readOnlyValue(edit.name, node);
+      if (current.isEmpty()) {
+        return Optional.of(
+            "cannot be updated dynamically; only topic defaults such as log.retention.ms can");
+      }
+      // Operators send their whole desired state, including what already holds.
+      if (edit.operation != SET || !isSameValue(current.get(), edit.value)) {
+        return Optional.of("is read-only and cannot be updated dynamically");
+      }
     }
     return Optional.empty();
+  }
+
+  /** Ignores what Kafka's parser ignores: spaces around items, and the case of a boolean. */
+  private static boolean isSameValue(String current, String given) {
+    String text =
+        Arrays.stream(given.split(",", -1)).map(String::strip).collect(Collectors.joining(","));
+    boolean isBoolean = current.equals("true") || current.equals("false");
+    return current.equals(given)
+        || (isBoolean ? current.equalsIgnoreCase(text) : current.equals(text));
   }
 
   private static List<SettingChange> changes(Resource resource) {

@@ -1,5 +1,7 @@
 package io.minikafka.kafka.admin;
 
+import io.minikafka.broker.api.BrokerLimits;
+import io.minikafka.kafkabatch.KafkaBatch;
 import io.minikafka.protocol.Metadata;
 import io.minikafka.topic.DynamicDefaults;
 import io.minikafka.topic.SettingKey;
@@ -19,31 +21,32 @@ import org.jspecify.annotations.Nullable;
 /** Presents the settings as Kafka configs, with Kafka's names, types, sources and synonyms. */
 final class Configs {
   private static final String ADVERTISED_LISTENERS = "advertised.listeners";
+  private static final int KAFKA_MIN_SEGMENT_BYTES = 1 << 20;
 
   private final Topics topics;
   private final AdminOptions options;
+  private final int maxBatchBytes;
 
   /**
    * One config of a topic or broker.
    *
-   * @param synonyms its value at every level that sets it; the first is the effective one
+   * @param value that of the first synonym, unless a limit of the broker caps it
+   * @param synonyms its value at every level that sets it, in order of precedence
    */
   record Config(
       String name,
+      String value,
       ConfigType type,
       boolean readOnly,
       String doc,
       List<DescribeConfigsSynonym> synonyms) {
-    String value() {
-      return synonyms.getFirst().value();
-    }
-
     byte source() {
       return synonyms.getFirst().source();
     }
   }
 
-  Configs(Topics topics, AdminOptions options) {
+  Configs(Topics topics, BrokerLimits limits, AdminOptions options) {
+    this.maxBatchBytes = Math.min(limits.maxBatchBytes(), KafkaBatch.MAX_BYTES);
     this.topics = topics;
     this.options = options;
   }
@@ -60,11 +63,22 @@ final class Configs {
               MESSAGE_TIMESTAMP_TYPE,
               MESSAGE_TIMESTAMP_BEFORE_MAX_MS,
               MESSAGE_TIMESTAMP_AFTER_MAX_MS,
-              PREALLOCATE ->
+              PREALLOCATE,
+              LOCAL_RETENTION_MS,
+              LOCAL_RETENTION_BYTES,
+              REMOTE_COPY_LAG_MS,
+              REMOTE_COPY_LAG_BYTES ->
               "log." + key.key();
           case DELETE_RETENTION_MS, MIN_COMPACTION_LAG_MS, MAX_COMPACTION_LAG_MS ->
               "log.cleaner." + key.key();
-          case COMPRESSION_TYPE, MIN_INSYNC_REPLICAS, UNCLEAN_LEADER_ELECTION_ENABLE -> key.key();
+          case COMPRESSION_TYPE,
+              MIN_INSYNC_REPLICAS,
+              UNCLEAN_LEADER_ELECTION_ENABLE,
+              COMPRESSION_GZIP_LEVEL,
+              COMPRESSION_LZ4_LEVEL,
+              COMPRESSION_ZSTD_LEVEL,
+              MAX_DECOMPRESSED_MESSAGE_BYTES ->
+              key.key();
           case SEGMENT_MS -> "log.roll.ms";
           case SEGMENT_JITTER_MS -> "log.roll.jitter.ms";
           case SEGMENT_INDEX_BYTES -> "log.index.size.max.bytes";
@@ -77,7 +91,11 @@ final class Configs {
               FLUSH_MESSAGES,
               LEADER_REPLICATION_THROTTLED_REPLICAS,
               FOLLOWER_REPLICATION_THROTTLED_REPLICAS,
-              REMOTE_STORAGE_ENABLE ->
+              REMOTE_STORAGE_ENABLE,
+              REMOTE_LOG_COPY_DISABLE,
+              REMOTE_LOG_DELETE_ON_DISABLE,
+              ERRORS_DEADLETTERQUEUE_GROUP_ENABLE,
+              INTERNAL_SEGMENT_BYTES ->
               null;
         });
   }
@@ -88,15 +106,37 @@ final class Configs {
         .findFirst();
   }
 
-  boolean isReadOnly(String brokerConfig) {
-    return brokerConfig.equals(ADVERTISED_LISTENERS)
-        || options.readOnly().stream().anyMatch(config -> config.name().equals(brokerConfig));
+  /** The value of a read-only broker config; empty for any other name. */
+  Optional<String> readOnlyValue(String name, Metadata.Node node) {
+    return readOnly(node)
+        .filter(config -> config.name().equals(name))
+        .map(config -> config.text())
+        .findFirst();
   }
 
   List<Config> ofTopic(TopicSettings settings) {
     return Arrays.stream(SettingKey.values())
-        .map(key -> config(key.key(), key, synonyms(key, settings)))
+        // As in Kafka, an internal config is listed only if it is set.
+        .filter(key -> key != SettingKey.INTERNAL_SEGMENT_BYTES || settings.own().containsKey(key))
+        .map(
+            key -> {
+              List<DescribeConfigsSynonym> synonyms = synonyms(key, settings);
+              boolean readOnly = kafkaRejects(key, synonyms.getFirst().value());
+              return config(key.key(), key, readOnly, synonyms);
+            })
         .toList();
+  }
+
+  /**
+   * MirrorMaker skips read-only configs. If it copied one that Kafka rejects, the target topic
+   * would get none of its configs. The flag is only reported: these configs can still be changed.
+   */
+  private static boolean kafkaRejects(SettingKey key, String value) {
+    return switch (key) {
+      case FLUSH_POLICY, FLUSH_INTERVAL_MS -> true;
+      case SEGMENT_BYTES -> Long.parseLong(value) < KAFKA_MIN_SEGMENT_BYTES;
+      default -> false;
+    };
   }
 
   /** Only the defaults that were set, as in Kafka. */
@@ -113,6 +153,7 @@ final class Configs {
                   config(
                       name,
                       key,
+                      false,
                       List.of(synonym(name, value, ConfigSource.DYNAMIC_DEFAULT_BROKER_CONFIG))));
             });
     return configs;
@@ -122,21 +163,29 @@ final class Configs {
     List<Config> configs = new ArrayList<>();
     for (SettingKey key : SettingKey.values()) {
       dynamicName(key)
-          .ifPresent(name -> configs.add(config(name, key, synonyms(key, TopicSettings.NONE))));
+          .ifPresent(
+              name -> configs.add(config(name, key, false, synonyms(key, TopicSettings.NONE))));
     }
-    options.readOnly().forEach(config -> configs.add(readOnly(config)));
+    readOnly(node).forEach(config -> configs.add(config(config)));
+    return configs;
+  }
+
+  private Stream<AdminOptions.ReadOnly> readOnly(Metadata.Node node) {
     String protocol =
         options.readOnly().stream()
             .filter(config -> config.name().equals("listeners"))
-            .map(config -> config.value().toString().replaceFirst(":.*", ""))
+            .map(config -> config.text().replaceFirst(":.*", ""))
             .findFirst()
             .orElse("PLAINTEXT");
     String listener = protocol + "://" + Utils.formatAddress(node.host(), node.port());
-    configs.add(
-        readOnly(
+    return Stream.concat(
+        options.readOnly().stream(),
+        Stream.of(
             new AdminOptions.ReadOnly(
-                ADVERTISED_LISTENERS, listener, "", "The address advertised to this client.")));
-    return configs;
+                ADVERTISED_LISTENERS,
+                List.of(listener),
+                "",
+                "The address advertised to this client.")));
   }
 
   private List<DescribeConfigsSynonym> synonyms(SettingKey key, TopicSettings topic) {
@@ -170,23 +219,27 @@ final class Configs {
     return new DescribeConfigsSynonym().setName(name).setValue(value).setSource(source.id());
   }
 
-  private static Config readOnly(AdminOptions.ReadOnly config) {
+  private static Config config(AdminOptions.ReadOnly config) {
     ConfigType type =
         switch (config.value()) {
           case Boolean _ -> ConfigType.BOOLEAN;
+          case List<?> _ -> ConfigType.LIST;
+          case Short _ -> ConfigType.SHORT;
           case Integer _ -> ConfigType.INT;
           case Long _ -> ConfigType.LONG;
           default -> ConfigType.STRING;
         };
     return new Config(
         config.name(),
+        config.text(),
         type,
         true,
         config.doc(),
-        startupSynonyms(config.name(), config.value().toString(), config.builtIn()).toList());
+        startupSynonyms(config.name(), config.text(), config.builtIn()).toList());
   }
 
-  private static Config config(String name, SettingKey key, List<DescribeConfigsSynonym> synonyms) {
+  private Config config(
+      String name, SettingKey key, boolean readOnly, List<DescribeConfigsSynonym> synonyms) {
     ConfigType type =
         switch (key.unit()) {
           case MS -> ConfigType.LONG;
@@ -195,6 +248,13 @@ final class Configs {
           case CHOICE, REPLICAS ->
               key.choices().contains("false") ? ConfigType.BOOLEAN : ConfigType.STRING;
         };
-    return new Config(name, key.isList() ? ConfigType.LIST : type, false, key.doc(), synonyms);
+    // Producers size their batches by this limit, so it must be the one that applies. Other values
+    // are reported as set, because declarative tools compare the text.
+    String value = synonyms.getFirst().value();
+    if (key == SettingKey.MAX_MESSAGE_BYTES) {
+      value = String.valueOf(Math.min(Integer.parseInt(value), maxBatchBytes));
+    }
+    return new Config(
+        name, value, key.isList() ? ConfigType.LIST : type, readOnly, key.doc(), synonyms);
   }
 }

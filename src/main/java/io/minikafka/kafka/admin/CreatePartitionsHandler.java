@@ -49,7 +49,7 @@ record CreatePartitionsHandler(KafkaBroker broker)
     ApiError error =
         broker
             .topic(topic.name())
-            .map(found -> checkAssignment(topic, found.partitions().size(), call.node().node()))
+            .map(found -> check(topic, found.partitions().size(), call.node().node()))
             .orElseGet(() -> AdminErrors.unknownTopic(topic.name()));
     return error.isFailure()
         ? CompletableFuture.completedFuture(error)
@@ -60,8 +60,13 @@ record CreatePartitionsHandler(KafkaBroker broker)
             .thenApply(AdminErrors::of);
   }
 
-  private static ApiError checkAssignment(CreatePartitionsTopic topic, int current, int node) {
-    if (topic.assignments() == null || topic.count() <= current) {
+  private static ApiError check(CreatePartitionsTopic topic, int current, int node) {
+    // As in Kafka. Tools such as MirrorMaker take this error to mean that there is nothing to add.
+    if (topic.count() == current) {
+      return new ApiError(
+          Errors.INVALID_PARTITIONS, "Topic already has %d partition(s).".formatted(current));
+    }
+    if (topic.assignments() == null || topic.count() < current) {
       return ApiError.NONE;
     }
     int added = topic.count() - current;

@@ -174,6 +174,7 @@ record CreateTopicsHandler(KafkaBroker broker, Configs configs, int maxReplicati
                 new CreatableTopicConfigs()
                     .setName(config.name())
                     .setValue(config.value())
+                    .setReadOnly(config.readOnly())
                     .setConfigSource(config.source()))
         .toList();
   }

@@ -8,6 +8,7 @@ import io.minikafka.kafka.KafkaBroker;
 import io.minikafka.kafka.KafkaCall;
 import io.minikafka.kafka.KafkaErrors;
 import io.minikafka.kafka.KafkaHandler;
+import io.minikafka.partition.CleanupPolicy;
 import io.minikafka.topic.Result;
 import io.minikafka.topic.Topic;
 import java.util.List;
@@ -79,7 +80,7 @@ record DeleteRecordsHandler(KafkaBroker broker) implements KafkaHandler<DeleteRe
     if (topic.isEmpty()) {
       return Errors.UNKNOWN_TOPIC_OR_PARTITION;
     }
-    if (!topic.get().settings().store().cleanup().policy().deletes()) {
+    if (topic.get().settings().store().cleanup().policy() == CleanupPolicy.COMPACT) {
       return Errors.POLICY_VIOLATION;
     }
     return start.offset() < LogStart.HIGH_WATERMARK ? Errors.OFFSET_OUT_OF_RANGE : Errors.NONE;

@@ -1,9 +1,13 @@
 package io.minikafka.kafka.admin;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.minikafka.LogLines;
 import io.minikafka.kafka.KafkaWire;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -114,6 +118,57 @@ class ConfigApisTest extends AdminFixture {
     }
     assertTrue(describe(topic).get("segment.ms").isDefault());
     assertEquals("7", describe(topic).get("retention.bytes").value());
+  }
+
+  @Test
+  void whatKafkaWouldRefuseIsMarkedReadOnlySoThatMirrorMakerSkipsIt() throws Exception {
+    ConfigResource topic =
+        topic("ours", "flush.policy", "none", "segment.bytes", "1048575", "segment.ms", "5");
+    assertEquals(List.of("flush.interval.ms", "flush.policy", "segment.bytes"), readOnly(topic));
+    assertEquals(Errors.NONE, alter(topic, OpType.SET, "segment.bytes", "1048576"));
+    assertEquals(Errors.NONE, alter(topic, OpType.SET, "flush.policy", "interval"));
+    assertEquals(List.of("flush.interval.ms", "flush.policy"), readOnly(topic));
+    assertEquals("interval", describe(topic).get("flush.policy").value());
+  }
+
+  private List<String> readOnly(ConfigResource resource) throws Exception {
+    return describe(resource).entries().stream()
+        .filter(ConfigEntry::isReadOnly)
+        .map(ConfigEntry::name)
+        .sorted()
+        .toList();
+  }
+
+  @Test
+  void repeatingTheDesiredStateWritesAndLogsNothing() throws Exception {
+    ConfigResource topic = topic("desired", "retention.ms", "1000", "max.message.bytes", "1GiB");
+    assertEquals(Errors.NONE, alter(CLUSTER, OpType.SET, "compression.zstd.level", "5"));
+    byte[] catalog = Files.readAllBytes(catalog());
+    try (var log = new LogLines("io.minikafka.broker.topics")) {
+      assertEquals(Errors.NONE, alter(topic, OpType.SET, "retention.ms", "1s"));
+      assertEquals(Errors.NONE, alter(topic, OpType.SET, "max.message.bytes", "1073741824"));
+      assertEquals(Errors.NONE, alter(topic, OpType.DELETE, "segment.ms", null));
+      assertEquals(Errors.NONE, alter(CLUSTER, OpType.SET, "compression.zstd.level", "5"));
+      assertEquals(Errors.NONE, alter(NODE, OpType.DELETE, "log.roll.ms", null));
+      for (ConfigEntry entry : describe(NODE).entries()) {
+        if (entry.isReadOnly()) {
+          assertEquals(
+              Errors.NONE, alter(NODE, OpType.SET, entry.name(), entry.value()), entry.name());
+        }
+      }
+      assertEquals(Errors.NONE, alter(CLUSTER, OpType.SET, "delete.topic.enable", " TRUE"));
+      assertEquals(Errors.INVALID_REQUEST, alter(NODE, OpType.SET, "num.partitions", "3"));
+      assertEquals(List.of(), log.lines());
+      assertArrayEquals(catalog, Files.readAllBytes(catalog()));
+
+      assertEquals(Errors.NONE, alter(CLUSTER, OpType.DELETE, "compression.zstd.level", null));
+      assertEquals(Errors.NONE, alter(topic, OpType.SET, "retention.ms", "2s"));
+      assertEquals(2, log.lines().size());
+    }
+  }
+
+  private Path catalog() throws Exception {
+    return Path.of(describe(NODE).get("log.dirs").value(), "meta", "topics");
   }
 
   @Test

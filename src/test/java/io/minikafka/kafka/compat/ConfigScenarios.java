@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.minikafka.kafkabatch.KafkaBatch;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -66,7 +67,7 @@ abstract class ConfigScenarios extends Scenarios {
             "message.timestamp.after.max.ms=3600000",
             "retention.ms=" + differs(604_800_000, -1),
             "segment.bytes=" + differs(1 << 30, 64 << 20),
-            "max.message.bytes=" + differs(1_048_588, 32 << 20));
+            "max.message.bytes=" + differs(1_048_588, KafkaBatch.MAX_BYTES));
     Config config = describe(resource);
     assertAll(
         expected.keySet().stream()
@@ -88,9 +89,27 @@ abstract class ConfigScenarios extends Scenarios {
         "segment.bytes=52428800",
         "segment.index.bytes=52428800",
         "compression.type=producer",
-        "unclean.leader.election.enable=true"
+        "unclean.leader.election.enable=true",
+        "cleanup.policy=",
+        "segment.bytes=2147483647",
+        "index.interval.bytes=0",
+        "index.interval.bytes=2147483647",
+        "retention.bytes=-9223372036854775808",
+        "max.message.bytes=0",
+        "max.decompressed.message.bytes=1",
+        "compression.gzip.level=-1",
+        "compression.lz4.level=17",
+        "compression.zstd.level=-131072",
+        "local.retention.ms=3600000",
+        "local.retention.bytes=-1",
+        "remote.copy.lag.ms=-1",
+        "remote.copy.lag.bytes=1",
+        "remote.log.copy.disable=true",
+        "remote.log.delete.on.disable=true",
+        "errors.deadletterqueue.group.enable=true",
+        "internal.segment.bytes=100"
       })
-  void commonConfigIsDescribedAsSet(String config) throws Exception {
+  void configIsDescribedAsSet(String config) throws Exception {
     createTopic(1, config);
     assertEquals(parse(config), overrides());
   }
@@ -99,6 +118,15 @@ abstract class ConfigScenarios extends Scenarios {
   @ValueSource(
       strings = {
         "no.such.config=1",
+        "compression.zstd.levl=1",
+        "compression.zstd.level=23",
+        "compression.gzip.level=0",
+        "max.message.bytes=2147483648",
+        "max.message.bytes=-1",
+        "local.retention.ms=-3",
+        "remote.storage.enable=true",
+        "cleanup.policy=compact,",
+        "cleanup.policy=,",
         "retention.ms=soon",
         "retention.ms=-2",
         "cleanup.policy=shred",
@@ -123,6 +151,59 @@ abstract class ConfigScenarios extends Scenarios {
       assertError(Errors.INVALID_CONFIG, replace(validateOnly, configs));
     }
     assertEquals(Map.of(), overrides());
+  }
+
+  @Test
+  void otherSpellingsAreNormalized() throws Exception {
+    createTopic(
+        1,
+        "cleanup.policy=compact  ,  compact",
+        "retention.ms=+5",
+        "min.cleanable.dirty.ratio=.5d");
+    assertEquals(
+        parse("cleanup.policy=compact", "retention.ms=5", "min.cleanable.dirty.ratio=0.5"),
+        overrides());
+  }
+
+  @Test
+  void largeMessageLimitIsAccepted() throws Exception {
+    createTopic(1, "max.message.bytes=2147483647", "cleanup.policy=compact");
+    assertEquals(
+        parse(
+            "cleanup.policy=compact",
+            "max.message.bytes=" + differs(Integer.MAX_VALUE, KafkaBatch.MAX_BYTES)),
+        overrides());
+  }
+
+  @Test
+  void emptyCleanupPolicyAllowsKeylessRecordsAndDeleteRecords() throws Exception {
+    createTopic(1, "cleanup.policy=");
+    append(Batches.of("a"));
+    assertEquals(1, deleteRecords(1).get());
+  }
+
+  /** MirrorMaker copies every config that is not read-only, and the target must know them all. */
+  @Test
+  void writableConfigsAreThoseOfKafka() throws Exception {
+    createTopic(1);
+    assertEquals(
+        """
+        cleanup.policy compression.gzip.level compression.lz4.level compression.type \
+        compression.zstd.level delete.retention.ms errors.deadletterqueue.group.enable \
+        file.delete.delay.ms flush.messages flush.ms follower.replication.throttled.replicas \
+        index.interval.bytes leader.replication.throttled.replicas local.retention.bytes \
+        local.retention.ms max.compaction.lag.ms max.decompressed.message.bytes max.message.bytes \
+        message.timestamp.after.max.ms message.timestamp.before.max.ms message.timestamp.type \
+        min.cleanable.dirty.ratio min.compaction.lag.ms min.insync.replicas preallocate \
+        remote.copy.lag.bytes remote.copy.lag.ms remote.log.copy.disable \
+        remote.log.delete.on.disable remote.storage.enable retention.bytes retention.ms \
+        segment.bytes segment.index.bytes segment.jitter.ms segment.ms \
+        unclean.leader.election.enable""",
+        describe(resource).entries().stream()
+            .filter(entry -> !entry.isReadOnly())
+            .map(ConfigEntry::name)
+            .sorted()
+            .collect(Collectors.joining(" ")));
   }
 
   @Test
