@@ -76,7 +76,7 @@ record GrpcRules(Access access, ControlPlane controls) {
       case TransactionServiceAbortRequest r ->
           access.check(WRITE, TRANSACTIONAL_ID, r.getTransactionalId());
       case TopicServiceCreateRequest r -> access.checkTopicOrCluster(CREATE, r.getName());
-      case TopicServiceDeleteRequest r -> access.checkTopicOrCluster(DELETE, r.getName());
+      case TopicServiceDeleteRequest r -> access.checkDeleteTopic(r.getName());
       case TopicServiceDescribeRequest r -> access.check(DESCRIBE, TOPIC, r.getName());
       case TopicServiceUpdateConfigRequest r -> access.check(ALTER_CONFIGS, TOPIC, r.getName());
       case TopicServiceAddPartitionsRequest r -> access.check(ALTER, TOPIC, r.getName());

@@ -1,5 +1,6 @@
 package io.minikafka.security;
 
+import static io.minikafka.security.Operation.DELETE;
 import static io.minikafka.security.Operation.DESCRIBE;
 import static io.minikafka.security.Operation.IDEMPOTENT_WRITE;
 import static io.minikafka.security.Operation.WRITE;
@@ -99,6 +100,13 @@ public final class Access {
   /** CREATE and DELETE of a topic can also be granted on the cluster. */
   public Optional<Refusal> checkTopicOrCluster(Operation operation, String name) {
     return allowsCluster(operation) ? Optional.empty() : check(operation, TOPIC, name);
+  }
+
+  /** Deletion by name. DELETE implies DESCRIBE, but as in Kafka a deny of DESCRIBE prevents it. */
+  public Optional<Refusal> checkDeleteTopic(String name) {
+    return allowsCluster(DELETE)
+        ? Optional.empty()
+        : check(DELETE, TOPIC, name).or(() -> check(DESCRIBE, TOPIC, name));
   }
 
   /** Whether the caller may have a producer id. */

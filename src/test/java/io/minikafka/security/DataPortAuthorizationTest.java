@@ -35,6 +35,7 @@ import org.apache.kafka.clients.admin.DescribeTopicsOptions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicCollection;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AccessControlEntry;
@@ -366,6 +367,24 @@ class DataPortAuthorizationTest {
       assertEquals(List.of(prefix), List.copyOf(admin.deleteAcls(List.of(matching)).all().get()));
       assertEquals(
           List.of(other), List.copyOf(admin.describeAcls(AclBindingFilter.ANY).values().get()));
+    }
+  }
+
+  @Test
+  void deletingATopicByNameAlsoNeedsDescribe() throws Exception {
+    Uuid id = DataRequests.create(broker, "by-id", 1).id();
+    broker.createTopic("by-name", 1);
+    Security security = broker.controls().security();
+    String deny = "deny alice describe topic by-...";
+    TestAcls.set(security, "allow alice all topic *", deny);
+    try (var alice = broker.admin(as("alice"))) {
+      for (String name : List.of("by-name", "by-absent")) {
+        assertFails(TopicAuthorizationException.class, alice.deleteTopics(List.of(name)).all());
+      }
+      // Kafka makes the same two exceptions.
+      alice.deleteTopics(TopicCollection.ofTopicIds(List.of(id))).all().get();
+      TestAcls.set(security, "allow alice delete cluster *", deny);
+      alice.deleteTopics(List.of("by-name")).all().get();
     }
   }
 }

@@ -5,6 +5,7 @@ import static io.minikafka.security.Operation.DELETE;
 import io.minikafka.kafka.KafkaBroker;
 import io.minikafka.kafka.KafkaCall;
 import io.minikafka.kafka.KafkaHandler;
+import io.minikafka.security.Access;
 import io.minikafka.topic.Topic;
 import java.util.ArrayList;
 import java.util.List;
@@ -49,13 +50,10 @@ record DeleteTopicsHandler(KafkaBroker broker) implements KafkaHandler<DeleteTop
     ApiError unknown =
         byId ? new ApiError(Errors.UNKNOWN_TOPIC_ID) : AdminErrors.unknownTopic(topic.name());
     Optional<Topic> found = byId ? broker.topic(id) : broker.topic(topic.name());
-    // As in Kafka, a caller who may describe a topic is told that it does not exist.
-    boolean knownAbsent = found.isEmpty() && !byId && call.access().seesTopic(topic.name());
-    if (!knownAbsent
-        && !call.access().allowsCluster(DELETE)
-        && call.deniesTopic(DELETE, byId, topic.name(), found)) {
-      return CompletableFuture.completedFuture(
-          result(topic, new ApiError(Errors.TOPIC_AUTHORIZATION_FAILED), call));
+    if (byId ? denies(call.access(), found) : denies(call.access(), topic.name(), found)) {
+      var denied = result(topic, new ApiError(Errors.TOPIC_AUTHORIZATION_FAILED), call);
+      found.map(Topic::name).filter(call.access()::seesTopic).ifPresent(denied::setName);
+      return CompletableFuture.completedFuture(denied);
     }
     if (found.isEmpty()) {
       return CompletableFuture.completedFuture(result(topic, unknown, call));
@@ -70,6 +68,17 @@ record DeleteTopicsHandler(KafkaBroker broker) implements KafkaHandler<DeleteTop
                 result(topic, error.is(Errors.UNKNOWN_TOPIC_OR_PARTITION) ? unknown : error, call)
                     .setName(found.get().name())
                     .setTopicId(KafkaBroker.uuid(found.get().id())));
+  }
+
+  /** As in Kafka, deletion by id does not need DESCRIBE. */
+  private static boolean denies(Access access, Optional<Topic> found) {
+    return found.flatMap(topic -> access.checkTopicOrCluster(DELETE, topic.name())).isPresent();
+  }
+
+  /** As in Kafka, a caller who may describe a topic is told that it does not exist. */
+  private static boolean denies(Access access, String name, Optional<Topic> found) {
+    return (found.isPresent() || !access.seesTopic(name))
+        && access.checkDeleteTopic(name).isPresent();
   }
 
   private static DeletableTopicResult result(
