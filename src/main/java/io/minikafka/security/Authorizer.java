@@ -88,7 +88,7 @@ public final class Authorizer {
             })
         .thenApply(
             result -> {
-              if (!validateOnly && result instanceof Result.Done<?>) {
+              if (!validateOnly && !changed.isEmpty() && result instanceof Result.Done<?>) {
                 listeners.forEach(Runnable::run);
                 changed.forEach(acl -> audit.changed(caller, verb, acl));
               }

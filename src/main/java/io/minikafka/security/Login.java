@@ -2,11 +2,11 @@ package io.minikafka.security;
 
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An authenticated identity, shared by its connections. Any change to the user revokes it. Any
- * thread.
+ * An authenticated identity, shared by its connections until {@link Users} revokes it. Any thread.
  */
 public final class Login {
   public static final String REVOKED = "The user was deleted or its password was changed";
@@ -19,11 +19,22 @@ public final class Login {
    */
   volatile byte @Nullable [] verified;
 
-  private final Set<Runnable> listeners = ConcurrentHashMap.newKeySet();
-  private volatile boolean revoked;
+  private final Set<Runnable> listeners;
+  private final AtomicBoolean revoked;
 
   Login(User user) {
+    this(user, ConcurrentHashMap.newKeySet(), new AtomicBoolean());
+  }
+
+  private Login(User user, Set<Runnable> listeners, AtomicBoolean revoked) {
     this.user = user;
+    this.listeners = listeners;
+    this.revoked = revoked;
+  }
+
+  /** The login for the user's new credentials. Revoking it also revokes this one. */
+  Login with(User changed) {
+    return changed.equals(user) ? this : new Login(changed, listeners, revoked);
   }
 
   public String principal() {
@@ -31,20 +42,20 @@ public final class Login {
   }
 
   public boolean isRevoked() {
-    return revoked;
+    return revoked.get();
   }
 
   /** Calls the listener once after revocation, even a past one. Run the result to unsubscribe. */
   public Runnable whenRevoked(Runnable listener) {
     listeners.add(listener);
-    if (revoked) {
+    if (isRevoked()) {
       notifyOnce(listener);
     }
     return () -> listeners.remove(listener);
   }
 
   void revoke() {
-    revoked = true;
+    revoked.set(true);
   }
 
   void notifyListeners() {

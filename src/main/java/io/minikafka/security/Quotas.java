@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
@@ -96,9 +97,19 @@ public final class Quotas {
               ? Result.refused(invalid.get())
               : Result.done(change.applyTo(list())));
     }
+    var changed = new AtomicBoolean();
     return stored
-        .update(all -> Result.done(with(all, change.applyTo(all))))
-        .thenApply(result -> result.map(all -> logged(caller, change.applyTo(all))))
+        .update(
+            all -> {
+              List<Quota> next = with(all, change.applyTo(all));
+              changed.set(!next.equals(all));
+              return Result.done(next);
+            })
+        .thenApply(
+            result ->
+                result
+                    .map(change::applyTo)
+                    .map(quota -> changed.get() ? logged(caller, quota) : quota))
         // A caller that cancels must not skip the log line.
         .copy();
   }

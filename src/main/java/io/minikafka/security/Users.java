@@ -1,5 +1,6 @@
 package io.minikafka.security;
 
+import java.util.Objects;
 import io.minikafka.Caller;
 import io.minikafka.codec.Codecs;
 import io.minikafka.protocol.Scram;
@@ -11,12 +12,17 @@ import java.lang.System.Logger.Level;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 
-/** The stored users and the built-in admin. Any thread. */
+/**
+ * The stored users and the built-in admin. A change that removes a credential closes the user's
+ * connections, except for {@link #setCredential}. Any thread.
+ */
 public final class Users {
   private static final System.Logger LOG = System.getLogger(Users.class.getName());
 
@@ -32,6 +38,12 @@ public final class Users {
     Result<List<ScramCredential>> apply(List<ScramCredential> current);
   }
 
+  /** What happens to the user's connections if a change removes a credential. */
+  private enum Connections {
+    CLOSE,
+    KEEP
+  }
+
   Users(Security.Surroundings surroundings) {
     stored =
         new StoredValue<>(
@@ -41,7 +53,7 @@ public final class Users {
             Codecs.list(User.CODEC),
             List.of());
     hasher = surroundings.hasher();
-    refresh();
+    refresh(Set.of());
   }
 
   /** Sorted by name. */
@@ -60,7 +72,7 @@ public final class Users {
   /** Hashes on the calling thread. The hash is not stored. */
   public synchronized void setAdminPassword(String password) {
     builtIn = List.of(new User(Security.ADMIN, ScramCredential.hash(password)));
-    refresh().forEach(Login::notifyListeners);
+    refresh(Set.of(Security.ADMIN)).forEach(Login::notifyListeners);
   }
 
   public CompletableFuture<Result<String>> create(
@@ -80,22 +92,47 @@ public final class Users {
                             "created",
                             name,
                             validateOnly,
+                            Connections.KEEP,
                             current -> current.isEmpty() ? hashed : Result.refused(exists))));
   }
 
+  /** Keeps the credentials that already match the password, so repeating it changes nothing. */
   public CompletableFuture<Result<String>> setPassword(
       Caller caller, String name, String password, boolean validateOnly) {
     return hash(password)
-        .thenCompose(
-            hashed ->
-                hashed.compose(
-                    _ ->
-                        change(
-                            caller,
-                            "password changed",
-                            name,
-                            validateOnly,
-                            current -> current.isEmpty() ? unknown(name) : hashed)));
+        .thenComposeAsync(
+            result ->
+                result.compose(
+                    hashed -> {
+                      List<ScramCredential> matching = matching(name, password);
+                      return change(
+                          caller,
+                          "password changed",
+                          name,
+                          validateOnly,
+                          Connections.CLOSE,
+                          current ->
+                              current.isEmpty()
+                                  ? unknown(name)
+                                  : Result.done(merge(current, matching, hashed)));
+                    }),
+            hasher);
+  }
+
+  /** Slow. */
+  private List<ScramCredential> matching(String name, String password) {
+    return find(name).stream()
+        .flatMap(user -> user.credentials().stream())
+        .filter(credential -> credential.matchesPassword(password))
+        .toList();
+  }
+
+  private static List<ScramCredential> merge(
+      List<ScramCredential> current, List<ScramCredential> matching, List<ScramCredential> hashed) {
+    List<ScramCredential> kept = current.stream().filter(matching::contains).toList();
+    Stream<ScramCredential> missing =
+        hashed.stream().filter(next -> kept.stream().noneMatch(old -> old.scram() == next.scram()));
+    return Stream.concat(kept.stream(), missing).toList();
   }
 
   public CompletableFuture<Result<String>> delete(
@@ -105,10 +142,14 @@ public final class Users {
         "deleted",
         name,
         validateOnly,
+        Connections.CLOSE,
         current -> current.isEmpty() ? unknown(name) : Result.done(List.of()));
   }
 
-  /** Sets the credential of one mechanism, and creates the user if needed. */
+  /**
+   * Sets the credential of one mechanism, and creates the user if needed. Connections stay open, as
+   * in Kafka: clients salt each request anew, so a repeated password looks like a new one.
+   */
   public CompletableFuture<Result<String>> setCredential(
       Caller caller, String name, ScramCredential credential) {
     return change(
@@ -116,6 +157,7 @@ public final class Users {
         credential.scram().mechanism() + " credential set",
         name,
         false,
+        Connections.KEEP,
         current ->
             Result.done(
                 Stream.concat(Stream.of(credential), without(credential.scram(), current).stream())
@@ -130,6 +172,7 @@ public final class Users {
         scram.mechanism() + " credential deleted",
         name,
         false,
+        Connections.CLOSE,
         current -> {
           List<ScramCredential> rest = without(scram, current);
           return rest.size() < current.size()
@@ -150,7 +193,12 @@ public final class Users {
   }
 
   private CompletableFuture<Result<String>> change(
-      Caller caller, String action, String name, boolean validateOnly, Change change) {
+      Caller caller,
+      String action,
+      String name,
+      boolean validateOnly,
+      Connections connections,
+      Change change) {
     Optional<String> error = User.nameError(name);
     if (error.isPresent()) {
       return invalid("name", error.get());
@@ -160,17 +208,28 @@ public final class Users {
     }
     // A separate future: a caller that cancels must not prevent the revocation.
     var done = new CompletableFuture<Result<String>>();
+    var before = new AtomicReference<List<User>>();
     var _ =
         stored
-            .update(users -> apply(users, name, change))
+            .update(
+                users -> {
+                  before.set(users);
+                  return apply(users, name, change);
+                })
             .whenComplete(
                 (result, failure) -> {
                   if (failure != null) {
                     done.completeExceptionally(failure);
                     return;
                   }
-                  List<Login> revoked = refresh();
-                  if (result instanceof Result.Done) {
+                  List<ScramCredential> old = credentials(Objects.requireNonNull(before.get()), name);
+                  List<ScramCredential> next =
+                      result instanceof Result.Done<List<User>>(List<User> users)
+                          ? credentials(users, name)
+                          : old;
+                  boolean close = connections == Connections.CLOSE && !next.containsAll(old);
+                  List<Login> revoked = refresh(close ? Set.of(name) : Set.of());
+                  if (!next.equals(old)) {
                     LOG.log(
                         Level.INFO,
                         "User '%s': %s by %s from %s"
@@ -183,6 +242,13 @@ public final class Users {
                   revoked.forEach(Login::notifyListeners);
                 });
     return done;
+  }
+
+  private static List<ScramCredential> credentials(List<User> users, String name) {
+    return users.stream()
+        .filter(user -> user.name().equals(name))
+        .flatMap(user -> user.credentials().stream())
+        .toList();
   }
 
   private static Result<List<User>> apply(List<User> users, String name, Change change) {
@@ -200,19 +266,21 @@ public final class Users {
             });
   }
 
-  /** Publishes the current users, and returns the logins that this revokes. */
-  private synchronized List<Login> refresh() {
+  /** Publishes the current users. Revokes and returns the logins of deleted and named ones. */
+  private synchronized List<Login> refresh(Set<String> revoke) {
     Map<String, Login> next = new TreeMap<>();
     for (User user : Stream.concat(stored.get().stream(), builtIn.stream()).toList()) {
       next.put(
           user.name(),
           login(user.name())
-              .filter(login -> login.user.equals(user))
+              .filter(_ -> !revoke.contains(user.name()))
+              .map(login -> login.with(user))
               .orElseGet(() -> new Login(user)));
     }
     List<Login> revoked =
         logins.values().stream()
-            .filter(login -> !login.equals(next.get(login.principal())))
+            .filter(
+                login -> revoke.contains(login.principal()) || !next.containsKey(login.principal()))
             .toList();
     logins = next;
     revoked.forEach(Login::revoke);

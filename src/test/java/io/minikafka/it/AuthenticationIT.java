@@ -120,21 +120,26 @@ class AuthenticationIT {
   void changingOrDeletingAUserEndsItsStreams() throws Exception {
     asAdmin("user create alice --new-password-file " + passwordFile);
     assertTrue(asAdmin("user list --output json").contains("\"user\":\"alice\""));
-    Channel alice = withHeader("Basic " + Scram.base64(("alice:" + PASSWORD).getBytes(UTF_8)));
-    for (String change :
-        List.of("set-password alice --new-password-file " + passwordFile, "delete alice --yes")) {
-      var stream =
-          GroupServiceGrpc.newBlockingStub(alice)
-              .withDeadlineAfter(60, TimeUnit.SECONDS)
-              .watchLag(GroupServiceWatchLagRequest.getDefaultInstance());
-      stream.next();
-      asAdmin("user " + change);
-      assertUnauthenticated(() -> stream.forEachRemaining(_ -> {}));
-    }
+    Path next = Files.writeString(dir.resolve("next"), "next");
+    Channel alice = withHeader("Basic " + Scram.base64("alice:next".getBytes(UTF_8)));
+    assertEndsAStream(
+        withHeader("Basic " + Scram.base64(("alice:" + PASSWORD).getBytes(UTF_8))),
+        "user set-password alice --new-password-file " + next);
+    assertEndsAStream(alice, "user delete alice --yes");
     assertUnauthenticated(() -> call(alice, "minikafka.admin.v1.TopicService/List"));
     assertTrue(broker.output().contains("User 'alice': deleted by admin"));
     assertFalse((broker.output() + asAdmin("broker info")).contains("hunter2"));
     assertFalse(broker.output().contains("ERROR"), broker.output());
+  }
+
+  private void assertEndsAStream(Channel user, String command) throws Exception {
+    var stream =
+        GroupServiceGrpc.newBlockingStub(user)
+            .withDeadlineAfter(60, TimeUnit.SECONDS)
+            .watchLag(GroupServiceWatchLagRequest.getDefaultInstance());
+    stream.next();
+    asAdmin(command);
+    assertUnauthenticated(() -> stream.forEachRemaining(_ -> {}));
   }
 
   @Test

@@ -10,8 +10,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.minikafka.Caller;
 import io.minikafka.EngineObserver;
 import io.minikafka.HandTimers;
+import io.minikafka.LogLines;
 import io.minikafka.partition.MetaStore;
 import io.minikafka.protocol.Authenticate;
+import io.minikafka.protocol.Scram;
 import io.minikafka.topic.FakeStores;
 import io.minikafka.topic.Result;
 import java.io.IOException;
@@ -21,6 +23,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.SSLSession;
@@ -173,5 +176,47 @@ class AuthenticatorTest {
     assertTrue(queue.offer("good", () -> order.add("good")));
     tasks.forEach(Runnable::run);
     assertEquals(1, order.indexOf("good"));
+  }
+
+  @Test
+  void settingTheSamePasswordKeepsLoginsAndAddsAMissingMechanism() {
+    TestAcls.done(users.deleteCredential(Caller.BROKER, "alice", Scram.SHA_256).join());
+    Login login = TestAcls.done(attempt("h", "alice", "secret").resultNow());
+    TestAcls.done(users.setPassword(Caller.BROKER, "alice", "secret", false).join());
+    assertFalse(login.isRevoked());
+    assertEquals(2, users.find("alice").orElseThrow().credentials().size());
+    TestAcls.done(users.setPassword(Caller.BROKER, "alice", "other", false).join());
+    assertTrue(login.isRevoked());
+  }
+
+  @Test
+  void repeatingTheSameStateWritesLogsAndNotifiesNothing() throws IOException {
+    Authorizer authorizer = TestAcls.done(security.authorizer());
+    List<Acl> acls = List.of(TestAcls.done(TestAcls.parse("allow alice read topic t")));
+    var quota = new Quotas.Change(Optional.of("alice"), OptionalLong.of(9), OptionalLong.empty());
+    Runnable reconcile =
+        () -> {
+          TestAcls.done(users.setPassword(Caller.BROKER, "alice", "secret", false).join());
+          TestAcls.done(authorizer.create(Caller.BROKER, acls, false).join());
+          TestAcls.done(security.quotas().alter(Caller.BROKER, quota, false).join());
+        };
+    reconcile.run();
+    List<Long> before = storedVersions();
+    AtomicInteger notified = new AtomicInteger();
+    authorizer.whenChanged(notified::incrementAndGet);
+    try (var log = new LogLines(Users.class.getPackageName())) {
+      reconcile.run();
+      assertEquals(List.of(), log.lines());
+    }
+    assertEquals(before, storedVersions());
+    assertEquals(0, notified.get());
+  }
+
+  private List<Long> storedVersions() throws IOException {
+    List<Long> versions = new ArrayList<>();
+    for (String name : List.of("users", "acls", "quotas")) {
+      versions.add(meta.read(StoredValue.PREFIX + name).orElseThrow().version());
+    }
+    return versions;
   }
 }

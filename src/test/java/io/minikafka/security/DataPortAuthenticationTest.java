@@ -61,6 +61,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(120)
@@ -254,11 +255,13 @@ class DataPortAuthenticationTest {
             .counter());
   }
 
-  @Test
-  void handshakeVersion0IsFollowedByBareTokens() throws IOException {
+  @ParameterizedTest
+  @CsvSource({"robert,a longer password"})
+  void handshakeVersion0IsFollowedByBareTokens(String user, String password) throws IOException {
+    broker.controls().security().users().create(Caller.BROKER, user, password, false).join();
     try (var wire = new KafkaWire(broker.port())) {
       wire.call(new SaslHandshakeRequestData().setMechanism("PLAIN"), 0);
-      byte[] token = plain("admin", PASSWORD).authBytes();
+      byte[] token = plain(user, password).authBytes();
       wire.write(ByteBuffer.allocate(4 + token.length).putInt(token.length).put(token).array());
       assertEquals(0, wire.readFrame().remaining());
       MetadataResponseData response = wire.call(new MetadataRequestData(), 12);
@@ -267,8 +270,9 @@ class DataPortAuthenticationTest {
   }
 
   @Test
-  void kafkaAdminManagesUsersAndChangesCloseTheirConnections() throws Exception {
+  void kafkaAdminManagesUsersAndOnlyDeletionClosesTheirConnections() throws Exception {
     var info = new ScramCredentialInfo(ScramMechanism.SCRAM_SHA_512, 8192);
+    var deletion = new UserScramCredentialDeletion("carol", info.mechanism());
     try (var admin = broker.admin(sasl("PLAIN", "admin", PASSWORD));
         var log = new LogLines(Users.class.getName())) {
       admin
@@ -284,14 +288,18 @@ class DataPortAuthenticationTest {
           admin.describeUserScramCredentials().all().get().get("carol").credentialInfos());
       try (var open = login(broker, "carol", "one");
           var self = broker.admin(sasl("SCRAM-SHA-512", "carol", "one"))) {
-        self.alterUserScramCredentials(
-                List.of(new UserScramCredentialUpsertion("carol", info, "two")))
-            .all()
-            .get();
-        assertTrue(open.isClosedByBroker());
-      }
-      var deletion = new UserScramCredentialDeletion("carol", info.mechanism());
-      try (var open = login(broker, "carol", "two")) {
+        for (String password : List.of("one", "two")) {
+          self.alterUserScramCredentials(
+                  List.of(new UserScramCredentialUpsertion("carol", info, password)))
+              .all()
+              .get();
+          MetadataResponseData response = open.call(new MetadataRequestData(), 12);
+          assertEquals(1, response.brokers().size());
+        }
+        try (var outdated = broker.admin(sasl("PLAIN", "carol", "one"))) {
+          assertFails(SaslAuthenticationException.class, outdated.listTopics().names());
+        }
+        login(broker, "carol", "two").close();
         admin.alterUserScramCredentials(List.of(deletion)).all().get();
         assertTrue(open.isClosedByBroker());
       }
