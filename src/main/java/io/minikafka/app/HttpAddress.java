@@ -5,7 +5,6 @@ import io.minikafka.storage.LocalDisk;
 import io.smallrye.config.SmallRyeConfig;
 import java.io.IOException;
 import java.net.BindException;
-import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -82,15 +81,10 @@ public record HttpAddress(String host, int port) {
     try {
       InetAddress first = InetAddress.getByName(one);
       InetAddress second = InetAddress.getByName(other);
-      return first.equals(second) || holds(first, second) || holds(second, first);
+      // Java opens 0.0.0.0 for IPv6 too.
+      return first.equals(second) || first.isAnyLocalAddress() || second.isAnyLocalAddress();
     } catch (UnknownHostException e) {
       return false;
     }
-  }
-
-  /** {@code ::} is every address, {@code 0.0.0.0} every one of IPv4. */
-  private static boolean holds(InetAddress all, InetAddress one) {
-    return all.isAnyLocalAddress()
-        && (all instanceof Inet6Address || !(one instanceof Inet6Address));
   }
 }

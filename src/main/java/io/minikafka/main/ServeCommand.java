@@ -39,7 +39,8 @@ final class ServeCommand implements Callable<Integer> {
   @Option(
       names = "--host",
       paramLabel = "ADDRESS",
-      description = "Listen address for both ports; :: includes IPv6. Default: 0.0.0.0.")
+      description =
+          "Listen address for both ports. Default: 0.0.0.0, which is all IPv4 and IPv6 addresses.")
   @Nullable String host;
 
   @Option(

@@ -3,7 +3,7 @@ package io.minikafka.net;
 /**
  * Where the data port listens, and its bounds.
  *
- * @param host address or name to listen on; {@code ::} is every address, IPv4 too
+ * @param host address or name to listen on; a wildcard is every IPv4 and IPv6 address
  * @param port 0 for any that is free
  * @param eventLoops connections are spread over so many
  * @param maxFrameBytes of a request, without its length field; a longer one closes its connection

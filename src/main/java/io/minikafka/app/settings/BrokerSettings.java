@@ -24,8 +24,8 @@ public interface BrokerSettings {
   Path dataDir();
 
   /**
-   * Address that the data port and the HTTP port are bound to. {@code 0.0.0.0} is every IPv4
-   * address, {@code ::} every address; a loopback address keeps the network out.
+   * Address that the data port and the HTTP port are bound to. {@code 0.0.0.0} and {@code ::} are
+   * both every IPv4 and IPv6 address; a loopback address keeps the network out.
    */
   @WithDefault("0.0.0.0")
   String host();
