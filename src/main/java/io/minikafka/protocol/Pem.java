@@ -19,6 +19,7 @@ import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.security.interfaces.ECKey;
+import java.security.spec.InvalidKeySpecException;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -51,10 +52,18 @@ public final class Pem {
 
   private final Path file;
   private final String text;
+  private final PemAlternative alternative;
 
-  private Pem(Path file, String text) {
+  private Pem(Path file, byte[] bytes) {
     this.file = file;
-    this.text = text;
+    // PEM is ASCII, so dropping zero bytes also decodes the UTF-16 that PowerShell writes.
+    // Text that was copied from JSON has escaped line breaks.
+    this.text =
+        new String(bytes, StandardCharsets.ISO_8859_1)
+            .replace("\0", "")
+            .replace("\\r", "")
+            .replace("\\n", "\n");
+    this.alternative = PemAlternative.of(bytes);
   }
 
   /** Supplied by the caller, because this package does not access the file system. */
@@ -82,8 +91,7 @@ public final class Pem {
     if (bytes.length > MAX_BYTES) {
       throw new IOException(file + " is too large for a PEM file");
     }
-    // PEM is ASCII, so dropping zero bytes also decodes the UTF-16 that PowerShell writes.
-    return new Pem(file, new String(bytes, StandardCharsets.ISO_8859_1).replace("\0", ""));
+    return new Pem(file, bytes);
   }
 
   /** The certificates in file order; at least one. */
@@ -97,7 +105,13 @@ public final class Pem {
                     .generateCertificate(new ByteArrayInputStream(decode(block))));
       }
     } catch (CertificateException e) {
-      throw new IOException(file + " has a malformed certificate", e);
+      String why = String.valueOf(e.getMessage());
+      throw new IOException(
+          why.contains("Empty issuer DN")
+              ? file
+                  + " has a certificate with an empty issuer, which Java rejects; give a self-signed certificate a subject (cert-manager: commonName)"
+              : "%s has a malformed certificate (%s)".formatted(file, why),
+          e);
     }
     return found;
   }
@@ -117,9 +131,14 @@ public final class Pem {
 
   /** Trusts the certificates of this file and no others. */
   public TrustManagerFactory trust() throws IOException {
+    List<X509Certificate> all = certificates();
+    // A bundle is usable even if some of its CAs are not.
+    if (all.stream().allMatch(ca -> unsupportedCurve(ca.getPublicKey()).isPresent())) {
+      checkCurve(all.getFirst());
+    }
     try {
       KeyStore store = emptyStore();
-      for (X509Certificate certificate : certificates()) {
+      for (X509Certificate certificate : all) {
         store.setCertificateEntry("ca" + store.size(), certificate);
       }
       var factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
@@ -133,6 +152,7 @@ public final class Pem {
   /** Presents the certificate chain of this file, whose first certificate must match the key. */
   public KeyManagerFactory identity(Pem key) throws IOException {
     List<X509Certificate> chain = certificates();
+    checkCurve(chain.getFirst());
     PrivateKey secret =
         key.privateKey(chain.getFirst().getPublicKey())
             .orElseThrow(
@@ -149,6 +169,24 @@ public final class Pem {
     } catch (GeneralSecurityException e) {
       throw new IOException("cannot use %s: %s".formatted(file, e.getMessage()), e);
     }
+  }
+
+  private void checkCurve(X509Certificate certificate) throws IOException {
+    Optional<String> curve = unsupportedCurve(certificate.getPublicKey());
+    if (curve.isPresent()) {
+      throw new IOException(
+          "%s: the curve %s is not supported; use P-256, P-384 or P-521"
+              .formatted(file, curve.get()));
+    }
+  }
+
+  /** The JDK parses keys of many curves but signs and verifies with only three. */
+  private static Optional<String> unsupportedCurve(PublicKey key) {
+    // The parameters print as "secp256r1 [NIST P-256,...]".
+    return key instanceof ECKey ec
+        ? Optional.of(ec.getParams().toString().split(" ", 2)[0])
+            .filter(name -> name.matches("(?!secp(256|384|521)r1)\\w[\\w.]*"))
+        : Optional.empty();
   }
 
   /** It stays in memory, where the key derivation of PKCS #12 would only cost time. */
@@ -186,7 +224,12 @@ public final class Pem {
       signature.initVerify(expected);
       signature.update(expected.getEncoded());
       return signature.verify(signed) ? Optional.of(key) : Optional.empty();
-    } catch (GeneralSecurityException otherTypeOrSize) {
+    } catch (InvalidKeySpecException e) {
+      throw new IOException(
+          "the key in %s does not match the certificate: it is malformed or is not an %s key"
+              .formatted(file, expected.getAlgorithm()),
+          e);
+    } catch (GeneralSecurityException otherSize) {
       return Optional.empty();
     }
   }
@@ -222,7 +265,7 @@ public final class Pem {
     List<MatchResult> found =
         BLOCK.matcher(text).results().filter(block -> block.group(1).endsWith(label)).toList();
     if (found.isEmpty()) {
-      throw new IOException("%s has no PEM block -----BEGIN %s-----".formatted(file, label));
+      throw new IOException(file + " " + alternative.advice(label));
     }
     return found;
   }

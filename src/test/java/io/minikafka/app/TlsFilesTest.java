@@ -12,7 +12,9 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.KeyStore;
 import java.time.InstantSource;
+import java.util.Base64;
 import java.util.Optional;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.Test;
@@ -87,5 +89,53 @@ class TlsFilesTest {
     Files.write(served.key(), Files.readAllBytes(next.key()));
     assertTrue(files.reload());
     assertEquals(next.expiry(), files.expiry());
+  }
+
+  private void assertRefused(String cert, String key, String expected) {
+    String message =
+        assertThrows(IOException.class, () -> load(dir.resolve(cert), dir.resolve(key)))
+            .getMessage();
+    assertTrue(message.matches(".*" + expected + ".*"), message);
+  }
+
+  @Test
+  void namesOtherFormatsAndHowToConvertThem() throws Exception {
+    TestCertificate made = TestCertificate.ca(dir, "a", TestCertificate.EC);
+    TestCertificate.openssl(dir, "pkcs12 -export -in a.crt -inkey a.key -passout pass:x -out p12");
+    TestCertificate.openssl(dir, "x509 -in a.crt -outform DER -out der");
+    TestCertificate.openssl(dir, "pkey -in a.key -outform DER -out der.key");
+    TestCertificate.openssl(dir, "crl2pkcs7 -nocrl -certfile a.crt -out p7b");
+    TestCertificate.openssl(dir, "crl2pkcs7 -nocrl -certfile a.crt -outform DER -out p7c");
+    Files.write(dir.resolve("b64"), Base64.getEncoder().encode(Files.readAllBytes(made.cert())));
+    KeyStore store = KeyStore.getInstance("JKS");
+    store.load(null, null);
+    try (var out = Files.newOutputStream(dir.resolve("jks"))) {
+      store.store(out, "secret".toCharArray());
+    }
+    assertRefused("p12", "a.key", "PKCS #12.*openssl pkcs12 .*-nokeys");
+    assertRefused("a.crt", "p12", "PKCS #12.*openssl pkcs12 .*-nocerts");
+    assertRefused("jks", "a.key", "JKS.*keytool -importkeystore");
+    assertRefused("der", "a.key", "DER.*openssl x509 -inform DER");
+    assertRefused("a.crt", "der.key", "DER.*openssl pkey -inform DER");
+    assertRefused("p7b", "a.key", "PKCS #7.*openssl pkcs7 -print_certs");
+    assertRefused("p7c", "a.key", "PKCS #7.*openssl pkcs7 -inform DER");
+    assertRefused("b64", "a.key", "Base64.*base64 -d");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"secp256k1", "brainpoolP256r1"})
+  void namesAnUnsupportedCurve(String curve) throws IOException {
+    TestCertificate.ca(dir, "a", "ec -pkeyopt ec_paramgen_curve:" + curve);
+    assertRefused("a.crt", "a.key", "curve " + curve + " is not supported");
+  }
+
+  /** What cert-manager's SelfSigned issuer writes for a Certificate that has only dnsNames. */
+  @Test
+  void namesAnEmptyIssuer() throws IOException {
+    TestCertificate.openssl(
+        dir,
+        "req -x509 -nodes -newkey %s -subj / -addext subjectAltName=critical,DNS:localhost -keyout a.key -out a.crt"
+            .formatted(TestCertificate.EC));
+    assertRefused("a.crt", "a.key", "empty issuer.*commonName");
   }
 }

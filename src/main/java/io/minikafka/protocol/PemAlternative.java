@@ -1,0 +1,70 @@
+package io.minikafka.protocol;
+
+import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
+
+/** The formats that are mistaken for PEM, and the commands that convert them. */
+enum PemAlternative {
+  PKCS12,
+  JKS,
+  DER,
+  PKCS7_DER,
+  PKCS7,
+  BASE64,
+  UNKNOWN;
+
+  /** A DER SEQUENCE and its length, in hex. */
+  private static final String SEQUENCE = "30([0-7].|80|81..|82....|83......)";
+
+  static PemAlternative of(byte[] content) {
+    String start = HexFormat.of().formatHex(content, 0, Math.min(content.length, 16));
+    String text = new String(content, StandardCharsets.ISO_8859_1);
+    if (start.startsWith("feedfeed") || start.startsWith("cececece")) {
+      return JKS;
+    }
+    // The first element tells them apart: version 3, an object id, another version or a SEQUENCE.
+    if (start.matches(SEQUENCE + "020103.*")) {
+      return PKCS12;
+    }
+    if (start.matches(SEQUENCE + "06.*")) {
+      return PKCS7_DER;
+    }
+    if (start.matches(SEQUENCE + "(0201|30).*")) {
+      return DER;
+    }
+    if (text.contains("-----BEGIN PKCS7-----")) {
+      return PKCS7;
+    }
+    // "-----BEGIN" as a Kubernetes Secret holds it.
+    return text.startsWith("LS0tLS1CRUdJT") ? BASE64 : UNKNOWN;
+  }
+
+  /** What to say after the name of a file that has no PEM block with this label. */
+  String advice(String label) {
+    boolean key = label.endsWith("KEY");
+    String pkcs12 = key ? "-nocerts -nodes -out key.pem" : "-nokeys -out cert.pem";
+    return switch (this) {
+      case PKCS12 -> convert("a PKCS #12 store", "openssl pkcs12 -in FILE " + pkcs12);
+      case JKS ->
+          convert(
+              "a Java key store (JKS)",
+              "keytool -importkeystore -srckeystore FILE -destkeystore store.p12 && openssl pkcs12 -in store.p12 "
+                  + pkcs12);
+      case DER ->
+          convert(
+              "DER",
+              key
+                  ? "openssl pkey -inform DER -in FILE -out key.pem"
+                  : "openssl x509 -inform DER -in FILE -out cert.pem");
+      case PKCS7_DER ->
+          convert("PKCS #7", "openssl pkcs7 -inform DER -print_certs -in FILE -out cert.pem");
+      case PKCS7 -> convert("PKCS #7", "openssl pkcs7 -print_certs -in FILE -out cert.pem");
+      case BASE64 -> convert("Base64-encoded PEM", "base64 -d < FILE > decoded.pem");
+      case UNKNOWN -> "has no PEM block -----BEGIN %s-----".formatted(label);
+    };
+  }
+
+  private static String convert(String format, String command) {
+    return "is %s; convert it to PEM with: %s".formatted(format, command);
+  }
+}
