@@ -1,10 +1,13 @@
 package io.minikafka.app;
 
 import io.minikafka.text.Printable;
+import java.security.cert.CertPathBuilderException;
 import java.security.cert.CertificateException;
+import java.security.cert.CertificateExpiredException;
 import java.security.cert.X509Certificate;
 import java.time.InstantSource;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
 import javax.net.ssl.X509TrustManager;
 
 /**
@@ -34,15 +37,34 @@ final class LoggingTrustManager implements X509TrustManager {
         LOG.log(
             System.Logger.Level.WARNING,
             Printable.of(
-                "Rejected the client certificate '%.255s', valid from %s to %s: %.300s"
+                "Rejected the client certificate '%.255s' issued by '%.255s', valid from %s to %s: %.300s"
                     .formatted(
-                        chain[0].getSubjectX500Principal().getName(),
+                        name(chain[0]),
+                        chain[0].getIssuerX500Principal().getName(),
                         chain[0].getNotBefore().toInstant(),
                         chain[0].getNotAfter().toInstant(),
-                        e.getMessage())));
+                        reason(e))));
       }
       throw e;
     }
+  }
+
+  /** cert-manager leaves the subject empty by default. */
+  private static String name(X509Certificate certificate) throws CertificateException {
+    String subject = certificate.getSubjectX500Principal().getName();
+    var alternatives = certificate.getSubjectAlternativeNames();
+    return subject.isEmpty() && alternatives != null
+        ? alternatives.stream().map(name -> "" + name.get(1)).collect(Collectors.joining(", "))
+        : subject;
+  }
+
+  private static String reason(Throwable failure) {
+    return switch (failure) {
+      case CertPathBuilderException _ -> "it is not signed by a CA in minikafka.tls.client-ca-file";
+      case CertificateExpiredException _ -> "it has expired (" + failure.getMessage() + ")";
+      default ->
+          failure.getCause() == null ? "" + failure.getMessage() : reason(failure.getCause());
+    };
   }
 
   @Override

@@ -60,6 +60,9 @@ public class TlsSetup implements HttpServerOptionsCustomizer {
       // The default of 20,480 cached sessions does not fit a small heap.
       System.getProperties().putIfAbsent("javax.net.ssl.sessionCacheSize", "128");
       System.getProperties().putIfAbsent("jdk.tls.rejectClientInitiatedRenegotiation", "true");
+      // The broker has one certificate and ignores the server name. The JDK would fail the
+      // handshake for a name with a trailing dot or an underscore.
+      System.getProperties().putIfAbsent("jdk.tls.server.disableExtensions", "server_name");
     }
   }
 

@@ -42,8 +42,11 @@ public final class SaslClient {
       Scram.of(client.credentials.mechanism()).ifPresentOrElse(client::scram, client::plain);
     } else if (hello.authRequired()) {
       throw new AuthenticationException(
-          "%s requires authentication with one of %s, but no credentials were given"
-              .formatted(settings.server(), hello.mechanisms()));
+          "%s requires authentication with one of %s, but no credentials were given%s"
+              .formatted(
+                  settings.server(),
+                  hello.mechanisms(),
+                  settings.tls().map(Tls::whyCertificateIsIgnored).orElse("")));
     }
   }
 

@@ -29,6 +29,15 @@ public final class Tls {
   private final @Nullable String serverName;
 
   private record Identity(Path certFile, Path keyFile) {
+    boolean hasEmptySubject() {
+      try {
+        X509Certificate leaf = Pem.read(certFile, Files::newInputStream).certificates().getFirst();
+        return leaf.getSubjectX500Principal().getName().isEmpty();
+      } catch (IOException rotatedSinceTheHandshake) {
+        return false;
+      }
+    }
+
     KeyManager[] load() throws IOException {
       Pem chain = Pem.read(certFile, Files::newInputStream);
       Optional<String> invalid = chain.validityError(Instant.now());
@@ -101,6 +110,19 @@ public final class Tls {
     } catch (IOException | GeneralSecurityException e) {
       throw new TlsException("cannot use TLS: " + e.getMessage(), e);
     }
+  }
+
+  /** The end of the error of a client that must authenticate; empty without a certificate. */
+  String whyCertificateIsIgnored() {
+    if (identity == null) {
+      return "";
+    }
+    return ", and the certificate in %s %s"
+        .formatted(
+            identity.certFile,
+            identity.hasEmptySubject()
+                ? "has an empty subject, so it names no user; issue it with a common name (cert-manager: commonName)"
+                : "is not from a CA in the broker's minikafka.tls.client-ca-file, or has a reserved name");
   }
 
   /**

@@ -43,16 +43,21 @@ public final class TlsException extends ConnectionException {
       case CertificateNotYetValidException e ->
           "the broker's certificate is not valid yet (" + message + ")";
       case CertPathBuilderException e -> "the broker's certificate is not signed by a trusted CA";
+      case CertPathValidatorException e
+          when e.getReason() == CertPathValidatorException.BasicReason.ALGORITHM_CONSTRAINED ->
+          "the broker's certificate uses an algorithm that this JVM disables (" + message + ")";
       case CertPathValidatorException e ->
           "the broker's certificate is not signed by a trusted CA (" + message + ")";
       case CertificateException e
           when message.matches("No (subject alternative|name matching).*") ->
           "the broker's certificate is for another host name (" + message + ")";
+      case CertificateException e when message.contains("Empty issuer DN") ->
+          "the broker's certificate has an empty issuer; issue it with a common name";
       case CertificateException e -> "the broker's certificate is invalid (" + message + ")";
       case SSLException e when message.contains("SSL message") || message.contains("not an SSL") ->
           "the port does not use TLS";
       case SSLException e when message.matches(".*fatal alert: .*(certificate|unknown_ca).*") ->
-          "the broker rejected the client certificate: " + message;
+          "the broker rejected the client certificate, and its log says why: " + message;
       case SSLException e when message.contains("fatal alert") -> message;
       default -> null;
     };

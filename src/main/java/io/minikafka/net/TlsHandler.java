@@ -1,11 +1,11 @@
 package io.minikafka.net;
 
+import io.minikafka.net.http.HandshakeFailure;
 import io.netty.buffer.AbstractByteBufAllocator;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.handler.ssl.SslHandler;
 import java.util.List;
 import java.util.function.BiConsumer;
@@ -56,14 +56,7 @@ final class TlsHandler extends SslHandler {
       super.decode(context, in, out);
     } catch (SSLException e) {
       in.skipBytes(in.readableBytes());
-      Throwable cause = e;
-      while (cause.getCause() != null) {
-        cause = cause.getCause();
-      }
-      // The message of NotSslRecordException can quote what the client sent.
-      refuse.accept(
-          CloseReason.TLS_FAILED,
-          e instanceof NotSslRecordException ? "Invalid TLS record." : cause + ".");
+      refuse.accept(CloseReason.TLS_FAILED, HandshakeFailure.explain(e));
     }
   }
 

@@ -30,6 +30,7 @@ public final class Authentication {
   private final Runnable onRevoked;
 
   private @Nullable Login login;
+  private @Nullable SSLSession tls;
   private Runnable unsubscribe = () -> {};
   private boolean begun;
   private boolean closed;
@@ -70,6 +71,7 @@ public final class Authentication {
   /** Takes the identity of the client certificate, if there is one. */
   public void useCertificate(SSLSession tls) {
     if (isRequired() && !begun) {
+      this.tls = tls;
       security.authenticator().certificate(tls).ifPresent(this::accept);
     }
   }
@@ -120,9 +122,7 @@ public final class Authentication {
   public Refusal refuseRequest(String protocol) {
     return refuse(
         protocol,
-        login == null
-            ? "Authentication is required: use SASL or a client certificate"
-            : Login.REVOKED);
+        login == null ? Authenticator.whyRequired(begun ? null : tls, "SASL") : Login.REVOKED);
   }
 
   private Refusal refuse(String protocol, String message) {

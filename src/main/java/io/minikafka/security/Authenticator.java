@@ -75,6 +75,28 @@ public final class Authenticator {
     }
   }
 
+  /**
+   * The error for a client without a password, if {@link #certificate} is empty too.
+   *
+   * @param password how this protocol sends one
+   */
+  public static String whyRequired(@Nullable SSLSession tls, String password) {
+    String required =
+        "Authentication is required: use %s or a client certificate".formatted(password);
+    if (tls == null) {
+      return required;
+    }
+    try {
+      return required
+          + (tls.getPeerPrincipal().getName().isEmpty()
+              ? ". This certificate has an empty subject, so it names no user; issue it with a common name (cert-manager: commonName)"
+              : ". This certificate's common name is empty or reserved");
+    } catch (SSLPeerUnverifiedException e) {
+      return required
+          + ". Clients do not send a certificate unless its CA is in minikafka.tls.client-ca-file";
+    }
+  }
+
   private static String commonName(String subject) throws InvalidNameException {
     for (Rdn part : new LdapName(subject).getRdns().reversed()) {
       if (part.getType().equals("CN") && part.getValue() instanceof String name) {

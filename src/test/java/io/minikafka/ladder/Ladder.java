@@ -91,7 +91,10 @@ final class Ladder {
           broker("broker.offsets").on("broker.groups"),
           broker("broker.wire").on("broker.api", "broker.data", "broker.topics"),
           broker("broker").on("broker"),
-          rung("net.http").on(ROOT).using("javax.net.ssl.", "io.vertx.core.", "io.netty."),
+          rung("net.http")
+              .on(ROOT)
+              .on("text")
+              .using("javax.net.ssl.", "io.vertx.core.", "io.netty."),
           rung("net.memory").on("codec", "broker.api").using("io.netty."),
           rung("net")
               .on(STORE)
@@ -107,7 +110,7 @@ final class Ladder {
           kafka("kafka.security").on("kafka"),
           rung(STUBS).using(GRPC).using(CDI).using("io.smallrye.mutiny."),
           rung("admin")
-              .on("security")
+              .on("security", "net.http")
               .using("javax.net.ssl.")
               .on(STORE)
               .on(
@@ -152,7 +155,10 @@ final class Ladder {
               .using("io.smallrye.config.", "io.vertx.core.", "io.micrometer.core.")
               .using("javax.security.auth.x500.")
               .using("org.jboss.logmanager.", "javax.net.ssl.", "com.sun.management."),
-          rung("client").on(WORDS).on("record", "protocol").using("javax.net.ssl."),
+          rung("client")
+              .on(WORDS)
+              .on("record", "protocol")
+              .using("javax.net.ssl.", "javax.security.auth.x500."),
           rung("bench.model").on(FORMATS).using("org.HdrHistogram.", "com.sun.management."),
           rung("bench.output")
               .on("text", "bench.model")

@@ -39,6 +39,21 @@ public record TestCertificate(Path cert, Path key) {
     return new TestCertificate(dir.resolve(name + ".crt"), dir.resolve(name + ".key"));
   }
 
+  /** As cert-manager issues by default: no subject, a critical name and a PKCS #1 key. */
+  public TestCertificate issueWithoutSubject(String name) throws IOException {
+    Path dir = cert.getParent();
+    Files.writeString(
+        dir.resolve("names"),
+        "subjectAltName=critical,DNS:localhost\nkeyUsage=critical,digitalSignature,keyEncipherment");
+    openssl(dir, "genrsa -traditional -out %s.key 2048".formatted(name));
+    openssl(dir, "req -new -subj / -key %s.key -out request".formatted(name));
+    openssl(
+        dir,
+        "x509 -req -in request -CA %s -CAkey %s -CAcreateserial -extfile names -out %s.crt"
+            .formatted(cert.getFileName(), key.getFileName(), name));
+    return new TestCertificate(dir.resolve(name + ".crt"), dir.resolve(name + ".key"));
+  }
+
   public Instant expiry() throws IOException {
     return Pem.read(cert, Files::newInputStream)
         .certificates()
