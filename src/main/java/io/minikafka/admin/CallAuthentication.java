@@ -6,6 +6,7 @@ import io.grpc.ServerCall;
 import io.grpc.StatusRuntimeException;
 import io.minikafka.Caller;
 import io.minikafka.broker.ControlPlane;
+import io.minikafka.net.http.OpenCalls;
 import io.minikafka.protocol.ErrorCode;
 import io.minikafka.security.Authenticator;
 import io.minikafka.security.Login;
@@ -34,8 +35,7 @@ public class CallAuthentication {
 
   private static final String HEALTH = "grpc.health.v1.Health/";
   private static final String BASIC = "Basic ";
-  private static final String REQUIRED =
-      "Authentication is required: send Basic credentials or a client certificate";
+  private static final String PASSWORD = "Basic credentials";
 
   private static final Verdict OPEN = new Verdict(null, null);
 
@@ -87,7 +87,8 @@ public class CallAuthentication {
     Verdict verdict = Vertx.currentContext().getLocal(Verdict.class);
     return verdict != null
         ? verdict
-        : Verdict.of(Result.refused(ErrorCode.UNAUTHENTICATED, REQUIRED));
+        : Verdict.of(
+            Result.refused(ErrorCode.UNAUTHENTICATED, Authenticator.whyRequired(null, PASSWORD)));
   }
 
   void install(@Observes Filters filters) {
@@ -127,6 +128,9 @@ public class CallAuthentication {
   }
 
   private static void proceed(RoutingContext routing, Verdict verdict) {
+    if (verdict.login() != null) {
+      OpenCalls.of(routing.request()).ifPresent(OpenCalls::authenticated);
+    }
     Vertx.currentContext().putLocal(Verdict.class, verdict);
     routing.next();
   }
@@ -142,7 +146,11 @@ public class CallAuthentication {
           authenticator
               .certificate(request.sslSession())
               .map(Result::done)
-              .orElseGet(() -> Result.refused(authenticator.refuse(source, REQUIRED))));
+              .orElseGet(
+                  () ->
+                      Result.refused(
+                          authenticator.refuse(
+                              source, Authenticator.whyRequired(request.sslSession(), PASSWORD)))));
     }
     String[] parts = decode(header).split(":", 2);
     return parts.length == 2

@@ -11,6 +11,7 @@ import grpc.health.v1.HealthOuterClass.HealthCheckRequest;
 import grpc.health.v1.HealthOuterClass.HealthCheckResponse;
 import grpc.health.v1.HealthOuterClass.HealthCheckResponse.ServingStatus;
 import io.grpc.BindableService;
+import io.grpc.MethodDescriptor;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.ServiceDescriptor;
 import io.grpc.Status;
@@ -21,6 +22,10 @@ import io.quarkus.grpc.GrpcService;
 import io.quarkus.grpc.runtime.GrpcServerRecorder;
 import io.smallrye.mutiny.Multi;
 import io.smallrye.mutiny.subscription.Cancellable;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 
 /**
@@ -34,6 +39,9 @@ public class HealthGrpcService implements BindableService {
 
   private static final Duration WATCH_INTERVAL = Duration.ofMillis(100);
 
+  /** A request holds only a service name. */
+  private static final int MAX_REQUEST_BYTES = 1 << 10;
+
   private final BrokerAccess broker;
 
   HealthGrpcService(BrokerAccess broker) {
@@ -42,15 +50,41 @@ public class HealthGrpcService implements BindableService {
 
   @Override
   public ServerServiceDefinition bindService() {
+    var check = bounded(HealthGrpc.getCheckMethod());
+    var watch = bounded(HealthGrpc.getWatchMethod());
     return ServerServiceDefinition.builder(
             ServiceDescriptor.newBuilder(HealthGrpc.SERVICE_NAME)
                 .setSchemaDescriptor((ProtoFileDescriptorSupplier) HealthGrpcService::schema)
-                .addMethod(HealthGrpc.getCheckMethod())
-                .addMethod(HealthGrpc.getWatchMethod())
+                .addMethod(check)
+                .addMethod(watch)
                 .build())
-        .addMethod(HealthGrpc.getCheckMethod(), ServerCalls.asyncUnaryCall(this::check))
-        .addMethod(HealthGrpc.getWatchMethod(), ServerCalls.asyncServerStreamingCall(this::watch))
+        .addMethod(check, ServerCalls.asyncUnaryCall(this::check))
+        .addMethod(watch, ServerCalls.asyncServerStreamingCall(this::watch))
         .build();
+  }
+
+  /** Anyone may call these, and the server limits a message only before it is decompressed. */
+  private static MethodDescriptor<HealthCheckRequest, HealthCheckResponse> bounded(
+      MethodDescriptor<HealthCheckRequest, HealthCheckResponse> method) {
+    var requests =
+        new MethodDescriptor.Marshaller<HealthCheckRequest>() {
+          @Override
+          public InputStream stream(HealthCheckRequest request) {
+            return method.streamRequest(request);
+          }
+
+          @Override
+          public HealthCheckRequest parse(InputStream in) {
+            try {
+              // A truncated message is malformed, and the call fails as such.
+              return method.parseRequest(
+                  new ByteArrayInputStream(in.readNBytes(MAX_REQUEST_BYTES)));
+            } catch (IOException e) {
+              throw new UncheckedIOException(e);
+            }
+          }
+        };
+    return method.toBuilder().setRequestMarshaller(requests).build();
   }
 
   private void check(HealthCheckRequest request, StreamObserver<HealthCheckResponse> out) {

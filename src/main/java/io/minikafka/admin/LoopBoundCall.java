@@ -36,6 +36,9 @@ final class LoopBoundCall<Q, A> extends SimpleForwardingServerCall<Q, A> impleme
   /** A stream that has started is not refused: it buffers only one message at a time. */
   private volatile boolean started;
 
+  /** Whether the call has failed for lack of memory; its service does not know. */
+  private volatile boolean refused;
+
   LoopBoundCall(
       ServerCall<Q, A> call, Context loop, LostClients.Exchange exchange, ResponseMemory memory) {
     super(call);
@@ -70,13 +73,22 @@ final class LoopBoundCall<Q, A> extends SimpleForwardingServerCall<Q, A> impleme
 
   @Override
   public void sendMessage(A message) {
-    int bytes = message instanceof MessageLite proto ? proto.getSerializedSize() : 0;
+    if (refused) {
+      return;
+    }
+    // Reflection responds to each request at once, however many responses are unread.
+    boolean unpaced = !getMethodDescriptor().getType().clientSendsOneMessage();
+    int size = message instanceof MessageLite proto ? proto.getSerializedSize() : 0;
+    int bytes = unpaced && started ? Math.max(size, ResponseMemory.MIN_COUNTED_BYTES) : size;
     if (bytes < ResponseMemory.MIN_COUNTED_BYTES) {
       unlessCancelled(() -> super.sendMessage(message));
     } else if (memory.reserve(
-        bytes, !started && READ_ONLY.matcher(getMethodDescriptor().getFullMethodName()).find())) {
+        bytes,
+        unpaced
+            || (!started && READ_ONLY.matcher(getMethodDescriptor().getFullMethodName()).find()))) {
       loop.runOnContext(ignored -> sendAndRelease(message, bytes));
     } else {
+      refused = true;
       Statuses.refuse(this, memory.refusal());
     }
     started = true;

@@ -54,7 +54,7 @@ public class RequestBound {
     context.next();
   }
 
-  private static int bytes(MultiMap headers) {
+  static int bytes(MultiMap headers) {
     int bytes = 0;
     for (Map.Entry<String, String> header : headers) {
       bytes += header.getKey().length() + header.getValue().length() + HEADER_OVERHEAD_BYTES;

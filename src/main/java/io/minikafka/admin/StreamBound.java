@@ -1,42 +1,93 @@
 package io.minikafka.admin;
 
+import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
+import io.minikafka.Caller;
 import io.minikafka.broker.HttpUse;
+import io.minikafka.net.http.CallMemory;
 import io.minikafka.protocol.ErrorCode;
 import io.minikafka.topic.Refusal;
 import io.quarkus.grpc.GlobalInterceptor;
 import jakarta.enterprise.context.ApplicationScoped;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 
 /**
- * Refuses calls that are answered in parts, of whatever service, where connections with such calls
- * have filled their share of the HTTP port: one keeps its connection for as long as it likes, and
- * probes and scrapes need places that become free.
+ * Limits the streaming calls of all services. A stream keeps its connection and its memory for as
+ * long as it likes, and probes and scrapes need both.
+ *
+ * <p>A client gets at most half of the streams that the others leave. It is a principal, or a
+ * connection if security is disabled. So all unauthenticated callers together are one client.
  */
 @GlobalInterceptor
 @ApplicationScoped
 public class StreamBound implements ServerInterceptor {
   private final BrokerAccess broker;
+  private final long limit;
 
-  StreamBound(BrokerAccess broker) {
+  // Guarded by this.
+  private final Map<String, Integer> byClient = new HashMap<>();
+  private int total;
+
+  StreamBound(BrokerAccess broker, CallMemory memory) {
     this.broker = broker;
+    this.limit = memory.maxStreamingCalls();
   }
 
   @Override
   public <Q, A> ServerCall.Listener<Q> interceptCall(
       ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-    Optional<HttpUse> full =
-        call.getMethodDescriptor().getType().serverSendsOneMessage()
-            ? Optional.empty()
-            : broker.http().filter(use -> !use.hasRoomForStream());
-    if (full.isEmpty()) {
+    if (call.getMethodDescriptor().getType().serverSendsOneMessage()) {
       return next.startCall(call, headers);
     }
-    Statuses.refuse(call, tooMany(full.get()));
-    return new ServerCall.Listener<>() {};
+    String client =
+        broker.requiresAuthentication()
+            ? CallAuthentication.verdict(call).principal()
+            : String.valueOf(call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR));
+    Optional<Refusal> refusal =
+        broker
+            .http()
+            .filter(use -> !use.hasRoomForStream())
+            .map(StreamBound::tooMany)
+            .or(() -> acquire(client));
+    if (refusal.isPresent()) {
+      Statuses.refuse(call, refusal.get());
+      return new ServerCall.Listener<>() {};
+    }
+    var _ = LostClients.current().over().thenRun(() -> release(client));
+    return next.startCall(call, headers);
+  }
+
+  private synchronized Optional<Refusal> acquire(String client) {
+    int own = byClient.getOrDefault(client, 0);
+    // Each stream can have a connection of its own, so the unauthenticated must not fill those.
+    boolean fillsConnections =
+        client.equals(Caller.ANONYMOUS)
+            && broker.http().filter(use -> own >= use.streamLimit() / 2).isPresent();
+    if (own >= limit - total || fillsConnections) {
+      return Optional.of(
+          Refusal.of(
+              ErrorCode.LIMIT_REACHED,
+              "too many streams: this client has %d of the %d that are open; close some, or raise %s"
+                  .formatted(
+                      own,
+                      total,
+                      fillsConnections
+                          ? "minikafka.http.max-connections"
+                          : "the heap size (-Xmx)")));
+    }
+    byClient.put(client, own + 1);
+    total++;
+    return Optional.empty();
+  }
+
+  private synchronized void release(String client) {
+    byClient.computeIfPresent(client, (_, own) -> own == 1 ? null : own - 1);
+    total--;
   }
 
   private static Refusal tooMany(HttpUse use) {

@@ -7,7 +7,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
  * Divides the heap among everything that grows with data, metadata or requests. The engine receives
  * each share as a plain number. Any thread.
  *
- * <p>The shares add up to 90% of the heap beyond {@link #BASE_BYTES}; the rest is for short-lived
+ * <p>The shares add up to 95% of the heap beyond {@link #BASE_BYTES}; the rest is for short-lived
  * objects. Network buffers are direct memory and have their own limit.
  */
 final class MemoryBudget {
@@ -34,6 +34,8 @@ final class MemoryBudget {
     INDEX_CACHE(3),
     /** Unsent gRPC responses, reset plans and lag caches. */
     ADMIN(4),
+    /** Open calls of the HTTP port, with their requests and unsent metrics pages. */
+    HTTP_CALLS(5),
     /** The state of idempotent producers; at least one for each partition that fits. */
     PRODUCERS(4);
 

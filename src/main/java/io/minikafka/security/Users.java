@@ -1,6 +1,5 @@
 package io.minikafka.security;
 
-import java.util.Objects;
 import io.minikafka.Caller;
 import io.minikafka.codec.Codecs;
 import io.minikafka.protocol.Scram;
@@ -11,6 +10,7 @@ import io.minikafka.topic.Result;
 import java.lang.System.Logger.Level;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -222,7 +222,8 @@ public final class Users {
                     done.completeExceptionally(failure);
                     return;
                   }
-                  List<ScramCredential> old = credentials(Objects.requireNonNull(before.get()), name);
+                  List<ScramCredential> old =
+                      credentials(Objects.requireNonNull(before.get()), name);
                   List<ScramCredential> next =
                       result instanceof Result.Done<List<User>>(List<User> users)
                           ? credentials(users, name)

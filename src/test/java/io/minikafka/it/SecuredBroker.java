@@ -35,9 +35,10 @@ final class SecuredBroker implements AutoCloseable {
   }
 
   Channel as(String user) {
-    if (user.equals(Caller.ANONYMOUS)) {
-      return channel;
-    }
+    return user.equals(Caller.ANONYMOUS) ? channel : as(user, channel);
+  }
+
+  static Channel as(String user, Channel channel) {
     Metadata headers = new Metadata();
     headers.put(
         Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER),

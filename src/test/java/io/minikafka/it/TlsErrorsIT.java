@@ -1,6 +1,7 @@
 package io.minikafka.it;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -13,6 +14,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -24,6 +26,7 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.errors.AuthenticationException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -77,6 +80,47 @@ class TlsErrorsIT {
       }
       assertMentions(
           "Rejected the client certificate 'CN=orders'.* to " + client.expiry(), broker.output());
+    }
+  }
+
+  @Test
+  void certificatesWithoutASubjectAndNamesWithATrailingDot() throws Exception {
+    TestCertificate ca = TestCertificate.ca(dir, "ca", TestCertificate.EC);
+    TestCertificate served = ca.issueWithoutSubject("broker");
+    try (var broker = launch(served, ca)) {
+      awaitOutput(broker, "serves:");
+      List<Executable> checks = new ArrayList<>();
+      for (int port : List.of(broker.port(), broker.httpPort())) {
+        // Unlike Java, OpenSSL sends the name as it is given.
+        checks.add(
+            () ->
+                assertMentions(
+                    "Verification: OK(?s).*Cipher is TLS",
+                    Launcher.runCommand(
+                            Map.of(),
+                            List.of(
+                                "sh",
+                                "-c",
+                                "openssl s_client -connect 127.0.0.1:%d -servername localhost. -CAfile %s </dev/null"
+                                    .formatted(port, ca.cert())))
+                        .out()));
+      }
+      for (String command :
+          List.of(
+              "offsets t --broker 127.0.0.1:" + broker.port(),
+              "topic list --admin 127.0.0.1:" + broker.httpPort())) {
+        String named = command + " --tls-server-name localhost.";
+        checks.add(() -> assertMentions("invalid user name", commandError(named, ca)));
+        checks.add(() -> assertMentions("another host name", commandError(command, ca)));
+        String[] withCertificate =
+            "%s --tls-server-name localhost --ca-file %s --client-cert-file %s --client-key-file %s"
+                .formatted(command, ca.cert(), served.cert(), served.key())
+                .split(" ");
+        checks.add(() -> assertMentions("empty subject", WarmCommands.run(withCertificate).err()));
+      }
+      assertAll(checks);
+      awaitOutput(broker, "TLS handshake on the HTTP port");
+      assertMentions("The client rejected the broker's certificate", broker.output());
     }
   }
 

@@ -18,10 +18,17 @@ public final class HttpBounds extends ChannelInitializerExtension {
   /** For the one that Netty makes; constant once the process listens. */
   private static volatile Optional<HttpConnections> connections = Optional.empty();
 
+  private static volatile Optional<CallMemory> callMemory = Optional.empty();
+
   /** From now on all connections but those of the data port are counted in {@code all}. */
   public static void set(HttpConnections all) {
     connections = Optional.of(all);
     System.setProperty(EXTENSIONS_SYSTEM_PROPERTY, "serviceload");
+  }
+
+  /** From now on the calls of new connections are counted in {@code memory}. */
+  public static void limitCalls(CallMemory memory) {
+    callMemory = Optional.of(memory);
   }
 
   @Override
@@ -31,6 +38,7 @@ public final class HttpBounds extends ChannelInitializerExtension {
 
   static void bound(Channel accepted, HttpConnections all) {
     HttpConnection connection = new HttpConnection(all);
+    callMemory.ifPresent(memory -> connection.countCalls(accepted, memory));
     accepted.pipeline().addFirst(connection);
     all.accepted(connection, accepted.parent());
   }

@@ -6,6 +6,8 @@ enum HttpCloseReason {
   CONNECTION_LIMIT("connection limit"),
   /** The next one was let in for it. */
   MADE_ROOM("made room"),
+  /** Its calls held the most when {@link CallMemory} was full. */
+  MEMORY_LIMIT("memory limit"),
   REQUEST_TIMEOUT("request timeout"),
   IDLE("idle"),
   /** The other side does not take its answer. */

@@ -17,6 +17,7 @@ import io.netty.handler.codec.http2.Http2RemoteFlowController;
 import io.netty.handler.codec.http2.Http2Stream;
 import io.netty.handler.ssl.SslHandler;
 import java.io.IOException;
+import java.net.SocketAddress;
 import java.util.Optional;
 import java.util.function.Predicate;
 import javax.net.ssl.SSLException;
@@ -52,6 +53,7 @@ final class HttpConnection extends ChannelDuplexHandler {
   private @Nullable ChannelHandlerContext context;
   private Timers.@Nullable Timer nextLook;
   private Optional<Http2Connection> http2 = Optional.empty();
+  private Optional<OpenCalls> calls = Optional.empty();
   private Standing standing = Standing.STRANGER;
 
   /** Whether it is somebody else's. */
@@ -77,8 +79,17 @@ final class HttpConnection extends ChannelDuplexHandler {
   /** The last one that the other side has opened. */
   private int seenStream;
 
+  /** Read by any thread. */
+  private volatile boolean stalled;
+
   HttpConnection(HttpConnections all) {
     this.all = all;
+  }
+
+  /** Call before it is added to the pipeline. */
+  void countCalls(Channel channel, CallMemory memory) {
+    calls = Optional.of(new OpenCalls(channel, this, memory));
+    channel.attr(OpenCalls.KEY).set(calls.get());
   }
 
   /** So that it can come back; each connection has its own. */
@@ -103,7 +114,10 @@ final class HttpConnection extends ChannelDuplexHandler {
     sentNanos = awaitedSinceNanos;
     lookLater(ctx);
     ctx.fireChannelActive();
-    if (ctx.pipeline().get(SslHandler.class) != null) {
+    SslHandler tls = ctx.pipeline().get(SslHandler.class);
+    if (tls != null) {
+      SocketAddress peer = ctx.channel().remoteAddress();
+      tls.handshakeFuture().addListener(done -> all.handshakeEnded(peer, done.cause()));
       // It comes back after TLS, where the handshake does not look like a request and a response.
       ctx.pipeline().remove(this);
     }
@@ -159,6 +173,7 @@ final class HttpConnection extends ChannelDuplexHandler {
   /** It counts no more. */
   void leave() {
     all.ended(this);
+    calls.ifPresent(OpenCalls::release);
     if (nextLook != null) {
       nextLook.cancel();
     }
@@ -174,6 +189,7 @@ final class HttpConnection extends ChannelDuplexHandler {
 
   @Override
   public void channelReadComplete(ChannelHandlerContext ctx) {
+    calls.ifPresent(OpenCalls::shed);
     ctx.fireChannelReadComplete();
     judge(ctx);
   }
@@ -206,6 +222,19 @@ final class HttpConnection extends ChannelDuplexHandler {
     }
   }
 
+  /** Whether its client has read nothing of a waiting response for a second. Any thread. */
+  boolean isStalled() {
+    return stalled;
+  }
+
+  /** Closes it to free memory. Any thread. */
+  void evict() {
+    all.warn(
+        "memory",
+        "Closed the HTTP connection whose open calls held the most memory. If its client is well-behaved, raise the heap size (-Xmx).");
+    close(HttpCloseReason.MEMORY_LIMIT);
+  }
+
   private void lookLater(ChannelHandlerContext ctx) {
     HttpSettings settings = all.settings();
     long everyMs = Math.min(LONGEST_LOOK_MS, settings.requestTimeoutMs() / LOOKS_PER_TIMEOUT);
@@ -226,7 +255,9 @@ final class HttpConnection extends ChannelDuplexHandler {
     judge(ctx);
     HttpSettings settings = all.settings();
     long now = all.timers().nanoTime();
-    if (isLeftStanding(ctx) && now - sentNanos >= MILLISECONDS.toNanos(settings.sendTimeoutMs())) {
+    boolean unread = isLeftStanding(ctx);
+    stalled = unread && now - sentNanos >= MILLISECONDS.toNanos(LONGEST_LOOK_MS);
+    if (unread && now - sentNanos >= MILLISECONDS.toNanos(settings.sendTimeoutMs())) {
       close(HttpCloseReason.SEND_TIMEOUT);
     } else if (standing == Standing.BUSY) {
       lookLater(ctx);
@@ -269,6 +300,7 @@ final class HttpConnection extends ChannelDuplexHandler {
       touched = false;
       all.becomes(now, this);
     }
+    calls.ifPresent(OpenCalls::report);
   }
 
   private Standing ofStreams(Http2Connection streams) {

@@ -3,18 +3,26 @@ package io.minikafka.net.http;
 import io.minikafka.EngineObserver;
 import io.minikafka.Timers;
 import io.netty.channel.Channel;
+import io.netty.handler.ssl.SslHandshakeTimeoutException;
+import java.net.SocketAddress;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedSet;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The open connections of the HTTP port, and the bound on them. When there are as many as there may
  * be, the next one takes the place of one that nothing is owed to. Of those that have not asked for
  * anything yet and those that have, the more numerous lose their oldest; so neither a crowd of the
  * ones nor of the others keeps anybody from connecting, asking and being answered. One that waits
- * for an answer, or has an open stream, keeps its place.
+ * for an answer, or has an open stream, keeps its place, unless all are like that and its client
+ * has stopped reading.
  *
  * <p><b>Threads.</b> Any; nothing here waits.
  *
@@ -26,6 +34,8 @@ public final class HttpConnections {
   /** Enough to never wait for each other, and few beside what the program has for itself. */
   static final int MOST_UNSETTLED = 32;
 
+  private static final System.Logger LOG = System.getLogger(HttpConnections.class.getName());
+
   private final HttpSettings settings;
   private final Timers timers;
   private final EngineObserver observer;
@@ -36,6 +46,7 @@ public final class HttpConnections {
   private final SequencedSet<HttpConnection> busy = new LinkedHashSet<>();
   private final Set<HttpConnection> unsettled = new HashSet<>();
   private final Set<Channel> pausedListeners = new HashSet<>();
+  private final Map<String, Long> warnedAtNanos = new HashMap<>();
 
   /** What a connection is at the moment. */
   enum Standing {
@@ -102,12 +113,15 @@ public final class HttpConnections {
       if (count() >= settings.maxConnections()) {
         SequencedSet<HttpConnection> crowd =
             strangers.size() >= waiting.size() ? strangers : waiting;
-        if (crowd.isEmpty()) {
+        leaves =
+            crowd.stream()
+                .findFirst()
+                .or(() -> busy.stream().filter(HttpConnection::isStalled).findFirst());
+        if (leaves.isEmpty()) {
           return false;
         }
-        HttpConnection oldest = crowd.removeFirst();
-        unsettled.add(oldest);
-        leaves = Optional.of(oldest);
+        remove(leaves.get());
+        unsettled.add(leaves.get());
       }
       strangers.add(connection);
       settled(connection);
@@ -152,6 +166,26 @@ public final class HttpConnections {
   /** A connection is about to be closed from this side. */
   void closing(HttpCloseReason reason) {
     observer.onHttpConnectionRefused(reason.text(), reason.isForWantOfRoom());
+  }
+
+  /** A connection that just closes, as a TCP probe does, is not logged. */
+  void handshakeEnded(@Nullable SocketAddress peer, @Nullable Throwable failure) {
+    if (failure instanceof SSLException && !(failure instanceof SslHandshakeTimeoutException)) {
+      warn(
+          "tls",
+          "A TLS handshake on the HTTP port failed (client %s). %s"
+              .formatted(peer, HandshakeFailure.explain(failure)));
+    }
+  }
+
+  /** Limits the rate of each kind, because misconfigured clients retry forever. */
+  synchronized void warn(String kind, String message) {
+    long now = timers.nanoTime();
+    Long last = warnedAtNanos.get(kind);
+    if (last == null || now - last >= TimeUnit.MINUTES.toNanos(1)) {
+      warnedAtNanos.put(kind, now);
+      LOG.log(System.Logger.Level.WARNING, message + " Logged at most once a minute.");
+    }
   }
 
   private boolean remove(HttpConnection connection) {

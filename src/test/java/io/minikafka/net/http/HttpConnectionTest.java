@@ -156,6 +156,21 @@ class HttpConnectionTest {
   }
 
   @Test
+  void clientsThatReadNothingDoNotKeepAProbeOut() throws Http2Exception {
+    for (int i = 0; i < MOST; i++) {
+      Far far = new Far();
+      far.takesNothing();
+      far.ask(true);
+    }
+    advanceMs(2_000);
+
+    EmbeddedChannel probe = open();
+
+    assertEquals(1, open(List.of(probe)));
+    assertEquals(List.of("full: made room"), closed);
+  }
+
+  @Test
   void openStreamsKeepTheirPlacesAndOneMoreIsClosed() {
     for (int i = 0; i < MOST; i++) {
       new Far().ask(true);
@@ -417,7 +432,13 @@ class HttpConnectionTest {
           .writeHeaders(
               ctx,
               1,
-              new DefaultHttp2Headers().method("POST").scheme("http").path("/"),
+              codec.connection().isServer()
+                  ? new DefaultHttp2Headers().status("200")
+                  : new DefaultHttp2Headers()
+                      .method("POST")
+                      .scheme("http")
+                      .authority("h")
+                      .path("/"),
               0,
               whole,
               ctx.newPromise());

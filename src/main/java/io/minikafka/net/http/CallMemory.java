@@ -1,0 +1,87 @@
+package io.minikafka.net.http;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The heap that the open calls of the HTTP port hold. Thread-safe.
+ *
+ * <p>Over the limit, the connection that holds the most is closed, so no client can keep a probe or
+ * an admin out. Unauthenticated connections go first while they hold over half of the limit. The
+ * lower limits, of streams and of one connection, give well-behaved clients an error before that.
+ */
+public final class CallMemory {
+  /** The state of one call in Netty, Vert.x and gRPC, without its headers and messages. */
+  static final int CALL_BYTES = 8 << 10;
+
+  private static final int TYPICAL_REQUEST_BYTES = 2 << 10;
+
+  private final long limitBytes;
+
+  // Guarded by this. Least recently changed first, which decides ties.
+  private final Map<HttpConnection, Usage> usage = new LinkedHashMap<>();
+  private long usedBytes;
+  private long unauthenticatedBytes;
+
+  /**
+   * @param singleResponse whether the client is just reading one response, as a scraper does
+   */
+  record Usage(long bytes, boolean authenticated, boolean singleResponse) {
+    /** A metrics page is large, but its reader is not the cause of the shortage. */
+    private long rank() {
+      return singleResponse ? Math.min(bytes, 2 * CALL_BYTES) : bytes;
+    }
+  }
+
+  public CallMemory(long limitBytes) {
+    this.limitBytes = limitBytes;
+  }
+
+  /** How many streaming calls may be open in total. They last, so they get only half the memory. */
+  public long maxStreamingCalls() {
+    return limitBytes / 2 / CALL_BYTES;
+  }
+
+  /** For HTTP/2's MAX_CONCURRENT_STREAMS, at which clients queue their calls. */
+  public long maxCallsPerConnection() {
+    return connectionLimitBytes() / (CALL_BYTES + TYPICAL_REQUEST_BYTES);
+  }
+
+  long connectionLimitBytes() {
+    return limitBytes / 4 * 3;
+  }
+
+  /** Records what a connection holds now. The caller must close the returned connections. */
+  synchronized List<HttpConnection> update(HttpConnection connection, Usage now) {
+    release(connection);
+    if (now.bytes > 0) {
+      usage.put(connection, now);
+      usedBytes += now.bytes;
+      unauthenticatedBytes += now.authenticated ? 0 : now.bytes;
+    }
+    List<HttpConnection> evicted = new ArrayList<>();
+    while (usedBytes > limitBytes) {
+      boolean spareAuthenticated = unauthenticatedBytes > limitBytes / 2;
+      HttpConnection largest =
+          usage.entrySet().stream()
+              .filter(entry -> !(spareAuthenticated && entry.getValue().authenticated))
+              .max(Comparator.comparingLong(entry -> entry.getValue().rank()))
+              .orElseThrow()
+              .getKey();
+      release(largest);
+      evicted.add(largest);
+    }
+    return evicted;
+  }
+
+  synchronized void release(HttpConnection connection) {
+    Usage old = usage.remove(connection);
+    if (old != null) {
+      usedBytes -= old.bytes;
+      unauthenticatedBytes -= old.authenticated ? 0 : old.bytes;
+    }
+  }
+}
