@@ -12,8 +12,11 @@ import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.Reader;
 import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
+import java.nio.charset.CharsetDecoder;
+import java.nio.charset.CoderResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
@@ -99,11 +102,19 @@ public final class TextInput {
     if (bytes.length >= 2 && (bytes[0] == 0) != (bytes[1] == 0)) {
       return new String(bytes, bytes[0] == 0 ? UTF_16BE : UTF_16LE);
     }
-    try {
-      return UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
-    } catch (CharacterCodingException e) {
-      return new String(bytes, Charset.forName("windows-1252"));
-    }
+    return new String(bytes, isUtf8(bytes) ? UTF_8 : Charset.forName("windows-1252"));
+  }
+
+  /** Decodes in pieces, because a buffer for the whole text takes twice the file's size. */
+  private static boolean isUtf8(byte[] bytes) {
+    CharsetDecoder decoder = UTF_8.newDecoder();
+    ByteBuffer in = ByteBuffer.wrap(bytes);
+    CharBuffer piece = CharBuffer.allocate(8192);
+    CoderResult result;
+    do {
+      result = decoder.decode(in, piece.clear(), true);
+    } while (result.isOverflow());
+    return !result.isError();
   }
 
   private static final class Utf16Transcoder extends InputStream {

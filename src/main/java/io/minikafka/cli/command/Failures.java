@@ -3,6 +3,7 @@ package io.minikafka.cli.command;
 import io.grpc.Status;
 import io.minikafka.Spelling;
 import io.minikafka.cli.option.WholeNumber;
+import io.minikafka.cli.output.Formats;
 import io.minikafka.cli.output.JsonObject;
 import io.minikafka.cli.output.LineWriter;
 import io.minikafka.cli.output.StandardOutput;
@@ -79,7 +80,16 @@ public final class Failures {
   private static int run(ParseResult parsed) {
     CommandLine command = parsed.asCommandLineList().getLast();
     command.setOut(new LineWriter(command.getOut())).setErr(new LineWriter(command.getErr()));
-    int exitCode = new CommandLine.RunLast().execute(parsed);
+    int exitCode;
+    try {
+      exitCode = new CommandLine.RunLast().execute(parsed);
+    } catch (OutOfMemoryError e) {
+      // What the command held is unreachable by now, so there is memory for the message.
+      String message =
+          "out of memory (%s); the command's heap is limited to %s: use smaller input, or raise -Xmx in JAVA_OPTS"
+              .formatted(e.getMessage(), Formats.size(Runtime.getRuntime().maxMemory()));
+      return failed(new IOException(message, e), command, parsed);
+    }
     if (exitCode != ExitCode.OK) {
       return exitCode;
     }

@@ -12,24 +12,33 @@ import io.minikafka.text.TextInput;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.nio.file.Path;
-import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the file of {@code group reset --from-file}: a table ({@link OffsetTable}), or the JSON
- * output of any command. In JSON, every object with a topic, a partition and an offset counts, at
- * any depth. If the file covers several groups, only the group being reset is read.
+ * output of any command or GroupService call. In JSON, every object with a topic, a partition and
+ * an offset counts, at any depth. If the file covers several groups, only the group being reset is
+ * read.
  */
 final class OffsetFile {
   /** In order of precedence. */
-  private static final List<String> OFFSETS = List.of("offset", "newOffset", "committedOffset");
+  private static final List<String> OFFSETS =
+      List.of("offset", "newOffset", "new_offset", "committedOffset", "committed_offset");
+
+  /** The broker's limit for one reset. */
+  private static final int MAX_PARTITIONS = 10_000;
+
+  private static final Pattern JSON_START = Pattern.compile("\\p{javaWhitespace}*[{\\[]");
 
   private OffsetFile() {}
 
@@ -41,14 +50,33 @@ final class OffsetFile {
    */
   record Row(String group, TopicPartition partition, @Nullable Long offset) {}
 
+  /** Takes each row as it is parsed. */
+  interface RowSink {
+    void add(Row row) throws IOException;
+  }
+
   /** Returns the offsets for {@code group}, and warns of partitions listed without one. */
   static List<PartitionOffset> read(Path file, String group, Consumer<String> warn)
       throws IOException {
     boolean stdin = file.toString().equals("-");
     String name = stdin ? "standard input" : file.toString();
     String text = stdin ? TextInput.read(name, System.in) : TextInput.read(file);
-    boolean json = text.stripLeading().startsWith("{") || text.stripLeading().startsWith("[");
-    List<Row> rows = json ? parseJson(name, text) : OffsetTable.parse(name, text);
+    Set<Row> rows = new LinkedHashSet<>();
+    Set<TopicPartition> own = new HashSet<>();
+    RowSink sink =
+        row -> {
+          rows.add(row);
+          // Stops early: the rows of a huge file would not fit in the heap.
+          if (row.offset != null && (row.group.isEmpty() || row.group.equals(group))) {
+            own.add(row.partition);
+            checkLimit(name, own.size());
+          }
+        };
+    if (JSON_START.matcher(text).lookingAt()) {
+      parseJson(name, text, sink);
+    } else {
+      OffsetTable.parse(name, text, sink);
+    }
 
     Set<String> groups = new TreeSet<>();
     rows.stream().filter(row -> row.offset != null).forEach(row -> groups.add(row.group));
@@ -74,7 +102,7 @@ final class OffsetFile {
     return List.copyOf(offsets.values());
   }
 
-  private static Map<TopicPartition, PartitionOffset> merge(String name, List<Row> rows)
+  private static Map<TopicPartition, PartitionOffset> merge(String name, Set<Row> rows)
       throws IOException {
     Map<TopicPartition, PartitionOffset> offsets = new LinkedHashMap<>();
     for (Row row : rows) {
@@ -97,15 +125,26 @@ final class OffsetFile {
     if (offsets.isEmpty()) {
       throw new IOException(name + " contains no offsets");
     }
+    checkLimit(name, offsets.size());
     return offsets;
   }
 
-  private static List<Row> parseJson(String name, String text) throws IOException {
-    List<Row> rows = new ArrayList<>();
+  private static void checkLimit(String name, int partitions) throws IOException {
+    if (partitions > MAX_PARTITIONS) {
+      throw new IOException(
+          "%s has too many offsets; one reset is limited to %d partitions"
+              .formatted(name, MAX_PARTITIONS));
+    }
+  }
+
+  private static void parseJson(String name, String text, RowSink rows) throws IOException {
     try (JsonParser json = new ObjectMapper().createParser(text)) {
       json.enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION);
       while (json.nextToken() != null) {
-        collect(json.readValueAsTree(), "", rows);
+        // The elements of a top-level array are read one at a time.
+        if (json.isExpectedStartObjectToken()) {
+          collect(json.readValueAsTree(), "", rows);
+        }
       }
     } catch (JsonProcessingException e) {
       String line = e.getLocation() == null ? "" : ", line " + e.getLocation().getLineNr();
@@ -113,12 +152,16 @@ final class OffsetFile {
     } catch (IllegalArgumentException e) {
       throw new IOException(name + ": " + e.getMessage(), e);
     }
-    return rows;
   }
 
-  private static void collect(JsonNode node, String enclosingGroup, List<Row> rows) {
-    String group = node.path("group").isTextual() ? node.path("group").asText() : enclosingGroup;
-    node.forEach(child -> collect(child, group, rows));
+  private static void collect(JsonNode node, String enclosingGroup, RowSink rows)
+      throws IOException {
+    JsonNode named = node.path("group").isObject() ? node.at("/group/name") : node.path("group");
+    String group = named.isTextual() ? named.asText() : enclosingGroup;
+    GrpcJson.addZeros(node);
+    for (JsonNode child : node) {
+      collect(child, group, rows);
+    }
     String field = OFFSETS.stream().filter(node::hasNonNull).findFirst().orElse(null);
     if (field == null && !(node.has("topic") && node.has("partition"))) {
       return;
@@ -138,7 +181,7 @@ final class OffsetFile {
 
   private static void rejectMisspelling(TopicPartition partition, String field) {
     String meant = Spelling.nearest(field.toLowerCase(Locale.ROOT), OFFSETS, 2).orElse(field);
-    if (!meant.equals(field)) {
+    if (!meant.equals(field) && !OFFSETS.contains(field)) {
       throw new IllegalArgumentException(
           "unknown field '%s' for %s; did you mean %s?".formatted(field, partition, meant));
     }

@@ -7,9 +7,11 @@ import com.fasterxml.jackson.dataformat.csv.CsvSchema;
 import io.minikafka.TopicPartition;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Parses a table of offsets, separated by commas, semicolons, tabs, bars or spaces. Without a
@@ -26,22 +28,39 @@ final class OffsetTable {
   private static final List<String> OFFSET_COLUMNS =
       List.of("newoffset", "new", "offset", "committedoffset", "committed", "currentoffset");
 
-  private final List<OffsetFile.Row> rows = new ArrayList<>();
+  private static final List<String> PLAN_COLUMNS =
+      List.of("topic", "partition", "old", "new", "replayed", "skipped", "clamped");
+
+  /** The lines below a plan's rows are sentences. No row has three words in sequence. */
+  private static final Pattern PLAN_NOTE = Pattern.compile("[^#]*?[a-z] [a-z]+ [a-z]");
+
+  private static final Pattern PLAN_CLAMP = Pattern.compile("\\bto (start|end)\\b");
+
+  private final OffsetFile.RowSink rows;
   private List<String> header = List.of();
+  private OffsetFile.@Nullable Row firstRow;
 
-  private OffsetTable() {}
+  private OffsetTable(OffsetFile.RowSink rows) {
+    this.rows = rows;
+  }
 
-  static List<OffsetFile.Row> parse(String name, String text) throws IOException {
-    OffsetTable table = new OffsetTable();
-    IOException firstError = null;
+  static void parse(String name, String text, OffsetFile.RowSink rows) throws IOException {
+    OffsetTable table = new OffsetTable(rows);
+    String firstError = null;
     int number = 0;
-    for (String line : text.replaceFirst("^sep=.\n", "\n").lines().toList()) {
+    for (Iterator<String> lines = text.lines().iterator(); lines.hasNext(); ) {
+      String line = lines.next();
       number++;
+      boolean inPlan = table.header.equals(PLAN_COLUMNS);
+      if ((number == 1 && line.matches("sep=."))
+          || (inPlan && PLAN_NOTE.matcher(line).lookingAt())) {
+        continue;
+      }
       try {
-        List<String> cells = split(line);
+        List<String> cells = split(inPlan ? PLAN_CLAMP.matcher(line).replaceAll("$1") : line);
         List<String> names = cells.stream().map(OffsetTable::columnName).toList();
         if (names.contains("topic") && names.contains("partition")) {
-          if (table.header.isEmpty() && table.rows.isEmpty()) {
+          if (table.header.isEmpty() && table.firstRow == null) {
             firstError = null; // The lines so far were a title.
           }
           table.header = names;
@@ -50,14 +69,15 @@ final class OffsetTable {
         }
       } catch (IllegalArgumentException e) {
         if (firstError == null) {
-          firstError = new IOException("%s, line %d: %s".formatted(name, number, e.getMessage()));
+          firstError = "%s, line %d: %s".formatted(name, number, e.getMessage());
         }
       }
     }
     if (firstError != null) {
-      throw firstError;
+      boolean printed = text.contains("PARTITION  ");
+      throw new IOException(
+          firstError + (printed ? "; save a command's output with --output json" : ""));
     }
-    return table.rows;
   }
 
   private static String columnName(String cell) {
@@ -66,12 +86,12 @@ final class OffsetTable {
         .replaceAll("^consumer|(id|name)$", "");
   }
 
-  private void add(List<String> cells, String line) {
+  private void add(List<String> cells, String line) throws IOException {
     List<String> columns = header;
     if (header.isEmpty()) {
       cells.removeIf(String::isEmpty);
       // The first row decides, so that "orders,0,1,234" is not taken for a row with a group.
-      boolean hasGroup = rows.isEmpty() ? cells.size() == 4 : !rows.getFirst().group().isEmpty();
+      boolean hasGroup = firstRow == null ? cells.size() == 4 : !firstRow.group().isEmpty();
       columns = KAFKA_COLUMNS.subList(hasGroup ? 0 : 1, 4);
     }
     if ((header.isEmpty() && cells.size() < columns.size())
@@ -84,11 +104,13 @@ final class OffsetTable {
         OffsetFile.partition(cell(cells, columns, "topic"), cell(cells, columns, "partition"));
     String column = OFFSET_COLUMNS.stream().filter(columns::contains).findFirst().orElse("offset");
     String offset = cell(cells, columns, column);
-    rows.add(
+    var row =
         new OffsetFile.Row(
             group,
             partition,
-            offset.equals("-") ? null : OffsetFile.offset(partition, "offset", offset)));
+            offset.equals("-") ? null : OffsetFile.offset(partition, "offset", offset));
+    firstRow = firstRow == null ? row : firstRow;
+    rows.add(row);
   }
 
   private static String cell(List<String> cells, List<String> columns, String name) {

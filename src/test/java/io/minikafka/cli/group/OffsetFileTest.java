@@ -11,12 +11,16 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class OffsetFileTest {
+  private static final String PLAN = "TOPIC  PARTITION  OLD  NEW  REPLAYED  SKIPPED  CLAMPED\n";
+
   @TempDir Path dir;
 
   private List<String> read(String text) throws IOException {
@@ -156,5 +160,89 @@ class OffsetFileTest {
     assertEquals("f contains no offsets", refused("{\"topic\":\"t\"}"));
     assertEquals("f, line 2", refused("{\"topic\":\n}").substring(0, 9));
     assertEquals("f, line 1", refused("{\"topic\"").substring(0, 9));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"new_offset", "newOffset", "committed_offset", "committedOffset"})
+  void grpcJsonOmitsPartitionZero(String field) throws IOException {
+    assertEquals(
+        List.of("t 0 2", "t 1 0"),
+        read(
+            """
+            {"partitions": [
+              {"topic": "t", "FIELD": "2"},
+              {"topic": "t", "partition": 1, "FIELD": "0"},
+              {"topic": "without-commits"}]}
+            """
+                .replace("FIELD", field)));
+  }
+
+  @Test
+  void grpcJsonOfADeletedGroupOmitsOffsetZero() throws IOException {
+    assertEquals(
+        List.of("t 0 5", "t 1 0", "u 0 0"),
+        read(
+            """
+            {"offsets": [{"topic": "t", "offset": "5"}, {"topic": "t", "partition": 1}, {"topic": "u"}]}
+            """));
+  }
+
+  @Test
+  void grpcJsonNamesItsGroupsInAnObject() throws IOException {
+    assertEquals(
+        List.of("t 0 2"),
+        read(
+            """
+            {"groups": [
+              {"group": {"name": "f"}, "partitions": [{"topic": "t", "committed_offset": "1"}]},
+              {"group": {"name": "g"}, "partitions": [{"topic": "t", "committed_offset": "2"}]}]}
+            """));
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "{'partitions': [{'topic': 't', 'newOffset': 2}]}",
+        "{'partitions': [{'topic': 't', 'partiton': 1, 'newOffset': '2'}]}",
+        "[{'topic': 't', 'offset': '2'}]"
+      })
+  void otherJsonMustNameThePartition(String json) {
+    assertTrue(refused(json.replace('\'', '"')).contains("partition of topic t is missing"));
+  }
+
+  @Test
+  void readsThePlanTableWithItsNotes() throws IOException {
+    assertEquals(
+        List.of("no 0 9", "reset 1 3"),
+        read(
+            PLAN
+                + """
+                no             0    5    9         0        4  to end
+                reset          1    -    3         0        0  to start # was too far back
+                no-0: 12 is beyond the log end; set to 9
+                the group does not exist: the reset creates it
+                group g has 2 members: a, b; use --force to reset it anyway
+                reset 2 partitions of group g; to revert, run: minikafka group undo g
+                no changes made
+                """));
+  }
+
+  @Test
+  void anErrorInACommandsTableSuggestsJson() {
+    String hint = "; save a command's output with --output json";
+    assertTrue(refused(PLAN + "t 0 5 2 3 0 -\nt 1 5 two 3 0 -\n").matches("f, line 3.*" + hint));
+    assertTrue(refused("PARTITION  START  END\n0  0  5\n").endsWith(hint));
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"t,%d,1", "other,t,%d,1", "{\"topic\":\"t\",\"partition\":%d,\"offset\":1}"})
+  void aResetIsLimitedTo10000Partitions(String row) throws IOException {
+    String rows =
+        IntStream.range(0, 10_000).mapToObj(row::formatted).collect(Collectors.joining("\n"));
+    assertEquals(10_000, read(rows + "\n" + row.formatted(0)).size());
+    assertEquals(
+        "f has too many offsets; one reset is limited to 10000 partitions",
+        refused(rows + "\n" + row.formatted(10_000)));
   }
 }
