@@ -34,7 +34,8 @@ public final class TimeConverter implements ITypeConverter<Instant> {
     try {
       Optional<Duration> ago = Units.duration(text.startsWith("-") ? text.substring(1) : text);
       Instant time = ago.isPresent() ? Instant.now().minus(ago.get()) : parseAbsolute(text);
-      return Optional.of(time.isBefore(Instant.EPOCH) ? Instant.EPOCH : time);
+      return Optional.of(time.isBefore(Instant.EPOCH) ? Instant.EPOCH : time)
+          .filter(start -> start.isBefore(Instant.ofEpochMilli(Long.MAX_VALUE)));
     } catch (DateTimeException | ArithmeticException e) {
       return Optional.empty();
     }

@@ -17,6 +17,7 @@ import io.minikafka.record.Header;
 import io.minikafka.text.TextInput;
 import java.io.IOException;
 import java.io.InputStream;
+import java.math.BigInteger;
 import java.time.DateTimeException;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -38,6 +39,11 @@ final class JsonRecords {
           .streamReadConstraints(
               StreamReadConstraints.builder().maxStringLength(2 * Entry.MAX_PAYLOAD_BYTES).build())
           .build();
+
+  private static final BigInteger LAST_MS_OF_9999 = BigInteger.valueOf(253_402_300_799_999L);
+
+  /** The years 2001 to 2286 as seconds, or January to April 1970 as milliseconds. */
+  private static final int EPOCH_SECONDS_DIGITS = 10;
 
   private final JsonParser json;
   private final LineRecords records;
@@ -118,8 +124,8 @@ final class JsonRecords {
     String text = json.getText();
     try {
       long ms =
-          text.matches("-?[0-9]{1,18}")
-              ? Long.parseLong(text)
+          text.matches("-?[0-9]{1,19}")
+              ? epochMillis(new BigInteger(text))
               : TimeConverter.parseAbsolute(text).toEpochMilli();
       if (ms < -1) {
         throw invalid("timestamp '%s' is before 1970".formatted(text));
@@ -130,6 +136,17 @@ final class JsonRecords {
           "timestamp '%.60s' must be epoch milliseconds or a time with a zone (2026-01-31T12:00:00Z)"
               .formatted(text));
     }
+  }
+
+  /** Rejects what is almost certainly seconds, microseconds or nanoseconds. */
+  private long epochMillis(BigInteger number) throws IOException {
+    boolean tooLate = number.compareTo(LAST_MS_OF_9999) > 0;
+    if (tooLate || (number.signum() > 0 && number.toString().length() == EPOCH_SECONDS_DIGITS)) {
+      throw invalid(
+          "timestamp %d is %s as epoch milliseconds; convert it to milliseconds, or write a time with a zone (2026-01-31T12:00:00Z)"
+              .formatted(number, tooLate ? "after the year 9999" : "in 1970"));
+    }
+    return number.longValueExact();
   }
 
   private List<Header> readHeaders() throws IOException {

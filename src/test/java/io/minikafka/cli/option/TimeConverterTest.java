@@ -41,7 +41,15 @@ class TimeConverterTest {
   @Test
   void withoutAZoneItIsRefusedWithExamples() {
     for (String wrong :
-        List.of("2026-01-31T12:00:00", "2026-01-31", "12:00", "now", "1769860800", "--1h")) {
+        List.of(
+            "2026-01-31T12:00:00",
+            "2026-01-31",
+            "12:00",
+            "now",
+            "1769860800",
+            "1769860800000000",
+            "+999999999-01-01T00:00:00Z",
+            "--1h")) {
       String message =
           assertThrows(TypeConversionException.class, () -> converter.convert(wrong), wrong)
               .getMessage();

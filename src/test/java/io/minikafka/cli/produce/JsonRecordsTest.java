@@ -35,6 +35,18 @@ class JsonRecordsTest {
     assertEquals(List.of(5L, -1L), records.stream().map(r -> r.timestamp().orElse(-1)).toList());
   }
 
+  /** Kafka clients can write any timestamp, and a copy must keep it. */
+  @ParameterizedTest
+  @CsvSource({
+    "1769860800000, 1769860800000",
+    "1970-01-21T11:37:40.800Z, 1769860800",
+    "+58054-08-28T00:00:00Z, 1769860800000000"
+  })
+  void readsMillisecondsAndEveryTimeThatConsumePrints(String text, long ms) throws IOException {
+    String json = "{\"value\":\"v\",\"timestamp\":\"%s\"}".formatted(text);
+    assertEquals(ms, read(json).getFirst().timestamp().orElseThrow());
+  }
+
   @Test
   void readsTheLargestBinaryValue() throws IOException {
     String json = "{\"valueBase64\":\"" + "////".repeat(5_592_401) + "/w==\"}";
@@ -56,6 +68,10 @@ class JsonRecordsTest {
           {"value":"v","value":null}            | invalid JSON: Duplicate field
           {"value":"v","headers":{"a":"b"}}     | headers must be an array
           {"value":"v","timestamp":"1/2/2026"}  | timestamp '1/2/2026' must be
+          {"value":"v","timestamp":1769860800}  | timestamp 1769860800 is in 1970 as epoch milliseconds
+          {"timestamp":1769860800000000}        | timestamp 1769860800000000 is after the year 9999 as epoch milliseconds
+          {"timestamp":"1769860800000000000"}   | timestamp 1769860800000000000 is after the year 9999
+          {"timestamp":1769860800.5}            | timestamp '1769860800.5' must be epoch milliseconds
           {"value":"v","partition":2}           | the topic has no partition 2
           {"value":"v"                          | invalid JSON
           5                                     | a record must be a JSON object
