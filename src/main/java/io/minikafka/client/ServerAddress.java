@@ -22,6 +22,9 @@ public record ServerAddress(String host, int port) {
    * @throws IllegalArgumentException if it is not that
    */
   public static ServerAddress parse(String text) {
+    if (text.matches(".*[^,;\\s][,;\\s]+[^,;\\s].*")) {
+      throw new IllegalArgumentException("'%s' is a list; specify one host:port".formatted(text));
+    }
     if (text.contains("://")) {
       throw new IllegalArgumentException("'%s' is not host:port; omit the scheme".formatted(text));
     }

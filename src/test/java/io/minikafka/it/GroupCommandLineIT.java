@@ -236,7 +236,7 @@ class GroupCommandLineIT {
     assertEquals(1, result.exitCode());
     assertEquals(
         "minikafka consume: t-0: the committed offset 1 is outside the log, which has offsets 5 to 9"
-            + " (the next is 10); run group reset g --topic t:0 with --to-earliest or --to-latest\n",
+            + " (the next is 10); run group reset g --topic t:0 --to-earliest (or use --to-latest)\n",
         result.err());
   }
 

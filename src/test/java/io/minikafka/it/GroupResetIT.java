@@ -115,7 +115,7 @@ class GroupResetIT {
     Launcher.Result undo = rig.run("group", "undo", "g", "--yes");
 
     assertEquals(1, undo.exitCode());
-    String hint = "; nothing was undone; use group reset g --to-offset instead\n";
+    String hint = "; nothing was undone; use group reset g --to-offset N instead\n";
     assertTrue(undo.err().endsWith(hint), undo::err);
     assertEquals(5, committed());
   }

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.minikafka.client.Admin;
 import io.minikafka.client.ClientSettings;
 import io.minikafka.client.ServerAddress;
+import io.minikafka.text.Printable;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Files, arguments and names as people write them. In a command, TOPIC is the test's own topic. */
@@ -200,5 +202,53 @@ class TextInputIT {
     assertContains(
         "is the broker's data port",
         failure(1, command + " --admin 127.0.0.1:" + rig.broker().port()));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"x; echo 'hi' $HOME", "--force", "@input", "left\u200Eright\\"})
+  void thePrintedUndoCommandRevertsTheResetOfAnyGroup(String group) throws Exception {
+    file("another-group", UTF_8);
+    rig.produce(topic, 0, 1);
+    String argument = group.replace("@", "@@");
+    String printed =
+        rig.ok("group", "reset", "--topic", topic, "--to-latest", "--yes", "--", argument);
+    String undo = printed.substring(printed.indexOf("minikafka group undo"));
+
+    Launcher.Result undone =
+        rig.shell(
+            "cd '%s' && %s"
+                .formatted(
+                    dir, undo.replace("minikafka group undo", "MINIKAFKA group undo --yes")));
+
+    assertEquals(0, undone.exitCode(), undone::err);
+    assertContains("undone: deleted group " + Printable.of(group) + ",", undone.out());
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "offsets TOPIC --broker localhost:1,localhost:2",
+        "offsets TOPIC --broker localhost,localhost:2",
+        "topic list --admin [::1]:1;[::1]:2",
+        "bench latency --broker localhost:1,localhost:2"
+      })
+  void anAddressOptionAsksForOneAddress(String line) throws Exception {
+    assertContains("is a list; specify one host:port", failure(2, line));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "-Xmx96m, one reset is limited to 10000 partitions",
+    "-Xmx24m, the command's heap is limited to"
+  })
+  void aHugeOffsetFileGivesOneLineThatNamesTheLimit(String heap, String limit) throws Exception {
+    Launcher.Result result =
+        rig.shell(
+            "seq -f t,%%.0f,1 0 2499999 | JAVA_OPTS=%s MINIKAFKA group reset g --from-file -"
+                .formatted(heap));
+
+    assertEquals(1, result.exitCode());
+    assertEquals(1, result.err().lines().count(), result::err);
+    assertContains(limit, result.err());
   }
 }

@@ -3,6 +3,7 @@ package io.minikafka.cli.consume;
 import io.minikafka.HeldOffsets;
 import io.minikafka.TopicPartition;
 import io.minikafka.cli.option.StartPoint;
+import io.minikafka.cli.output.ShellCommand;
 import io.minikafka.client.CommittedOffset;
 import io.minikafka.client.Consumer;
 import java.io.IOException;
@@ -84,9 +85,12 @@ final class ConsumeRange {
 
   static IOException committedOutOfRange(
       String group, TopicPartition at, long offset, long logStart, long end) {
+    ShellCommand reset =
+        new ShellCommand("group reset", group)
+            .option("--topic", at.topic() + ":" + at.partition())
+            .flag("--to-earliest");
     return new IOException(
-        "%s: the committed offset %d is outside the log, which has %s; run group reset %s --topic %s:%d with --to-earliest or --to-latest"
-            .formatted(
-                at, offset, HeldOffsets.inWords(logStart, end), group, at.topic(), at.partition()));
+        "%s: the committed offset %d is outside the log, which has %s; run %s (or use --to-latest)"
+            .formatted(at, offset, HeldOffsets.inWords(logStart, end), reset));
   }
 }

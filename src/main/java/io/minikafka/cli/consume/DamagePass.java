@@ -2,6 +2,7 @@ package io.minikafka.cli.consume;
 
 import io.minikafka.TopicPartition;
 import io.minikafka.cli.command.CorruptRangeException;
+import io.minikafka.cli.output.ShellCommand;
 import io.minikafka.client.Consumer;
 import io.minikafka.client.ConsumerRecord;
 import io.minikafka.client.CorruptDataException;
@@ -58,8 +59,8 @@ final class DamagePass {
       OptionalLong to = first.goOnAt().isPresent() ? first.goOnAt() : e.goOnAt();
       if (to.isEmpty()) {
         throw new CorruptRangeException(
-            "%s; run log verify %s to find the corrupt range"
-                .formatted(e.getMessage(), e.partition().topic()),
+            "%s; run %s to find the corrupt range"
+                .formatted(e.getMessage(), new ShellCommand("log verify", e.partition().topic())),
             e);
       }
       pass(consumer, new Damage(e.partition(), e.offset(), to.getAsLong()), e);
@@ -84,10 +85,14 @@ final class DamagePass {
 
   private String wayOn(Damage damage) {
     TopicPartition at = damage.partition();
-    return group == null
-        ? "to skip them, use --skip-damage or run consume %s --partition %d --from %d"
-            .formatted(at.topic(), at.partition(), damage.to())
-        : "to skip them, use --skip-damage or run group reset %s --topic %s:%d --to-offset %d"
-            .formatted(group, at.topic(), at.partition(), damage.to());
+    ShellCommand skip =
+        group == null
+            ? new ShellCommand("consume", at.topic())
+                .option("--partition", at.partition())
+                .option("--from", damage.to())
+            : new ShellCommand("group reset", group)
+                .option("--topic", at.topic() + ":" + at.partition())
+                .option("--to-offset", damage.to());
+    return "to skip them, use --skip-damage or run " + skip;
   }
 }

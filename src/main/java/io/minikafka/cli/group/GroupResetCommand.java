@@ -11,6 +11,7 @@ import io.minikafka.cli.option.ConsentOption;
 import io.minikafka.cli.option.PartitionsConverter;
 import io.minikafka.cli.output.Formats;
 import io.minikafka.cli.output.JsonObject;
+import io.minikafka.cli.output.ShellCommand;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -99,8 +100,11 @@ final class GroupResetCommand extends ChangeCommand {
         json(plan, changed),
         changed == 0
             ? "no changes made" + ResetOutput.whyNothing(group, plan.getPartitionsList())
-            : "reset %s of group %s; to revert, run: minikafka group undo %s"
-                .formatted(Counted.of(changed, "partition"), group, group));
+            : "reset %s of group %s; to revert, run: %s"
+                .formatted(
+                    Counted.of(changed, "partition"),
+                    group,
+                    new ShellCommand("minikafka group undo", group)));
     return 0;
   }
 

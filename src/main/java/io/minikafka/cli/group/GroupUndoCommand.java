@@ -7,6 +7,7 @@ import io.minikafka.cli.command.ChangeCommand;
 import io.minikafka.cli.option.ConsentOption;
 import io.minikafka.cli.output.Formats;
 import io.minikafka.cli.output.JsonObject;
+import io.minikafka.cli.output.ShellCommand;
 import java.io.IOException;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -79,7 +80,8 @@ final class GroupUndoCommand extends ChangeCommand {
       throw e.hint(CallFailedException.GROUP_IN_USE, "use --force to undo anyway")
           .hint(
               CallFailedException.STATE_MOVED,
-              "nothing was undone; use group reset %s --to-offset instead".formatted(group));
+              "nothing was undone; use %s instead"
+                  .formatted(new ShellCommand("group reset", group).option("--to-offset", "N")));
     }
   }
 
