@@ -362,6 +362,10 @@ final class Fetcher {
     if (why instanceof ConnectionException lost) {
       // After an answer that made no sense nothing on this connection can be trusted.
       connection.close(lost);
+      if (failing && lost.getCause() instanceof OutOfMemoryError tooLarge) {
+        // The response does not fit in the heap, and every retry would fetch it again.
+        throw tooLarge;
+      }
     } else if (why instanceof ServerException refusal && refusal.isTransient()) {
       assigned.forEach(this::holdBack);
     } else {

@@ -128,7 +128,7 @@ class ContainerImageIT {
     assertEquals(lines + "\n", ok("exec", first, "minikafka", "consume", "numbers"));
     stop(first);
 
-    String second = start();
+    String second = start("serve", "--retention-ms", "7d");
     String log = log(second);
     assertTrue(log.contains(" 0 bytes checked, no damage"), log);
     assertEquals(lines + "\n", ok("exec", second, "minikafka", "consume", "numbers"));
@@ -158,7 +158,7 @@ class ContainerImageIT {
   }
 
   /** A container of the image that is ready, with the one volume. */
-  private String start() throws Exception {
+  private String start(String... arguments) throws Exception {
     String name = VOLUME + "-" + containers.size();
     containers.add(name);
     List<String> command = new ArrayList<>(List.of("run", "--detach", "--pull=never"));
@@ -166,6 +166,7 @@ class ContainerImageIT {
     command.addAll(List.of("--volume", VOLUME + ":/var/lib/minikafka"));
     command.addAll(words("podman.run", NO_NETWORK));
     command.add(IMAGE);
+    command.addAll(List.of(arguments));
     ok(command.toArray(String[]::new));
     long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(READY_LIMIT_MS);
     String log = log(name);
