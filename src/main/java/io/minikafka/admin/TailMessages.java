@@ -11,8 +11,6 @@ import io.minikafka.admin.v1.TailedRecord;
 import io.minikafka.broker.logs.Tail;
 import io.minikafka.broker.logs.TailItem;
 import io.minikafka.broker.logs.TailStart;
-import io.minikafka.codec.Bytes;
-import io.minikafka.record.Header;
 import io.minikafka.topic.Refusal;
 import io.minikafka.topic.Result;
 import java.util.List;
@@ -21,11 +19,9 @@ import java.util.List;
 final class TailMessages {
   private static final int DEFAULT_NEWEST = 10;
   private static final int DEFAULT_PAYLOAD_BYTES = 4096;
-  private static final int MAX_PAYLOAD_BYTES = 64 << 10;
+  private static final int MAX_PAYLOAD_BYTES = TailItem.Field.MAX_BYTES;
 
   /** So that one message stays below what clients take. */
-  private static final int MAX_HEADERS = 100;
-
   private static final int MAX_HEADERS_BYTES = 1 << 20;
 
   /** A character of UTF-8 has at most one byte more than these. */
@@ -97,18 +93,16 @@ final class TailMessages {
 
   private static TailedRecord record(TailItem.Record record, int maxBytes) {
     TailedRecord.Builder message =
-        TailedRecord.newBuilder()
-            .setOffset(record.offset())
-            .setHeaderCount(record.headers().size());
+        TailedRecord.newBuilder().setOffset(record.offset()).setHeaderCount(record.headerCount());
     LogMessages.time(record.timestamp()).ifPresent(message::setTimestamp);
     record.appendTime().ifPresent(ms -> LogMessages.time(ms).ifPresent(message::setAppendTime));
     record.key().ifPresent(key -> message.setKey(payload(key, maxBytes)));
     record.value().ifPresent(value -> message.setValue(payload(value, maxBytes)));
     int bytes = 0;
-    for (Header header : record.headers()) {
+    for (TailItem.Header header : record.headers()) {
       TailedHeader told = header(header, maxBytes);
       bytes += told.getSerializedSize();
-      if (message.getHeadersCount() == MAX_HEADERS || bytes > MAX_HEADERS_BYTES) {
+      if (bytes > MAX_HEADERS_BYTES) {
         break;
       }
       message.addHeaders(told);
@@ -116,8 +110,8 @@ final class TailMessages {
     return message.build();
   }
 
-  private static TailedHeader header(Header header, int maxBytes) {
-    ByteString key = ByteString.copyFromUtf8(header.key());
+  private static TailedHeader header(TailItem.Header header, int maxBytes) {
+    ByteString key = ByteString.copyFrom(header.key().prefix().buffer());
     TailedHeader.Builder message =
         TailedHeader.newBuilder().setKey(wholeCharacters(key.substring(0, cut(key, maxBytes))));
     header.value().ifPresent(value -> message.setValue(payload(value, maxBytes)));
@@ -128,9 +122,9 @@ final class TailMessages {
     return Math.min(bytes.size(), maxBytes);
   }
 
-  private static Payload payload(Bytes bytes, int maxBytes) {
+  private static Payload payload(TailItem.Field bytes, int maxBytes) {
     int told = Math.min(bytes.length(), maxBytes);
-    ByteString data = ByteString.copyFrom(bytes.buffer().slice(0, told));
+    ByteString data = ByteString.copyFrom(bytes.prefix().buffer().slice(0, told));
     Payload.Builder message = Payload.newBuilder().setData(data).setSizeBytes(bytes.length());
     boolean whole = told == bytes.length();
     ByteString text = whole ? data : withoutCutCharacter(data);

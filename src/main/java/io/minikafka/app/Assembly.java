@@ -1,5 +1,6 @@
 package io.minikafka.app;
 
+import io.minikafka.storage.SpillFiles;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.minikafka.app.Tally.Recovery;
 import io.minikafka.app.settings.BrokerSettings;
@@ -142,7 +143,8 @@ final class Assembly {
     this.memory =
         new NetMemory(
             EngineSettings.netMemoryBytes(settings, budget),
-            budget.bytes(MemoryBudget.Share.REQUESTS));
+            budget.bytes(MemoryBudget.Share.REQUESTS),
+ new SpillFiles(around.disk, directory())::write);
   }
 
   /** Call once all parts are made. */

@@ -1,8 +1,10 @@
 package io.minikafka.kafka;
 
 import io.minikafka.Timers;
+import io.minikafka.broker.data.DataPlane;
 import io.minikafka.net.Request;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongPredicate;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
@@ -29,10 +31,12 @@ final class BoundedReader extends ByteBufferAccessor {
   /** One step decodes under 100 fields, so time beyond this is a GC pause or CPU throttling. */
   private static final long MAX_STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
+  private final int start;
   private final LongPredicate reserve;
   private final Timers timers;
   private long usedBytes;
-  private long reservedBytes = Request.OVERHEAD_BYTES;
+  private long reservedBytes;
+  private int maxFrameBytes = Integer.MAX_VALUE;
   private long stepStartNanos;
   private long spentNanos;
 
@@ -40,15 +44,44 @@ final class BoundedReader extends ByteBufferAccessor {
   static final class LimitException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
-    LimitException(String message) {
+    /** The heap that it needs at least; unlimited if more heap would not help. */
+    final long neededBytes;
+
+    LimitException(String message, long neededBytes) {
       super(message, null, false, false);
+      this.neededBytes = neededBytes;
     }
   }
 
   BoundedReader(ByteBuffer frame, LongPredicate reserve, Timers timers) {
     super(frame);
+    this.start = frame.position();
     this.reserve = reserve;
     this.timers = timers;
+    this.reservedBytes = Request.OVERHEAD_BYTES;
+  }
+
+  /** A reader for a request, which may have heap reserved already and may be oversized. */
+  static BoundedReader of(Request request, boolean mayPark, DataPlane data) {
+    var reader =
+        new BoundedReader(
+            request.frame().order(ByteOrder.BIG_ENDIAN),
+            bytes -> request.reserveHeap(bytes, mayPark),
+            data.timers());
+    reader.reservedBytes += request.heapBytes();
+    if (request.oversizedBytes() > 0) {
+      reader.maxFrameBytes = data.limits().maxFrameBytes();
+    }
+    return reader;
+  }
+
+  /** An estimate for the whole request from the part that was read, with a margin. */
+  long estimatedBytes() {
+    return usedBytes
+        * (buffer().limit() - start)
+        / Math.max(1, buffer().position() - start)
+        / 8
+        * 9;
   }
 
   private void charge(long bytes) {
@@ -62,12 +95,13 @@ final class BoundedReader extends ByteBufferAccessor {
     }
     stepStartNanos = nowNanos;
     if (spentNanos > TimeUnit.MILLISECONDS.toNanos(MAX_MILLIS)) {
-      throw new LimitException("took more than " + MAX_MILLIS + " ms to decode");
+      throw new LimitException("took more than " + MAX_MILLIS + " ms to decode", Long.MAX_VALUE);
     }
     long more = Math.max(STEP_BYTES, usedBytes - reservedBytes);
     if (!reserve.test(more)) {
       throw new LimitException(
-          "needs more heap than is free. Send smaller requests or give the broker more memory");
+          "needs more heap than is free. Send smaller requests or give the broker more memory",
+          usedBytes + STEP_BYTES);
     }
     reservedBytes += more;
   }
@@ -124,7 +158,7 @@ final class BoundedReader extends ByteBufferAccessor {
       return null;
     }
     ByteBuffer view = buffer().duplicate();
-    readByteBuffer(length);
+    readByteBuffer(OversizedProduce.keptBytes(view.position() - start, length, maxFrameBytes));
     return MemoryRecords.readableRecords(view.limit(buffer().position()));
   }
 }

@@ -83,6 +83,11 @@ public final class KafkaCall {
         && access().denies(operation, TOPIC, byId ? found.orElseThrow().name() : name);
   }
 
+  /** Whether the request exceeded the frame limit, so that batches may lack their records. */
+  public boolean isOversized() {
+    return request.oversizedBytes() > 0;
+  }
+
   /** Empty if the client sent none. */
   public String clientId() {
     return Objects.requireNonNullElse(header.clientId(), "");

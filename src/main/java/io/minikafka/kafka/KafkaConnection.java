@@ -87,7 +87,7 @@ final class KafkaConnection implements Consumer<Request> {
       rejected = CloseReason.UNAUTHENTICATED;
       request.respond(Response.close(rejected));
     } else if (api.supports(version)) {
-      dispatch(api, version, request, frame);
+      dispatch(api, version, request);
     } else if (key == KafkaApi.API_VERSIONS) {
       var body = ApiVersionsHandler.response(Errors.UNSUPPORTED_VERSION, List.of(api));
       request.respond(KafkaResponse.of(api, (short) 0, frame.getInt(frame.position() + 4), body));
@@ -100,20 +100,23 @@ final class KafkaConnection implements Consumer<Request> {
     }
   }
 
-  private <Q extends ApiMessage> void dispatch(
-      KafkaApi<Q> api, short version, Request request, ByteBuffer frame) {
-    var in =
-        new BoundedReader(
-            frame, bytes -> request.reserveHeap(bytes, api.mayPark()), broker().data().timers());
+  private <Q extends ApiMessage> void dispatch(KafkaApi<Q> api, short version, Request request) {
+    long grantedBytes = request.heapBytes();
+    var in = BoundedReader.of(request, api.mayPark(), broker().data());
     Q body = api.newRequest().get();
     KafkaCall call;
     try {
       var header = new RequestHeaderData(in, api.requestHeaderVersion(version));
       introduce(Objects.requireNonNullElse(header.clientId(), ""));
-      call = new KafkaCall(this, request, api, header, frame.slice());
+      call = new KafkaCall(this, request, api, header, in.buffer().slice());
       body.read(in, version);
     } catch (BoundedReader.LimitException e) {
-      reject(request, CloseReason.REQUEST_LIMIT, api.name() + " request " + e.getMessage());
+      // Doubling limits how often a request with a poor estimate is decoded.
+      long wanted = Math.max(in.estimatedBytes(), 2 * grantedBytes);
+      if (!request.awaitHeap(
+          e.neededBytes, wanted, api.mayPark(), () -> dispatch(api, version, request))) {
+        reject(request, CloseReason.REQUEST_LIMIT, api.name() + " request " + e.getMessage());
+      }
       return;
     } catch (RuntimeException e) {
       reject(

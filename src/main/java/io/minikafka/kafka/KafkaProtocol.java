@@ -1,6 +1,7 @@
 package io.minikafka.kafka;
 
 import io.minikafka.broker.data.Session;
+import io.minikafka.net.FrameFilter;
 import io.minikafka.net.Request;
 import io.minikafka.net.WireProtocol;
 import java.lang.System.Logger.Level;
@@ -39,6 +40,11 @@ public final class KafkaProtocol implements WireProtocol {
   @Override
   public Framing framing() {
     return FRAMING;
+  }
+
+  @Override
+  public FrameFilter oversizedFrameFilter(int maxFrameBytes) {
+    return new OversizedProduce(maxFrameBytes);
   }
 
   /** The fifth byte is the high byte of a Kafka API key, always 0, or a native API, never 0. */

@@ -22,6 +22,9 @@ public final class BatchExpansion {
 
   private static final int GAP_BYTES = Entry.BODY + Integer.BYTES;
 
+  /** Covers the entry header and the rearranging of ordinary record headers. */
+  private static final int SPARE_BYTES = 4 << 10;
+
   private final Crc32c checksum = new Crc32c();
   private final OutputBuffer out;
   private final int maxBytes;
@@ -111,12 +114,16 @@ public final class BatchExpansion {
 
   /** Accepts what was written since the last call, if it fits. */
   private boolean accept(long endOffset) {
-    if (out.size() > maxBytes && !(atLeastOne && acceptedBytes == 0)) {
+    if (!fits(0)) {
       return false;
     }
     acceptedBytes = out.size();
     nextOffset = endOffset;
     return true;
+  }
+
+  private boolean fits(long moreBytes) {
+    return out.size() + moreBytes <= maxBytes || (atLeastOne && acceptedBytes == 0);
   }
 
   /** The stored batch header has already been copied to the output. */
@@ -128,8 +135,12 @@ public final class BatchExpansion {
     try (KafkaRecords records = KafkaRecords.ofEntry(in, at)) {
       while (fits && records.next()) {
         if (records.offset() >= baseOffset) {
-          writeRecord(records);
-          fits = accept(records.offset() + 1);
+          // Checked first too, so that a large record is not converted only to be dropped.
+          fits = fits(records.remaining());
+          if (fits) {
+            writeRecord(records);
+            fits = accept(records.offset() + 1);
+          }
           maxTimestamp = fits ? Math.max(maxTimestamp, records.timestamp()) : maxTimestamp;
         }
       }
@@ -168,6 +179,7 @@ public final class BatchExpansion {
   }
 
   private void writeRecord(KafkaRecords records) throws IOException {
+    out.ensureFree(records.remaining() + SPARE_BYTES);
     int at = out.reserve(Entry.BODY);
     int keyBytes = records.readField(out);
     int valueAt = out.size();

@@ -6,7 +6,6 @@ import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
-import java.util.concurrent.locks.ReentrantLock;
 import net.jpountz.lz4.LZ4Exception;
 import org.jspecify.annotations.Nullable;
 import org.xerial.snappy.SnappyError;
@@ -15,24 +14,21 @@ import org.xerial.snappy.SnappyError;
  * Decompresses the records of one batch in chunks. Its memory is off the heap and is freed by
  * {@link #close}. One thread.
  *
- * <p>A raw snappy block or a zstd window can be as large as the output. So only one batch in the
- * process at a time may go beyond {@link #LARGE_BYTES}; other large ones wait for it.
+ * <p>A raw snappy block or a zstd window can be as large as the output. So the output counts as
+ * {@link ScratchMemory}, and a large batch may have to wait for others.
  */
 @SuppressWarnings("MustBeClosedChecker") // The arenas are closed by close().
 abstract class Decompressor implements AutoCloseable {
   static final int CHUNK_BYTES = 32 << 10;
 
-  private static final int LARGE_BYTES = 4 << 20;
-  private static final ReentrantLock LARGE = new ReentrantLock(true);
-
   /** The compressed bytes: direct, and big-endian at first. */
   final ByteBuffer in;
 
+  private final ScratchMemory scratch = ScratchMemory.open();
   private final Arena inputMemory = Arena.ofConfined();
   private Arena outputMemory = Arena.ofConfined();
   private @Nullable ByteBuffer output;
   private long totalBytes;
-  private boolean large;
 
   Decompressor(ByteBuffer records) {
     in =
@@ -96,18 +92,13 @@ abstract class Decompressor implements AutoCloseable {
           "The batch exceeds the limit of %d bytes after decompression"
               .formatted(KafkaBatch.MAX_DECOMPRESSED_BYTES));
     }
-    if (bytes > LARGE_BYTES && !large) {
-      large = true;
-      LARGE.lock();
-    }
+    scratch.require(bytes);
   }
 
   @Override
   public void close() {
     inputMemory.close();
     outputMemory.close();
-    if (large) {
-      LARGE.unlock();
-    }
+    scratch.close();
   }
 }

@@ -56,6 +56,11 @@ public final class KafkaBatch {
     return length >= RECORDS && (in.get(at + ATTRIBUTES + 1) & CODEC_MASK) == ZSTD;
   }
 
+  /** The size that the header at the buffer's position declares; 0 if there is no whole header. */
+  public static long declaredBytes(ByteBuffer in) {
+    return in.remaining() < RECORDS ? 0 : (long) LEADER_EPOCH + in.slice().getInt(LENGTH);
+  }
+
   /** Whether the log entry at {@code entryAt} holds a Kafka batch. */
   public static boolean isEntry(ByteBuffer in, int entryAt) {
     return Entry.kind(Entry.kword(in, entryAt)) == Entry.KIND_KAFKA_BATCH;

@@ -5,14 +5,16 @@ import java.lang.foreign.Arena;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
-/** A growing little-endian buffer off the heap, freed by {@link #close}. One thread. */
+/** A growing little-endian buffer of {@link ScratchMemory}, freed by {@link #close}. One thread. */
 @SuppressWarnings("MustBeClosedChecker") // The arena is closed by close().
 public final class OutputBuffer implements AutoCloseable, KafkaRecords.ByteSink {
+  private final ScratchMemory scratch = ScratchMemory.open();
   private Arena arena = Arena.ofConfined();
   private ByteBuffer buffer;
   private int size;
 
   public OutputBuffer(int initialBytes) {
+    scratch.require(initialBytes);
     buffer = arena.allocate(initialBytes).asByteBuffer().order(ByteOrder.LITTLE_ENDIAN);
   }
 
@@ -37,19 +39,26 @@ public final class OutputBuffer implements AutoCloseable, KafkaRecords.ByteSink 
 
   /** Adds bytes of undefined content and returns their index. */
   int reserve(int bytes) {
+    ensureFree(bytes);
+    size += bytes;
+    return size - bytes;
+  }
+
+  /** Grows at most once, so that this many bytes can follow in pieces without further copies. */
+  void ensureFree(int bytes) {
     if (bytes > buffer.capacity() - size) {
+      long capacity = (long) size + bytes + size / 2;
+      scratch.require(capacity);
       try (Arena _ = arena) {
         arena = Arena.ofConfined();
         buffer =
             arena
-                .allocate((long) size + bytes + size / 2)
+                .allocate(capacity)
                 .asByteBuffer()
                 .order(ByteOrder.LITTLE_ENDIAN)
                 .put(0, buffer, 0, size);
       }
     }
-    size += bytes;
-    return size - bytes;
   }
 
   void truncate(int newSize) {
@@ -75,5 +84,6 @@ public final class OutputBuffer implements AutoCloseable, KafkaRecords.ByteSink 
   @Override
   public void close() {
     arena.close();
+    scratch.close();
   }
 }

@@ -44,6 +44,12 @@ final class Admission implements FrameDecoder.Gate {
     /** See {@link FrameDecoder.Gate#framing}. */
     @Nullable Framing framing(int firstFour, int fifth);
 
+    /** See {@link WireProtocol#oversizedFrameFilter}. */
+    FrameFilter oversizedFrameFilter();
+
+    /** Logs that a frame exceeds the limit. */
+    void logOversized(long frameBytes);
+
     /** The client has ended. */
     void clientGone();
   }
@@ -134,10 +140,17 @@ final class Admission implements FrameDecoder.Gate {
   }
 
   @Override
+  public FrameFilter oversizedFrameFilter() {
+    return client.oversizedFrameFilter();
+  }
+
+  @Override
   public void badLength(int frameBytes) {
-    client.close(
-        frameBytes < 0 || frameBytes > settings.maxFrameBytes()
-            ? CloseReason.FRAME_TOO_LONG
-            : CloseReason.FRAME_TOO_SHORT);
+    if (frameBytes < 0 || frameBytes > settings.maxFrameBytes()) {
+      client.logOversized(Integer.toUnsignedLong(frameBytes));
+      client.close(CloseReason.FRAME_TOO_LONG);
+    } else {
+      client.close(CloseReason.FRAME_TOO_SHORT);
+    }
   }
 }

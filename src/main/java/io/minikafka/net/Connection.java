@@ -7,6 +7,7 @@ import io.minikafka.broker.data.Session;
 import io.minikafka.net.WireProtocol.Framing;
 import io.minikafka.net.memory.FrameRoom;
 import io.minikafka.net.memory.NetMemory;
+import io.minikafka.net.memory.RequestHeap;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -68,12 +69,15 @@ final class Connection extends ChannelInboundHandlerAdapter
   private final long authenticateByNanos;
 
   // Touched only by the event loop.
+  private @Nullable WireProtocol protocol;
   private @Nullable Consumer<Request> handler;
   private @Nullable TlsWriter tlsWriter;
   private long inFlightBytes;
   private int inFlight;
   private int largeResponses;
   private long requests;
+  private long seenFailedSpills;
+  private boolean awaitingHeap;
 
   /** Of the last request; −1 before the first. */
   private int version = -1;
@@ -108,6 +112,7 @@ final class Connection extends ChannelInboundHandlerAdapter
     this.session = port.server.data.open(caller, this);
     this.watch = new Watch(settings, decoder, port.server.data.timers().nanoTime());
     this.peer = peer;
+    this.seenFailedSpills = memory.failedSpills();
     this.authenticateByNanos =
         port.server.data.timers().nanoTime()
             + TimeUnit.MILLISECONDS.toNanos(port.server.data.security().authenticationTimeoutMs());
@@ -163,9 +168,20 @@ final class Connection extends ChannelInboundHandlerAdapter
       return null;
     }
     useCertificate();
+    protocol = chosen;
     handler =
         chosen.open(session, socket.channel().localAddress(), socket.channel().remoteAddress());
     return chosen.framing();
+  }
+
+  @Override
+  public FrameFilter oversizedFrameFilter() {
+    return Objects.requireNonNull(protocol).oversizedFrameFilter(settings.maxFrameBytes());
+  }
+
+  @Override
+  public void logOversized(long frameBytes) {
+    port.server.wrongProtocol.logOversized(peer, frameBytes);
   }
 
   private void useCertificate() {
@@ -189,7 +205,11 @@ final class Connection extends ChannelInboundHandlerAdapter
 
   @Override
   public void channelRead(ChannelHandlerContext context, Object message) {
-    Request request = new Request(this, (ByteBuf) message, room.handOver());
+    Request request =
+        new Request(this, (ByteBuf) message, room.handOver(), decoder.oversizedBytes());
+    if (request.oversizedBytes() > 0) {
+      logOversized(request.oversizedBytes());
+    }
     inFlightBytes += request.bytes;
     inFlight++;
     requests++;
@@ -201,6 +221,27 @@ final class Connection extends ChannelInboundHandlerAdapter
     version = requestVersion;
     largeResponses += request.largeResponse ? 1 : 0;
     answers.expect(request);
+  }
+
+  /** Reads no further request until this one has its heap and has started. */
+  void awaitHeap(Request request, RequestHeap.Kind kind, long bytes, Runnable start) {
+    awaitingHeap = true;
+    memory.heap().reserveLater(kind, bytes, () -> execute(() -> onHeap(request, bytes, start)));
+  }
+
+  private void onHeap(Request request, long bytes, Runnable start) {
+    awaitingHeap = false;
+    request.heapBytes = bytes;
+    if (closed) {
+      request.respond(_ -> {});
+      return;
+    }
+    try {
+      start.run();
+    } finally {
+      session.endOfBurst();
+      resumeLater();
+    }
   }
 
   @Override
@@ -237,6 +278,7 @@ final class Connection extends ChannelInboundHandlerAdapter
   @Override
   public boolean takesNone() {
     return stopping
+        || awaitingHeap
         || !slowedBy.isEmpty()
         || answers.isBlocked()
         || largeResponses >= MAX_LARGE_RESPONSES;
@@ -261,7 +303,7 @@ final class Connection extends ChannelInboundHandlerAdapter
     inFlight--;
     largeResponses -= request.largeResponse ? 1 : 0;
     if (request.heapBytes > 0) {
-      memory.releaseHeap(request.heapBytes);
+      memory.heap().release(request.heapBytes);
     }
     memory.release(request.bytes + request.batchBytes);
     if (!closed) {
@@ -379,7 +421,12 @@ final class Connection extends ChannelInboundHandlerAdapter
     var unsent = socket.channel().unsafe().outboundBuffer();
     long held = inFlightBytes + answers.unsentMemoryBytes();
     long sent = tlsWriter == null ? answers.sentBytes() : tlsWriter.sentBytes();
-    boolean contended = memory.isContended();
+    long failedSpills = memory.failedSpills();
+    boolean contended = memory.isContended() || failedSpills != seenFailedSpills;
+    seenFailedSpills = failedSpills;
+    if (memory.heap().isContended()) {
+      session.finishParkedFetches();
+    }
     Optional<CloseReason> reason =
         watch.look(
             nowNanos,

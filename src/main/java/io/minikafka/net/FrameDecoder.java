@@ -19,11 +19,11 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The rest of a large frame can be read straight into its buffer: {@link #restOfLargeFrame}.
  *
- * <p>The length is checked before anything is kept. Then the gate is asked, and again whenever the
- * buffer is to grow; while it says no, what was read is held and the socket is not read from. A
- * buffer grows as the bytes of its frame come: to twice as much, to the whole frame where that is
- * no more than two and a half times, or to eight times while the gate has plenty. What is only
- * announced takes no memory.
+ * <p>The length is checked before anything is kept; of an {@link OversizedFrame} only parts are.
+ * Then the gate is asked, and again whenever the buffer is to grow; while it says no, what was read
+ * is held and the socket is not read from. A buffer grows as the bytes of its frame come: to twice
+ * as much, to the whole frame where that is no more than two and a half times, or to eight times
+ * while the gate has plenty. What is only announced takes no memory.
  *
  * <p>What is held is one read, and little where memory is short ({@link FrameReads}). When the
  * client disconnects, epoll reads the rest of the socket even while paused. If the protocol has
@@ -63,7 +63,10 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
   /** Bytes of the length field that have come. */
   private int lengthBytes;
 
+  /** The most that is kept of the frame: its length, unless it is oversized. */
   private int length;
+
+  private @Nullable OversizedFrame oversized;
 
   /** Room that the frame was admitted with; 0 before. */
   private int firstBytes;
@@ -119,6 +122,11 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
     /** The client has ended while what it sent was held; nothing more is decoded. */
     void clientGone();
 
+    /** See {@link WireProtocol#oversizedFrameFilter}. */
+    default FrameFilter oversizedFrameFilter() {
+      return _ -> new FrameFilter.Reject();
+    }
+
     /** A frame announces an impossible length; nothing more is decoded. */
     void badLength(int frameBytes);
   }
@@ -158,6 +166,11 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
     return gate.othersWait();
   }
 
+  /** The declared length of the frame that is being delivered if it is oversized, otherwise 0. */
+  int oversizedBytes() {
+    return oversized == null ? 0 : oversized.declaredBytes;
+  }
+
   /** Whether the frame before this one was large. */
   boolean lastWasLarge() {
     return lastWasLarge;
@@ -172,7 +185,7 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
   @Nullable ByteBuf restOfLargeFrame() {
     ByteBuf into = frame;
     rest = null;
-    if (into == null || held || ended || into.writableBytes() < LARGE_BYTES) {
+    if (into == null || held || ended || oversized != null || into.writableBytes() < LARGE_BYTES) {
       return null;
     }
     ByteBuf given = into.retainedSlice(into.writerIndex(), into.writableBytes()).writerIndex(0);
@@ -301,6 +314,13 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
         return;
       }
       ByteBuf into = frame(socket);
+      if (oversized != null) {
+        filter(socket, in, into, oversized);
+        if (held) {
+          return;
+        }
+        continue;
+      }
       int bytes = Math.min(in.readableBytes(), HEADROOM_BYTES + length - into.writerIndex());
       if (into.writableBytes() < bytes && !grow(into, bytes)) {
         hold(socket);
@@ -311,15 +331,41 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
     }
   }
 
-  private void endIfWhole(ChannelHandlerContext socket, ByteBuf into) {
-    if (into.writerIndex() - HEADROOM_BYTES < length) {
-      return;
+  /** Consumes input until it is used up, or the frame is complete, rejected or held. */
+  private void filter(ChannelHandlerContext socket, ByteBuf in, ByteBuf into, OversizedFrame of) {
+    while (true) {
+      int bytes = Math.min(of.advance(in, into), in.readableBytes());
+      if (bytes < 0) {
+        end();
+        gate.badLength(of.declaredBytes);
+        return;
+      } else if (of.isComplete()) {
+        deliver(socket, into);
+        return;
+      } else if (bytes == 0) {
+        return;
+      } else if (into.writableBytes() < bytes && !grow(into, bytes)) {
+        hold(socket);
+        return;
+      }
+      into.writeBytes(in, bytes);
+      of.kept(bytes);
     }
+  }
+
+  private void endIfWhole(ChannelHandlerContext socket, ByteBuf into) {
+    if (into.writerIndex() - HEADROOM_BYTES == length) {
+      deliver(socket, into);
+    }
+  }
+
+  private void deliver(ChannelHandlerContext socket, ByteBuf into) {
     frame = null;
     lengthBytes = 0;
     firstBytes = 0;
     lastWasLarge = length >= LARGE_BYTES;
     socket.fireChannelRead(into.readerIndex(HEADROOM_BYTES));
+    oversized = null;
   }
 
   private void hold(ChannelHandlerContext socket) {
@@ -354,10 +400,15 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
     }
     length = framing.order().equals(ByteOrder.BIG_ENDIAN) ? length : Integer.reverseBytes(length);
     // Above 2^31-1 it is negative.
-    if (length < framing.minFrameBytes() || length > maxFrameBytes) {
+    if (length < framing.minFrameBytes()
+        || length - maxFrameBytes > OversizedFrame.MAX_EXCESS_BYTES) {
       end();
       gate.badLength(length);
       return false;
+    }
+    if (length > maxFrameBytes) {
+      oversized = new OversizedFrame(length, gate.oversizedFrameFilter());
+      length = Math.min(length, maxFrameBytes + FrameFilter.EXTRA_BYTES);
     }
     return true;
   }

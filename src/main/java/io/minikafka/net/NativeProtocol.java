@@ -33,6 +33,19 @@ public final class NativeProtocol implements WireProtocol {
     return FRAMING;
   }
 
+  /** The header is enough to refuse a produce request. */
+  @Override
+  public FrameFilter oversizedFrameFilter(int limitBytes) {
+    return kept -> {
+      if (kept.limit() == 0) {
+        return new FrameFilter.Keep(Frames.REQUEST_HEADER_BYTES);
+      }
+      return Api.of(kept.get(0)).orElse(null) == Api.PRODUCE
+          ? new FrameFilter.Finish()
+          : new FrameFilter.Reject();
+    };
+  }
+
   @Override
   public boolean recognizes(int firstFour, int fifth) {
     return true;
@@ -70,6 +83,14 @@ public final class NativeProtocol implements WireProtocol {
       done.accept(Reply.failure(session.authentication().refuseRequest("native")));
       return;
     }
+    if (request.oversizedBytes() > 0) {
+      session.chargeProduce(request.oversizedBytes());
+      String message =
+          "The request has %d bytes; minikafka.net.max-frame-bytes is %d"
+              .formatted(request.oversizedBytes(), maxFrameBytes);
+      done.accept(Reply.failure(ErrorCode.MESSAGE_TOO_LARGE, message));
+      return;
+    }
     if (call.api() == Api.PRODUCE && call.version() == 3 && body.remaining() >= Integer.BYTES) {
       long batches = Integer.toUnsignedLong(body.getInt(body.position()));
       if (batches > Produce.MAX_BATCHES) {
@@ -80,13 +101,21 @@ public final class NativeProtocol implements WireProtocol {
       }
       request.countBatches(batches);
     }
-    if (!request.reserveHeap(heapBytes(call, body), call.api() == Api.FETCH)) {
+    long heapBytes = heapBytes(call, body);
+    boolean mayPark = call.api() == Api.FETCH;
+    if (request.reserveHeap(heapBytes, mayPark)) {
+      dispatch(session, request, call, body, done);
+    } else if (!request.awaitHeap(
+        heapBytes, heapBytes, mayPark, () -> dispatch(session, request, call, body, done))) {
       String message =
           "Not enough broker heap for a request of %d bytes. Retry, send a smaller request or give the broker more memory"
               .formatted(body.remaining());
       done.accept(Reply.failure(ErrorCode.LIMIT_REACHED, message));
-      return;
     }
+  }
+
+  private <Q, R> void dispatch(
+      Session session, Request request, Call<Q, R> call, ByteBuffer body, Consumer<Reply<R>> done) {
     if (call.api() == Api.PRODUCE) {
       session.chargeProduce(body.remaining());
     }

@@ -1,5 +1,6 @@
 package io.minikafka.net;
 
+import io.minikafka.net.memory.RequestHeap;
 import io.netty.buffer.ByteBuf;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
@@ -16,6 +17,7 @@ public final class Request {
 
   private final Connection connection;
   final ByteBuf frame;
+  private final int oversizedBytes;
 
   /** Memory counted while the request is in flight. */
   final long bytes;
@@ -33,7 +35,8 @@ public final class Request {
   /** Set once, by the responding thread, before the event loop is told. */
   @Nullable Response response;
 
-  Request(Connection connection, ByteBuf frame, long bytes) {
+  Request(Connection connection, ByteBuf frame, long bytes, int oversizedBytes) {
+    this.oversizedBytes = oversizedBytes;
     this.connection = connection;
     this.frame = frame;
     this.bytes = bytes;
@@ -42,6 +45,11 @@ public final class Request {
   /** The frame after its length, from the buffer's position. Valid until {@link #respond}. */
   public ByteBuffer frame() {
     return frame.nioBuffer(0, frame.writerIndex()).position(frame.readerIndex());
+  }
+
+  /** The declared length if a {@link FrameFilter} has reduced the frame, otherwise 0. */
+  public int oversizedBytes() {
+    return oversizedBytes;
   }
 
   /**
@@ -57,11 +65,39 @@ public final class Request {
     connection.onBegun(this, version);
   }
 
-  /** Reserves heap for the decoded request until the response. If false, refuse the request. */
+  /** The heap that is reserved for the decoded request until the response. */
+  public long heapBytes() {
+    return heapBytes;
+  }
+
+  /** Reserves more heap. If that fails, call {@link #awaitHeap} or refuse the request. */
   public boolean reserveHeap(long wanted, boolean mayPark) {
-    boolean reserved = wanted == 0 || connection.memory.tryReserveHeap(wanted, mayPark);
+    boolean reserved = wanted == 0 || connection.memory.heap().tryReserve(kind(mayPark), wanted);
     heapBytes += reserved ? wanted : 0;
     return reserved;
+  }
+
+  /**
+   * Gives back the reserved heap and pauses the connection until there is enough. Then {@code
+   * start} runs on the event loop, unless the client is gone.
+   *
+   * @param wanted reserved if the limit allows, otherwise at least {@code needed}
+   * @return false, and does nothing, if the request is too large to wait
+   */
+  public boolean awaitHeap(long needed, long wanted, boolean mayPark, Runnable start) {
+    RequestHeap heap = connection.memory.heap();
+    long maxBytes = heap.maxWaitBytes(kind(mayPark));
+    if (needed > maxBytes) {
+      return false;
+    }
+    heap.release(heapBytes);
+    heapBytes = 0;
+    connection.awaitHeap(this, kind(mayPark), Math.clamp(wanted, needed, maxBytes), start);
+    return true;
+  }
+
+  private RequestHeap.Kind kind(boolean mayPark) {
+    return RequestHeap.Kind.of(mayPark, frame.readableBytes());
   }
 
   /**

@@ -248,7 +248,7 @@ public final class ResponseEncoder implements Sink {
       case Chain chain -> sendAll(chain);
       case FileSlice slice
           when slice.file() instanceof LocalFile file
-              && slice.length() >= (memory.isShort() ? 1 : sendfileMinBytes) -> {
+              && slice.length() >= (mayCopy() ? sendfileMinBytes : 1) -> {
         sealTail();
         parts.addAll(SliceRegion.of(file, slice));
         bytes += slice.length();
@@ -263,6 +263,11 @@ public final class ResponseEncoder implements Sink {
       case Bytes inMemory -> raw(inMemory.buffer());
       case Blob other -> copy(other);
     }
+  }
+
+  /** The short slices of a thousand partitions add up, and are counted only when they are sent. */
+  private boolean mayCopy() {
+    return !memory.isShort() && copiedBytes < memory.room();
   }
 
   private void sendAll(Chain chain) {

@@ -21,6 +21,11 @@ public interface WireProtocol {
 
   Framing framing();
 
+  /** A filter for one frame that exceeds the limit. By default the connection closes. */
+  default FrameFilter oversizedFrameFilter(int maxFrameBytes) {
+    return _ -> new FrameFilter.Reject();
+  }
+
   /**
    * Whether a connection that starts with these bytes speaks this protocol.
    *

@@ -51,16 +51,25 @@ final class WrongProtocol {
     log(reason, peer, advice(reason));
   }
 
+  void log(CloseReason reason, String peer, String advice) {
+    warn(reason, "Closed connection from %s (%s). %s".formatted(peer, reason.text(), advice));
+  }
+
+  void logOversized(String peer, long frameBytes) {
+    warn(
+        CloseReason.FRAME_TOO_LONG,
+        ("A request of %d bytes from %s exceeds minikafka.net.max-frame-bytes (%d). Send smaller"
+                + " requests, or raise the setting; it is also limited by the broker's memory.")
+            .formatted(frameBytes, peer, maxFrameBytes));
+  }
+
   /** Logs at most once a minute per reason: misconfigured clients and probes retry forever. */
-  synchronized void log(CloseReason reason, String peer, String advice) {
+  private synchronized void warn(CloseReason reason, String message) {
     long now = timers.nanoTime();
     Long last = loggedAtNanos.get(reason);
     if (last == null || now - last >= TimeUnit.MINUTES.toNanos(1)) {
       loggedAtNanos.put(reason, now);
-      LOG.log(
-          Level.WARNING,
-          "Closed connection from %s (%s). %s Logged at most once a minute."
-              .formatted(peer, reason.text(), advice));
+      LOG.log(Level.WARNING, message + " Logged at most once a minute.");
     }
   }
 

@@ -1,8 +1,10 @@
 package io.minikafka.broker;
 
 import io.minikafka.broker.api.BufferPool;
+import io.minikafka.codec.Blob;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -17,6 +19,16 @@ public final class HeapPool implements BufferPool {
   @Override
   public boolean isExhausted() {
     return lent.get() >= maxLoans;
+  }
+
+  @Override
+  public boolean hasSpaceFor(int bytes) {
+    return bytes <= room || !isExhausted();
+  }
+
+  @Override
+  public Optional<Blob> spill(ByteBuffer records) {
+    return Optional.empty();
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.minikafka.kafka;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -28,7 +29,7 @@ public final class KafkaWire implements AutoCloseable {
     socket = new Socket(InetAddress.getLoopbackAddress(), port);
     socket.setSoTimeout(30_000);
     socket.setTcpNoDelay(true);
-    in = new DataInputStream(socket.getInputStream());
+    in = new DataInputStream(new BufferedInputStream(socket.getInputStream()));
   }
 
   @SuppressWarnings("TypeParameterUnusedInFormals") // The request determines the response type.
@@ -75,6 +76,13 @@ public final class KafkaWire implements AutoCloseable {
 
   public void write(byte[] bytes) throws IOException {
     socket.getOutputStream().write(bytes);
+  }
+
+  /** Waits until a response begins to arrive, and leaves it unread. */
+  public void awaitResponse() throws IOException {
+    in.mark(1);
+    in.readByte();
+    in.reset();
   }
 
   public ByteBuffer readFrame() throws IOException {

@@ -256,7 +256,11 @@ class StoredKafkaBatchesTest {
                 .logs()
                 .tail(Caller.BROKER, topic, 0, new Tail(start, false, 100, Tail.MAX_RATE)))) {
       if (item instanceof TailItem.Record record) {
-        records.add(NativeReader.describe(record.offset(), record.key(), record.value()));
+        records.add(
+            NativeReader.describe(
+                record.offset(),
+                record.key().map(TailItem.Field::prefix),
+                record.value().map(TailItem.Field::prefix)));
       }
     }
     return records;

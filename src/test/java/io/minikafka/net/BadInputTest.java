@@ -213,8 +213,14 @@ class BadInputTest extends DataPortHarness {
   }
 
   @Test
-  void frameOneByteOverTheLimit() throws Exception {
-    bad.send(Wire.body().u32(settings().maxFrameBytes() + 1).bytes());
+  void produceOverTheFrameLimit() throws Exception {
+    byte[] record = Wire.record(0, 1234, "k", new byte[settings().maxFrameBytes()]);
+    assertBatchRefused(ErrorCode.MESSAGE_TOO_LARGE, "net.max-frame-bytes is 8388608", record);
+  }
+
+  @Test
+  void otherRequestOneByteOverTheLimit() throws Exception {
+    bad.send(Wire.body().u32(settings().maxFrameBytes() + 1).bytes(), Wire.hex("02 01 01000000"));
     assertTrue(bad.isClosed());
     assertEquals(List.of("frame too long"), observed.refused);
   }

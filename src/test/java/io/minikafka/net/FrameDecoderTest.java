@@ -259,7 +259,10 @@ class FrameDecoderTest {
 
   @Test
   void impossibleLengthsEndItWithoutAskingTheGate() {
-    for (int length : new int[] {0, 5, MAX_FRAME_BYTES + 1, Integer.MAX_VALUE, -1}) {
+    for (int length :
+        new int[] {
+          0, 5, MAX_FRAME_BYTES + OversizedFrame.MAX_EXCESS_BYTES + 1, Integer.MAX_VALUE, -1
+        }) {
       HandGate asked = new HandGate();
       EmbeddedChannel other = new EmbeddedChannel(new FrameDecoder(MAX_FRAME_BYTES, asked));
       byte[] bytes = Wire.concat(Wire.body().u32(length).bytes(), new byte[100]);

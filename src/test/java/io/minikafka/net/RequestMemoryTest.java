@@ -8,6 +8,7 @@ import io.minikafka.net.WireClient.Answer;
 import io.minikafka.protocol.ErrorCode;
 import io.minikafka.topic.Topic;
 import java.util.Arrays;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** Limits on the heap that decoded requests and queued responses use. */
@@ -81,8 +82,34 @@ class RequestMemoryTest extends DataPortHarness {
     assertEquals(0, client.ask(fetch).error(), "the completed fetch released its heap");
   }
 
+  @Test
+  void fetchesWaitTheirTurnForHeapAndParkedOnesGiveWay() throws Exception {
+    Topic topic = create("t", 1);
+    Wire body = Wire.body().u32(60_000).u32(1).u32(1 << 20).u32(0x13).u32(500);
+    for (int i = 0; i < 500; i++) {
+      body.id(topic.id()).u32(0).u64(0).u32(0).u32(1 << 20);
+    }
+    byte[] fetch = body.frame(4, 1, 7);
+    WireClient parked = connect().send(fetch, fetch);
+    awaitParked(2);
+    WireClient waiting = connect().send(fetch);
+    await("read", () -> describe(2).filter(second -> second.requests() == 1).isPresent());
+
+    WireClient small = connect();
+    assertEquals(0, small.ask(Requests.fetch0(0, 0, "t", 0, 0, 100)).error());
+    long afterMs = advanceUntil("its turn", () -> describe(2).orElseThrow().parked() == 1);
+    assertTrue(afterMs < 30_000, "the parked fetches ran to their timeout");
+    assertEquals(0, parked.read().error());
+    small.ask(PRODUCE);
+    assertEquals(0, waiting.read().error());
+  }
+
+  private Optional<ConnectionDescription> describe(int connection) {
+    return server.openConnections().describe(connection).join();
+  }
+
   private ConnectionDescription first() {
-    return server.openConnections().describe(1).join().orElseThrow();
+    return describe(1).orElseThrow();
   }
 
   private static byte[] metadata(int topics) {

@@ -3,6 +3,7 @@ package io.minikafka.broker.api;
 import io.minikafka.codec.Blob;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Optional;
 import java.util.function.ToIntFunction;
 
 /**
@@ -16,10 +17,14 @@ public interface BufferPool {
   /** Bytes one answer may take now; never so little that an ordinary record does not fit. */
   int room();
 
-  /** Whether unsent responses hold so much that an entry larger than {@link #room} should wait. */
-  default boolean isExhausted() {
-    return false;
-  }
+  /** Whether a copy of this size may stay in memory until the client reads it. */
+  boolean hasSpaceFor(int bytes);
+
+  /** Copies records to a temporary file, in place of memory. May block. Empty if that fails. */
+  Optional<Blob> spill(ByteBuffer records);
+
+  /** Whether unsent responses hold so much that what cannot be spilled has to wait. */
+  boolean isExhausted();
 
   /** Little-endian memory of that size, with undefined content. */
   Loan take(int bytes);

@@ -10,6 +10,7 @@ import io.minikafka.codec.Blob;
 import io.minikafka.codec.Bytes;
 import io.minikafka.kafkabatch.BatchExpansion;
 import io.minikafka.kafkabatch.OutputBuffer;
+import io.minikafka.kafkabatch.ScratchMemory;
 import io.minikafka.partition.CommittedRead;
 import io.minikafka.partition.Partition;
 import io.minikafka.partition.PartitionStore;
@@ -303,10 +304,10 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
       // Saves an index lookup and a file read for each of the remaining partitions.
       return result(partition, ErrorCode.NONE, 0, at.offset, Bytes.EMPTY);
     }
-    try {
+    try (ScratchMemory scratch = ScratchMemory.open()) {
       return at.offset < 0
           ? failed(partition, ErrorCode.OFFSET_OUT_OF_RANGE)
-          : readRecords(at, partition);
+          : readRecords(at, partition, scratch);
     } catch (IOException | CorruptEntryException e) {
       data.locator().warn(LOG, "Reading", partition.id(), e);
       return failed(
@@ -315,23 +316,27 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
     }
   }
 
-  private PartitionData readRecords(Position at, Partition partition) throws IOException {
+  private PartitionData readRecords(Position at, Partition partition, ScratchMemory scratch)
+      throws IOException {
     int maxBytes = at.maxBytes(left);
     boolean cold =
         onWorker && !converts && !expands(partition) && partition.readMayBlock(at.offset, maxBytes);
     while (left > 0 || !firstEntryOfEach) {
-      // Before the read, so that an expanded entry does not count against itself.
-      int copyLimit = copyLimit();
-      CommittedRead read = readLog(partition, at.offset, maxBytes);
+      CommittedRead read = readLog(partition, at.offset, maxBytes, scratch);
       switch (read.result()) {
         case ReadResult.Entries(Blob stored, long next) -> {
-          boolean tooLargeHere = converts && !onWorker && bytes + stored.length() > MANY_BYTES;
-          boolean copies = converts || cold || expands(partition);
-          if (tooLargeHere || (copies && stored.length() > copyLimit)) {
+          boolean copies = converts || cold || stored instanceof ExpandedRecords;
+          boolean spills = copies && !data.pool().hasSpaceFor(stored.length());
+          if (!onWorker && (spills || (converts && bytes + stored.length() > MANY_BYTES))) {
             stored.release();
-            needsWorker |= tooLargeHere;
+            needsWorker = true;
             return result(partition, ErrorCode.NONE, 0, at.offset, Bytes.EMPTY);
           }
+          if (spills) {
+            scratch.acquire();
+          }
+          // Before the copy, so that it does not count against itself.
+          boolean exhausted = spills && data.pool().isExhausted();
           Blob out = stored;
           if (stored.length() > 0) {
             // Cold data is copied here, or sendfile would block the event loop on the disk.
@@ -343,6 +348,10 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
               out.release();
               at.offset = next;
               continue;
+            }
+            out = spills ? spill(out, exhausted) : pooled(out);
+            if (out.length() == 0) {
+              return result(partition, ErrorCode.NONE, 0, at.offset, Bytes.EMPTY);
             }
           }
           // What does not fit now will not fit later: no reason to wait.
@@ -377,12 +386,32 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
             budget, limits.sharing == Sharing.IN_ORDER && room > AMPLE_BYTES ? 2 * room : room);
   }
 
-  /** Without sendfile each consumer gets its own copy, so many slow ones could exhaust memory. */
-  private int copyLimit() {
-    return data.pool().isExhausted() ? data.pool().room() : Integer.MAX_VALUE;
+  /**
+   * Moves a copy to a temporary file, where a consumer that is slow to read it delays nobody.
+   * Without a file it stays in memory, or is dropped if that is exhausted; a later read tries
+   * again.
+   */
+  private Blob spill(Blob copy, boolean exhausted) throws IOException {
+    ByteBuffer content =
+        copy instanceof ExpandedRecords expanded
+            ? expanded.content()
+            : ((BufferPool.Loan) copy).buffer().limit(copy.length());
+    Optional<Blob> file = data.pool().spill(content);
+    if (file.isEmpty() && !exhausted) {
+      return pooled(copy);
+    }
+    copy.release();
+    return file.orElse(Bytes.EMPTY);
   }
 
-  private CommittedRead readLog(Partition partition, long offset, int maxBytes) throws IOException {
+  private Blob pooled(Blob records) throws IOException {
+    return records instanceof ExpandedRecords
+        ? data.pool().copy(records, ByteBuffer::limit)
+        : records;
+  }
+
+  private CommittedRead readLog(
+      Partition partition, long offset, int maxBytes, ScratchMemory scratch) throws IOException {
     boolean firstWhole = firstEntryOfEach || bytes == 0;
     Optional<CommittedRead> read;
     if (limits.isolation != Isolation.READ_UNCOMMITTED) {
@@ -397,7 +426,8 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
         && read.isPresent()
         && read.get().result() instanceof ReadResult.Entries(Blob stored, long _)
         && stored.length() > 0) {
-      if (onWorker && stored.length() <= copyLimit()) {
+      if (onWorker) {
+        scratch.require(stored.length());
         return new CommittedRead(
             expand(stored, offset, maxBytes, firstWhole, read.get().aborted()));
       }
@@ -418,12 +448,19 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
       Blob stored, long offset, int maxBytes, boolean firstWhole, Predicate<BatchMarker> aborted)
       throws IOException {
     BufferPool.Loan in = data.pool().copy(stored, ByteBuffer::limit);
-    try (OutputBuffer out = new OutputBuffer(in.length())) {
+    Blob expanded = Bytes.EMPTY;
+    try {
+      OutputBuffer out = new OutputBuffer(in.length());
+      expanded = new ExpandedRecords(out);
       long next = BatchExpansion.expand(in.buffer(), offset, maxBytes, firstWhole, aborted, out);
-      Blob expanded = Bytes.of(out.buffer().slice(0, out.size()));
-      return new ReadResult.Entries(
-          out.size() == 0 ? Bytes.EMPTY : data.pool().copy(expanded, ByteBuffer::limit), next);
+      if (out.size() == 0) {
+        return new ReadResult.Entries(Bytes.EMPTY, next);
+      }
+      ReadResult result = new ReadResult.Entries(expanded, next);
+      expanded = Bytes.EMPTY; // The caller releases it.
+      return result;
     } finally {
+      expanded.release();
       in.release();
     }
   }

@@ -149,6 +149,11 @@ public final class Session {
     }
   }
 
+  /** Completes the fetches that wait for records, so that other requests can use their heap. */
+  public void finishParkedFetches() {
+    waiting.stream().filter(FetchRun::isParked).toList().forEach(FetchRun::finish);
+  }
+
   /** The client is gone: frees all it has waiting. */
   public void close() {
     authentication.close();

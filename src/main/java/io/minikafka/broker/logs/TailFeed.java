@@ -4,7 +4,6 @@ import io.minikafka.HeldOffsets;
 import io.minikafka.Timers;
 import io.minikafka.broker.api.Feed;
 import io.minikafka.broker.data.Locator.Target;
-import io.minikafka.codec.Blob;
 import io.minikafka.kafkabatch.BatchExpansion;
 import io.minikafka.kafkabatch.OutputBuffer;
 import io.minikafka.partition.CommittedRead;
@@ -22,7 +21,6 @@ import io.minikafka.topic.Refusal;
 import io.minikafka.topic.Result;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
@@ -31,6 +29,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 
 /**
  * The records of one partition, one after the other, for somebody who looks at them: read on the
@@ -148,17 +147,7 @@ final class TailFeed implements Feed<TailItem> {
       CommittedRead read =
           target.partition().readCommitted(next, READ_BYTES, true, true).orElseThrow();
       switch (read.result()) {
-        case ReadResult.Entries entries -> {
-          ByteBuffer copy = copy(entries.blob());
-          if (target.partition().hasKafkaBatches()) {
-            try (OutputBuffer out = new OutputBuffer(READ_BYTES)) {
-              long end = BatchExpansion.expand(copy, next, READ_BYTES, true, read.aborted(), out);
-              walk(out.toHeap(), end);
-            }
-          } else {
-            walk(copy, entries.nextOffset());
-          }
-        }
+        case ReadResult.Entries entries -> decode(entries, read.aborted());
         case ReadResult.Damaged damaged -> trouble = damage(damaged);
         case ReadResult.OutOfRange range ->
             trouble =
@@ -200,13 +189,23 @@ final class TailFeed implements Feed<TailItem> {
     };
   }
 
-  private static ByteBuffer copy(Blob blob) throws IOException {
-    try {
-      ByteBuffer copy = ByteBuffer.allocate(blob.length()).order(ByteOrder.LITTLE_ENDIAN);
-      blob.copyTo(copy);
-      return copy.flip();
+  /** A batch can be larger than the free heap, so it is decoded off the heap. */
+  private void decode(ReadResult.Entries entries, Predicate<BatchMarker> aborted)
+      throws IOException {
+    int length = entries.blob().length();
+    try (OutputBuffer stored = new OutputBuffer(length)) {
+      entries.blob().copyTo(stored.buffer());
+      ByteBuffer in = stored.buffer().flip();
+      if (!target.partition().hasKafkaBatches()) {
+        walk(in, entries.nextOffset());
+        return;
+      }
+      try (OutputBuffer out = new OutputBuffer(READ_BYTES)) {
+        long end = BatchExpansion.expand(in, next, READ_BYTES, true, aborted, out);
+        walk(out.buffer().limit(out.size()), end);
+      }
     } finally {
-      blob.release();
+      entries.blob().release();
     }
   }
 
@@ -227,7 +226,7 @@ final class TailFeed implements Feed<TailItem> {
         case KAFKA_BATCH -> throw new CorruptEntryException(next, "corrupt Kafka batch");
         case RECORD -> {
           if (cursor.offset() >= next) {
-            items.add(item(new RecordView(in, cursor.position())));
+            items.add(TailRecords.copy(new RecordView(in, cursor.position()), appendTime));
           }
         }
       }
@@ -237,11 +236,6 @@ final class TailFeed implements Feed<TailItem> {
       throw new CorruptEntryException(next, "invalid length or checksum");
     }
     next = behind;
-  }
-
-  private TailItem item(RecordView view) {
-    return new TailItem.Record(
-        view.offset(), view.timestamp(), appendTime, view.key(), view.value(), view.headers());
   }
 
   private Optional<Refusal> damage(ReadResult.Damaged damaged) {

@@ -1,7 +1,6 @@
 package io.minikafka.broker.logs;
 
 import io.minikafka.codec.Bytes;
-import io.minikafka.record.Header;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -16,15 +15,25 @@ public sealed interface TailItem {
    *     its middle
    * @param key empty for null
    * @param value empty for null
+   * @param headers the first of the {@code headerCount} headers
    */
   record Record(
       long offset,
       long timestamp,
       OptionalLong appendTime,
-      Optional<Bytes> key,
-      Optional<Bytes> value,
+      Optional<Field> key,
+      Optional<Field> value,
+      int headerCount,
       List<Header> headers)
       implements TailItem {}
+
+  /** A header of a record; its value is empty for null. */
+  record Header(Field key, Optional<Field> value) {}
+
+  /** A key or value of {@code length} bytes, truncated to at most {@link #MAX_BYTES}. */
+  record Field(Bytes prefix, int length) {
+    public static final int MAX_BYTES = 64 << 10;
+  }
 
   /**
    * Offsets {@code from} … {@code to} − 1 have no records.

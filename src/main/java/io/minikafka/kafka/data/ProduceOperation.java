@@ -174,12 +174,21 @@ final class ProduceOperation {
   private void add(Target target, ByteBuffer records, PartitionProduceResponse result) {
     int length = records.remaining();
     int maxBytes = target.partition().settings().maxMessageBytes();
+    boolean truncated = call.isOversized() && KafkaBatch.declaredBytes(records) > length;
+    if (truncated) {
+      length = (int) Math.min(KafkaBatch.declaredBytes(records), Integer.MAX_VALUE);
+      maxBytes = Math.min(maxBytes, broker.data().limits().maxBatchBytes());
+    }
     if (length > maxBytes) {
       rejected(target, records);
       fail(
           result,
           Errors.MESSAGE_TOO_LARGE,
           "The batch has %d bytes; max.message.bytes is %d".formatted(length, maxBytes));
+    } else if (truncated) {
+      // Every producer retries this error, and the batches that did fit will then be gone.
+      rejected(target, records);
+      fail(result, Errors.NOT_ENOUGH_REPLICAS, "The request exceeds minikafka.net.max-frame-bytes");
     } else if (call.version() < ZSTD_SINCE
         && KafkaBatch.isZstd(records, records.position(), length)) {
       fail(result, Errors.UNSUPPORTED_COMPRESSION_TYPE, null);

@@ -1,6 +1,7 @@
 package io.minikafka.log.read;
 
 import io.minikafka.kafkabatch.KafkaRecords;
+import io.minikafka.kafkabatch.ScratchMemory;
 import io.minikafka.log.file.DamageRange;
 import io.minikafka.log.file.OffsetRange;
 import io.minikafka.log.segment.BadEntryException;
@@ -213,7 +214,9 @@ final class TimeScan implements AutoCloseable {
    */
   private TimeLookup searchKafkaBatch(long minOffset, long minTimestamp, boolean latest)
       throws IOException {
-    try (Window window = new Window()) {
+    try (ScratchMemory scratch = ScratchMemory.open();
+        Window window = new Window()) {
+      scratch.require(cursor.bytes());
       window.open(file, cursor.endPosition());
       int at = window.index(cursor.position(), cursor.bytes());
       if (!Entry.checksumHolds(window.buffer(), at)) {

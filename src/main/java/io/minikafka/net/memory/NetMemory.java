@@ -1,10 +1,14 @@
 package io.minikafka.net.memory;
 
 import io.minikafka.broker.api.BufferPool;
+import io.minikafka.codec.Blob;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.util.internal.PlatformDependent;
+import java.nio.ByteBuffer;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 
 /**
  * The memory of all connections together: frames that came in and are not answered, and answers
@@ -20,11 +24,11 @@ import java.util.concurrent.atomic.AtomicLong;
  * wait is closed soon ({@link #isContended}), and so is one that is slow where slow ones hold half
  * of the limit or its frame is beyond it ({@link #shouldHurry}).
  *
- * <p><b>Answers</b> are refused only where one would be large ({@link #answerRoom}), but keep
- * frames out of half of the limit at most: who takes no answers must not stop those who produce.
- * Where they are many, who has not taken what it was answered is answered no more ({@link
- * #hasManyAnswers}). What they take beyond the limit, of clients without number, keeps frames out
- * again.
+ * <p><b>Answers</b> are refused ({@link #answerRoom}) or spilled ({@link #hasSpaceFor}) only if
+ * large, but keep frames out of half of the limit at most: who takes no answers must not stop those
+ * who produce. Where they are many, who has not taken what it was answered is answered no more
+ * ({@link #hasManyAnswers}). What they take beyond the limit, of clients without number, keeps
+ * frames out again.
  */
 public final class NetMemory implements BufferPool {
   /** One answer may always take so much. */
@@ -47,8 +51,9 @@ public final class NetMemory implements BufferPool {
 
   private final long limitBytes;
   private final long largeLimitBytes;
-  private final long heapLimitBytes;
-  private final AtomicLong heap = new AtomicLong();
+  private final RequestHeap heap;
+  private final Function<ByteBuffer, Optional<Blob>> spill;
+  private final AtomicLong failedSpills = new AtomicLong();
   private final AtomicLong pausedConnections = new AtomicLong();
 
   /** Of frames, without what is beyond the limit. */
@@ -83,13 +88,21 @@ public final class NetMemory implements BufferPool {
   /**
    * @param limitBytes direct memory for frames and responses
    * @param heapLimitBytes heap for decoded requests
+   * @param spill see {@link BufferPool#spill}
    */
-  public NetMemory(long limitBytes, long heapLimitBytes) {
-    this.heapLimitBytes = heapLimitBytes;
+  public NetMemory(
+      long limitBytes, long heapLimitBytes, Function<ByteBuffer, Optional<Blob>> spill) {
+    this.heap = new RequestHeap(heapLimitBytes);
+    this.spill = spill;
     this.limitBytes = limitBytes;
     this.largeLimitBytes = sixteenths(LARGE_PROVEN);
     this.small = new FrameQueue(this::takeWithin, limitBytes, sixteenths(SMALL_UNPROVEN));
     this.large = new FrameQueue(this::takeWithin, largeLimitBytes, sixteenths(LARGE_UNPROVEN));
+  }
+
+  /** Without temporary files. */
+  public NetMemory(long limitBytes, long heapLimitBytes) {
+    this(limitBytes, heapLimitBytes, _ -> Optional.empty());
   }
 
   private long sixteenths(int count) {
@@ -101,17 +114,8 @@ public final class NetMemory implements BufferPool {
     return frames.get() + small.overdrawnBytes() + large.overdrawnBytes() + answers.get();
   }
 
-  /**
-   * Reserves heap for a decoded request, or returns false. Requests that may park can fill only
-   * three quarters of the limit, so that idle consumers cannot lock out commits.
-   */
-  public boolean tryReserveHeap(long bytes, boolean mayPark) {
-    long limit = mayPark ? heapLimitBytes / 4 * 3 : heapLimitBytes;
-    return heap.getAndUpdate(used -> used + bytes <= limit ? used + bytes : used) + bytes <= limit;
-  }
-
-  public void releaseHeap(long bytes) {
-    heap.addAndGet(-bytes);
+  public RequestHeap heap() {
+    return heap;
   }
 
   /** A connection stopped or resumed reading. While paused it keeps its last read buffer. */
@@ -317,18 +321,43 @@ public final class NetMemory implements BufferPool {
   }
 
   @Override
+  public boolean hasSpaceFor(int bytes) {
+    return bytes <= room() || answers.get() + bytes <= limitBytes / 2;
+  }
+
+  @Override
+  public Optional<Blob> spill(ByteBuffer records) {
+    Optional<Blob> file = spill.apply(records);
+    if (file.isEmpty()) {
+      failedSpills.incrementAndGet();
+    }
+    return file;
+  }
+
+  /** Grows while readers compete for memory because there is no temporary file for them. */
+  public long failedSpills() {
+    return failedSpills.get();
+  }
+
+  @Override
   public boolean isExhausted() {
     return answers.get() > limitBytes / 4 * 3;
   }
 
   @Override
   public Loan take(int bytes) {
-    ByteBuf buffer =
-        bytes >= LargeBuffers.MIN_BYTES
-            ? LargeBuffers.allocate(bytes)
-            : PooledByteBufAllocator.DEFAULT.directBuffer(bytes, bytes);
+    // Counted first: a large allocation is slow, and other threads must not see the space as free.
     addAnswers(bytes);
-    return new PooledLoan(this, buffer.writerIndex(bytes), bytes);
+    try {
+      ByteBuf buffer =
+          bytes >= LargeBuffers.MIN_BYTES
+              ? LargeBuffers.allocate(bytes)
+              : PooledByteBufAllocator.DEFAULT.directBuffer(bytes, bytes);
+      return new PooledLoan(this, buffer.writerIndex(bytes), bytes);
+    } catch (RuntimeException | Error e) {
+      releaseAnswers(bytes);
+      throw e;
+    }
   }
 
   /**

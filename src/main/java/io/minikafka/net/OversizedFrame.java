@@ -1,0 +1,72 @@
+package io.minikafka.net;
+
+import io.netty.buffer.ByteBuf;
+
+/** Runs a {@link FrameFilter} over a frame that exceeds the limit. Event loop only. */
+final class OversizedFrame {
+  /** A frame that exceeds the limit by more is not read: its length is probably garbage. */
+  static final int MAX_EXCESS_BYTES = 128 << 20;
+
+  final int declaredBytes;
+  private final FrameFilter filter;
+  private int unreadBytes;
+
+  // What is left of the current step.
+  private int keepBytes;
+  private int discardBytes;
+  private boolean finishing;
+
+  OversizedFrame(int declaredBytes, FrameFilter filter) {
+    this.declaredBytes = declaredBytes;
+    this.unreadBytes = declaredBytes;
+    this.filter = filter;
+  }
+
+  /**
+   * Skips the input that is not needed.
+   *
+   * @param frame what was kept so far
+   * @return how many of the next bytes to keep, or -1 if the frame is rejected
+   */
+  int advance(ByteBuf in, ByteBuf frame) {
+    while (keepBytes == 0) {
+      int skipped = Math.min(discardBytes, in.readableBytes());
+      in.skipBytes(skipped);
+      discardBytes -= skipped;
+      unreadBytes -= skipped;
+      if (discardBytes > 0 || finishing) {
+        break;
+      }
+      if (!nextStep(frame)) {
+        return -1;
+      }
+    }
+    return keepBytes;
+  }
+
+  private boolean nextStep(ByteBuf frame) {
+    int start = FrameDecoder.HEADROOM_BYTES;
+    switch (filter.next(frame.nioBuffer(start, frame.writerIndex() - start).slice())) {
+      case FrameFilter.Keep(int bytes) -> keepBytes = bytes;
+      case FrameFilter.Discard(int bytes) -> discardBytes = bytes;
+      case FrameFilter.Finish() -> {
+        discardBytes = unreadBytes;
+        finishing = true;
+      }
+      case FrameFilter.Reject() -> {
+        return false;
+      }
+    }
+    int bytes = keepBytes + discardBytes;
+    return bytes >= 0 && bytes <= unreadBytes && keepBytes <= frame.maxWritableBytes();
+  }
+
+  void kept(int bytes) {
+    keepBytes -= bytes;
+    unreadBytes -= bytes;
+  }
+
+  boolean isComplete() {
+    return finishing && unreadBytes == 0;
+  }
+}

@@ -1,0 +1,116 @@
+package io.minikafka.net.memory;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+
+/**
+ * The heap of all decoded requests. A request that finds it full waits, in arrival order, with
+ * others of its {@link Kind}. Any thread.
+ */
+public final class RequestHeap {
+  /** Each kind leaves a part of the limit to the kinds before it, so it cannot lock them out. */
+  public enum Kind {
+    /** Completes without waiting for other clients, such as a commit. */
+    PROMPT(8),
+    /** May park, such as a fetch of a few partitions. */
+    SMALL_PARKING(7),
+    /** May park, such as a fetch of a thousand partitions. */
+    LARGE_PARKING(6);
+
+    private static final int MAX_SMALL_FRAME_BYTES = 4 << 10;
+
+    private final int eighthsOfLimit;
+
+    Kind(int eighthsOfLimit) {
+      this.eighthsOfLimit = eighthsOfLimit;
+    }
+
+    public static Kind of(boolean mayPark, int frameBytes) {
+      if (!mayPark) {
+        return PROMPT;
+      }
+      return frameBytes <= MAX_SMALL_FRAME_BYTES ? SMALL_PARKING : LARGE_PARKING;
+    }
+  }
+
+  private record Waiter(long bytes, Runnable onReserved) {}
+
+  private final long limitBytes;
+
+  // Guarded by this.
+  private final Map<Kind, Queue<Waiter>> waiters = new EnumMap<>(Kind.class);
+  private long usedBytes;
+
+  /** Written under the lock. */
+  private volatile boolean contended;
+
+  RequestHeap(long limitBytes) {
+    this.limitBytes = limitBytes;
+  }
+
+  /** Returns false if the bytes do not fit or an earlier request of the kind waits. */
+  public synchronized boolean tryReserve(Kind kind, long bytes) {
+    return !waiters.containsKey(kind) && take(kind, bytes);
+  }
+
+  /** The most that a request may wait for. It might never get more, and would block its queue. */
+  public long maxWaitBytes(Kind kind) {
+    return limitBytes(kind) / 2;
+  }
+
+  /**
+   * Reserves at most {@link #maxWaitBytes} when it is this request's turn.
+   *
+   * @param onReserved called on any thread, possibly before this returns
+   */
+  public void reserveLater(Kind kind, long bytes, Runnable onReserved) {
+    synchronized (this) {
+      waiters.computeIfAbsent(kind, _ -> new ArrayDeque<>()).add(new Waiter(bytes, onReserved));
+    }
+    release(0);
+  }
+
+  public void release(long bytes) {
+    List<Waiter> served;
+    synchronized (this) {
+      usedBytes -= bytes;
+      if (waiters.isEmpty()) {
+        return;
+      }
+      served = serveWaiters();
+    }
+    served.forEach(waiter -> waiter.onReserved.run());
+  }
+
+  /** Whether any request waits. */
+  public boolean isContended() {
+    return contended;
+  }
+
+  private List<Waiter> serveWaiters() {
+    List<Waiter> served = new ArrayList<>();
+    waiters.forEach(
+        (kind, queue) -> {
+          while (!queue.isEmpty() && take(kind, queue.element().bytes)) {
+            served.add(queue.remove());
+          }
+        });
+    waiters.values().removeIf(Queue::isEmpty);
+    contended = !waiters.isEmpty();
+    return served;
+  }
+
+  private boolean take(Kind kind, long bytes) {
+    boolean fits = usedBytes + bytes <= limitBytes(kind);
+    usedBytes += fits ? bytes : 0;
+    return fits;
+  }
+
+  private long limitBytes(Kind kind) {
+    return limitBytes / 8 * kind.eighthsOfLimit;
+  }
+}
