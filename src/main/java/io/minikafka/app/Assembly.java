@@ -1,6 +1,5 @@
 package io.minikafka.app;
 
-import io.minikafka.storage.SpillFiles;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.minikafka.app.Tally.Recovery;
 import io.minikafka.app.settings.BrokerSettings;
@@ -50,6 +49,7 @@ import io.minikafka.security.Security;
 import io.minikafka.storage.AlreadyLockedException;
 import io.minikafka.storage.Disk;
 import io.minikafka.storage.NewerVersionException;
+import io.minikafka.storage.SpillFiles;
 import io.minikafka.topic.Topic;
 import io.minikafka.topic.Topics;
 import io.vertx.core.Vertx;
@@ -144,7 +144,7 @@ final class Assembly {
         new NetMemory(
             EngineSettings.netMemoryBytes(settings, budget),
             budget.bytes(MemoryBudget.Share.REQUESTS),
- new SpillFiles(around.disk, directory())::write);
+            new SpillFiles(around.disk, directory())::write);
   }
 
   /** Call once all parts are made. */

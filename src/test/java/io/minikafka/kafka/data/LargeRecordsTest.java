@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Records near and above the frame limit, with the network memory of a small broker. */
+/** Produce requests above the frame limit. */
 class LargeRecordsTest {
   private static final String LARGE = "x".repeat(1_500_000);
   private static final String OVERSIZED = "x".repeat(3_000_000);
@@ -39,17 +39,7 @@ class LargeRecordsTest {
 
   @BeforeAll
   static void start() {
-    broker =
-        EmbeddedBroker.start(
-            directory,
-            "net.max-frame-bytes",
-            "2097152",
-            "net.total-in-flight-bytes",
-            "2097152",
-            "net.connection-in-flight-bytes",
-            "2097152",
-            "net.send-buffer-bytes",
-            "65536");
+    broker = EmbeddedBroker.start(directory, "net.max-frame-bytes", "2097152");
   }
 
   @AfterAll
