@@ -11,6 +11,7 @@ enum PemAlternative {
   PKCS7_DER,
   PKCS7,
   BASE64,
+  EMPTY,
   UNKNOWN;
 
   /** A DER SEQUENCE and its length, in hex. */
@@ -19,6 +20,9 @@ enum PemAlternative {
   static PemAlternative of(byte[] content) {
     String start = HexFormat.of().formatHex(content, 0, Math.min(content.length, 16));
     String text = new String(content, StandardCharsets.ISO_8859_1);
+    if (text.isBlank()) {
+      return EMPTY;
+    }
     if (start.startsWith("feedfeed") || start.startsWith("cececece")) {
       return JKS;
     }
@@ -60,6 +64,7 @@ enum PemAlternative {
           convert("PKCS #7", "openssl pkcs7 -inform DER -print_certs -in FILE -out cert.pem");
       case PKCS7 -> convert("PKCS #7", "openssl pkcs7 -print_certs -in FILE -out cert.pem");
       case BASE64 -> convert("Base64-encoded PEM", "base64 -d < FILE > decoded.pem");
+      case EMPTY -> "is empty";
       case UNKNOWN -> "has no PEM block -----BEGIN %s-----".formatted(label);
     };
   }

@@ -119,6 +119,8 @@ class TlsFilesTest {
     assertRefused("a.crt", "der.key", "DER.*openssl pkey -inform DER");
     assertRefused("p7b", "a.key", "PKCS #7.*openssl pkcs7 -print_certs");
     assertRefused("p7c", "a.key", "PKCS #7.*openssl pkcs7 -inform DER");
+    Files.createFile(dir.resolve("nothing"));
+    assertRefused("nothing", "a.key", "nothing is empty");
     assertRefused("b64", "a.key", "Base64.*base64 -d");
   }
 
