@@ -29,6 +29,9 @@ final class KafkaConnection implements Consumer<Request> {
   /** Limits what a connection retains, and what logs and connection lists show. */
   private static final int MAX_CLIENT_NAME_CHARS = 255;
 
+  /** An API key, a version, a correlation id and a null client id. */
+  private static final int MIN_REQUEST_BYTES = 2 + 2 + 4 + 2;
+
   private final KafkaProtocol protocol;
   private final CompletableFuture<ApiTable> table;
   final Session session;
@@ -75,6 +78,9 @@ final class KafkaConnection implements Consumer<Request> {
     short key = frame.getShort(frame.position());
     short version = frame.getShort(frame.position() + 2);
     request.begin(version, true, false);
+    if (rejected == null && frame.remaining() < MIN_REQUEST_BYTES) {
+      rejected = CloseReason.FRAME_TOO_SHORT;
+    }
     if (rejected != null || table.isCompletedExceptionally()) {
       request.respond(Response.close(Objects.requireNonNullElse(rejected, CloseReason.FAILED)));
       return;

@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 public final class KafkaProtocol implements WireProtocol {
   private static final System.Logger LOG = System.getLogger(KafkaProtocol.class.getName());
 
-  /** The shortest request has an API key, a version, a correlation id and a null client id. */
-  private static final Framing FRAMING = new Framing(ByteOrder.BIG_ENDIAN, 2 + 2 + 4 + 2, true);
+  /** The shortest frame is a PLAIN token with a one-byte name and password. */
+  private static final Framing FRAMING = new Framing(ByteOrder.BIG_ENDIAN, 4, true);
 
   private static final long LOG_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
 

@@ -255,8 +255,9 @@ class DataPortAuthenticationTest {
             .counter());
   }
 
+  /** These tokens can be shorter than any request. */
   @ParameterizedTest
-  @CsvSource({"robert,a longer password"})
+  @CsvSource({"a,b", "bob,test", "robert,a longer password"})
   void handshakeVersion0IsFollowedByBareTokens(String user, String password) throws IOException {
     broker.controls().security().users().create(Caller.BROKER, user, password, false).join();
     try (var wire = new KafkaWire(broker.port())) {
