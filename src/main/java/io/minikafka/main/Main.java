@@ -25,19 +25,7 @@ public final class Main {
     System.exit(
         ServeWords.plainly(args)
             .map(words -> serve(words, err))
-            .orElseGet(() -> commandWithinHeap(args, err)));
-  }
-
-  private static int commandWithinHeap(String[] args, PrintWriter err) {
-    try {
-      return command(args, err);
-    } catch (OutOfMemoryError e) {
-      err.printf(
-          "minikafka: out of memory with a heap of %d MiB; run the command where more memory is"
-              + " free, or raise -Xmx in JAVA_OPTS%n",
-          Runtime.getRuntime().maxMemory() >> 20);
-      return 1;
-    }
+            .orElseGet(() -> command(args, err)));
   }
 
   static int command(String[] args, PrintWriter err) {
