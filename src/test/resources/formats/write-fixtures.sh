@@ -92,6 +92,9 @@ EOF
 echo secret-password | "$m" user create alice --new-password-file /dev/stdin
 "$m" quota set alice --produce 1MiB
 
+# Catalog version 3.
+create mirrored --config compression.zstd.level=5 --config max.message.bytes=2147483647
+
 "$m" backup create archive.backup
 gzip -9n <archive.backup >"$out/archive.backup.gz"
 stop KILL killed
@@ -111,6 +114,7 @@ start
   expect offsets kafka --group classic
   expect consume transactions
   expect offsets orders --group transactional
+  expect topic list
   expect user list
   expect quota list
 } >"$out/expected.txt"
