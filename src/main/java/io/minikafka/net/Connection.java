@@ -13,6 +13,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.epoll.EpollChannelOption;
 import io.netty.channel.socket.DuplexChannel;
 import io.netty.handler.ssl.SslHandler;
 import java.io.IOException;
@@ -125,6 +126,11 @@ final class Connection extends ChannelInboundHandlerAdapter
     socket.channel().config().setRecvByteBufAllocator(new FrameReads(decoder, tlsWriter != null));
     if (settings.sendBufferBytes() > 0) {
       socket.channel().config().setOption(ChannelOption.SO_SNDBUF, settings.sendBufferBytes());
+    } else {
+      // A stalled reader would pin a whole send buffer, 4 MiB, in the container's memory. Unlike
+      // SO_SNDBUF this does not limit the bytes in flight. Other transports ignore it.
+      long unsentBytes = Math.clamp(memory.limitBytes() / 32, 256 << 10, 1 << 30);
+      socket.channel().config().setOption(EpollChannelOption.TCP_NOTSENT_LOWAT, unsentBytes);
     }
     socket
         .pipeline()

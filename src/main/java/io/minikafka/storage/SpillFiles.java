@@ -22,6 +22,9 @@ public final class SpillFiles {
   /** The last free space is left to the logs. */
   private static final long MIN_FREE_BYTES = 64 << 20;
 
+  /** Larger writes get page cache in units of up to 2 MiB, which a stalled socket pins whole. */
+  private static final int WRITE_BYTES = 64 << 10;
+
   private final Disk disk;
   private final Path directory;
   private final Semaphore files = new Semaphore(MAX_FILES);
@@ -53,7 +56,10 @@ public final class SpillFiles {
   private FileSlice writeUnlinked(ByteBuffer content) throws IOException {
     DiskFile file = createUnlinked();
     try {
-      file.write(content.duplicate(), 0);
+      for (int at = 0; at < content.remaining(); at += WRITE_BYTES) {
+        int bytes = Math.min(WRITE_BYTES, content.remaining() - at);
+        file.write(content.slice(content.position() + at, bytes), at);
+      }
     } catch (IOException e) {
       close(file);
       throw e;

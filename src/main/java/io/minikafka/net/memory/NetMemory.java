@@ -109,6 +109,10 @@ public final class NetMemory implements BufferPool {
     return limitBytes - limitBytes * (16 - count) / 16;
   }
 
+  public long limitBytes() {
+    return limitBytes;
+  }
+
   /** Bytes in use now. */
   public long usedBytes() {
     return frames.get() + small.overdrawnBytes() + large.overdrawnBytes() + answers.get();
