@@ -37,7 +37,7 @@ final class Loader implements Replay.Sink {
   private final List<Status.Missing> missing = new ArrayList<>();
 
   private Loader(CoordinatorSettings settings, boolean withMembers) {
-    this.groups = new Groups(settings.limits(), settings.transactions());
+    this.groups = new Groups(GroupProtocols.ALL, settings.limits(), settings.transactions());
     this.maxBytes = settings.maxLoadBytes();
     this.withMembers = withMembers;
   }
@@ -92,8 +92,11 @@ final class Loader implements Replay.Sink {
 
   @Override
   public void replay(Bytes key, Optional<Bytes> value) throws IOException {
-    GroupRecord record = GroupRecordCodec.read(key.buffer(), value.map(Bytes::buffer));
-    if (withMembers || !(record.key() instanceof MemberKey member)) {
+    GroupRecord record =
+        GroupRecordCodec.read(GroupProtocols.ALL, key.buffer(), value.map(Bytes::buffer));
+    if (withMembers
+        || !(record.key() instanceof MemberKey member)
+        || member.type() != MemberKey.NATIVE) {
       groups.replay(record);
       if (groups.memoryBytes() > maxBytes) {
         throw new IOException(

@@ -4,6 +4,7 @@ import io.minikafka.coordinator.GroupReply.Failed;
 import io.minikafka.group.GroupEvent;
 import io.minikafka.group.GroupEvent.Effect;
 import io.minikafka.group.Groups;
+import io.minikafka.group.nativeprotocol.NativeRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -101,7 +102,7 @@ final class NoRoom {
    */
   static boolean isBystander(Mail.Ask ask, Set<Long> asked) {
     return ask.event().effect() == Effect.READ
-        || (ask.event() instanceof GroupEvent.Heartbeat && !asked.contains(ask.ticket()));
+        || (ask.event() instanceof NativeRequest.Heartbeat && !asked.contains(ask.ticket()));
   }
 
   /** Whether the event is taken although the groups can only be read. */

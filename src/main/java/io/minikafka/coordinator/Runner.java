@@ -106,7 +106,7 @@ final class Runner implements Mailbox.Handler<Mail> {
     this.news = new NewsDesk(around.observer());
     this.deadline = new Alarm(around.timers(), () -> outbox.post(new Mail.Due()));
     this.sweep = new Alarm(around.timers(), () -> outbox.post(new Mail.Sweep()));
-    this.groups = new Groups(settings.limits());
+    this.groups = new Groups(GroupProtocols.ALL, settings.limits());
   }
 
   Status status() {
@@ -378,7 +378,7 @@ final class Runner implements Mailbox.Handler<Mail> {
       log.drop();
     }
     log = null;
-    groups = new Groups(settings.limits());
+    groups = new Groups(GroupProtocols.ALL, settings.limits());
     refusal = failed;
     noRoom.forgetRun();
     status = new Status.Loading();

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
  * checks count evictable state as free, and {@link #evict} deletes it once an event has used the
  * space. A refused request or a dry run therefore deletes nothing.
  */
-final class Capacity {
+public final class Capacity {
   /** Keeps the tombstones of one event within one batch of the offsets log. */
   private static final long MAX_EXTRA_EVICTION_BYTES = 8 << 20;
 
@@ -28,7 +28,7 @@ final class Capacity {
   }
 
   /** Refuses a new group beyond the limit on their number. */
-  Optional<Refused> checkCount(String group) {
+  public Optional<Refused> checkCount(String group) {
     int excess = table.groups.size() + 1 - limits.maxGroups();
     return excess <= 0 || table.groups.containsKey(group) || evictable().count() >= excess
         ? Optional.empty()
@@ -37,7 +37,7 @@ final class Capacity {
   }
 
   /** Refuses growth that does not fit. A group may always stay as large as it is. */
-  Optional<Refused> checkMemory(String group, long moreBytes) {
+  public Optional<Refused> checkMemory(String group, long moreBytes) {
     boolean isNew = !table.groups.containsKey(group);
     long more = moreBytes + (isNew ? Footprint.ofGroup(group) : 0);
     // The minimum that transactions keep must not shrink the reserve of existing groups.
@@ -61,7 +61,7 @@ final class Capacity {
   }
 
   /** Members of existing groups can use the reserve even if offsets have filled it. */
-  Optional<Refused> checkMembers(String group, long moreBytes) {
+  public Optional<Refused> checkMembers(String group, long moreBytes) {
     return table.groups.containsKey(group) && table.memberBytes() + moreBytes <= reserveBytes()
         ? Optional.empty()
         : checkMemory(group, moreBytes);

@@ -1,7 +1,6 @@
 package io.minikafka.group;
 
 import io.minikafka.Counted;
-import io.minikafka.Names;
 import io.minikafka.group.GroupResult.Refused;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -9,7 +8,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** Whether what a request says is within bounds, and of whom it speaks. */
-final class Checks {
+public final class Checks {
   /** A message names no more members, and of each id no more characters. */
   private static final int NAMED_MEMBERS = 5;
 
@@ -26,7 +25,8 @@ final class Checks {
   /**
    * Refuses a group's, member's or instance's name that is too long, or empty where it must not.
    */
-  static Optional<Refused> name(String field, String name, boolean mayBeEmpty, GroupLimits limits) {
+  public static Optional<Refused> name(
+      String field, String name, boolean mayBeEmpty, GroupLimits limits) {
     if (name.isEmpty()) {
       return mayBeEmpty ? Optional.empty() : invalid("%s is empty".formatted(field));
     }
@@ -50,7 +50,7 @@ final class Checks {
         : name("group", group, false, table.limits);
   }
 
-  static Optional<Refused> duration(String field, long ms, GroupLimits limits) {
+  public static Optional<Refused> duration(String field, long ms, GroupLimits limits) {
     if (ms < limits.minSessionMs() || ms > limits.maxSessionMs()) {
       return invalid(
           "%s %d must be between %d and %d"
@@ -59,25 +59,7 @@ final class Checks {
     return Optional.empty();
   }
 
-  static Optional<Refused> topics(List<String> topics, GroupLimits limits) {
-    if (topics.size() > limits.maxTopics()) {
-      return GroupError.LIMIT_REACHED.refuse(
-          "topics has %d names; the limit is %d".formatted(topics.size(), limits.maxTopics()));
-    }
-    return topics.stream()
-        .map(Names::topicNameError)
-        .flatMap(Optional::stream)
-        .findFirst()
-        .flatMap(error -> invalid("topics: " + error));
-  }
-
-  static Optional<Refused> assignor(String title) {
-    return title.isEmpty() || Assignor.titled(title).isPresent()
-        ? Optional.empty()
-        : invalid("unknown assignor '%s'. Valid assignors: %s".formatted(title, Assignor.titles()));
-  }
-
-  static Optional<Refused> metadata(String metadata, GroupLimits limits) {
+  public static Optional<Refused> metadata(String metadata, GroupLimits limits) {
     // No text is shorter in UTF-8 than in characters.
     int bytes =
         metadata.length() > limits.maxMetadataBytes()
@@ -91,7 +73,7 @@ final class Checks {
   }
 
   /** Refuses a change that must be written as one batch and is too large for that. */
-  static Optional<Refused> oneBatch(String what, long bytes) {
+  public static Optional<Refused> oneBatch(String what, long bytes) {
     return bytes <= MAX_CHANGE_BYTES
         ? Optional.empty()
         : GroupError.LIMIT_REACHED.refuse(
@@ -99,7 +81,7 @@ final class Checks {
   }
 
   /** Bytes of a commit in the offsets log, or a few more. */
-  static long written(String group, String metadata) {
+  public static long written(String group, String metadata) {
     return COMMIT_BYTES + utf8Bytes(group) + utf8Bytes(metadata);
   }
 
@@ -137,49 +119,12 @@ final class Checks {
   }
 
   /** Answers the request if there is something against it. */
-  static boolean refused(Turn turn, long ticket, Optional<Refused> refusal) {
+  public static boolean refused(Turn turn, long ticket, Optional<Refused> refusal) {
     refusal.ifPresent(reason -> turn.answer(ticket, reason));
     return refusal.isPresent();
   }
 
-  /** The live member the request comes from; if there is none, the request has been answered. */
-  static Optional<Member> live(Turn turn, long ticket, String group, String id, int version) {
-    Optional<Member> member = turn.table.nativeMember(group, id);
-    if (member.isPresent() && member.get().isGone()) {
-      turn.answer(ticket, whyGone(member.get()));
-      return Optional.empty();
-    }
-    if (member.isEmpty() || !member.get().isLive() || member.get().saved.version() != version) {
-      turn.answer(ticket, unknown(group, id));
-      return Optional.empty();
-    }
-    return member;
-  }
-
-  static Refused unknown(String group, String id) {
-    return new Refused(
-        GroupError.UNKNOWN_MEMBER, "group %s has no member '%s'".formatted(group, id));
-  }
-
-  /** What somebody hears who is a member no more, though its session may still run. */
-  static Refused whyGone(Member gone) {
-    String instance = gone.saved.instance();
-    if (!instance.isEmpty() && gone.group.seatOf(instance).isPresent()) {
-      return fenced(instance);
-    }
-    return new Refused(
-        GroupError.UNKNOWN_MEMBER,
-        "member '%s' was evicted from group %s; rejoin with a new member id"
-            .formatted(gone.id(), gone.group.name));
-  }
-
-  static Refused fenced(String instance) {
-    return new Refused(
-        GroupError.FENCED_INSTANCE,
-        "fenced by a newer member with instance id '%s'".formatted(instance));
-  }
-
-  private static Optional<Refused> invalid(String message) {
+  public static Optional<Refused> invalid(String message) {
     return GroupError.INVALID_REQUEST.refuse(message);
   }
 }

@@ -12,7 +12,7 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /** The committed offsets of one group and the undo data of its last reset. It knows no members. */
-final class CommittedOffsets {
+public final class CommittedOffsets {
   // Written by apply only.
   final Map<PartitionId, CommittedOffset> commits = new TreeMap<>(CommittedOffsets::compare);
   final Map<PartitionId, ResetOffset> resets = new TreeMap<>(CommittedOffsets::compare);
@@ -59,12 +59,17 @@ final class CommittedOffsets {
     return growth;
   }
 
+  /** The number of partitions with a committed offset. */
+  public int size() {
+    return commits.size();
+  }
+
   boolean isEmpty() {
     return commits.isEmpty() && resets.isEmpty();
   }
 
   /** The change in memory use that a commit with this metadata would cause. */
-  long growth(PartitionId partition, String metadata) {
+  public long growth(PartitionId partition, String metadata) {
     CommittedOffset old = commits.get(partition);
     return Footprint.ofCommit(metadata)
         + (old == null ? Footprint.ofOffsetKey(group) : -Footprint.of(old));
@@ -74,7 +79,7 @@ final class CommittedOffsets {
     return Optional.ofNullable(commits.get(partition));
   }
 
-  List<FetchedOffset> fetch(Collection<PartitionId> partitions) {
+  public List<FetchedOffset> fetch(Collection<PartitionId> partitions) {
     return partitions.stream().map(id -> new FetchedOffset(id, get(id))).toList();
   }
 
@@ -82,11 +87,11 @@ final class CommittedOffsets {
     return fetch(commits.keySet());
   }
 
-  void commit(Turn turn, PartitionId partition, long offset, int epoch, String metadata) {
+  public void commit(Turn turn, PartitionId partition, long offset, int epoch, String metadata) {
     commit(turn, partition, new CommittedOffset(offset, epoch, turn.wallMs, metadata));
   }
 
-  void commit(Turn turn, PartitionId partition, CommittedOffset value) {
+  public void commit(Turn turn, PartitionId partition, CommittedOffset value) {
     turn.write(new GroupRecord.Commit(new CommitKey(group, partition), value));
   }
 

@@ -7,7 +7,7 @@ import java.util.TreeSet;
  * Who is to be looked at next. Lazy: a deadline that moves back leaves its entry where it is, and
  * is found not to be due when the entry comes up; so a heartbeat costs nothing here.
  */
-final class Deadlines {
+public final class Deadlines {
   private final TreeSet<Timed> queue = new TreeSet<>(Deadlines::compare);
 
   private long turns;
@@ -21,7 +21,7 @@ final class Deadlines {
   }
 
   /** To be called whenever {@code timed}'s deadline may have come nearer. */
-  void watch(Timed timed) {
+  public void watch(Timed timed) {
     long atMs = timed.wakeAtMs();
     if (atMs < timed.queuedAtMs) {
       forget(timed);
@@ -31,7 +31,7 @@ final class Deadlines {
     }
   }
 
-  void forget(Timed timed) {
+  public void forget(Timed timed) {
     if (timed.queuedAtMs != Long.MAX_VALUE) {
       queue.remove(timed);
       timed.queuedAtMs = Long.MAX_VALUE;

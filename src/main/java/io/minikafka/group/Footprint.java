@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
  * What the state of groups takes of the heap. Roughly, but always the same for the same state, so
  * that what was added can be taken away again. Stateless.
  */
-final class Footprint {
+public final class Footprint {
   private static final int GROUP_BYTES = 1_200;
   private static final int MEMBER_BYTES = 1_000;
   private static final int OWNED_BYTES = 280;
@@ -24,7 +24,7 @@ final class Footprint {
 
   static long ofGroup(GroupRecord.Group group) {
     return ofGroup(group.key().group())
-        + (group.classic().isPresent() ? group.classic().get().heapBytes() : 0);
+        + (group.state().isPresent() ? group.state().get().heapBytes() : 0);
   }
 
   /**
@@ -35,12 +35,8 @@ final class Footprint {
     return 3L * Math.max(0, group.length() - USUAL_NAME_CHARS);
   }
 
-  static long of(GroupRecord.Member member) {
-    return ofMember(member.topics()) + ofPartitions(member.owned().size());
-  }
-
   /** Of assigning this many partitions; 0 for a negative count. */
-  static long ofPartitions(long count) {
+  public static long ofPartitions(long count) {
     return OWNED_BYTES * Math.max(0, count);
   }
 
@@ -49,7 +45,7 @@ final class Footprint {
   }
 
   /** Of one that owns nothing yet. */
-  static long ofMember(List<String> topics) {
+  public static long ofMember(List<String> topics) {
     return MEMBER_BYTES + ofTexts(topics);
   }
 

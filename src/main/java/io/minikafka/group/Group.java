@@ -2,6 +2,7 @@ package io.minikafka.group;
 
 import io.minikafka.PartitionId;
 import io.minikafka.group.GroupDescription.MemberView;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -10,43 +11,47 @@ import java.util.Set;
  * What every kind of group has: a record, committed offsets and a rebalance history. Each subclass
  * is one membership protocol. Offset, reset and admin rules use only this class.
  */
-abstract sealed class Group extends Timed permits NativeGroup, ClassicGroup, ConsumerGroup {
-  final String name;
-  final CommittedOffsets offsets;
-  final History history;
+public abstract class Group extends Timed {
+  protected final GroupTable table;
+  public final String name;
+  public final CommittedOffsets offsets;
+  public final History history;
 
   // Written by GroupTable.apply only.
-  GroupRecord.Group saved;
+  public GroupRecord.Group saved;
 
   /** Whether the log has a record of the group itself. */
-  boolean isSaved;
+  public boolean isSaved;
 
   /** The value of {@link #pendingBytes} that the table last counted. */
-  long reservedBytes;
+  public long reservedBytes;
 
-  Group(GroupRecord.Group initial, CommittedOffsets offsets, int maxRebalances) {
-    this.name = initial.key().group();
-    this.saved = initial;
-    this.offsets = offsets;
-    this.history = new History(maxRebalances);
+  /** Takes over the record, offsets and history of the table's group of this name, if any. */
+  protected Group(GroupTable table, String name) {
+    this.table = table;
+    this.name = name;
+    Group previous = table.groups.get(name);
+    if (previous == null) {
+      saved =
+          new GroupRecord.Group(
+              new GroupRecord.GroupKey(name), GroupRecord.Group.NATIVE, 0, "range", 0);
+      offsets = new CommittedOffsets(name);
+      history = new History(table.limits.maxRebalances());
+    } else {
+      saved = previous.saved;
+      offsets = previous.offsets;
+      history = previous.history;
+      isSaved = previous.isSaved;
+      reservedBytes = previous.reservedBytes;
+    }
   }
 
-  /** Takes over from an empty group of another kind. */
-  Group(Group previous) {
-    this.name = previous.name;
-    this.saved = previous.saved;
-    this.offsets = previous.offsets;
-    this.history = previous.history;
-    this.isSaved = previous.isSaved;
-    this.reservedBytes = previous.reservedBytes;
-  }
-
-  long generation() {
+  public long generation() {
     return saved.generation();
   }
 
   /** Applies the group record or its tombstone and returns the change in memory use. */
-  long apply(GroupRecord record) {
+  protected long apply(GroupRecord record) {
     long before = isSaved ? Footprint.ofGroup(saved) : 0;
     isSaved = false;
     if (record instanceof GroupRecord.Group group) {
@@ -72,35 +77,69 @@ abstract sealed class Group extends Timed permits NativeGroup, ClassicGroup, Con
     turn.delete(saved.key());
   }
 
+  /** Applies a member's record or tombstone and returns the change in memory use. */
+  protected long applyMember(String id, GroupRecord record) {
+    throw new IllegalStateException("group " + name + " has no member records");
+  }
+
+  /** Called when the group leaves the table. */
+  protected void detach() {
+    table.deadlines.forget(this);
+  }
+
+  /** Checks the sender of a Kafka commit. By default only a group without members accepts one. */
+  protected CoordinatorError checkCommit(KafkaCommit commit, long nowMs) {
+    return commit.generation() < 0 && !isInUse()
+        ? CoordinatorError.NONE
+        : CoordinatorError.UNKNOWN_MEMBER_ID;
+  }
+
+  /** Checks the sender of a Kafka offset fetch. */
+  protected CoordinatorError checkEpoch(String member, int epoch) {
+    return CoordinatorError.NONE;
+  }
+
+  /** Kafka's LeaveGroup, which its admin client also sends to remove members. */
+  public List<CoordinatorError> leave(Turn turn, List<MemberIdentity> members) {
+    return Collections.nCopies(members.size(), CoordinatorError.UNKNOWN_MEMBER_ID);
+  }
+
+  /** Whether it has members whose topics the broker cannot know. */
+  protected boolean hasOpaqueSubscriptions() {
+    return false;
+  }
+
+  protected abstract GroupProtocol protocol();
+
   /** Whether a member is in the group, is joining, or has left but still owns partitions. */
-  abstract boolean isInUse();
+  public abstract boolean isInUse();
 
   /** The sorted ids of the members that make {@link #isInUse} true. */
-  abstract List<String> memberIds();
+  protected abstract List<String> memberIds();
 
-  abstract List<MemberView> describeMembers(long nowMs);
+  protected abstract List<MemberView> describeMembers(long nowMs);
 
-  abstract List<? extends GroupRecord> memberRecords();
+  protected abstract List<? extends GroupRecord> memberRecords();
 
-  abstract GroupSummary summary();
+  protected abstract GroupSummary summary();
 
   /** Memory that is promised to members but has no record yet. */
-  abstract long pendingBytes();
+  protected abstract long pendingBytes();
 
   /** Starts the sessions of the replayed members. */
-  abstract void open(Turn turn);
+  protected abstract void open(Turn turn);
 
-  abstract void extendSessions(long byMs);
+  protected abstract void extendSessions(long byMs);
 
   /** Reacts to topic changes, given as a description for each topic name. */
-  abstract void topicsChanged(Turn turn, Map<String, String> changes);
+  protected abstract void topicsChanged(Turn turn, Map<String, String> changes);
 
   /** Prevents current members from overwriting offsets that are reset in this turn. */
-  abstract void fence(Turn turn, Set<PartitionId> partitions, String reason);
+  protected abstract void fence(Turn turn, Set<PartitionId> partitions, String reason);
 
   /** Removes all members at once, without waiting for their sessions to expire. */
-  abstract void removeMembers(Turn turn, String reason);
+  protected abstract void removeMembers(Turn turn, String reason);
 
   /** Runs at the end of every turn that called {@link Turn#begin} for this group. */
-  abstract void finish(Turn turn);
+  protected abstract void finish(Turn turn);
 }

@@ -36,7 +36,7 @@ public enum GroupError {
   /** The group's offsets were never reset, or that was undone already. */
   NOTHING_TO_UNDO;
 
-  Optional<GroupResult.Refused> refuse(String message) {
+  public Optional<GroupResult.Refused> refuse(String message) {
     return Optional.of(new GroupResult.Refused(this, message));
   }
 }

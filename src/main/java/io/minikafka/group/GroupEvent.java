@@ -1,8 +1,6 @@
 package io.minikafka.group;
 
 import io.minikafka.PartitionId;
-import io.minikafka.group.classic.ClassicRequest;
-import io.minikafka.group.consumer.ConsumerHeartbeat;
 import io.minikafka.transaction.PartitionTask;
 import io.minikafka.transaction.ProducerEpoch;
 import io.minikafka.transaction.TransactionRequest;
@@ -20,114 +18,6 @@ import java.util.function.Predicate;
  */
 public sealed interface GroupEvent {
 
-  /**
-   * JoinGroup of either version.
-   *
-   * @param version 0 or 1, of the protocol
-   * @param member version 0: empty for a new member; version 1: made by the client, never empty
-   * @param instance the static member's instance, empty for none; always empty in version 0
-   * @param sessionMs unsigned as it came; clamped in version 0, refused out of bounds in version 1
-   * @param rebalanceMs how long the member may take to let go; version 0 takes its session
-   * @param assignor empty for the group's
-   */
-  record Join(
-      long ticket,
-      long connection,
-      int version,
-      String group,
-      String member,
-      String instance,
-      long sessionMs,
-      long rebalanceMs,
-      String assignor,
-      List<String> topics)
-      implements GroupEvent {
-    public Join {
-      topics = List.copyOf(topics);
-    }
-
-    /** What version 0 can say. */
-    public static Join version0(
-        long ticket,
-        long connection,
-        String group,
-        String member,
-        long sessionMs,
-        List<String> topics) {
-      return new Join(ticket, connection, 0, group, member, "", sessionMs, sessionMs, "", topics);
-    }
-  }
-
-  /**
-   * Heartbeat of version 1: says what the member holds, and waits for news.
-   *
-   * @param assignment number of the last answer the member has applied
-   * @param maxWaitMs how long it may be parked when there is no news; at most a third of the
-   *     session is granted
-   * @param owned what the member holds, that which it is still letting go included
-   */
-  record Heartbeat(
-      long ticket,
-      long connection,
-      String group,
-      String member,
-      long assignment,
-      long maxWaitMs,
-      List<PartitionId> owned)
-      implements GroupEvent {
-    public Heartbeat {
-      owned = List.copyOf(owned);
-    }
-  }
-
-  /** Heartbeat of version 0; {@code generation} is the low 32 bits. */
-  record Heartbeat0(long ticket, long connection, String group, String member, int generation)
-      implements GroupEvent {}
-
-  /**
-   * LeaveGroup of either version: everything the member held is let go.
-   *
-   * @param keepSeat a static member will be back: nobody gets its partitions before its session is
-   *     over
-   */
-  record Leave(long ticket, long connection, String group, String member, boolean keepSeat)
-      implements GroupEvent {}
-
-  /**
-   * OffsetCommit of version 1.
-   *
-   * @param member empty: on behalf of nobody, which only a group without members accepts
-   * @param ends where the logs end now
-   */
-  record Commit(
-      long ticket,
-      long connection,
-      String group,
-      String member,
-      List<CommitPart> parts,
-      LogEnds ends)
-      implements GroupEvent {
-    public Commit {
-      parts = List.copyOf(parts);
-    }
-  }
-
-  /** One partition of a {@link Commit}; {@code grant} 0 without a member. */
-  record CommitPart(PartitionId partition, long grant, long offset, int epoch, String metadata) {}
-
-  /** OffsetCommit of version 0; {@code generation} is the low 32 bits. */
-  record Commit0(
-      long ticket,
-      long connection,
-      String group,
-      String member,
-      int generation,
-      String topic,
-      int partition,
-      long offset,
-      LogEnds ends)
-      implements GroupEvent {}
-
   /** OffsetFetch of version 1; no partitions: all that have a commit. */
   record FetchOffsets(long ticket, String group, List<PartitionId> partitions)
       implements GroupEvent {
@@ -136,24 +26,28 @@ public sealed interface GroupEvent {
     }
   }
 
-  /** OffsetFetch of version 0. */
-  record FetchOffset0(long ticket, String group, String topic, int partition)
-      implements GroupEvent {}
-
   /** A request of a Kafka client. */
-  record Classic(long ticket, String group, ClassicRequest request) implements GroupEvent {}
+  record Kafka(long ticket, String group, KafkaRequest request) implements GroupEvent {}
 
-  /** A heartbeat of a KIP-848 consumer. */
-  record Consumer(long ticket, String group, ConsumerHeartbeat request) implements GroupEvent {}
+  /** An event that one group protocol defines and handles. */
+  non-sealed interface ProtocolEvent extends GroupEvent {
+    void handle(Turn turn);
+
+    @Override
+    Effect effect();
+  }
+
+  /** A change of a connection, which every protocol receives. */
+  sealed interface ConnectionEvent extends GroupEvent {}
 
   /** A connection is gone; what it had parked is forgotten. */
-  record Disconnected(long connection) implements GroupEvent {}
+  record Disconnected(long connection) implements ConnectionEvent {}
 
   /** The broker stopped reading from a connection: sessions of members behind it stand still. */
-  record ConnectionHeld(long connection) implements GroupEvent {}
+  record ConnectionHeld(long connection) implements ConnectionEvent {}
 
   /** The broker reads from the connection again. */
-  record ConnectionFreed(long connection) implements GroupEvent {}
+  record ConnectionFreed(long connection) implements ConnectionEvent {}
 
   /** Topics were created, deleted or grown. */
   record TopicsChanged(TopicsView topics) implements GroupEvent {}
@@ -261,7 +155,7 @@ public sealed interface GroupEvent {
       ProducerEpoch producer,
       boolean addsGroup,
       String group,
-      ClassicRequest.Commit commit)
+      KafkaCommit commit)
       implements GroupEvent {}
 
   /** The result of a task of an earlier {@link Step}. */
@@ -324,22 +218,15 @@ public sealed interface GroupEvent {
 
   default Effect effect() {
     return switch (this) {
-      case FetchOffsets _, FetchOffset0 _ -> Effect.READ;
-      case Classic e ->
-          switch (e.request) {
-            case ClassicRequest.Heartbeat _ -> Effect.MAY_WRITE;
-            case ClassicRequest.Commit _ -> Effect.ATOMIC_WRITE;
-            default -> Effect.WRITE;
-          };
-      case Consumer e -> e.request.epoch() > 0 ? Effect.MAY_WRITE : Effect.WRITE;
-      case Join _, Leave _, PrepareRepair _ -> Effect.WRITE;
-      case Commit _, Commit0 _ -> Effect.ATOMIC_WRITE;
+      case FetchOffsets _ -> Effect.READ;
+      case Kafka e -> e.request.effect();
+      case ProtocolEvent e -> e.effect();
+      case PrepareRepair _ -> Effect.WRITE;
       case SetOffsets e -> e.validateOnly ? Effect.MAY_WRITE : Effect.ATOMIC_WRITE;
       case UndoReset e -> e.validateOnly ? Effect.MAY_WRITE : Effect.ATOMIC_WRITE;
       case DeleteOffsets e -> e.validateOnly ? Effect.MAY_WRITE : Effect.WRITE;
       case DeleteGroup e -> e.validateOnly ? Effect.MAY_WRITE : Effect.WRITE;
-      case Heartbeat _, Heartbeat0 _, Tick _, Stalled _, Sweep _ -> Effect.MAY_WRITE;
-      case Disconnected _, ConnectionHeld _, ConnectionFreed _ -> Effect.MAY_WRITE;
+      case Tick _, Stalled _, Sweep _, ConnectionEvent _ -> Effect.MAY_WRITE;
       case TopicsChanged _, PartitionOpened _ -> Effect.MAY_WRITE;
       case Transactional _, TransactionalCommit _, TaskFinished _ -> Effect.ATOMIC_WRITE;
       case RecoverTransactions _, Restored _, PartitionTruncated _, OpenInPartitions _ ->

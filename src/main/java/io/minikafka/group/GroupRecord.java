@@ -1,12 +1,10 @@
 package io.minikafka.group;
 
 import io.minikafka.PartitionId;
-import io.minikafka.group.classic.GroupMetadata;
-import io.minikafka.group.consumer.ConsumerMember;
+import io.minikafka.codec.Sink;
 import io.minikafka.transaction.Transaction;
-import java.util.List;
+import java.nio.ByteBuffer;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * One entry of the offsets log: the whole state of one key. The log holds nothing else, and
@@ -20,7 +18,7 @@ public sealed interface GroupRecord {
   /** Whether only builds that support Kafka clients can read this record. */
   default boolean needsKafkaFormat() {
     return (this instanceof Group group && group.kind != Group.NATIVE)
-        || key() instanceof ConsumerKey
+        || (key() instanceof MemberKey key && key.type != MemberKey.NATIVE)
         || (this instanceof Commit commit && commit.value.leaderEpoch() >= 0);
   }
 
@@ -35,8 +33,26 @@ public sealed interface GroupRecord {
   /** Key type 2. */
   record GroupKey(String group) implements Key {}
 
-  /** Key type 3. */
-  record MemberKey(String group, String member) implements Key {}
+  /** The key of a member. Each protocol that stores members has its own key type. */
+  record MemberKey(int type, String group, String member) implements Key {
+    /** The only type in formats that predate Kafka support. */
+    public static final int NATIVE = 3;
+  }
+
+  /** A member, in the format of its protocol. */
+  non-sealed interface MemberRecord extends GroupRecord {
+    @Override
+    MemberKey key();
+
+    ByteBuffer encode();
+  }
+
+  /** What a protocol stores in the group record, after the common fields. Immutable. */
+  interface ProtocolState {
+    long heapBytes();
+
+    void write(Sink out);
+  }
 
   /** Key type 4: there is one such key, and it belongs to no group. */
   record OpeningKey() implements Key {
@@ -55,22 +71,16 @@ public sealed interface GroupRecord {
   /** Key type 5. */
   record ResetKey(String group, PartitionId partition) implements Key {}
 
-  /** Key type 6. */
-  record ConsumerKey(String group, String member) implements Key {}
-
-  /** A member of a KIP-848 group. */
-  record Consumer(ConsumerKey key, ConsumerMember value) implements GroupRecord {}
-
   /** A committed offset. */
   record Commit(CommitKey key, CommittedOffset value) implements GroupRecord {}
 
   /**
    * A group.
    *
-   * @param kind {@link #NATIVE}, {@link #CLASSIC} or {@link #CONSUMER}
+   * @param kind the {@link GroupProtocol#kind} of its protocol
    * @param generation rises with every rebalance and never falls
    * @param emptySinceMs wall clock: since when it has no members; −1 while it has some
-   * @param classic the membership of a classic group; other members have their own records
+   * @param state empty if the members have their own records
    */
   record Group(
       GroupKey key,
@@ -78,69 +88,17 @@ public sealed interface GroupRecord {
       long generation,
       String assignor,
       long emptySinceMs,
-      Optional<GroupMetadata> classic)
+      Optional<ProtocolState> state)
       implements GroupRecord {
-    static final int NATIVE = 0;
-    static final int CLASSIC = 1;
-    static final int CONSUMER = 2;
+    /** The kind of a group that a native commit or a reset creates. */
+    public static final int NATIVE = 0;
+
+    /** The kind of a group that a Kafka commit creates. */
+    public static final int CLASSIC = 1;
 
     public Group(GroupKey key, int kind, long generation, String assignor, long emptySinceMs) {
       this(key, kind, generation, assignor, emptySinceMs, Optional.empty());
     }
-
-    static Group ofClassic(
-        String name, long generation, String protocol, long emptySinceMs, GroupMetadata metadata) {
-      return new Group(
-          new GroupKey(name), CLASSIC, generation, protocol, emptySinceMs, Optional.of(metadata));
-    }
-  }
-
-  /**
-   * A member.
-   *
-   * @param version of the protocol it speaks
-   * @param owned {@link MemberState#AWAY}: what it held; otherwise what it owns
-   */
-  record Member(
-      MemberKey key,
-      MemberState state,
-      String instance,
-      int sessionMs,
-      int rebalanceMs,
-      int version,
-      List<String> topics,
-      List<Owned> owned)
-      implements GroupRecord {
-    public Member {
-      topics = List.copyOf(topics);
-      owned = List.copyOf(owned);
-    }
-
-    Member owning(List<Owned> now) {
-      return new Member(key, state, instance, sessionMs, rebalanceMs, version, topics, now);
-    }
-
-    Member without(Set<PartitionId> partitions) {
-      return owning(owned.stream().filter(one -> !partitions.contains(one.partition())).toList());
-    }
-
-    Member in(MemberState now) {
-      return new Member(key, now, instance, sessionMs, rebalanceMs, version, topics, owned);
-    }
-
-    Member subscribedTo(List<String> now) {
-      return new Member(key, state, instance, sessionMs, rebalanceMs, version, now, owned);
-    }
-  }
-
-  /**
-   * A partition that a member owns.
-   *
-   * @param grant {@link #VOID}: the member must let it go before it can be granted anew
-   */
-  record Owned(PartitionId partition, long grant) {
-    /** No generation: nothing can be committed under it. */
-    public static final long VOID = 0;
   }
 
   /**

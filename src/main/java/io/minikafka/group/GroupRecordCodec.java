@@ -16,17 +16,10 @@ import io.minikafka.codec.MalformedException;
 import io.minikafka.codec.Messages;
 import io.minikafka.codec.Sink;
 import io.minikafka.group.GroupRecord.CommitKey;
-import io.minikafka.group.GroupRecord.ConsumerKey;
 import io.minikafka.group.GroupRecord.GroupKey;
-import io.minikafka.group.GroupRecord.Key;
 import io.minikafka.group.GroupRecord.MemberKey;
 import io.minikafka.group.GroupRecord.OpeningKey;
-import io.minikafka.group.GroupRecord.Owned;
 import io.minikafka.group.GroupRecord.ResetKey;
-import io.minikafka.group.classic.GroupMetadata;
-import io.minikafka.group.classic.GroupMetadataCodec;
-import io.minikafka.group.consumer.ConsumerMember;
-import io.minikafka.group.consumer.ConsumerMemberCodec;
 import io.minikafka.transaction.TransactionCodec;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -48,8 +41,7 @@ import java.util.Optional;
  * value  of
  *   1 commit   u64 offset, u32 epoch, i64 commitTime, str metadata, optional u32 leaderEpoch
  *   2 group    u8 kind, u64 generation, str assignor, i64 emptySince; kind 1: GroupMetadataCodec
- *   3 member   u8 state, str instance, u32 sessionMs, u32 rebalanceMs, u8 protocolVersion,
- *              list(str) topics, list(id topic, u32 partition, u64 grant) owned
+ *   3 member   NativeMemberRecord
  *   4 opening  u64 number
  *   5 reset    i64 resetTime, u64 offset, list(value of 1) previous: none or one
  *   6 consumer ConsumerMemberCodec
@@ -63,13 +55,11 @@ public final class GroupRecordCodec {
 
   private static final int COMMIT = 1;
   private static final int GROUP = 2;
-  private static final int MEMBER = 3;
   private static final int OPENING = 4;
   private static final int RESET = 5;
-  private static final int CONSUMER = 6;
   private static final int TRANSACTION = 10;
 
-  private static final Codec<PartitionId> PARTITION =
+  public static final Codec<PartitionId> PARTITION =
       Messages.of(
           PartitionId::new,
           field("topic", ID, PartitionId::topicId),
@@ -83,18 +73,6 @@ public final class GroupRecordCodec {
 
   private static final Codec<GroupKey> GROUP_KEY =
       Messages.of(GroupKey::new, field("group", STR, GroupKey::group));
-
-  private static final Codec<MemberKey> MEMBER_KEY =
-      Messages.of(
-          MemberKey::new,
-          field("group", STR, MemberKey::group),
-          field("member", STR, MemberKey::member));
-
-  private static final Codec<ConsumerKey> CONSUMER_KEY =
-      Messages.of(
-          ConsumerKey::new,
-          field("group", STR, ConsumerKey::group),
-          field("member", STR, ConsumerKey::member));
 
   private static final Codec<ResetKey> RESET_KEY =
       Messages.of(
@@ -118,23 +96,6 @@ public final class GroupRecordCodec {
           field("assignor", STR, GroupValue::assignor),
           field("emptySince", I64, GroupValue::emptySinceMs));
 
-  private static final Codec<Owned> OWNED =
-      Messages.of(
-          Owned::new,
-          field("partition", PARTITION, Owned::partition),
-          field("grant", U64, Owned::grant));
-
-  private static final Codec<MemberValue> MEMBER_VALUE =
-      Messages.of(
-          MemberValue::new,
-          field("state", U8, MemberValue::state),
-          field("instance", STR, MemberValue::instance),
-          field("sessionMs", U32, MemberValue::sessionMs),
-          field("rebalanceMs", U32, MemberValue::rebalanceMs),
-          field("protocolVersion", U8, MemberValue::version),
-          field("topics", list(STR), MemberValue::topics),
-          field("owned", list(OWNED), MemberValue::owned));
-
   private static final Codec<ResetOffset> RESET_VALUE =
       Messages.of(
           GroupRecordCodec::reset,
@@ -142,20 +103,9 @@ public final class GroupRecordCodec {
           field("offset", U64, ResetOffset::offset),
           field("previous", list(COMMIT_VALUE), reset -> reset.previous().stream().toList()));
 
-  private static final MemberState[] STATES = MemberState.values();
-
   private GroupRecordCodec() {}
 
   private record GroupValue(int kind, long generation, String assignor, long emptySinceMs) {}
-
-  private record MemberValue(
-      int state,
-      String instance,
-      int sessionMs,
-      int rebalanceMs,
-      int version,
-      List<String> topics,
-      List<Owned> owned) {}
 
   private static ResetOffset reset(long resetAtMs, long offset, List<CommittedOffset> previous) {
     check(offset, offset >= 0, "offset");
@@ -171,8 +121,10 @@ public final class GroupRecordCodec {
       case GroupRecord.TransactionKey key -> STR.write(key.id(), begin(out, TRANSACTION));
       case CommitKey key -> COMMIT_KEY.write(key, begin(out, COMMIT));
       case GroupKey key -> GROUP_KEY.write(key, begin(out, GROUP));
-      case ConsumerKey key -> CONSUMER_KEY.write(key, begin(out, CONSUMER));
-      case MemberKey key -> MEMBER_KEY.write(key, begin(out, MEMBER));
+      case MemberKey key -> {
+        STR.write(key.group(), begin(out, key.type()));
+        STR.write(key.member(), out);
+      }
       case OpeningKey key -> begin(out, OPENING);
       case ResetKey key -> RESET_KEY.write(key, begin(out, RESET));
     }
@@ -198,23 +150,10 @@ public final class GroupRecordCodec {
             new GroupValue(
                 group.kind(), group.generation(), group.assignor(), group.emptySinceMs()),
             out);
-        group.classic().ifPresent(classic -> GroupMetadataCodec.CODEC.write(classic, out));
+        group.state().ifPresent(state -> state.write(out));
         yield Optional.of(out.toBuffer());
       }
-      case GroupRecord.Consumer member ->
-          Optional.of(BufferSink.encode(ConsumerMemberCodec.CODEC, member.value()));
-      case GroupRecord.Member member ->
-          Optional.of(
-              BufferSink.encode(
-                  MEMBER_VALUE,
-                  new MemberValue(
-                      member.state().ordinal(),
-                      member.instance(),
-                      member.sessionMs(),
-                      member.rebalanceMs(),
-                      member.version(),
-                      member.topics(),
-                      member.owned())));
+      case GroupRecord.MemberRecord member -> Optional.of(member.encode());
       case GroupRecord.Opening opening -> Optional.of(BufferSink.encode(U64, opening.number()));
       case GroupRecord.Reset reset -> Optional.of(BufferSink.encode(RESET_VALUE, reset.value()));
       case GroupRecord.Tombstone tombstone -> Optional.empty();
@@ -227,15 +166,16 @@ public final class GroupRecordCodec {
    * @param value empty for a tombstone
    * @throws MalformedException if they are no record of this version
    */
-  public static GroupRecord read(ByteBuffer key, Optional<ByteBuffer> value) {
-    Key read = readKey(key.duplicate().order(ByteOrder.LITTLE_ENDIAN));
+  public static GroupRecord read(
+      List<GroupProtocol> protocols, ByteBuffer key, Optional<ByteBuffer> value) {
+    GroupRecord.Key read = readKey(protocols, key.duplicate().order(ByteOrder.LITTLE_ENDIAN));
     if (value.isEmpty()) {
       return new GroupRecord.Tombstone(read);
     }
-    return readValue(read, value.get().duplicate().order(ByteOrder.LITTLE_ENDIAN));
+    return readValue(protocols, read, value.get().duplicate().order(ByteOrder.LITTLE_ENDIAN));
   }
 
-  private static Key readKey(ByteBuffer in) {
+  private static GroupRecord.Key readKey(List<GroupProtocol> protocols, ByteBuffer in) {
     int type = U8.read(in);
     int version = U8.read(in);
     if (version != VERSION) {
@@ -245,8 +185,7 @@ public final class GroupRecordCodec {
       case TRANSACTION -> new GroupRecord.TransactionKey(STR.readAll(in));
       case COMMIT -> COMMIT_KEY.readAll(in);
       case GROUP -> GROUP_KEY.readAll(in);
-      case CONSUMER -> CONSUMER_KEY.readAll(in);
-      case MEMBER -> MEMBER_KEY.readAll(in);
+
       case OPENING -> {
         if (in.hasRemaining()) {
           throw new MalformedException(in.remaining() + " bytes too many");
@@ -254,11 +193,15 @@ public final class GroupRecordCodec {
         yield new OpeningKey();
       }
       case RESET -> RESET_KEY.readAll(in);
-      default -> throw new MalformedException("key type " + type);
+      default -> {
+        ofMemberKey(protocols, type);
+        yield new MemberKey(type, STR.read(in), STR.readAll(in));
+      }
     };
   }
 
-  private static GroupRecord readValue(Key key, ByteBuffer in) {
+  private static GroupRecord readValue(
+      List<GroupProtocol> protocols, GroupRecord.Key key, ByteBuffer in) {
     return switch (key) {
       case GroupRecord.TransactionKey _ ->
           new GroupRecord.Transactional(TransactionCodec.VALUE.readAll(in));
@@ -272,48 +215,38 @@ public final class GroupRecordCodec {
       }
       case GroupKey group -> {
         GroupValue value = GROUP_VALUE.read(in);
-        check(value, value.kind() <= GroupRecord.Group.CONSUMER, "kind");
-        Optional<GroupMetadata> classic =
-            value.kind() == GroupRecord.Group.CLASSIC
-                ? Optional.of(GroupMetadataCodec.CODEC.read(in))
-                : Optional.empty();
+        var state = ofKind(protocols, value.kind()).readState(in);
         check(value, !in.hasRemaining(), "length");
         check(value, value.generation() >= 0, "generation");
         yield new GroupRecord.Group(
-            group,
-            value.kind(),
-            value.generation(),
-            value.assignor(),
-            value.emptySinceMs(),
-            classic);
+            group, value.kind(), value.generation(), value.assignor(), value.emptySinceMs(), state);
       }
-      case ConsumerKey member -> {
-        ConsumerMember value = ConsumerMemberCodec.CODEC.readAll(in);
-        check(value, value.id().equals(member.member()), "member");
-        check(value, value.client().sessionMs() > 0, "sessionMs");
-        yield new GroupRecord.Consumer(member, value);
-      }
-      case MemberKey member -> {
-        MemberValue value = MEMBER_VALUE.readAll(in);
-        check(value, value.state() < STATES.length, "state");
-        check(value, value.sessionMs() > 0 && value.rebalanceMs() > 0, "sessionMs");
-        check(value, value.version() <= 1, "protocolVersion");
-        yield new GroupRecord.Member(
-            member,
-            STATES[value.state()],
-            value.instance(),
-            value.sessionMs(),
-            value.rebalanceMs(),
-            value.version(),
-            value.topics(),
-            value.owned());
-      }
+      case MemberKey member -> ofMemberKey(protocols, member.type()).readMember(member, in);
       case OpeningKey opening -> new GroupRecord.Opening(U64.readAll(in));
       case ResetKey reset -> new GroupRecord.Reset(reset, RESET_VALUE.readAll(in));
     };
   }
 
-  private static <T> T check(T value, boolean legal, String field) {
+  static GroupProtocol ofKind(List<GroupProtocol> protocols, int kind) {
+    for (GroupProtocol protocol : protocols) {
+      if (protocol.kind() == kind) {
+        return protocol;
+      }
+    }
+    throw new MalformedException("group kind " + kind);
+  }
+
+  static GroupProtocol ofMemberKey(List<GroupProtocol> protocols, int type) {
+    for (GroupProtocol protocol : protocols) {
+      if (protocol.hasMemberKeyType(type)) {
+        return protocol;
+      }
+    }
+    throw new MalformedException("key type " + type);
+  }
+
+  /** Returns the value, or throws {@link MalformedException} if its field is not legal. */
+  public static <T> T check(T value, boolean legal, String field) {
     if (!legal) {
       throw new MalformedException(field + " out of bounds: " + value);
     }

@@ -1,8 +1,6 @@
 package io.minikafka.group;
 
 import io.minikafka.PartitionId;
-import io.minikafka.group.classic.ClassicResponse;
-import io.minikafka.group.consumer.ConsumerResponse;
 import io.minikafka.transaction.ProducerEpoch;
 import io.minikafka.transaction.TransactionError;
 import java.util.List;
@@ -17,46 +15,6 @@ public sealed interface GroupResult {
 
   /** The request was carried out and has no more to say. */
   record Done() implements GroupResult {}
-
-  /**
-   * Answers a join of either version.
-   *
-   * @param assignment to be named in the next heartbeat; version 0 does not know it
-   * @param pending not all is settled: more will be granted, or something is still to be let go
-   * @param maxHeartbeatWaitMs the longest a heartbeat is parked, a third of the session
-   * @param partitions all that is the member's now
-   */
-  record Joined(
-      String member,
-      long generation,
-      long assignment,
-      boolean pending,
-      int maxHeartbeatWaitMs,
-      List<GrantedPartition> partitions)
-      implements GroupResult {}
-
-  /**
-   * Answers a version 1 heartbeat. What is missing in {@code partitions} is to be let go, and is
-   * let go by a heartbeat that names this {@code assignment} and does not list it.
-   */
-  record Current(
-      long generation, long assignment, boolean pending, List<GrantedPartition> partitions)
-      implements GroupResult {}
-
-  /**
-   * Answers a version 1 commit whose member was accepted.
-   *
-   * @param message of the first error; empty if all parts were written
-   */
-  record Committed(List<PartOutcome> parts, String message) implements GroupResult {
-    /** Whether the commit was written; otherwise nothing of it was. */
-    public boolean written() {
-      return parts.stream().allMatch(part -> part.error().isEmpty());
-    }
-  }
-
-  /** One partition of a commit, in the order of the request. */
-  record PartOutcome(PartitionId partition, Optional<GroupError> error) {}
 
   /** The response to a transaction request. The producer is NONE after an error. */
   record Transactional(TransactionError error, ProducerEpoch producer) implements GroupResult {}
@@ -102,9 +60,12 @@ public sealed interface GroupResult {
    */
   record UndoneOffset(PartitionId partition, long reset, Optional<CommittedOffset> now) {}
 
-  /** The response to {@link GroupEvent.Consumer}. */
-  record Consumer(ConsumerResponse response) implements GroupResult {}
+  /** The outcome of a Kafka request that returns nothing else, or its failure as a whole. */
+  record Status(CoordinatorError error) implements GroupResult {}
 
-  /** The response to {@link GroupEvent.Classic}, unless a limit refused it. */
-  record Classic(ClassicResponse response) implements GroupResult {}
+  /** One outcome for each member or partition of a Kafka request, in request order. */
+  record Statuses(List<CoordinatorError> errors) implements GroupResult {}
+
+  /** A result that only one group protocol has. */
+  non-sealed interface ProtocolResult extends GroupResult {}
 }

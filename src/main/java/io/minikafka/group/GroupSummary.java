@@ -17,6 +17,9 @@ public record GroupSummary(
     Kind kind,
     String protocolType) {
 
+  /** The protocol type of Kafka consumers. */
+  public static final String CONSUMER_PROTOCOL_TYPE = "consumer";
+
   /** A native group. */
   public GroupSummary(
       String group, State state, long generation, String assignor, int members, int commits) {

@@ -4,35 +4,30 @@ import io.minikafka.transaction.TransactionLimits;
 import io.minikafka.transaction.TransactionTable;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
 
 /**
- * All groups, and what is asked over all of them: by name, by connection, by deadline.
+ * All groups, and what is asked over all of them: by name and by deadline.
  *
  * <p>Persistent state changes through {@link #apply} only.
  */
-final class GroupTable {
-  final GroupLimits limits;
+public final class GroupTable {
+  final List<GroupProtocol> protocols;
+  public final GroupLimits limits;
   final TransactionTable transactions;
   final TreeMap<String, Group> groups = new TreeMap<>();
-  final Deadlines deadlines = new Deadlines();
+  public final Deadlines deadlines = new Deadlines();
 
-  /** Groups in which joins wait for the end of the window. */
-  final Set<NativeGroup> gathering = new LinkedHashSet<>();
-
-  TopicsView topics = TopicsView.EMPTY;
+  public TopicsView topics = TopicsView.EMPTY;
 
   /** Number of the last opening in the log, 0 before the first. Written by apply only. */
-  long opening;
+  public long opening;
 
   /** What all of it takes of the heap, {@link Footprint}, reservations included. */
   private long bytes;
@@ -51,12 +46,11 @@ final class GroupTable {
   /** Assignment numbers made since the opening. */
   long numbersMade;
 
-  private final Map<Long, Set<Member>> byConnection = new HashMap<>();
+  private final Map<Class<?>, Object> protocolStates = new HashMap<>();
 
-  /** Connections that are not being read from, and since when. */
-  private final Map<Long, Long> heldSinceMs = new HashMap<>();
-
-  GroupTable(GroupLimits limits, TransactionLimits transactionLimits) {
+  GroupTable(
+      List<GroupProtocol> protocols, GroupLimits limits, TransactionLimits transactionLimits) {
+    this.protocols = protocols;
     this.transactions = new TransactionTable(transactionLimits, limits.maxBytes(), () -> bytes);
     this.limits = limits;
   }
@@ -74,22 +68,23 @@ final class GroupTable {
       case GroupRecord.OpeningKey key ->
           opening = record instanceof GroupRecord.Opening made ? made.number() : 0;
       case GroupRecord.GroupKey key -> {
-        Group group = record instanceof GroupRecord.Group saved ? obtainFor(saved) : obtain(name);
+        Group group =
+            record instanceof GroupRecord.Group saved
+                ? obtain(name, protocol(saved.kind()))
+                : obtain(name);
         storedBytes -= group.storedBytes();
         bytes += group.apply(record);
         storedBytes += group.storedBytes();
       }
       case GroupRecord.CommitKey key -> offsetsChanged(obtain(name).offsets.apply(key, record));
       case GroupRecord.ResetKey key -> offsetsChanged(obtain(name).offsets.apply(key, record));
-      case GroupRecord.ConsumerKey key -> {
-        if (record instanceof GroupRecord.Consumer || groups.get(name) instanceof ConsumerGroup) {
-          bytes += obtainConsumer(name).applyMember(key.member(), record);
-        }
-      }
       case GroupRecord.MemberKey key -> {
-        // A tombstone never changes the kind of a group.
-        if (record instanceof GroupRecord.Member || nativeGroup(name).isPresent()) {
-          bytes += obtainNative(name).applyMember(key.member(), record);
+        GroupProtocol protocol = GroupRecordCodec.ofMemberKey(protocols, key.type());
+        Group group = groups.get(name);
+        // A tombstone never changes the protocol of a group.
+        if (record instanceof GroupRecord.MemberRecord
+            || (group != null && group.protocol().equals(protocol))) {
+          bytes += obtain(name, protocol).applyMember(key.member(), record);
         }
       }
     }
@@ -112,13 +107,13 @@ final class GroupTable {
   }
 
   /** Updates the memory reserved for the group. */
-  void reserve(Group group) {
+  public void reserve(Group group) {
     long pending = group.pendingBytes();
     bytes += pending - group.reservedBytes;
     group.reservedBytes = pending;
   }
 
-  void historyChanged(History history) {
+  public void historyChanged(History history) {
     long size = history.bytes();
     historyBytes += size - histories.getOrDefault(history, 0L);
     histories.putLast(history, size);
@@ -138,7 +133,7 @@ final class GroupTable {
    * An assignment number above all that were ever used, also by earlier runs and by earlier members
    * of the same id: enough for 2⁴⁰ in each of 2²³ openings.
    */
-  long nextNumber() {
+  public long nextNumber() {
     return (opening << 40) + ++numbersMade;
   }
 
@@ -146,12 +141,11 @@ final class GroupTable {
   void dropIfBare(Group group) {
     if (!group.isSaved && !group.isInUse() && group.offsets.isEmpty()) {
       groups.remove(group.name, group);
-      deadlines.forget(group);
-      gathering.remove(group);
+      group.detach();
     }
   }
 
-  Optional<Group> group(String name) {
+  public Optional<Group> group(String name) {
     return Optional.ofNullable(groups.get(name));
   }
 
@@ -167,53 +161,50 @@ final class GroupTable {
         .orElseGet(() -> groups.tailMap(choice.after(), false).values());
   }
 
-  Group obtain(String name) {
-    return groups.computeIfAbsent(name, key -> new NativeGroup(key, limits.maxRebalances()));
+  /** The group of this name, of any protocol. A new one is native. */
+  public Group obtain(String name) {
+    Group group = groups.get(name);
+    return group != null ? group : obtain(name, protocol(GroupRecord.Group.NATIVE));
   }
 
-  Optional<NativeGroup> nativeGroup(String name) {
-    return groups.get(name) instanceof NativeGroup group ? Optional.of(group) : Optional.empty();
+  /** The group of this name. One of another protocol is converted and keeps its offsets. */
+  public Group obtain(String name, GroupProtocol protocol) {
+    Group group = groups.get(name);
+    return group != null && group.protocol().equals(protocol)
+        ? group
+        : put(protocol.newGroup(this, name));
   }
 
-  Optional<Member> nativeMember(String group, String id) {
-    return nativeGroup(group).flatMap(found -> found.member(id));
-  }
-
-  NativeGroup obtainNative(String name) {
-    return switch (obtain(name)) {
-      case NativeGroup group -> group;
-      case Group group -> replace(group, new NativeGroup(group));
-    };
-  }
-
-  /** The group of this record, converted to the record's kind. */
-  private Group obtainFor(GroupRecord.Group record) {
-    if (record.kind() == GroupRecord.Group.CONSUMER) {
-      return obtainConsumer(record.key().group());
+  /** Adds the group, in place of any other with its name. */
+  public Group put(Group group) {
+    Group old = groups.put(group.name, group);
+    if (old != null) {
+      old.detach();
     }
-    if (record.classic().isEmpty()) {
-      return obtainNative(record.key().group());
-    }
-    Group group = obtain(record.key().group());
-    return group instanceof ClassicGroup ? group : replace(group, new ClassicGroup(group, this));
-  }
-
-  private ConsumerGroup obtainConsumer(String name) {
-    Group group = obtain(name);
-    return group instanceof ConsumerGroup found
-        ? found
-        : replace(group, new ConsumerGroup(group, this));
-  }
-
-  <G extends Group> G replace(Group old, G group) {
-    deadlines.forget(old);
-    gathering.remove(old);
-    groups.put(group.name, group);
     return group;
   }
 
+  GroupProtocol protocol(int kind) {
+    return GroupRecordCodec.ofKind(protocols, kind);
+  }
+
+  /** The state that a protocol keeps across its groups. It is created on first use. */
+  public <T> T protocolState(Class<T> type, Function<GroupTable, T> create) {
+    Object state = protocolStates.get(type);
+    if (state == null) {
+      state = create.apply(this);
+      protocolStates.put(type, state);
+    }
+    return type.cast(state);
+  }
+
+  /** A member id number that was not used since the log was opened. */
+  public long nextId() {
+    return ++idsMade;
+  }
+
   /** The offsets of a group; empty ones if it does not exist. */
-  CommittedOffsets offsets(String name) {
+  public CommittedOffsets offsets(String name) {
     return group(name).map(group -> group.offsets).orElseGet(() -> new CommittedOffsets(name));
   }
 
@@ -232,66 +223,5 @@ final class GroupTable {
     }
     transactions.after("").map(GroupRecord.Transactional::new).forEach(records::add);
     return records;
-  }
-
-  /** The member was heard on the connection. */
-  void heard(Member member, long connection, long nowMs) {
-    member.connection = connection;
-    member.heardAtMs = nowMs;
-    member.held = heldSinceMs.containsKey(connection);
-    if (member.connections.add(connection)) {
-      byConnection.computeIfAbsent(connection, key -> new HashSet<>()).add(member);
-    }
-  }
-
-  /** The member is gone for good. */
-  void forget(Member member) {
-    deadlines.forget(member);
-    for (long connection : member.connections) {
-      Set<Member> members = byConnection.get(connection);
-      if (members != null) {
-        members.remove(member);
-        if (members.isEmpty()) {
-          byConnection.remove(connection);
-        }
-      }
-    }
-    member.connections.clear();
-  }
-
-  /** Members that were heard on the connection, in a fixed order. */
-  List<Member> heardOn(long connection) {
-    return byConnection.getOrDefault(connection, Set.of()).stream()
-        .sorted(Comparator.comparing((Member one) -> one.group.name).thenComparing(Member::id))
-        .toList();
-  }
-
-  void closed(long connection) {
-    for (Member member : byConnection.getOrDefault(connection, Set.of())) {
-      member.connections.remove(connection);
-    }
-    byConnection.remove(connection);
-  }
-
-  void hold(long connection, long nowMs) {
-    if (heldSinceMs.putIfAbsent(connection, nowMs) == null) {
-      lastHeardOn(connection).forEach(member -> member.held = true);
-    }
-  }
-
-  /** Sessions go on where they stood still. */
-  void free(long connection, long nowMs) {
-    Long sinceMs = heldSinceMs.remove(connection);
-    if (sinceMs != null) {
-      for (Member member : lastHeardOn(connection)) {
-        member.held = false;
-        member.extend(nowMs - sinceMs);
-        deadlines.watch(member);
-      }
-    }
-  }
-
-  private List<Member> lastHeardOn(long connection) {
-    return heardOn(connection).stream().filter(one -> one.connection == connection).toList();
   }
 }

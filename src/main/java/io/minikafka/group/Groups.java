@@ -1,8 +1,5 @@
 package io.minikafka.group;
 
-import io.minikafka.group.classic.ClassicError;
-import io.minikafka.group.classic.GroupMetadata;
-import io.minikafka.group.consumer.ConsumerGroupView;
 import io.minikafka.transaction.TransactionLimits;
 import io.minikafka.transaction.TransactionTable;
 import java.util.ArrayList;
@@ -28,12 +25,13 @@ public final class Groups {
   private final GroupTable table;
   private boolean open;
 
-  public Groups(GroupLimits limits) {
-    this(limits, TransactionLimits.DEFAULTS);
+  public Groups(List<GroupProtocol> protocols, GroupLimits limits) {
+    this(protocols, limits, TransactionLimits.DEFAULTS);
   }
 
-  public Groups(GroupLimits limits, TransactionLimits transactionLimits) {
-    this.table = new GroupTable(limits, transactionLimits);
+  public Groups(
+      List<GroupProtocol> protocols, GroupLimits limits, TransactionLimits transactionLimits) {
+    this.table = new GroupTable(protocols, limits, transactionLimits);
   }
 
   /** How far ids and numbers of one opening have come. Immutable. */
@@ -101,22 +99,12 @@ public final class Groups {
     }
     Turn turn = new Turn(table, nowMs, wallMs);
     switch (event) {
-      case GroupEvent.Classic classic ->
-          new ClassicRules(turn, classic.ticket(), classic.group()).on(classic.request());
-      case GroupEvent.Join join -> new Joins(turn).on(join);
-      case GroupEvent.Consumer(long ticket, String group, var request) ->
-          turn.answer(
-              ticket, new GroupResult.Consumer(ConsumerGroup.heartbeat(turn, group, request)));
-      case GroupEvent.Heartbeat beat -> new Heartbeats(turn).on(beat);
-      case GroupEvent.Heartbeat0 beat -> new Version0(turn).on(beat);
-      case GroupEvent.Leave leave -> new Departures(turn).on(leave);
-      case GroupEvent.Commit commit -> new NativeCommits(turn).on(commit);
-      case GroupEvent.Commit0 commit -> new NativeCommits(turn).on(commit);
+      case GroupEvent.Kafka(long ticket, String group, var request) ->
+          request.handle(turn, ticket, group);
+      case GroupEvent.ProtocolEvent own -> own.handle(turn);
+      case GroupEvent.ConnectionEvent change ->
+          table.protocols.forEach(protocol -> protocol.onConnection(turn, change));
       case GroupEvent.FetchOffsets fetch -> new OffsetRules(turn).on(fetch);
-      case GroupEvent.FetchOffset0 fetch -> new OffsetRules(turn).on(fetch);
-      case GroupEvent.Disconnected gone -> new Departures(turn).on(gone);
-      case GroupEvent.ConnectionHeld held -> table.hold(held.connection(), nowMs);
-      case GroupEvent.ConnectionFreed freed -> table.free(freed.connection(), nowMs);
       case GroupEvent.TopicsChanged changed -> topicsChanged(turn, changed.topics());
       case GroupEvent.PartitionOpened opened -> new OffsetRules(turn).on(opened);
       case GroupEvent.Tick tick -> tick(turn);
@@ -242,25 +230,17 @@ public final class Groups {
     return table.group(group).map(found -> description(found, nowMs));
   }
 
-  /** The current membership; empty unless there is a classic group of that name. */
-  public Optional<GroupMetadata> classic(String group) {
-    return table.groups.get(group) instanceof ClassicGroup found
-        ? Optional.of(found.membership.metadata())
-        : Optional.empty();
-  }
-
-  /** Empty unless there is a KIP-848 group of that name. */
-  public Optional<ConsumerGroupView> consumer(String group) {
-    return table.groups.get(group) instanceof ConsumerGroup found
-        ? Optional.of(found.view())
-        : Optional.empty();
+  /** For reading only. Empty unless there is a group of this name and class. */
+  public <G extends Group> Optional<G> find(String group, Class<G> type) {
+    return table.group(group).filter(type::isInstance).map(type::cast);
   }
 
   /** Checks the sender of an offset fetch. Only KIP-848 groups reject any. */
-  public ClassicError checkMemberEpoch(String group, String member, int epoch) {
-    return table.groups.get(group) instanceof ConsumerGroup found
-        ? found.checkEpoch(member, epoch)
-        : ClassicError.NONE;
+  public CoordinatorError checkMemberEpoch(String group, String member, int epoch) {
+    return table
+        .group(group)
+        .map(found -> found.checkEpoch(member, epoch))
+        .orElse(CoordinatorError.NONE);
   }
 
   /** Why no group can be called that; empty if one can. */

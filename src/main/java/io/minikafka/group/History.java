@@ -9,7 +9,7 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /** The last rebalances of one group. In memory only. */
-final class History {
+public final class History {
   /** Beyond so many reasons only their number is kept. */
   private static final int MAX_REASONS = 10;
 
@@ -30,7 +30,7 @@ final class History {
    *
    * @param nowMs monotonic, for the duration
    */
-  Optional<Rebalance> begin(
+  public Optional<Rebalance> begin(
       long generation, List<String> reasons, int members, int moved, long nowMs, long wallMs) {
     Optional<Rebalance> superseded = end(nowMs, true);
     List<String> few = new ArrayList<>(reasons.subList(0, Math.min(MAX_REASONS, reasons.size())));
@@ -45,7 +45,7 @@ final class History {
   }
 
   /** Every partition is with its owner; returns the rebalance that this ends, if one is open. */
-  Optional<Rebalance> settle(long nowMs) {
+  public Optional<Rebalance> settle(long nowMs) {
     return end(nowMs, false);
   }
 

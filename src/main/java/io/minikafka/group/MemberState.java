@@ -1,6 +1,6 @@
 package io.minikafka.group;
 
-/** How a member stands; the ordinal is the number in the record. */
+/** The state of a member. */
 public enum MemberState {
   /** Takes part. */
   LIVE,

@@ -1,7 +1,7 @@
 package io.minikafka.group;
 
 /** Something that has a deadline. It stands in {@link Deadlines} at most once. */
-abstract sealed class Timed permits Group, Member {
+public abstract class Timed {
   /** Where it stands in the queue; {@link Long#MAX_VALUE} if it does not. Of {@link Deadlines}. */
   long queuedAtMs = Long.MAX_VALUE;
 
@@ -9,8 +9,8 @@ abstract sealed class Timed permits Group, Member {
   long turn;
 
   /** When it wants to be looked at next; {@link Long#MAX_VALUE} for never. */
-  abstract long wakeAtMs();
+  protected abstract long wakeAtMs();
 
   /** Runs when the deadline has passed. */
-  abstract void expire(Turn turn);
+  protected abstract void expire(Turn turn);
 }

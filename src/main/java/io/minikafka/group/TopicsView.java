@@ -54,7 +54,7 @@ public final class TopicsView {
   }
 
   /** The number of assignable partitions in these topics. */
-  long partitionCount(Set<String> topics) {
+  public long partitionCount(Set<String> topics) {
     return topics.stream()
         .flatMap(name -> named(name).stream())
         .filter(topic -> !topic.internal())
@@ -87,7 +87,7 @@ public final class TopicsView {
   }
 
   /** The name behind an id; empty text for a topic that is gone. */
-  String nameOf(PartitionId partition) {
+  public String nameOf(PartitionId partition) {
     TopicView topic = byId.get(partition.topicId());
     return topic == null ? "" : topic.name();
   }
@@ -116,7 +116,7 @@ public final class TopicsView {
     return changes;
   }
 
-  boolean isDeleted(PartitionId partition) {
+  public boolean isDeleted(PartitionId partition) {
     return !byId.containsKey(partition.topicId());
   }
 }

@@ -24,7 +24,7 @@ record TransactionRules(Turn turn) implements TransactionContext {
     RequestRules request = request(event.ticket(), event.id());
     if (request.accepts(event.producer())
         && (event.addsGroup() || request.includes(event.group()))) {
-      new ClassicRules(turn, event.ticket(), event.group())
+      new KafkaCommits(turn, event.ticket(), event.group())
           .stage(
               event.commit(),
               offsets -> request.addOffsets(new PendingOffsets(event.group(), offsets)));
@@ -81,7 +81,7 @@ record TransactionRules(Turn turn) implements TransactionContext {
             .filter(one -> turn.table.topics.hasPartition(one.partition()))
             .toList();
     if (!offsets.isEmpty()) {
-      new ClassicRules(turn, 0, pending.group()).store(offsets);
+      new KafkaCommits(turn, 0, pending.group()).store(offsets);
     }
   }
 

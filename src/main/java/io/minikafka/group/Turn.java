@@ -13,11 +13,11 @@ import java.util.Set;
  *
  * <p>The rules write a record to change persistent state; nothing else changes it.
  */
-final class Turn {
-  final GroupTable table;
-  final long nowMs;
-  final long wallMs;
-  final Capacity capacity;
+public final class Turn {
+  public final GroupTable table;
+  public final long nowMs;
+  public final long wallMs;
+  public final Capacity capacity;
 
   /** The memory use and the number of groups before the event. */
   final long bytesBefore;
@@ -44,7 +44,7 @@ final class Turn {
   }
 
   /** {@code group} is looked at again at the end. */
-  <G extends Group> G begin(G group) {
+  public <G extends Group> G begin(G group) {
     begun.add(group);
     return group;
   }
@@ -53,25 +53,25 @@ final class Turn {
     return begun;
   }
 
-  void write(GroupRecord record) {
+  public void write(GroupRecord record) {
     table.apply(record);
     records.remove(record.key());
     records.put(record.key(), record);
   }
 
-  void delete(GroupRecord.Key key) {
+  public void delete(GroupRecord.Key key) {
     write(new GroupRecord.Tombstone(key));
   }
 
-  void answer(long ticket, GroupResult result) {
+  public void answer(long ticket, GroupResult result) {
     answers.add(new Answer(ticket, result));
   }
 
-  void refuse(long ticket, GroupError error, String message) {
+  public void refuse(long ticket, GroupError error, String message) {
     answer(ticket, new GroupResult.Refused(error, message));
   }
 
-  void tell(GroupNews what) {
+  public void tell(GroupNews what) {
     news.add(what);
   }
 

@@ -1,7 +1,6 @@
 package io.minikafka.transaction;
 
 import io.minikafka.PartitionId;
-import io.minikafka.group.classic.ClassicRequest.Offset;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -9,13 +8,13 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /** The consumer offsets that a transaction will commit for one group. */
-public record PendingOffsets(String group, List<Offset> offsets) {
+public record PendingOffsets(String group, List<PartitionOffset> offsets) {
   public PendingOffsets {
     offsets = List.copyOf(offsets);
   }
 
-  PendingOffsets with(List<Offset> newer) {
-    Map<PartitionId, Offset> merged = new LinkedHashMap<>();
+  PendingOffsets with(List<PartitionOffset> newer) {
+    Map<PartitionId, PartitionOffset> merged = new LinkedHashMap<>();
     Stream.concat(offsets.stream(), newer.stream())
         .forEach(one -> merged.put(one.partition(), one));
     return new PendingOffsets(group, List.copyOf(merged.values()));
@@ -27,6 +26,6 @@ public record PendingOffsets(String group, List<Offset> offsets) {
   }
 
   Stream<PartitionId> partitions() {
-    return offsets.stream().map(Offset::partition);
+    return offsets.stream().map(PartitionOffset::partition);
   }
 }

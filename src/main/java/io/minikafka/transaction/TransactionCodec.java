@@ -13,7 +13,6 @@ import io.minikafka.PartitionId;
 import io.minikafka.codec.Codec;
 import io.minikafka.codec.MalformedException;
 import io.minikafka.codec.Messages;
-import io.minikafka.group.classic.ClassicRequest.Offset;
 import java.util.stream.Stream;
 
 /** The value of a transaction record in the offsets log; see docs/FORMAT.md. */
@@ -30,13 +29,13 @@ public final class TransactionCodec {
           PartitionId::new,
           field("topic", ID, PartitionId::topicId),
           field("partition", U32, PartitionId::partition));
-  private static final Codec<Offset> OFFSET =
+  private static final Codec<PartitionOffset> OFFSET =
       Messages.of(
-          Offset::new,
-          field("partition", PARTITION, Offset::partition),
-          field("offset", I64, Offset::offset),
-          field("leaderEpoch", U32, Offset::leaderEpoch),
-          field("metadata", STR, Offset::metadata));
+          PartitionOffset::new,
+          field("partition", PARTITION, PartitionOffset::partition),
+          field("offset", I64, PartitionOffset::offset),
+          field("leaderEpoch", U32, PartitionOffset::leaderEpoch),
+          field("metadata", STR, PartitionOffset::metadata));
   private static final Codec<PendingOffsets> GROUP =
       Messages.of(
           PendingOffsets::new,

@@ -17,6 +17,8 @@ import io.minikafka.group.CommittedOffset;
 import io.minikafka.group.GroupEvent;
 import io.minikafka.group.GroupPositions;
 import io.minikafka.group.GroupResult;
+import io.minikafka.group.nativeprotocol.NativeRequest;
+import io.minikafka.group.nativeprotocol.NativeResult;
 import io.minikafka.topic.FakeStores.FakeStore;
 import io.minikafka.topic.Fixtures;
 import io.quarkus.test.common.http.TestHTTPResource;
@@ -90,7 +92,7 @@ abstract class GroupChangesBench {
   /** By nobody, as a tool does. */
   void commit(String group, String topic, int partition, long offset) {
     GroupResult result = commitBy(group, "", 0, topic, partition, offset);
-    if (!(result instanceof GroupResult.Committed committed && committed.written())) {
+    if (!(result instanceof NativeResult.Committed committed && committed.written())) {
       throw new AssertionError(result);
     }
   }
@@ -98,21 +100,23 @@ abstract class GroupChangesBench {
   GroupResult commitBy(
       String group, String member, long grant, String topic, int partition, long offset) {
     return commitBy(
-        group, member, new GroupEvent.CommitPart(id(topic, partition), grant, offset, 1, "note"));
+        group,
+        member,
+        new NativeRequest.CommitPart(id(topic, partition), grant, offset, 1, "note"));
   }
 
-  GroupResult commitBy(String group, String member, GroupEvent.CommitPart part) {
+  GroupResult commitBy(String group, String member, NativeRequest.CommitPart part) {
     return ask(
         ticket ->
-            new GroupEvent.Commit(
+            new NativeRequest.Commit(
                 ticket, CONNECTION, group, member, List.of(part), broker.groups().logEnds()));
   }
 
-  GroupResult.Joined join(String group, String member, String... topics) {
+  NativeResult.Joined join(String group, String member, String... topics) {
     GroupResult result =
         ask(
             ticket ->
-                new GroupEvent.Join(
+                new NativeRequest.Join(
                     ticket,
                     CONNECTION,
                     1,
@@ -123,11 +127,11 @@ abstract class GroupChangesBench {
                     SESSION_MS,
                     "",
                     List.of(topics)));
-    return (GroupResult.Joined) result;
+    return (NativeResult.Joined) result;
   }
 
   void leave(String group, String member) {
-    ask(ticket -> new GroupEvent.Leave(ticket, CONNECTION, group, member, false));
+    ask(ticket -> new NativeRequest.Leave(ticket, CONNECTION, group, member, false));
   }
 
   /** What is committed, as {@code a-0}, with what was noted if anything was. */

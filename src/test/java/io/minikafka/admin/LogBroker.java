@@ -23,6 +23,8 @@ import io.minikafka.coordinator.Surroundings;
 import io.minikafka.group.GroupEvent;
 import io.minikafka.group.GroupLimits;
 import io.minikafka.group.GroupResult;
+import io.minikafka.group.nativeprotocol.NativeRequest;
+import io.minikafka.group.nativeprotocol.NativeResult;
 import io.minikafka.log.LogDirectory;
 import io.minikafka.partition.AppendResult;
 import io.minikafka.partition.Durability;
@@ -249,13 +251,13 @@ public class LogBroker implements BrokerAccess {
   /** By nobody, as a tool does. */
   void commit(String group, String topic, int partition, long offset) {
     PartitionId id = partition(topic, partition).id();
-    GroupEvent.CommitPart part = new GroupEvent.CommitPart(id, 0, offset, 0, "");
+    NativeRequest.CommitPart part = new NativeRequest.CommitPart(id, 0, offset, 0, "");
     GroupResult result =
         ask(
             ticket ->
-                new GroupEvent.Commit(
+                new NativeRequest.Commit(
                     ticket, CONNECTION, group, "", List.of(part), coordinator().logEnds()));
-    if (!(result instanceof GroupResult.Committed committed && committed.written())) {
+    if (!(result instanceof NativeResult.Committed committed && committed.written())) {
       throw new AssertionError(result);
     }
   }
@@ -263,7 +265,7 @@ public class LogBroker implements BrokerAccess {
   void join(String group, String member, String topic) {
     ask(
         ticket ->
-            new GroupEvent.Join(
+            new NativeRequest.Join(
                 ticket,
                 CONNECTION,
                 1,

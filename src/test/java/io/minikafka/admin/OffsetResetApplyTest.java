@@ -14,8 +14,9 @@ import io.minikafka.admin.v1.GroupServiceListRequest;
 import io.minikafka.admin.v1.GroupServiceUndoOffsetResetRequest;
 import io.minikafka.admin.v1.TopicServiceDeleteRequest;
 import io.minikafka.group.GroupError;
-import io.minikafka.group.GroupEvent;
 import io.minikafka.group.GroupResult;
+import io.minikafka.group.nativeprotocol.NativeRequest;
+import io.minikafka.group.nativeprotocol.NativeResult;
 import io.quarkus.test.junit.QuarkusTest;
 import io.quarkus.test.junit.TestProfile;
 import java.io.IOException;
@@ -223,7 +224,7 @@ class OffsetResetApplyTest extends GroupChangesBench {
   void commitInBetweenOfTheSameOffsetIsSaidToStay() {
     commit("g", "a", 1, 40);
     String token = plan(reset("g")).getToken();
-    commitBy("g", "", new GroupEvent.CommitPart(id("a", 1), 0, 40, 1, "another note"));
+    commitBy("g", "", new NativeRequest.CommitPart(id("a", 1), 0, 40, 1, "another note"));
     assertEquals(
         new Refusal(
             Status.Code.FAILED_PRECONDITION,
@@ -298,7 +299,7 @@ class OffsetResetApplyTest extends GroupChangesBench {
   @Test
   void liveGroupIsResetByForceOnlyAndItsOwnersAreFenced() {
     commit("g", "a", 0, 40);
-    GroupResult.Joined joined = join("g", "m1", "a");
+    NativeResult.Joined joined = join("g", "m1", "a");
     String token = plan(reset("g").addPartitions(of("a", 0))).getToken();
     assertEquals("GROUP_IN_USE", refused(() -> apply(token)).reason());
     assertEquals("40 note", committed("g").get("a-0"));
@@ -308,7 +309,7 @@ class OffsetResetApplyTest extends GroupChangesBench {
     GroupResult late = commitBy("g", "m1", joined.generation(), "a", 0, 50);
     assertEquals(
         GroupError.ILLEGAL_GENERATION,
-        ((GroupResult.Committed) late).parts().getFirst().error().orElseThrow());
+        ((NativeResult.Committed) late).parts().getFirst().error().orElseThrow());
     commitBy("g", "m1", joined.generation(), "a", 1, 51);
     assertEquals("51 note", committed("g").get("a-1"));
   }

@@ -3,11 +3,13 @@ package io.minikafka.coordinator;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.PartitionId;
-import io.minikafka.group.GrantedPartition;
 import io.minikafka.group.GroupDescription;
 import io.minikafka.group.GroupDescription.MemberView;
 import io.minikafka.group.GroupEvent;
 import io.minikafka.group.GroupResult;
+import io.minikafka.group.nativeprotocol.AssignedPartition;
+import io.minikafka.group.nativeprotocol.NativeRequest;
+import io.minikafka.group.nativeprotocol.NativeResult;
 import io.minikafka.sim.PowerOff;
 import io.minikafka.sim.SimClock;
 import io.minikafka.sim.SimDisk;
@@ -87,7 +89,7 @@ class CoordinatorCrashTest {
     private final Map<String, Set<Long>> sent = new HashMap<>();
 
     /** Members whose join was answered and that were not sent away since. */
-    private final Map<String, GroupResult.Joined> members = new HashMap<>();
+    private final Map<String, NativeResult.Joined> members = new HashMap<>();
 
     /** Whose a grant of a partition is. */
     private final Map<String, String> grants = new HashMap<>();
@@ -162,10 +164,10 @@ class CoordinatorCrashTest {
       life.coordinator.ask(
           1,
           ticket ->
-              new GroupEvent.Join(
+              new NativeRequest.Join(
                   ticket, 1, 1, "g", member, "", SESSION_MS, SESSION_MS, "", List.of(Life.TOPIC)),
           reply -> {
-            if (reply instanceof GroupReply.Answered(GroupResult.Joined joined)) {
+            if (reply instanceof GroupReply.Answered(NativeResult.Joined joined)) {
               members.put(member, joined);
               told(member, joined.generation(), joined.partitions());
             }
@@ -177,21 +179,22 @@ class CoordinatorCrashTest {
         return;
       }
       String member = List.copyOf(members.keySet()).get(random.nextInt(members.size()));
-      GroupResult.Joined list = members.get(member);
+      NativeResult.Joined list = members.get(member);
       if (list == null) {
         return;
       }
       List<PartitionId> owned =
-          list.partitions().stream().map(GrantedPartition::partition).toList();
+          list.partitions().stream().map(AssignedPartition::partition).toList();
       life.coordinator.ask(
           1,
-          ticket -> new GroupEvent.Heartbeat(ticket, 1, "g", member, list.assignment(), 0, owned),
+          ticket ->
+              new NativeRequest.Heartbeat(ticket, 1, "g", member, list.assignment(), 0, owned),
           reply -> {
-            if (reply instanceof GroupReply.Answered(GroupResult.Current now)) {
+            if (reply instanceof GroupReply.Answered(NativeResult.Assignment now)) {
               members.computeIfPresent(
                   member,
                   (name, before) ->
-                      new GroupResult.Joined(
+                      new NativeResult.Joined(
                           name,
                           now.generation(),
                           now.assignment(),
@@ -210,7 +213,7 @@ class CoordinatorCrashTest {
       String member = List.copyOf(members.keySet()).get(random.nextInt(members.size()));
       members.remove(member);
       life.coordinator.ask(
-          1, ticket -> new GroupEvent.Leave(ticket, 1, "g", member, false), reply -> {});
+          1, ticket -> new NativeRequest.Leave(ticket, 1, "g", member, false), reply -> {});
     }
 
     private void commit(Life life) {
@@ -219,24 +222,24 @@ class CoordinatorCrashTest {
       long offset = random.nextInt(Life.RECORDS);
       String key = group + "/" + partition;
       sent.computeIfAbsent(key, k -> new HashSet<>()).add(offset);
-      GroupEvent.CommitPart part =
-          new GroupEvent.CommitPart(life.partition(partition), 0, offset, 0, "");
+      NativeRequest.CommitPart part =
+          new NativeRequest.CommitPart(life.partition(partition), 0, offset, 0, "");
       life.coordinator.ask(
           1,
           ticket ->
-              new GroupEvent.Commit(
+              new NativeRequest.Commit(
                   ticket, 1, group, "", List.of(part), life.coordinator.logEnds()),
           reply -> {
-            if (reply instanceof GroupReply.Answered(GroupResult.Committed done)
+            if (reply instanceof GroupReply.Answered(NativeResult.Committed done)
                 && done.written()) {
               acknowledged.put(key, offset);
             }
           });
     }
 
-    private void told(String member, long generation, List<GrantedPartition> partitions) {
+    private void told(String member, long generation, List<AssignedPartition> partitions) {
       newestGeneration = Math.max(newestGeneration, generation);
-      for (GrantedPartition one : partitions) {
+      for (AssignedPartition one : partitions) {
         String grant = one.partition() + " under " + one.grant();
         String before = grants.put(grant, member);
         if (before != null && !before.equals(member)) {
@@ -272,7 +275,7 @@ class CoordinatorCrashTest {
       join(life, fresh);
       life.run();
       life.advanceMs(60);
-      GroupResult.Joined joined = members.get(fresh);
+      NativeResult.Joined joined = members.get(fresh);
       if (joined == null) {
         violations.add(fresh + " could not join");
       } else if (joined.generation() <= before) {

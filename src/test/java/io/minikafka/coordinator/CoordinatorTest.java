@@ -12,6 +12,7 @@ import io.minikafka.coordinator.Rig.Reply;
 import io.minikafka.group.GroupResult;
 import io.minikafka.group.GroupSummary;
 import io.minikafka.group.Groups;
+import io.minikafka.group.nativeprotocol.NativeResult;
 import io.minikafka.partition.NoRoomException;
 import io.minikafka.partition.PartitionStore;
 import java.io.IOException;
@@ -53,7 +54,7 @@ class CoordinatorTest {
     assertFalse(joined.isThere());
     rig.store.force();
     rig.worker.runAll();
-    assertEquals(Rig.PARTITIONS, joined.as(GroupResult.Joined.class).partitions().size());
+    assertEquals(Rig.PARTITIONS, joined.as(NativeResult.Joined.class).partitions().size());
   }
 
   @Test
@@ -65,7 +66,7 @@ class CoordinatorTest {
     assertFalse(commit.isThere() || fetch.isThere());
     rig.store.force();
     rig.worker.runAll();
-    assertTrue(commit.as(GroupResult.Committed.class).written());
+    assertTrue(commit.as(NativeResult.Committed.class).written());
     assertEquals(
         7,
         fetch.as(GroupResult.Offsets.class).offsets().getFirst().commit().orElseThrow().offset());
@@ -117,7 +118,7 @@ class CoordinatorTest {
   @Test
   void aParkedHeartbeatIsFailedWhenTheGroupsAreReadAnew() {
     Rig rig = Rig.serving();
-    GroupResult.Joined joined = rig.join("g", "a").as(GroupResult.Joined.class);
+    NativeResult.Joined joined = rig.join("g", "a").as(NativeResult.Joined.class);
     Reply parked = rig.heartbeat(1, "g", "a", joined);
     assertFalse(parked.isThere());
     rig.store.trouble =
@@ -140,13 +141,13 @@ class CoordinatorTest {
     rig.topics.offsetsLog = CompletableFuture.completedFuture(TestLog.partition(rig.store));
     rig.store.forceOnFlush = true;
     rig.advanceMs(Runner.RETRY_MS);
-    assertEquals(1, rig.join("g", "a").as(GroupResult.Joined.class).assignment() > 0 ? 1 : 0);
+    assertEquals(1, rig.join("g", "a").as(NativeResult.Joined.class).assignment() > 0 ? 1 : 0);
   }
 
   @Test
   void aStopAnswersThoseWhoWaitAndMovesNothing() {
     Rig rig = Rig.serving();
-    GroupResult.Joined joined = rig.join("g", "a").as(GroupResult.Joined.class);
+    NativeResult.Joined joined = rig.join("g", "a").as(NativeResult.Joined.class);
     Reply parked = rig.heartbeat(1, "g", "a", joined);
     int before = rig.store.kept.size();
     CompletableFuture<Void> stopped = rig.coordinator.stop();
@@ -217,7 +218,7 @@ class CoordinatorTest {
   @Test
   void aSignOfLifeCountsFromWhenItCameAlsoIfItIsHandledLate() {
     Rig rig = Rig.serving();
-    GroupResult.Joined joined = rig.join("g", "a").as(GroupResult.Joined.class);
+    NativeResult.Joined joined = rig.join("g", "a").as(NativeResult.Joined.class);
     rig.store.forceOnFlush = false;
     rig.commit("h", 0, 1);
     rig.advanceMs(Rig.SESSION_MS - 500);
@@ -233,7 +234,7 @@ class CoordinatorTest {
   @Test
   void aConnectionThatIsGoneIsAnsweredNoMore() {
     Rig rig = Rig.serving();
-    GroupResult.Joined joined = rig.join(9, "g", "a").as(GroupResult.Joined.class);
+    NativeResult.Joined joined = rig.join(9, "g", "a").as(NativeResult.Joined.class);
     Reply parked = rig.heartbeat(9, "g", "a", joined);
     rig.coordinator.disconnected(9);
     rig.worker.runAll();
@@ -285,7 +286,7 @@ class CoordinatorTest {
   @Test
   void aCommitBeyondTheEndOfALogIsRefused() {
     Rig rig = Rig.serving();
-    GroupResult.Committed refused = rig.commit("g", 0, 1001).as(GroupResult.Committed.class);
+    NativeResult.Committed refused = rig.commit("g", 0, 1001).as(NativeResult.Committed.class);
     assertFalse(refused.written());
     assertEquals(-1, rig.committed("g", 0));
   }

@@ -10,8 +10,11 @@ import io.minikafka.coordinator.Rig.Reply;
 import io.minikafka.group.GroupDescription;
 import io.minikafka.group.GroupEvent;
 import io.minikafka.group.GroupResult;
-import io.minikafka.group.classic.ClassicRequest;
+import io.minikafka.group.KafkaCommit;
+import io.minikafka.group.MemberIdentity;
+import io.minikafka.group.nativeprotocol.NativeResult;
 import io.minikafka.partition.NoRoomException;
+import io.minikafka.transaction.PartitionOffset;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -52,7 +55,7 @@ class FullDiskTest {
     }
     makeRoom(rig);
     rig.advanceMs(Runner.RETRY_MS);
-    assertTrue(rig.commit("g", 0, 7).as(GroupResult.Committed.class).written());
+    assertTrue(rig.commit("g", 0, 7).as(NativeResult.Committed.class).written());
   }
 
   private static Reply joined(Rig rig, String group) {
@@ -93,13 +96,13 @@ class FullDiskTest {
   @Test
   void aMemberThatIsAliveStaysOneHoweverLongThereIsNoRoom() {
     Rig rig = Rig.serving();
-    GroupResult.Joined joined = rig.join("g", "a").as(GroupResult.Joined.class);
+    NativeResult.Joined joined = rig.join("g", "a").as(NativeResult.Joined.class);
     fill(rig);
     for (int i = 0; i < 20; i++) {
       rig.commit("h", 0, 6);
       Reply beat = rig.heartbeat(1, "g", "a", joined);
       // The answer of the run before it: told at once what is its own.
-      GroupResult.Current current = beat.as(GroupResult.Current.class);
+      NativeResult.Assignment current = beat.as(NativeResult.Assignment.class);
       assertEquals(joined.partitions(), current.partitions());
       assertTrue(current.assignment() > joined.assignment());
       rig.advanceMs(Rig.SESSION_MS / 4);
@@ -113,12 +116,12 @@ class FullDiskTest {
   @Test
   void aHeartbeatThatWaitsIsNotRefusedForTheCommitOfAnother() {
     Rig rig = Rig.serving();
-    GroupResult.Joined joined = rig.join("g", "a").as(GroupResult.Joined.class);
+    NativeResult.Joined joined = rig.join("g", "a").as(NativeResult.Joined.class);
     Reply parked = rig.heartbeat(1, "g", "a", joined);
     assertFalse(parked.isThere());
     fill(rig);
     rig.commit("h", 0, 6);
-    assertEquals(joined.partitions(), parked.as(GroupResult.Current.class).partitions());
+    assertEquals(joined.partitions(), parked.as(NativeResult.Assignment.class).partitions());
   }
 
   @Test
@@ -142,19 +145,22 @@ class FullDiskTest {
   @Test
   void noNumberOfAListIsGivenTwice() {
     Rig rig = Rig.serving();
-    GroupResult.Joined joined = rig.join("g", "a").as(GroupResult.Joined.class);
+    NativeResult.Joined joined = rig.join("g", "a").as(NativeResult.Joined.class);
     fill(rig);
     long last = joined.assignment();
     for (int i = 0; i < 3; i++) {
       rig.commit("h", 0, 6);
       rig.advanceMs(Runner.RETRY_MS);
-      long next = rig.heartbeat(1, "g", "a", joined).as(GroupResult.Current.class).assignment();
+      long next = rig.heartbeat(1, "g", "a", joined).as(NativeResult.Assignment.class).assignment();
       assertTrue(next > last, next + " after " + last);
       last = next;
     }
     makeRoom(rig);
     long after =
-        rig.restarted().heartbeat(1, "g", "a", joined).as(GroupResult.Current.class).assignment();
+        rig.restarted()
+            .heartbeat(1, "g", "a", joined)
+            .as(NativeResult.Assignment.class)
+            .assignment();
     assertTrue(after > last, after + " after " + last);
   }
 
@@ -175,7 +181,7 @@ class FullDiskTest {
     }
     makeRoom(rig);
     rig.advanceMs(Runner.RETRY_MS);
-    assertTrue(rig.commit("g", 0, 7).as(GroupResult.Committed.class).written());
+    assertTrue(rig.commit("g", 0, 7).as(NativeResult.Committed.class).written());
     assertEquals(1, members(rig, "h"));
   }
 
@@ -216,10 +222,9 @@ class FullDiskTest {
         _ -> {
           throw new IOException("full");
         };
-    var offset = new ClassicRequest.Offset(new PartitionId(Rig.ORDERS, 0), 6, 0, "");
-    var commit =
-        new ClassicRequest.Commit(new ClassicRequest.Identity("", ""), -1, List.of(offset));
-    LongFunction<GroupEvent> event = ticket -> new GroupEvent.Classic(ticket, "g", commit);
+    var offset = new PartitionOffset(new PartitionId(Rig.ORDERS, 0), 6, 0, "");
+    var commit = new KafkaCommit(new MemberIdentity("", ""), -1, List.of(offset));
+    LongFunction<GroupEvent> event = ticket -> new GroupEvent.Kafka(ticket, "g", commit);
     assertEquals(Cause.DISK_FULL, rig.ask(1, event).failed().cause());
     assertEquals(5, rig.committed("g", 0));
     rig.format = _ -> {};

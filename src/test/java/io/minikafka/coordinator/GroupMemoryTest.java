@@ -9,9 +9,11 @@ import io.minikafka.PartitionId;
 import io.minikafka.group.GroupDescription;
 import io.minikafka.group.GroupError;
 import io.minikafka.group.GroupEvent;
-import io.minikafka.group.GroupEvent.CommitPart;
 import io.minikafka.group.GroupLimits;
 import io.minikafka.group.GroupResult;
+import io.minikafka.group.nativeprotocol.NativeRequest;
+import io.minikafka.group.nativeprotocol.NativeRequest.CommitPart;
+import io.minikafka.group.nativeprotocol.NativeResult;
 import io.minikafka.partition.MemoryStore;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -50,7 +52,7 @@ class GroupMemoryTest {
     }
     assertLimitReached(rig.join("other", "m"));
     rig.coordinator.disconnected(2);
-    rig.join("other", "m").as(GroupResult.Joined.class);
+    rig.join("other", "m").as(NativeResult.Joined.class);
   }
 
   @Test
@@ -69,8 +71,8 @@ class GroupMemoryTest {
   void theLeastRecentRebalanceHistoryIsDropped() {
     for (int i = 0; i < 300; i++) {
       String group = "g" + i / 10;
-      rig.join(group, "m").as(GroupResult.Joined.class);
-      rig.ask(1, ticket -> new GroupEvent.Leave(ticket, 1, group, "m", false));
+      rig.join(group, "m").as(NativeResult.Joined.class);
+      rig.ask(1, ticket -> new NativeRequest.Leave(ticket, 1, group, "m", false));
     }
     assertEquals(0, describe("g0").rebalances().size());
     assertEquals(20, describe("g29").rebalances().size());
@@ -156,7 +158,8 @@ class GroupMemoryTest {
 
   private Rig.Reply commit(List<CommitPart> parts) {
     return rig.ask(
-        1, ticket -> new GroupEvent.Commit(ticket, 1, "g", "", parts, rig.coordinator.logEnds()));
+        1,
+        ticket -> new NativeRequest.Commit(ticket, 1, "g", "", parts, rig.coordinator.logEnds()));
   }
 
   private Rig.Reply reset(long offset) {

@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.minikafka.group.GroupEvent;
 import io.minikafka.group.GroupLimits;
 import io.minikafka.group.GroupResult;
+import io.minikafka.group.nativeprotocol.NativeRequest;
+import io.minikafka.group.nativeprotocol.NativeResult;
 import io.minikafka.partition.admin.LogStats;
 import io.minikafka.sim.SimClock;
 import io.minikafka.storage.LocalDisk;
@@ -100,12 +102,12 @@ class MillionCommitsTest {
 
   private void commit(Life life, int number) {
     int key = number % (GROUPS * PARTITIONS);
-    GroupEvent.CommitPart part =
-        new GroupEvent.CommitPart(life.partition(key % PARTITIONS), 0, offset(number), 0, "");
+    NativeRequest.CommitPart part =
+        new NativeRequest.CommitPart(life.partition(key % PARTITIONS), 0, offset(number), 0, "");
     life.coordinator.ask(
         1,
         ticket ->
-            new GroupEvent.Commit(
+            new NativeRequest.Commit(
                 ticket,
                 1,
                 "group-" + key / PARTITIONS,
@@ -113,7 +115,7 @@ class MillionCommitsTest {
                 List.of(part),
                 life.coordinator.logEnds()),
         reply -> {
-          if (reply instanceof GroupReply.Answered(GroupResult.Committed done) && done.written()) {
+          if (reply instanceof GroupReply.Answered(NativeResult.Committed done) && done.written()) {
             answered.incrementAndGet();
           }
         });

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.group.GroupEvent;
 import io.minikafka.group.GroupResult;
+import io.minikafka.group.nativeprotocol.NativeRequest;
 import io.minikafka.partition.MemoryStore;
 import io.minikafka.partition.admin.DamagedRange;
 import io.minikafka.record.BatchMarker;
@@ -86,12 +87,14 @@ class OffsetsLogDamageTest {
   }
 
   private static void commit(Life life, String group, long offset) {
-    GroupEvent.CommitPart part = new GroupEvent.CommitPart(life.partition(0), 0, offset, 0, "");
+    NativeRequest.CommitPart part =
+        new NativeRequest.CommitPart(life.partition(0), 0, offset, 0, "");
     List<GroupReply> replies = new ArrayList<>();
     life.coordinator.ask(
         1,
         ticket ->
-            new GroupEvent.Commit(ticket, 1, group, "", List.of(part), life.coordinator.logEnds()),
+            new NativeRequest.Commit(
+                ticket, 1, group, "", List.of(part), life.coordinator.logEnds()),
         replies::add);
     life.run();
     assertInstanceOf(GroupReply.Answered.class, replies.getFirst());

@@ -8,6 +8,8 @@ import io.minikafka.group.GroupLimits;
 import io.minikafka.group.GroupResult;
 import io.minikafka.group.TopicsView;
 import io.minikafka.group.TopicsView.TopicView;
+import io.minikafka.group.nativeprotocol.NativeRequest;
+import io.minikafka.group.nativeprotocol.NativeResult;
 import io.minikafka.partition.HandExecutor;
 import io.minikafka.partition.MemoryStore;
 import io.minikafka.partition.Partition;
@@ -226,7 +228,7 @@ final class Rig {
     return ask(
         connection,
         ticket ->
-            new GroupEvent.Join(
+            new NativeRequest.Join(
                 ticket,
                 connection,
                 1,
@@ -239,11 +241,11 @@ final class Rig {
                 List.of("orders")));
   }
 
-  Reply heartbeat(long connection, String group, String member, GroupResult.Joined joined) {
+  Reply heartbeat(long connection, String group, String member, NativeResult.Joined joined) {
     return ask(
         connection,
         ticket ->
-            new GroupEvent.Heartbeat(
+            new NativeRequest.Heartbeat(
                 ticket,
                 connection,
                 group,
@@ -258,13 +260,13 @@ final class Rig {
     return ask(
         1,
         ticket ->
-            new GroupEvent.Commit(
+            new NativeRequest.Commit(
                 ticket,
                 1,
                 group,
                 "",
                 List.of(
-                    new GroupEvent.CommitPart(
+                    new NativeRequest.CommitPart(
                         new PartitionId(ORDERS, partition), 0, offset, 1, "")),
                 coordinator.logEnds()));
   }

@@ -2,15 +2,18 @@ package io.minikafka.group;
 
 import io.minikafka.PartitionId;
 import io.minikafka.codec.Bytes;
+import io.minikafka.coordinator.GroupProtocols;
+import io.minikafka.group.GroupResult.Status;
+import io.minikafka.group.GroupResult.Statuses;
+import io.minikafka.group.classic.ClassicProtocol;
 import io.minikafka.group.classic.ClassicRequest;
-import io.minikafka.group.classic.ClassicRequest.Identity;
 import io.minikafka.group.classic.ClassicResponse.Joined;
 import io.minikafka.group.classic.ClassicResponse.MemberIdRequired;
-import io.minikafka.group.classic.ClassicResponse.Status;
-import io.minikafka.group.classic.ClassicResponse.Statuses;
 import io.minikafka.group.classic.GroupMetadata;
 import io.minikafka.group.classic.MemberMetadata;
 import io.minikafka.group.classic.MemberMetadata.Protocol;
+import io.minikafka.group.nativeprotocol.NativeRequest;
+import io.minikafka.transaction.PartitionOffset;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -56,7 +59,7 @@ final class ClassicDriver {
   Groups replay(boolean compacted) {
     var latest = new LinkedHashMap<GroupRecord.Key, GroupRecord>();
     log.forEach(record -> latest.putLast(record.key(), record));
-    Groups replayed = new Groups(LIMITS);
+    Groups replayed = new Groups(GroupProtocols.ALL, LIMITS);
     (compacted ? latest.values() : log).forEach(replayed::replay);
     return replayed;
   }
@@ -84,35 +87,37 @@ final class ClassicDriver {
 
   private void keep(Step step) {
     for (GroupRecord record : step.records()) {
-      log.add(GroupRecordCodec.read(GroupRecordCodec.key(record), GroupRecordCodec.value(record)));
+      log.add(
+          GroupRecordCodec.read(
+              GroupProtocols.ALL, GroupRecordCodec.key(record), GroupRecordCodec.value(record)));
     }
     deadlineMs = step.nextDeadlineMs();
     for (Answer answer : step.answers()) {
       Objects.requireNonNull(waiting.remove(answer.ticket()), "answered twice")
           .complete(
               switch (answer.result()) {
-                case GroupResult.Classic(Status(var error)) -> error;
-                case GroupResult.Classic(Statuses(var errors)) -> errors.getFirst();
-                case GroupResult.Classic(var response) -> response;
+                case Status(var error) -> error;
+                case Statuses(var errors) -> errors.getFirst();
+
                 case GroupResult.Refused refused -> refused.error();
                 case GroupResult other -> other;
               });
     }
   }
 
-  private CompletableFuture<Object> send(ClassicRequest request) {
-    return ask(ticket -> new GroupEvent.Classic(ticket, "g", request));
+  private CompletableFuture<Object> send(KafkaRequest request) {
+    return ask(ticket -> new GroupEvent.Kafka(ticket, "g", request));
   }
 
   Object joinNative() {
     return ask(ticket ->
-            new GroupEvent.Join(
+            new NativeRequest.Join(
                 ticket, 1, 1, "g", "n", "", SESSION_MS, SESSION_MS, "", List.of("t")))
         .getNow("waiting");
   }
 
   GroupMetadata metadata() {
-    return groups.classic("g").orElseThrow();
+    return ClassicProtocol.describe(groups, "g").orElseThrow();
   }
 
   static Bytes bytes(String text) {
@@ -179,8 +184,8 @@ final class ClassicDriver {
     }
 
     Object commit(long offset) {
-      return send(new ClassicRequest.Commit(
-              identity(), generation, List.of(new ClassicRequest.Offset(PARTITION, offset, 7, ""))))
+      return send(new KafkaCommit(
+              identity(), generation, List.of(new PartitionOffset(PARTITION, offset, 7, ""))))
           .resultNow();
     }
 
@@ -188,8 +193,8 @@ final class ClassicDriver {
       return send(new ClassicRequest.Leave(List.of(identity()))).resultNow();
     }
 
-    private Identity identity() {
-      return new Identity(id, instance);
+    private MemberIdentity identity() {
+      return new MemberIdentity(id, instance);
     }
   }
 }

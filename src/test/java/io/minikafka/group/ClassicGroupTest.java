@@ -3,12 +3,12 @@ package io.minikafka.group;
 import static io.minikafka.group.ClassicDriver.REBALANCE_MS;
 import static io.minikafka.group.ClassicDriver.SESSION_MS;
 import static io.minikafka.group.ClassicDriver.WINDOW_MS;
-import static io.minikafka.group.classic.ClassicError.FENCED_INSTANCE_ID;
-import static io.minikafka.group.classic.ClassicError.ILLEGAL_GENERATION;
-import static io.minikafka.group.classic.ClassicError.INCONSISTENT_GROUP_PROTOCOL;
-import static io.minikafka.group.classic.ClassicError.NONE;
-import static io.minikafka.group.classic.ClassicError.REBALANCE_IN_PROGRESS;
-import static io.minikafka.group.classic.ClassicError.UNKNOWN_MEMBER_ID;
+import static io.minikafka.group.CoordinatorError.FENCED_INSTANCE_ID;
+import static io.minikafka.group.CoordinatorError.ILLEGAL_GENERATION;
+import static io.minikafka.group.CoordinatorError.INCONSISTENT_GROUP_PROTOCOL;
+import static io.minikafka.group.CoordinatorError.NONE;
+import static io.minikafka.group.CoordinatorError.REBALANCE_IN_PROGRESS;
+import static io.minikafka.group.CoordinatorError.UNKNOWN_MEMBER_ID;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -16,13 +16,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.codec.Bytes;
 import io.minikafka.group.ClassicDriver.Client;
-import io.minikafka.group.classic.ClassicError;
+import io.minikafka.group.classic.ClassicProtocol;
 import io.minikafka.group.classic.ClassicResponse.MemberIdRequired;
 import io.minikafka.group.classic.ClassicResponse.Synced;
 import io.minikafka.group.classic.ClassicState;
 import io.minikafka.group.classic.GroupMetadata;
 import io.minikafka.group.classic.MemberMetadata;
 import io.minikafka.group.classic.MemberMetadata.Protocol;
+import io.minikafka.group.nativeprotocol.NativeResult;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.Stream;
@@ -151,7 +152,7 @@ class ClassicGroupTest {
     stabilize(a);
     assertEquals(GroupError.INVALID_REQUEST, driver.joinNative());
     a.leave();
-    assertInstanceOf(GroupResult.Joined.class, driver.joinNative());
+    assertInstanceOf(NativeResult.Joined.class, driver.joinNative());
     assertEquals("range", driver.groups.list().getFirst().assignor());
     assertEquals(INCONSISTENT_GROUP_PROTOCOL, b.join().resultNow());
     assertEquals(UNKNOWN_MEMBER_ID, b.commit(1));
@@ -194,7 +195,7 @@ class ClassicGroupTest {
         "01 0500000000000000 0100000070 ffffffffffffffff 03 0100000074 010000006d 01000000"
             + " 010000006d 0100000069 0100000063 0100000068 01000000 02000000"
             + " 01000000 0100000070 0100000073 0100000061",
-        GroupRecord.Group.ofClassic(
+        ClassicProtocol.groupRecord(
             "g", 5, "p", -1, new GroupMetadata(ClassicState.STABLE, "t", "m", List.of(member))));
     a.commit(9);
     assertValue(
@@ -208,7 +209,7 @@ class ClassicGroupTest {
     assertTrue(record.needsKafkaFormat());
   }
 
-  private void heartbeatUntilRebalanceTimeout(Client client, ClassicError meanwhile) {
+  private void heartbeatUntilRebalanceTimeout(Client client, CoordinatorError meanwhile) {
     for (int ms = 0; ms < REBALANCE_MS; ms += 500) {
       assertEquals(meanwhile, client.heartbeat());
       driver.advance(500);

@@ -1,13 +1,12 @@
 package io.minikafka.group;
 
-import static io.minikafka.group.classic.ClassicError.NONE;
-import static io.minikafka.group.classic.ClassicError.UNKNOWN_MEMBER_ID;
+import static io.minikafka.group.CoordinatorError.NONE;
+import static io.minikafka.group.CoordinatorError.UNKNOWN_MEMBER_ID;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.group.ClassicDriver.Client;
-import io.minikafka.group.classic.ClassicError;
 import io.minikafka.group.classic.ClassicResponse.Joined;
 import io.minikafka.group.classic.ClassicResponse.Synced;
 import io.minikafka.group.classic.ClassicState;
@@ -139,9 +138,10 @@ class ClassicSimulationTest {
           assertTrue(assignment.endsWith("@" + client.generation), assignment);
           response = CompletableFuture.completedFuture(NONE);
         }
-        case ClassicError.NONE -> response = CompletableFuture.completedFuture(client.heartbeat());
-        case ClassicError.UNKNOWN_MEMBER_ID -> restart(client.modern);
-        case ClassicError.FENCED_INSTANCE_ID ->
+        case CoordinatorError.NONE ->
+            response = CompletableFuture.completedFuture(client.heartbeat());
+        case CoordinatorError.UNKNOWN_MEMBER_ID -> restart(client.modern);
+        case CoordinatorError.FENCED_INSTANCE_ID ->
             throw new AssertionError("the newest process was fenced");
         default -> response = client.join();
       }

@@ -8,12 +8,13 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.PartitionId;
-import io.minikafka.group.classic.ClassicError;
 import io.minikafka.group.consumer.ConsumerError;
 import io.minikafka.group.consumer.ConsumerHeartbeat;
 import io.minikafka.group.consumer.ConsumerMember;
+import io.minikafka.group.consumer.ConsumerProtocol;
 import io.minikafka.group.consumer.ConsumerResponse;
 import io.minikafka.group.consumer.Subscription;
+import io.minikafka.group.nativeprotocol.NativeResult;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
@@ -66,12 +67,12 @@ class ConsumerProtocolTest {
         clients.forEach(Client::release);
       }
       assertEquals(partitions, consumed(clients, seed), "seed " + seed);
-      var stable = driver.groups.consumer("g").orElseThrow();
+      var stable = ConsumerProtocol.describe(driver.groups, "g").orElseThrow();
       assertTrue(stable.stable());
       assertEquals(driver.groups.snapshot(), driver.replay(false).snapshot());
       driver.restart();
       clients.forEach(Client::heartbeat);
-      assertEquals(stable, driver.groups.consumer("g").orElseThrow());
+      assertEquals(stable, ConsumerProtocol.describe(driver.groups, "g").orElseThrow());
       advance(SESSION_MS);
       assertEquals(Footprint.ofGroup("g"), driver.groups.memoryBytes());
     }
@@ -145,9 +146,10 @@ class ConsumerProtocolTest {
     client.heartbeat();
     assertTrue(driver.log.stream().skip(1).allMatch(GroupRecord::needsKafkaFormat));
     assertEquals(GroupError.INVALID_REQUEST, driver.joinNative());
-    assertEquals(ClassicError.INCONSISTENT_GROUP_PROTOCOL, driver.client("").join().resultNow());
+    assertEquals(
+        CoordinatorError.INCONSISTENT_GROUP_PROTOCOL, driver.client("").join().resultNow());
     client.close();
-    assertInstanceOf(GroupResult.Joined.class, driver.joinNative());
+    assertInstanceOf(NativeResult.Joined.class, driver.joinNative());
     driver.restart();
     client.expect(ConsumerError.GROUP_ID_NOT_FOUND, "another protocol");
   }
@@ -199,8 +201,8 @@ class ConsumerProtocolTest {
       var request =
           new ConsumerHeartbeat(
               sender, sentEpoch, null, regex, assignor, confirmEarly ? assigned : owned, _ -> true);
-      var result = driver.ask(ticket -> new GroupEvent.Consumer(ticket, "g", request)).resultNow();
-      return ((GroupResult.Consumer) result).response();
+      var result = driver.ask(ticket -> new GroupEvent.Kafka(ticket, "g", request)).resultNow();
+      return (ConsumerResponse) result;
     }
 
     void heartbeat() {

@@ -3,7 +3,10 @@ package io.minikafka.group;
 import io.minikafka.PartitionId;
 import io.minikafka.group.GroupDescription.MemberView;
 import io.minikafka.group.GroupDescription.OwnedView;
-import io.minikafka.group.GroupEvent.CommitPart;
+import io.minikafka.group.nativeprotocol.NativeMemberRecord;
+import io.minikafka.group.nativeprotocol.NativeRequest;
+import io.minikafka.group.nativeprotocol.NativeRequest.CommitPart;
+import io.minikafka.group.nativeprotocol.NativeResult;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -18,7 +21,7 @@ final class Faults {
   static Fault staleListsCount() {
     return new Numbers() {
       @Override
-      GroupEvent.Heartbeat bend(GroupEvent.Heartbeat beat, Groups groups, long nowMs) {
+      NativeRequest.Heartbeat bend(NativeRequest.Heartbeat beat, Groups groups, long nowMs) {
         return numbered(beat, beat.owned());
       }
     };
@@ -28,7 +31,7 @@ final class Faults {
   static Fault askedIsLetGo() {
     return new Numbers() {
       @Override
-      GroupEvent.Heartbeat bend(GroupEvent.Heartbeat beat, Groups groups, long nowMs) {
+      NativeRequest.Heartbeat bend(NativeRequest.Heartbeat beat, Groups groups, long nowMs) {
         List<PartitionId> owned = new ArrayList<>(beat.owned());
         member(groups, beat.member(), nowMs)
             .ifPresent(
@@ -46,7 +49,7 @@ final class Faults {
     return new Fault() {
       @Override
       public GroupEvent bend(GroupEvent event, Groups groups, long nowMs) {
-        if (!(event instanceof GroupEvent.Commit commit) || commit.member().isEmpty()) {
+        if (!(event instanceof NativeRequest.Commit commit) || commit.member().isEmpty()) {
           return event;
         }
         Map<PartitionId, Long> grants = new HashMap<>();
@@ -75,7 +78,7 @@ final class Faults {
     return new Fault() {
       @Override
       public GroupEvent bend(GroupEvent event, Groups groups, long nowMs) {
-        if (!(event instanceof GroupEvent.Commit commit) || commit.member().isEmpty()) {
+        if (!(event instanceof NativeRequest.Commit commit) || commit.member().isEmpty()) {
           return event;
         }
         CommitPart first = commit.parts().getFirst();
@@ -108,7 +111,7 @@ final class Faults {
     return new Fault() {
       @Override
       public boolean isWritten(GroupRecord record) {
-        return !(record instanceof GroupRecord.Member member) || member.owned().isEmpty();
+        return !(record instanceof NativeMemberRecord member) || member.owned().isEmpty();
       }
     };
   }
@@ -177,8 +180,9 @@ final class Faults {
     return new GroupEvent.UndoReset(undo.ticket(), undo.group(), force, trial, undo.ends());
   }
 
-  private static GroupEvent with(GroupEvent.Commit commit, String member, List<CommitPart> parts) {
-    return new GroupEvent.Commit(
+  private static GroupEvent with(
+      NativeRequest.Commit commit, String member, List<CommitPart> parts) {
+    return new NativeRequest.Commit(
         commit.ticket(), commit.connection(), commit.group(), member, parts, commit.ends());
   }
 
@@ -198,10 +202,10 @@ final class Faults {
     private final Map<Long, String> members = new HashMap<>();
     private final Map<String, Long> newest = new HashMap<>();
 
-    abstract GroupEvent.Heartbeat bend(GroupEvent.Heartbeat beat, Groups groups, long nowMs);
+    abstract NativeRequest.Heartbeat bend(NativeRequest.Heartbeat beat, Groups groups, long nowMs);
 
-    GroupEvent.Heartbeat numbered(GroupEvent.Heartbeat beat, List<PartitionId> owned) {
-      return new GroupEvent.Heartbeat(
+    NativeRequest.Heartbeat numbered(NativeRequest.Heartbeat beat, List<PartitionId> owned) {
+      return new NativeRequest.Heartbeat(
           beat.ticket(),
           beat.connection(),
           beat.group(),
@@ -213,10 +217,10 @@ final class Faults {
 
     @Override
     public GroupEvent bend(GroupEvent event, Groups groups, long nowMs) {
-      if (event instanceof GroupEvent.Join join) {
+      if (event instanceof NativeRequest.Join join) {
         members.put(join.ticket(), join.member());
       }
-      if (event instanceof GroupEvent.Heartbeat beat) {
+      if (event instanceof NativeRequest.Heartbeat beat) {
         members.put(beat.ticket(), beat.member());
         return bend(beat, groups, nowMs);
       }
@@ -229,9 +233,9 @@ final class Faults {
       if (member == null) {
         return;
       }
-      if (answer.result() instanceof GroupResult.Joined joined) {
+      if (answer.result() instanceof NativeResult.Joined joined) {
         newest.merge(member, joined.assignment(), Math::max);
-      } else if (answer.result() instanceof GroupResult.Current current) {
+      } else if (answer.result() instanceof NativeResult.Assignment current) {
         newest.merge(member, current.assignment(), Math::max);
       }
     }

@@ -1,6 +1,7 @@
 package io.minikafka.group;
 
 import io.minikafka.PartitionId;
+import io.minikafka.group.nativeprotocol.NativeMemberRecord;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -33,7 +34,7 @@ final class GrantLedger {
           throw new AssertionError(
               "two owners of " + granted.partition() + ": " + before + " and " + now);
         }
-        if (now.grant != GroupRecord.Owned.VOID) {
+        if (now.grant != NativeMemberRecord.Owned.VOID) {
           fences(granted.partition(), newest.put(granted.partition(), now), now);
         }
       }

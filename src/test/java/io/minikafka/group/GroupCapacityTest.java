@@ -8,12 +8,13 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.PartitionId;
-import io.minikafka.group.classic.ClassicError;
-import io.minikafka.group.classic.ClassicRequest;
 import io.minikafka.group.classic.ClassicResponse;
 import io.minikafka.group.consumer.ConsumerHeartbeat;
 import io.minikafka.group.consumer.ConsumerMember;
 import io.minikafka.group.consumer.ConsumerResponse;
+import io.minikafka.group.nativeprotocol.NativeRequest;
+import io.minikafka.group.nativeprotocol.NativeResult;
+import io.minikafka.transaction.PartitionOffset;
 import io.minikafka.transaction.ProducerEpoch;
 import io.minikafka.transaction.TransactionError;
 import io.minikafka.transaction.TransactionRequest;
@@ -57,7 +58,7 @@ class GroupCapacityTest {
     int admitted = fillWithGroups();
     fillWithIds();
 
-    assertEquals(ClassicError.NONE, commit("g", PARTITIONS));
+    assertEquals(CoordinatorError.NONE, commit("g", PARTITIONS));
     join(kind, "");
     assertEquals(1 + admitted, names().size());
   }
@@ -84,7 +85,7 @@ class GroupCapacityTest {
 
     driver.advance(admitted);
     assertEquals(0, driver.groups.usage(2 * RETENTION_MS));
-    assertEquals(ClassicError.NONE, commit("new", PARTITIONS));
+    assertEquals(CoordinatorError.NONE, commit("new", PARTITIONS));
     assertFalse(names().contains("unused1"));
     assertTrue(names().containsAll(List.of("unused0", "unused" + (admitted - 1))));
   }
@@ -104,8 +105,8 @@ class GroupCapacityTest {
     IntStream.range(1, LIMITS.maxGroups()).forEach(i -> commit("unused" + i, 1));
     assertEquals(GroupError.LIMIT_REACHED, commit("new", 1));
 
-    driver.ask(ticket -> new GroupEvent.Leave(ticket, 1, "g", "n", false)).resultNow();
-    assertEquals(ClassicError.NONE, commit("new", 1));
+    driver.ask(ticket -> new NativeRequest.Leave(ticket, 1, "g", "n", false)).resultNow();
+    assertEquals(CoordinatorError.NONE, commit("new", 1));
     assertFalse(names().contains("g"));
   }
 
@@ -136,7 +137,7 @@ class GroupCapacityTest {
     driver.advance(RETENTION_MS);
     transact("tx", new TransactionRequest.AddOffsets(init("tx"), "unused0"));
 
-    assertEquals(ClassicError.NONE, commit("new", PARTITIONS));
+    assertEquals(CoordinatorError.NONE, commit("new", PARTITIONS));
     assertTrue(names().contains("unused0"));
     assertFalse(names().contains("unused1"));
   }
@@ -181,7 +182,7 @@ class GroupCapacityTest {
       client.modern = true;
       assertInstanceOf(ClassicResponse.MemberIdRequired.class, client.join().resultNow());
     }
-    assertEquals(ClassicError.NONE, commit("new", PARTITIONS));
+    assertEquals(CoordinatorError.NONE, commit("new", PARTITIONS));
   }
 
   @ParameterizedTest
@@ -200,14 +201,14 @@ class GroupCapacityTest {
       assertEquals(offsets, driver.groups.positions("g").orElseThrow().commits());
     }
     driver.advance(RETENTION_MS - 1);
-    assertEquals(ClassicError.NONE, commit("g", 1));
+    assertEquals(CoordinatorError.NONE, commit("g", 1));
     join(kind, "static");
   }
 
   /** Returns how many groups were admitted, one per millisecond. */
   private int fillWithGroups() {
     int count = 0;
-    while (commit("unused" + count, PARTITIONS) == ClassicError.NONE) {
+    while (commit("unused" + count, PARTITIONS) == CoordinatorError.NONE) {
       driver.advance(1);
       count++;
     }
@@ -218,7 +219,7 @@ class GroupCapacityTest {
   private void fillWithOffsets() {
     commit("large", PARTITIONS);
     int length = 1;
-    while (commit("large", PARTITIONS, "x".repeat(length)) == ClassicError.NONE) {
+    while (commit("large", PARTITIONS, "x".repeat(length)) == CoordinatorError.NONE) {
       length += 5;
     }
   }
@@ -238,10 +239,10 @@ class GroupCapacityTest {
     var offsets =
         IntStream.range(0, partitions)
             .mapToObj(i -> new PartitionId(PARTITION.topicId(), i))
-            .map(partition -> new ClassicRequest.Offset(partition, 1, -1, metadata))
+            .map(partition -> new PartitionOffset(partition, 1, -1, metadata))
             .toList();
-    var commit = new ClassicRequest.Commit(new ClassicRequest.Identity("", ""), -1, offsets);
-    return driver.ask(ticket -> new GroupEvent.Classic(ticket, group, commit)).resultNow();
+    var commit = new KafkaCommit(new MemberIdentity("", ""), -1, offsets);
+    return driver.ask(ticket -> new GroupEvent.Kafka(ticket, group, commit)).resultNow();
   }
 
   private void join(GroupSummary.Kind kind, String instance) {
@@ -250,9 +251,9 @@ class GroupCapacityTest {
         var joined =
             driver.ask(
                 ticket ->
-                    new GroupEvent.Join(
+                    new NativeRequest.Join(
                         ticket, 1, 1, "g", "m" + ticket, instance, 1000, 1000, "", List.of("t")));
-        assertInstanceOf(GroupResult.Joined.class, joined.resultNow());
+        assertInstanceOf(NativeResult.Joined.class, joined.resultNow());
       }
       case CLASSIC -> {
         var client = driver.client(instance);
@@ -263,10 +264,8 @@ class GroupCapacityTest {
       }
       case CONSUMER -> {
         var result =
-            driver.ask(ticket -> new GroupEvent.Consumer(ticket, "g", first(ticket, instance)));
-        assertInstanceOf(
-            ConsumerResponse.Accepted.class,
-            ((GroupResult.Consumer) result.resultNow()).response());
+            driver.ask(ticket -> new GroupEvent.Kafka(ticket, "g", first(ticket, instance)));
+        assertInstanceOf(ConsumerResponse.Accepted.class, (ConsumerResponse) result.resultNow());
       }
     }
   }

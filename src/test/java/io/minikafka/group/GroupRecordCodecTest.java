@@ -6,11 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.PartitionId;
 import io.minikafka.codec.MalformedException;
+import io.minikafka.coordinator.GroupProtocols;
 import io.minikafka.group.GroupRecord.CommitKey;
 import io.minikafka.group.GroupRecord.GroupKey;
 import io.minikafka.group.GroupRecord.MemberKey;
-import io.minikafka.group.GroupRecord.Owned;
 import io.minikafka.group.GroupRecord.ResetKey;
+import io.minikafka.group.nativeprotocol.NativeMemberRecord;
+import io.minikafka.group.nativeprotocol.NativeMemberRecord.Owned;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
 import java.util.List;
@@ -30,8 +32,8 @@ class GroupRecordCodecTest {
       new GroupRecord.Group(new GroupKey("g"), 0, 0x1_0000_0001L, "range", -1);
 
   private static final GroupRecord MEMBER =
-      new GroupRecord.Member(
-          new MemberKey("g", "m"),
+      new NativeMemberRecord(
+          new MemberKey(MemberKey.NATIVE, "g", "m"),
           MemberState.GONE,
           "i",
           900,
@@ -103,7 +105,8 @@ class GroupRecordCodecTest {
     for (GroupRecord record : ALL) {
       assertEquals(
           record,
-          GroupRecordCodec.read(GroupRecordCodec.key(record), GroupRecordCodec.value(record)));
+          GroupRecordCodec.read(
+              GroupProtocols.ALL, GroupRecordCodec.key(record), GroupRecordCodec.value(record)));
     }
   }
 
@@ -113,7 +116,9 @@ class GroupRecordCodecTest {
       GroupRecord tombstone = new GroupRecord.Tombstone(record.key());
       assertTrue(GroupRecordCodec.value(tombstone).isEmpty());
       assertEquals(
-          tombstone, GroupRecordCodec.read(GroupRecordCodec.key(tombstone), Optional.empty()));
+          tombstone,
+          GroupRecordCodec.read(
+              GroupProtocols.ALL, GroupRecordCodec.key(tombstone), Optional.empty()));
     }
   }
 
@@ -146,7 +151,9 @@ class GroupRecordCodecTest {
   }
 
   private static void refused(ByteBuffer key, ByteBuffer value) {
-    assertThrows(MalformedException.class, () -> GroupRecordCodec.read(key, Optional.of(value)));
+    assertThrows(
+        MalformedException.class,
+        () -> GroupRecordCodec.read(GroupProtocols.ALL, key, Optional.of(value)));
   }
 
   private static ByteBuffer longer(ByteBuffer bytes) {

@@ -2,6 +2,8 @@ package io.minikafka.group;
 
 import io.minikafka.PartitionId;
 import io.minikafka.TopicPartition;
+import io.minikafka.group.nativeprotocol.NativeRequest;
+import io.minikafka.group.nativeprotocol.NativeResult;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -210,9 +212,9 @@ final class GroupWorld {
   private void handle(Wire wire, GroupEvent event) {
     tickets.put(Wire.ticketOf(event), wire);
     List<Answer> answers = event(event);
-    if (event instanceof GroupEvent.Commit commit) {
+    if (event instanceof NativeRequest.Commit commit) {
       promises.committed(commit, Wire.result(answers, commit.ticket()), nowMs);
-    } else if (event instanceof GroupEvent.Commit0 commit) {
+    } else if (event instanceof NativeRequest.Commit0 commit) {
       promises.committed(commit, Wire.result(answers, commit.ticket()), (Model0) wire.member);
     }
   }
@@ -303,12 +305,12 @@ final class GroupWorld {
 
   private void nobodyCommits() {
     PartitionId partition = topics.somePartition();
-    GroupEvent.CommitPart part = new GroupEvent.CommitPart(partition, 0, 17, 1, "");
+    NativeRequest.CommitPart part = new NativeRequest.CommitPart(partition, 0, 17, 1, "");
     boolean free =
         broker.groups().describe(GROUP, nowMs).map(g -> g.members().isEmpty()).orElse(true);
     List<Answer> answers =
-        event(new GroupEvent.Commit(newTicket(), 0, GROUP, "", List.of(part), ends));
-    if (answers.getFirst().result() instanceof GroupResult.Committed) {
+        event(new NativeRequest.Commit(newTicket(), 0, GROUP, "", List.of(part), ends));
+    if (answers.getFirst().result() instanceof NativeResult.Committed) {
       Promises.require(free, "a commit of nobody was accepted beside members");
       broker.commits.put(partition, 17L);
     }
@@ -369,7 +371,7 @@ final class GroupWorld {
       trace.add(
           line.formatted(values)
               .replace("00000000-0000-0007-0000-00000000", "t")
-              .replaceAll("GrantedPartition|partition=|io.minikafka.group.GroupWorld\\S*", ""));
+              .replaceAll("AssignedPartition|partition=|io.minikafka.group.GroupWorld\\S*", ""));
     }
   }
 }

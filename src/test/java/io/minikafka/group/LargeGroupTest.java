@@ -4,7 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.PartitionId;
+import io.minikafka.coordinator.GroupProtocols;
 import io.minikafka.group.TopicsView.TopicView;
+import io.minikafka.group.nativeprotocol.AssignedPartition;
+import io.minikafka.group.nativeprotocol.NativeRequest;
+import io.minikafka.group.nativeprotocol.NativeResult;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -18,7 +22,7 @@ class LargeGroupTest {
   private static final int MEMBERS = 1000;
   private static final int PARTITIONS = 10_000;
 
-  private final Groups groups = new Groups(GroupLimits.DEFAULTS);
+  private final Groups groups = new Groups(GroupProtocols.ALL, GroupLimits.DEFAULTS);
   private final Map<Long, String> tickets = new HashMap<>();
   private final Map<String, List<PartitionId>> lists = new HashMap<>();
   private final Map<String, Long> numbers = new HashMap<>();
@@ -66,14 +70,14 @@ class LargeGroupTest {
   private void join(String member) {
     tickets.put(++ticket, member);
     on(
-        new GroupEvent.Join(
+        new NativeRequest.Join(
             ticket, ticket, 1, "g", member, "", 30_000, 30_000, "sticky", List.of("a")));
   }
 
   private void beat(String member) {
     tickets.put(++ticket, member);
     on(
-        new GroupEvent.Heartbeat(
+        new NativeRequest.Heartbeat(
             ticket,
             ticket,
             "g",
@@ -89,8 +93,8 @@ class LargeGroupTest {
     for (Answer answer : step.answers()) {
       String member = Objects.requireNonNull(tickets.remove(answer.ticket()));
       switch (answer.result()) {
-        case GroupResult.Joined joined -> told(member, joined.assignment(), joined.partitions());
-        case GroupResult.Current current ->
+        case NativeResult.Joined joined -> told(member, joined.assignment(), joined.partitions());
+        case NativeResult.Assignment current ->
             told(member, current.assignment(), current.partitions());
         case GroupResult.Refused refused -> {} // Its session was over while it was parked.
         default -> throw new AssertionError(answer.toString());
@@ -98,8 +102,8 @@ class LargeGroupTest {
     }
   }
 
-  private void told(String member, long number, List<GrantedPartition> partitions) {
+  private void told(String member, long number, List<AssignedPartition> partitions) {
     numbers.put(member, number);
-    lists.put(member, partitions.stream().map(GrantedPartition::partition).toList());
+    lists.put(member, partitions.stream().map(AssignedPartition::partition).toList());
   }
 }

@@ -2,6 +2,9 @@ package io.minikafka.group;
 
 import io.minikafka.PartitionId;
 import io.minikafka.TopicPartition;
+import io.minikafka.group.nativeprotocol.AssignedPartition;
+import io.minikafka.group.nativeprotocol.NativeRequest;
+import io.minikafka.group.nativeprotocol.NativeResult;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -61,7 +64,7 @@ final class Model0 extends ModelMember {
     int dice = calm ? 0 : world.random.nextInt(40);
     if (dice == 1) {
       world.send(
-          wire, new GroupEvent.Leave(ticket(), wire.connection, GroupWorld.GROUP, id, false));
+          wire, new NativeRequest.Leave(ticket(), wire.connection, GroupWorld.GROUP, id, false));
       drop();
       alive = world.chance(2);
     } else if (dice == 2) {
@@ -72,14 +75,15 @@ final class Model0 extends ModelMember {
     } else {
       world.send(
           wire,
-          new GroupEvent.Heartbeat0(ticket(), wire.connection, GroupWorld.GROUP, id, generation));
+          new NativeRequest.Heartbeat0(
+              ticket(), wire.connection, GroupWorld.GROUP, id, generation));
     }
   }
 
   private void join() {
     world.send(
         wire,
-        GroupEvent.Join.version0(
+        NativeRequest.Join.version0(
             ticket(), wire.connection, GroupWorld.GROUP, id, sessionMs, topics));
   }
 
@@ -90,7 +94,7 @@ final class Model0 extends ModelMember {
     TopicPartition partition = world.pick(list);
     world.send(
         wire,
-        new GroupEvent.Commit0(
+        new NativeRequest.Commit0(
             ticket(),
             wire.connection,
             GroupWorld.GROUP,
@@ -122,12 +126,12 @@ final class Model0 extends ModelMember {
     waitingFor = -1;
     switch (answer.result()) {
       case GroupResult.Transactional _ -> throw new AssertionError(answer);
-      case GroupResult.Joined joined -> {
+      case NativeResult.Joined joined -> {
         id = joined.member();
         generation = (int) joined.generation();
         mustJoin = false;
         list.clear();
-        for (GrantedPartition granted : joined.partitions()) {
+        for (AssignedPartition granted : joined.partitions()) {
           list.add(new TopicPartition(granted.topic(), granted.partition().partition()));
         }
         mustDrop.retainAll(list);
@@ -146,14 +150,13 @@ final class Model0 extends ModelMember {
               throw new AssertionError(refused.toString());
         }
       }
-      case GroupResult.Current current -> {}
-      case GroupResult.Committed committed -> {}
+      case NativeResult.Assignment current -> {}
+      case NativeResult.Committed committed -> {}
       case GroupResult.Done done -> {}
       case GroupResult.Offsets offsets -> {}
       case GroupResult.OffsetsSet set -> {}
       case GroupResult.Undone undone -> {}
-      case GroupResult.Consumer consumer -> throw new AssertionError(consumer);
-      case GroupResult.Classic classic -> throw new AssertionError(classic);
+      default -> throw new AssertionError(answer);
     }
   }
 

@@ -1,6 +1,9 @@
 package io.minikafka.group;
 
 import io.minikafka.PartitionId;
+import io.minikafka.group.nativeprotocol.AssignedPartition;
+import io.minikafka.group.nativeprotocol.NativeRequest;
+import io.minikafka.group.nativeprotocol.NativeResult;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -102,7 +105,7 @@ final class Model1 extends ModelMember {
     long ticket = ticket();
     world.send(
         wire,
-        new GroupEvent.Join(
+        new NativeRequest.Join(
             ticket,
             wire.connection,
             1,
@@ -120,7 +123,7 @@ final class Model1 extends ModelMember {
     owned.addAll(lettingGo);
     world.send(
         wire,
-        new GroupEvent.Heartbeat(
+        new NativeRequest.Heartbeat(
             ticket(),
             wire.connection,
             GroupWorld.GROUP,
@@ -135,23 +138,24 @@ final class Model1 extends ModelMember {
     if (list.isEmpty()) {
       return;
     }
-    List<GroupEvent.CommitPart> parts = new ArrayList<>();
+    List<NativeRequest.CommitPart> parts = new ArrayList<>();
     for (PartitionId partition : list.keySet()) {
       if (parts.isEmpty() || world.chance(3)) {
         parts.add(
-            new GroupEvent.CommitPart(
+            new NativeRequest.CommitPart(
                 partition, list.get(partition), world.random.nextInt(1000), 1, ""));
       }
     }
     world.send(
         wire,
-        new GroupEvent.Commit(ticket(), wire.connection, GroupWorld.GROUP, id, parts, world.ends));
+        new NativeRequest.Commit(
+            ticket(), wire.connection, GroupWorld.GROUP, id, parts, world.ends));
   }
 
   private void leave() {
     world.send(
         wire,
-        new GroupEvent.Leave(ticket(), wire.connection, GroupWorld.GROUP, id, world.chance(2)));
+        new NativeRequest.Leave(ticket(), wire.connection, GroupWorld.GROUP, id, world.chance(2)));
     drop();
     if (world.chance(2)) {
       alive = false;
@@ -172,11 +176,11 @@ final class Model1 extends ModelMember {
     }
     switch (answer.result()) {
       case GroupResult.Transactional _ -> throw new AssertionError(answer);
-      case GroupResult.Joined joined -> {
+      case NativeResult.Joined joined -> {
         in = true;
         apply(joined.assignment(), joined.partitions(), request.atMs);
       }
-      case GroupResult.Current current -> {
+      case NativeResult.Assignment current -> {
         if (in) {
           apply(current.assignment(), current.partitions(), request.atMs);
         }
@@ -189,22 +193,21 @@ final class Model1 extends ModelMember {
           drop();
         }
       }
-      case GroupResult.Committed committed -> {}
+      case NativeResult.Committed committed -> {}
       case GroupResult.Done done -> {}
       case GroupResult.Offsets offsets -> {}
       case GroupResult.OffsetsSet set -> {}
       case GroupResult.Undone undone -> {}
-      case GroupResult.Consumer consumer -> throw new AssertionError(consumer);
-      case GroupResult.Classic classic -> throw new AssertionError(classic);
+      default -> throw new AssertionError(answer);
     }
   }
 
-  private void apply(long number, List<GrantedPartition> named, long sentAtMs) {
+  private void apply(long number, List<AssignedPartition> named, long sentAtMs) {
     if (number > applied) {
       applied = number;
       Set<PartitionId> gone = new LinkedHashSet<>(list.keySet());
       list.clear();
-      for (GrantedPartition granted : named) {
+      for (AssignedPartition granted : named) {
         list.put(granted.partition(), granted.grant());
         gone.remove(granted.partition());
         lettingGo.remove(granted.partition());

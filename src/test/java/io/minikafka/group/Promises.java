@@ -3,6 +3,9 @@ package io.minikafka.group;
 import io.minikafka.PartitionId;
 import io.minikafka.TopicPartition;
 import io.minikafka.group.TopicsView.TopicView;
+import io.minikafka.group.nativeprotocol.AssignedPartition;
+import io.minikafka.group.nativeprotocol.NativeRequest;
+import io.minikafka.group.nativeprotocol.NativeResult;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -14,7 +17,7 @@ final class Promises {
   private final List<ModelMember> members;
 
   /** What the answer of a number named. */
-  private final Map<Long, List<GrantedPartition>> lists = new HashMap<>();
+  private final Map<Long, List<AssignedPartition>> lists = new HashMap<>();
 
   Promises(SimBroker broker, WorldTopics topics, List<ModelMember> members) {
     this.broker = broker;
@@ -24,8 +27,8 @@ final class Promises {
 
   /** One number never stands for two lists. */
   void answered(GroupResult result) {
-    if (result instanceof GroupResult.Current current) {
-      List<GrantedPartition> same = lists.putIfAbsent(current.assignment(), current.partitions());
+    if (result instanceof NativeResult.Assignment current) {
+      List<AssignedPartition> same = lists.putIfAbsent(current.assignment(), current.partitions());
       require(
           same == null || same.equals(current.partitions()),
           "answer %d names another list than before",
@@ -34,12 +37,12 @@ final class Promises {
   }
 
   /** A commit of version 1 is written if the grant log says so, and only then. */
-  void committed(GroupEvent.Commit commit, GroupResult result, long nowMs) {
+  void committed(NativeRequest.Commit commit, GroupResult result, long nowMs) {
     boolean owner =
         commit.parts().stream()
             .allMatch(
                 part -> broker.owners.isOwner(part.partition(), commit.member(), part.grant()));
-    if (result instanceof GroupResult.Committed committed && committed.written()) {
+    if (result instanceof NativeResult.Committed committed && committed.written()) {
       require(owner, "a commit was accepted that is not its owner's: %s", commit);
       commit.parts().forEach(part -> broker.commits.put(part.partition(), part.offset()));
     } else {
@@ -48,7 +51,7 @@ final class Promises {
     }
   }
 
-  void committed(GroupEvent.Commit0 commit, GroupResult result, Model0 member) {
+  void committed(NativeRequest.Commit0 commit, GroupResult result, Model0 member) {
     if (!(result instanceof GroupResult.Done)) {
       return;
     }

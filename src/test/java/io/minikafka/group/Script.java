@@ -1,8 +1,12 @@
 package io.minikafka.group;
 
 import io.minikafka.PartitionId;
-import io.minikafka.group.GroupEvent.CommitPart;
+import io.minikafka.coordinator.GroupProtocols;
 import io.minikafka.group.TopicsView.TopicView;
+import io.minikafka.group.nativeprotocol.AssignedPartition;
+import io.minikafka.group.nativeprotocol.NativeRequest;
+import io.minikafka.group.nativeprotocol.NativeRequest.CommitPart;
+import io.minikafka.group.nativeprotocol.NativeResult;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -48,7 +52,7 @@ final class Script {
   }
 
   Script() {
-    groups = new Groups(limits);
+    groups = new Groups(GroupProtocols.ALL, limits);
     groups.opened(TopicsView.EMPTY, 0, 0).records().forEach(log::add);
   }
 
@@ -74,7 +78,7 @@ final class Script {
       case "beat0" -> beat0(words);
       case "leave" ->
           event(
-              new GroupEvent.Leave(
+              new NativeRequest.Leave(
                   ticket(words),
                   connection(words),
                   group(words),
@@ -87,7 +91,7 @@ final class Script {
       case "fetch0" -> {
         String[] name = words.rest().getFirst().split("-");
         event(
-            new GroupEvent.FetchOffset0(
+            new NativeRequest.FetchOffset0(
                 ticket(words), group(words), name[0], Integer.parseInt(name[1])));
       }
       case "close" -> event(new GroupEvent.Disconnected(connection(words)));
@@ -161,7 +165,7 @@ final class Script {
 
   private void join(Words words) {
     event(
-        new GroupEvent.Join(
+        new NativeRequest.Join(
             ticket(words),
             connection(words),
             1,
@@ -177,7 +181,7 @@ final class Script {
   private void join0(Words words) {
     Player player = players.computeIfAbsent(words.who(), name -> new Player(""));
     event(
-        GroupEvent.Join.version0(
+        NativeRequest.Join.version0(
             ticket(words),
             connection(words),
             group(words),
@@ -197,7 +201,7 @@ final class Script {
       number = (Long.parseLong(parts[0]) << 40) + Long.parseLong(parts[1]);
     }
     event(
-        new GroupEvent.Heartbeat(
+        new NativeRequest.Heartbeat(
             ticket(words),
             connection(words),
             group(words),
@@ -209,7 +213,7 @@ final class Script {
 
   private void beat0(Words words) {
     event(
-        new GroupEvent.Heartbeat0(
+        new NativeRequest.Heartbeat0(
             ticket(words),
             connection(words),
             group(words),
@@ -235,14 +239,14 @@ final class Script {
               words.value("metadata", "").repeat((int) words.number("times", 1))));
     }
     event(
-        new GroupEvent.Commit(
+        new NativeRequest.Commit(
             ticket(words), connection(words), group(words), id(words), parts, this::end));
   }
 
   private void commit0(Words words) {
     String[] halves = words.rest().getFirst().split("[-:]", 3);
     event(
-        new GroupEvent.Commit0(
+        new NativeRequest.Commit0(
             ticket(words),
             connection(words),
             group(words),
@@ -312,7 +316,7 @@ final class Script {
 
   private void restart() {
     List<GroupRecord> before = groups.snapshot();
-    groups = new Groups(limits);
+    groups = new Groups(GroupProtocols.ALL, limits);
     log.forEach(groups::replay);
     if (!groups.snapshot().equals(before)) {
       throw new AssertionError("replayed " + groups.snapshot() + "\nlive was " + before);
@@ -337,16 +341,16 @@ final class Script {
   }
 
   private static void told(Player player, GroupResult result) {
-    if (result instanceof GroupResult.Joined joined) {
+    if (result instanceof NativeResult.Joined joined) {
       player.id = joined.member();
       player.generation = joined.generation();
       listed(player, joined.assignment(), joined.partitions());
-    } else if (result instanceof GroupResult.Current current) {
+    } else if (result instanceof NativeResult.Assignment current) {
       listed(player, current.assignment(), current.partitions());
     }
   }
 
-  private static void listed(Player player, long number, List<GrantedPartition> partitions) {
+  private static void listed(Player player, long number, List<AssignedPartition> partitions) {
     player.number = number;
     player.list.clear();
     partitions.forEach(one -> player.list.put(one.partition(), one.grant()));

@@ -1,6 +1,7 @@
 package io.minikafka.group;
 
 import io.minikafka.PartitionId;
+import io.minikafka.coordinator.GroupProtocols;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -55,7 +56,7 @@ final class SimBroker {
     this.limits = limits;
     this.fault = fault;
     this.network = network;
-    this.groups = new Groups(limits);
+    this.groups = new Groups(GroupProtocols.ALL, limits);
   }
 
   static GroupLimits limits(int joinWindowMs) {
@@ -130,7 +131,7 @@ final class SimBroker {
           .filter(record -> !(record instanceof GroupRecord.Tombstone))
           .forEach(log::add);
     }
-    groups = new Groups(limits);
+    groups = new Groups(GroupProtocols.ALL, limits);
     log.stream().map(SimBroker::throughBytes).forEach(groups::replay);
     List<GroupRecord> after = groups.snapshot();
     if (comparable && !before.equals(after)) {
@@ -140,6 +141,7 @@ final class SimBroker {
   }
 
   private static GroupRecord throughBytes(GroupRecord record) {
-    return GroupRecordCodec.read(GroupRecordCodec.key(record), GroupRecordCodec.value(record));
+    return GroupRecordCodec.read(
+        GroupProtocols.ALL, GroupRecordCodec.key(record), GroupRecordCodec.value(record));
   }
 }

@@ -2,6 +2,9 @@ package io.minikafka.group;
 
 import io.minikafka.PartitionId;
 import io.minikafka.group.GroupDescription.MemberView;
+import io.minikafka.group.nativeprotocol.AssignedPartition;
+import io.minikafka.group.nativeprotocol.NativeMemberRecord;
+import io.minikafka.group.nativeprotocol.NativeResult;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -50,11 +53,12 @@ final class Transcript {
               group.generation(),
               group.assignor(),
               group.emptySinceMs() < 0 ? "in use" : "empty since " + group.emptySinceMs());
-      case GroupRecord.Consumer member -> say("write %s", member);
-      case GroupRecord.Member member ->
+
+      case NativeMemberRecord member ->
           say(
               "write member %s %s owns %s",
               member.key().member(), member.state(), owned(member.owned()));
+      case GroupRecord.MemberRecord member -> say("write %s", member);
       case GroupRecord.Reset reset ->
           say(
               "write reset %s to %d, before %s",
@@ -67,7 +71,7 @@ final class Transcript {
                 case GroupRecord.TransactionKey _ -> throw new AssertionError(record);
                 case GroupRecord.CommitKey key -> "commit " + name(key.partition());
                 case GroupRecord.GroupKey key -> "group " + key.group();
-                case GroupRecord.ConsumerKey key -> "member " + key.member();
+
                 case GroupRecord.MemberKey key -> "member " + key.member();
                 case GroupRecord.OpeningKey key -> "opening";
                 case GroupRecord.ResetKey key -> "reset " + name(key.partition());
@@ -75,7 +79,7 @@ final class Transcript {
     }
   }
 
-  private String owned(List<GroupRecord.Owned> owned) {
+  private String owned(List<NativeMemberRecord.Owned> owned) {
     return list(owned.stream().map(one -> name(one.partition()) + "@" + one.grant()).toList());
   }
 
@@ -113,12 +117,10 @@ final class Transcript {
 
   String result(GroupResult result) {
     return switch (result) {
-      case GroupResult.Transactional _ -> throw new AssertionError(result);
       case GroupResult.Refused refused -> refused.error() + ", " + named(refused.message());
-      case GroupResult.Consumer consumer -> consumer.response().toString();
-      case GroupResult.Classic classic -> classic.response().toString();
+
       case GroupResult.Done done -> "done";
-      case GroupResult.Joined joined ->
+      case NativeResult.Joined joined ->
           "joined as %s, generation %d, answer %s, %s%s, waits up to %d ms"
               .formatted(
                   joined.member(),
@@ -127,14 +129,14 @@ final class Transcript {
                   partitions(joined.partitions()),
                   joined.pending() ? ", more to come" : "",
                   joined.maxHeartbeatWaitMs());
-      case GroupResult.Current current ->
+      case NativeResult.Assignment current ->
           "generation %d, answer %s, %s%s"
               .formatted(
                   current.generation(),
                   number(current.assignment()),
                   partitions(current.partitions()),
                   current.pending() ? ", more to come" : "");
-      case GroupResult.Committed committed ->
+      case NativeResult.Committed committed ->
           committed.written()
               ? "committed"
               : "nothing committed: %s; %s"
@@ -161,6 +163,7 @@ final class Transcript {
                           .map(one -> new GroupResult.FetchedOffset(one.partition(), one.now()))
                           .toList()),
                   undone.groupGone() ? ", and the group is gone" : "");
+      default -> throw new AssertionError(result);
     };
   }
 
@@ -189,7 +192,7 @@ final class Transcript {
                 : " '" + commit.metadata() + "'");
   }
 
-  private String partitions(List<GrantedPartition> partitions) {
+  private String partitions(List<AssignedPartition> partitions) {
     return list(
         partitions.stream()
             .map(one -> one.topic() + "-" + one.partition().partition() + "@" + one.grant())

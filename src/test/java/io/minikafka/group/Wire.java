@@ -1,5 +1,6 @@
 package io.minikafka.group;
 
+import io.minikafka.group.nativeprotocol.NativeRequest;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -24,12 +25,12 @@ final class Wire {
 
   static long ticketOf(GroupEvent event) {
     return switch (event) {
-      case GroupEvent.Join join -> join.ticket();
-      case GroupEvent.Heartbeat beat -> beat.ticket();
-      case GroupEvent.Heartbeat0 beat -> beat.ticket();
-      case GroupEvent.Leave leave -> leave.ticket();
-      case GroupEvent.Commit commit -> commit.ticket();
-      case GroupEvent.Commit0 commit -> commit.ticket();
+      case NativeRequest.Join join -> join.ticket();
+      case NativeRequest.Heartbeat beat -> beat.ticket();
+      case NativeRequest.Heartbeat0 beat -> beat.ticket();
+      case NativeRequest.Leave leave -> leave.ticket();
+      case NativeRequest.Commit commit -> commit.ticket();
+      case NativeRequest.Commit0 commit -> commit.ticket();
       default -> throw new AssertionError("no request of a member: " + event);
     };
   }

@@ -6,9 +6,11 @@ import io.minikafka.client.Consumer;
 import io.minikafka.client.ConsumerRecord;
 import io.minikafka.client.ConsumerSettings;
 import io.minikafka.codec.Bytes;
+import io.minikafka.coordinator.GroupProtocols;
 import io.minikafka.group.GroupRecord;
 import io.minikafka.group.GroupRecord.MemberKey;
 import io.minikafka.group.GroupRecordCodec;
+import io.minikafka.group.nativeprotocol.NativeMemberRecord;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -58,7 +60,9 @@ final class OffsetsLog {
         for (ConsumerRecord record : consumer.poll(Duration.ofSeconds(10))) {
           GroupRecord read =
               GroupRecordCodec.read(
-                  buffer(record.key().orElseThrow()), record.value().map(OffsetsLog::buffer));
+                  GroupProtocols.ALL,
+                  buffer(record.key().orElseThrow()),
+                  record.value().map(OffsetsLog::buffer));
           if (read.key().group().equals(group)) {
             entries.add(new Entry(record.timestamp(), read));
           }
@@ -78,7 +82,7 @@ final class OffsetsLog {
     Map<MemberKey, List<Integer>> owned = new HashMap<>();
     for (Entry entry : entries) {
       switch (entry.record) {
-        case GroupRecord.Member member -> {
+        case NativeMemberRecord member -> {
           List<Integer> now =
               member.owned().stream().map(each -> each.partition().partition()).toList();
           owned.forEach(
@@ -151,7 +155,7 @@ final class OffsetsLog {
         }
         bump = Optional.of(entry);
         last = -1;
-      } else if (entry.record instanceof GroupRecord.Member) {
+      } else if (entry.record instanceof NativeMemberRecord) {
         last = entry.timestamp;
       }
     }

@@ -72,10 +72,15 @@ final class Ladder {
               .on(BELOW_LOG)
               .on("log.file", "log.segment", "log.recovery", "log.state")
               .on("log.read", "log.write", "log.compact", "log.repair"),
-          rung("group.classic").on(WORDS),
-          rung("transaction").on(WORDS).on("group.classic"),
-          rung("group.consumer").on(WORDS).using("com.google.re2j."),
-          rung("group").on(WORDS).on("transaction").on("group.classic", "group.consumer"),
+          rung("transaction").on(WORDS),
+          rung("group").on(WORDS).on("transaction"),
+          rung("group.assignor").on(WORDS).on("group"),
+          rung("group.classic").on(WORDS).on("group", "transaction"),
+          rung("group.consumer")
+              .on(WORDS)
+              .on("group", "group.assignor", "transaction")
+              .using("com.google.re2j."),
+          rung("group.nativeprotocol").on(WORDS).on("group", "group.assignor"),
           rung("topic").on(STORE).on("partition"),
           rung("security")
               .on(FORMATS)

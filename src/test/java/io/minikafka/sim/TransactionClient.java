@@ -6,10 +6,12 @@ import io.minikafka.PartitionId;
 import io.minikafka.coordinator.GroupReply;
 import io.minikafka.group.GroupEvent;
 import io.minikafka.group.GroupResult;
-import io.minikafka.group.classic.ClassicRequest;
+import io.minikafka.group.KafkaCommit;
+import io.minikafka.group.MemberIdentity;
 import io.minikafka.partition.AppendResult;
 import io.minikafka.partition.Durability;
 import io.minikafka.partition.Partition;
+import io.minikafka.transaction.PartitionOffset;
 import io.minikafka.transaction.ProducerEpoch;
 import io.minikafka.transaction.TransactionError;
 import io.minikafka.transaction.TransactionRequest;
@@ -106,9 +108,8 @@ final class TransactionClient {
                         batch(as.id(), as.epoch(), first, record), Durability.TOPIC, done::accept));
       }
     }
-    var offset = new ClassicRequest.Offset(partitions.getFirst(), 0, -1, attempt.records.getLast());
-    var offsets =
-        new ClassicRequest.Commit(new ClassicRequest.Identity("", ""), -1, List.of(offset));
+    var offset = new PartitionOffset(partitions.getFirst(), 0, -1, attempt.records.getLast());
+    var offsets = new KafkaCommit(new MemberIdentity("", ""), -1, List.of(offset));
     requests.add(
         done ->
             world.coordinator.ask(
@@ -148,7 +149,10 @@ final class TransactionClient {
           restart();
         }
       }
-      case AppendResult.Appended _, GroupReply.Answered(GroupResult.Classic _) -> proceed();
+      case AppendResult.Appended _,
+          GroupReply.Answered(GroupResult.Status _),
+          GroupReply.Answered(GroupResult.Statuses _) ->
+          proceed();
       default -> restart();
     }
   }

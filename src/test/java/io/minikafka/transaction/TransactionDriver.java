@@ -1,15 +1,17 @@
 package io.minikafka.transaction;
 
 import io.minikafka.PartitionId;
+import io.minikafka.coordinator.GroupProtocols;
 import io.minikafka.group.GroupEvent;
 import io.minikafka.group.GroupLimits;
 import io.minikafka.group.GroupRecord;
 import io.minikafka.group.GroupRecordCodec;
 import io.minikafka.group.GroupResult;
 import io.minikafka.group.Groups;
+import io.minikafka.group.KafkaCommit;
+import io.minikafka.group.MemberIdentity;
 import io.minikafka.group.Step;
 import io.minikafka.group.TopicsView;
-import io.minikafka.group.classic.ClassicRequest;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -50,6 +52,7 @@ final class TransactionDriver {
     admitted.clear();
     groups =
         new Groups(
+            GroupProtocols.ALL,
             new GroupLimits(10, 5, 10, 200, 4096, 100, 60_000, 0, 1_000, 20, 65_536),
             new TransactionLimits(2, TIMEOUT_MS, EXPIRATION_MS));
     log.forEach(groups::replay);
@@ -102,11 +105,9 @@ final class TransactionDriver {
                 ticket, "tx", producer, addsGroup, "g", commit(offset)));
   }
 
-  static ClassicRequest.Commit commit(long offset) {
-    return new ClassicRequest.Commit(
-        new ClassicRequest.Identity("", ""),
-        -1,
-        List.of(new ClassicRequest.Offset(PARTITION, offset, -1, "m")));
+  static KafkaCommit commit(long offset) {
+    return new KafkaCommit(
+        new MemberIdentity("", ""), -1, List.of(new PartitionOffset(PARTITION, offset, -1, "m")));
   }
 
   /** Completes all tasks, and returns their actions. */
@@ -144,7 +145,10 @@ final class TransactionDriver {
         .forEach(
             one ->
                 log.add(
-                    GroupRecordCodec.read(GroupRecordCodec.key(one), GroupRecordCodec.value(one))));
+                    GroupRecordCodec.read(
+                        GroupProtocols.ALL,
+                        GroupRecordCodec.key(one),
+                        GroupRecordCodec.value(one))));
     batches += step.records().isEmpty() ? 0 : 1;
     deadlineMs = step.nextDeadlineMs();
     for (PartitionTask task : step.tasks()) {

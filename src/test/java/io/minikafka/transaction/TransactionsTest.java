@@ -38,7 +38,7 @@ class TransactionsTest {
   @BeforeEach
   void begin() {
     granted(driver.add(producer));
-    assertInstanceOf(GroupResult.Classic.class, driver.stage(producer, true, 7).resultNow());
+    assertInstanceOf(GroupResult.Statuses.class, driver.stage(producer, true, 7).resultNow());
   }
 
   @ParameterizedTest
@@ -177,7 +177,7 @@ class TransactionsTest {
   void laterPlainCommitReplacesThePendingOffset() {
     assertTrue(
         driver
-            .ask(ticket -> new GroupEvent.Classic(ticket, "g", TransactionDriver.commit(9)))
+            .ask(ticket -> new GroupEvent.Kafka(ticket, "g", TransactionDriver.commit(9)))
             .isDone());
     end(producer, true);
     assertEquals("9", driver.offset());

@@ -8,10 +8,12 @@ import io.minikafka.broker.data.Session;
 import io.minikafka.coordinator.Coordinator;
 import io.minikafka.group.CommittedOffset;
 import io.minikafka.group.GroupEvent;
-import io.minikafka.group.GroupEvent.CommitPart;
 import io.minikafka.group.GroupResult;
 import io.minikafka.group.GroupResult.FetchedOffset;
-import io.minikafka.group.GroupResult.PartOutcome;
+import io.minikafka.group.nativeprotocol.NativeRequest;
+import io.minikafka.group.nativeprotocol.NativeRequest.CommitPart;
+import io.minikafka.group.nativeprotocol.NativeResult;
+import io.minikafka.group.nativeprotocol.NativeResult.PartOutcome;
 import io.minikafka.protocol.ErrorCode;
 import io.minikafka.protocol.OffsetCommit;
 import io.minikafka.protocol.OffsetFetch;
@@ -48,7 +50,7 @@ final class CommitHandler {
       Consumer<Reply<OffsetCommit.ResponseV0>> done) {
     session.ask(
         ticket ->
-            new GroupEvent.Commit0(
+            new NativeRequest.Commit0(
                 ticket,
                 session.id(),
                 request.group(),
@@ -80,7 +82,7 @@ final class CommitHandler {
             .toList();
     session.ask(
         ticket ->
-            new GroupEvent.Commit(
+            new NativeRequest.Commit(
                 ticket,
                 session.id(),
                 request.group(),
@@ -89,7 +91,7 @@ final class CommitHandler {
                 coordinator.logEnds()),
         done,
         result -> {
-          List<PartOutcome> outcomes = ((GroupResult.Committed) result).parts();
+          List<PartOutcome> outcomes = ((NativeResult.Committed) result).parts();
           return Reply.answer(
               new OffsetCommit.Response(outcomes.stream().map(CommitHandler::answer).toList()));
         });
@@ -108,7 +110,7 @@ final class CommitHandler {
       Consumer<Reply<OffsetFetch.ResponseV0>> done) {
     session.ask(
         ticket ->
-            new GroupEvent.FetchOffset0(
+            new NativeRequest.FetchOffset0(
                 ticket, request.group(), request.topic(), request.partition()),
         done,
         result -> {

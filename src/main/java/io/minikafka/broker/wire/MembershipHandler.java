@@ -3,9 +3,9 @@ package io.minikafka.broker.wire;
 import io.minikafka.TopicPartition;
 import io.minikafka.broker.api.Reply;
 import io.minikafka.broker.data.Session;
-import io.minikafka.group.GrantedPartition;
-import io.minikafka.group.GroupEvent;
-import io.minikafka.group.GroupResult;
+import io.minikafka.group.nativeprotocol.AssignedPartition;
+import io.minikafka.group.nativeprotocol.NativeRequest;
+import io.minikafka.group.nativeprotocol.NativeResult;
 import io.minikafka.protocol.Heartbeat;
 import io.minikafka.protocol.JoinGroup;
 import io.minikafka.protocol.JoinGroup.Granted;
@@ -22,7 +22,7 @@ final class MembershipHandler {
       JoinGroup.RequestV0 request, Session session, Consumer<Reply<JoinGroup.ResponseV0>> done) {
     session.ask(
         ticket ->
-            GroupEvent.Join.version0(
+            NativeRequest.Join.version0(
                 ticket,
                 session.id(),
                 request.group(),
@@ -31,7 +31,7 @@ final class MembershipHandler {
                 request.topics()),
         done,
         result -> {
-          GroupResult.Joined joined = (GroupResult.Joined) result;
+          NativeResult.Joined joined = (NativeResult.Joined) result;
           session.speaksFor(request.group(), joined.member());
           return Reply.answer(
               new JoinGroup.ResponseV0(
@@ -46,7 +46,7 @@ final class MembershipHandler {
   void join(JoinGroup.Request request, Session session, Consumer<Reply<JoinGroup.Response>> done) {
     session.ask(
         ticket ->
-            new GroupEvent.Join(
+            new NativeRequest.Join(
                 ticket,
                 session.id(),
                 1,
@@ -59,7 +59,7 @@ final class MembershipHandler {
                 request.topics()),
         done,
         result -> {
-          GroupResult.Joined joined = (GroupResult.Joined) result;
+          NativeResult.Joined joined = (NativeResult.Joined) result;
           session.speaksFor(request.group(), joined.member());
           return Reply.answer(
               new JoinGroup.Response(
@@ -75,7 +75,7 @@ final class MembershipHandler {
       Heartbeat.RequestV0 request, Session session, Consumer<Reply<Heartbeat.ResponseV0>> done) {
     session.ask(
         ticket ->
-            new GroupEvent.Heartbeat0(
+            new NativeRequest.Heartbeat0(
                 ticket, session.id(), request.group(), request.member(), request.generation()),
         done,
         result -> {
@@ -88,7 +88,7 @@ final class MembershipHandler {
       Heartbeat.Request request, Session session, Consumer<Reply<Heartbeat.Response>> done) {
     session.ask(
         ticket ->
-            new GroupEvent.Heartbeat(
+            new NativeRequest.Heartbeat(
                 ticket,
                 session.id(),
                 request.group(),
@@ -98,7 +98,7 @@ final class MembershipHandler {
                 request.owned()),
         done,
         result -> {
-          GroupResult.Current current = (GroupResult.Current) result;
+          NativeResult.Assignment current = (NativeResult.Assignment) result;
           session.speaksFor(request.group(), request.member());
           return Reply.answer(
               new Heartbeat.Response(
@@ -113,7 +113,7 @@ final class MembershipHandler {
       LeaveGroup.RequestV0 request, Session session, Consumer<Reply<LeaveGroup.ResponseV0>> done) {
     session.ask(
         ticket ->
-            new GroupEvent.Leave(ticket, session.id(), request.group(), request.member(), false),
+            new NativeRequest.Leave(ticket, session.id(), request.group(), request.member(), false),
         done,
         result -> left(session, new LeaveGroup.ResponseV0()));
   }
@@ -122,7 +122,7 @@ final class MembershipHandler {
       LeaveGroup.Request request, Session session, Consumer<Reply<LeaveGroup.Response>> done) {
     session.ask(
         ticket ->
-            new GroupEvent.Leave(
+            new NativeRequest.Leave(
                 ticket, session.id(), request.group(), request.member(), request.keepSeat()),
         done,
         result -> left(session, new LeaveGroup.Response()));
@@ -133,7 +133,7 @@ final class MembershipHandler {
     return Reply.answer(response);
   }
 
-  private static List<Granted> granted(List<GrantedPartition> partitions) {
+  private static List<Granted> granted(List<AssignedPartition> partitions) {
     return partitions.stream()
         .map(
             one -> new Granted(one.partition().topicId(), one.partition().partition(), one.grant()))

@@ -1,10 +1,12 @@
 package io.minikafka.group.classic;
 
+import io.minikafka.group.CoordinatorError;
+import io.minikafka.group.GroupResult;
 import java.util.List;
 import java.util.UUID;
 
 /** The inputs and effects of one event. Responses are sent only after its writes are durable. */
-public interface ClassicContext {
+interface ClassicContext {
   /** Monotonic time. */
   long nowMs();
 
@@ -20,10 +22,10 @@ public interface ClassicContext {
   /** Whether the group may grow by this much. If not, the request has been refused. */
   boolean admit(long ticket, int moreMembers, long moreBytes);
 
-  void respond(long ticket, ClassicResponse response);
+  void respond(long ticket, GroupResult response);
 
-  default void respond(long ticket, ClassicError error) {
-    respond(ticket, new ClassicResponse.Status(error));
+  default void respond(long ticket, CoordinatorError error) {
+    respond(ticket, new GroupResult.Status(error));
   }
 
   /** Writes the current membership to the offsets log. */

@@ -1,5 +1,7 @@
 package io.minikafka.group.classic;
 
+import io.minikafka.group.CoordinatorError;
+import io.minikafka.group.GroupResult;
 import java.util.OptionalLong;
 
 /** A member's session and its waiting request. */
@@ -39,12 +41,12 @@ final class ClassicMember {
 
   /** Parks a request. One that the client has given up on is failed first. */
   void park(ClassicContext context, long newTicket) {
-    fail(context, ClassicError.REBALANCE_IN_PROGRESS);
+    fail(context, CoordinatorError.REBALANCE_IN_PROGRESS);
     ticket = OptionalLong.of(newTicket);
   }
 
   /** Completes the waiting request, if any, and restarts the session with it. */
-  void respond(ClassicContext context, ClassicResponse response) {
+  void respond(ClassicContext context, GroupResult response) {
     if (ticket.isPresent()) {
       context.respond(ticket.getAsLong(), response);
       ticket = OptionalLong.empty();
@@ -52,7 +54,7 @@ final class ClassicMember {
     }
   }
 
-  void fail(ClassicContext context, ClassicError error) {
-    respond(context, new ClassicResponse.Status(error));
+  void fail(ClassicContext context, CoordinatorError error) {
+    respond(context, new GroupResult.Status(error));
   }
 }

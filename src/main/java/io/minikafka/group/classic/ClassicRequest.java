@@ -1,15 +1,25 @@
 package io.minikafka.group.classic;
 
-import io.minikafka.PartitionId;
 import io.minikafka.codec.Bytes;
+import io.minikafka.group.GroupEvent;
+import io.minikafka.group.KafkaRequest;
+import io.minikafka.group.MemberIdentity;
+import io.minikafka.group.Turn;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** A request from a Kafka client to one group. Immutable. */
-public sealed interface ClassicRequest {
-  /** The member that a request names. Either id is empty if the client sent none. */
-  record Identity(String member, String instance) {}
+/** A membership request of the classic protocol. Immutable. */
+public sealed interface ClassicRequest extends KafkaRequest {
+  @Override
+  default void handle(Turn turn, long ticket, String group) {
+    new ClassicRules(turn, ticket, group).on(this);
+  }
+
+  @Override
+  default GroupEvent.Effect effect() {
+    return this instanceof Heartbeat ? GroupEvent.Effect.MAY_WRITE : GroupEvent.Effect.WRITE;
+  }
 
   /**
    * JoinGroup.
@@ -27,21 +37,14 @@ public sealed interface ClassicRequest {
 
   /** SyncGroup. Older clients name no protocol, and only the leader sends assignments. */
   record Sync(
-      Identity sender,
+      MemberIdentity sender,
       int generation,
       Optional<String> protocolType,
       Optional<String> protocol,
       Map<String, Bytes> assignments)
       implements ClassicRequest {}
 
-  record Heartbeat(Identity sender, int generation) implements ClassicRequest {}
+  record Heartbeat(MemberIdentity sender, int generation) implements ClassicRequest {}
 
-  record Leave(List<Identity> members) implements ClassicRequest {}
-
-  /** OffsetCommit. The generation is negative if the sender is not a member. */
-  record Commit(Identity sender, int generation, List<Offset> offsets) implements ClassicRequest {}
-
-  record Offset(PartitionId partition, long offset, int leaderEpoch, String metadata) {}
-
-  record DeleteOffsets(List<PartitionId> partitions) implements ClassicRequest {}
+  record Leave(List<MemberIdentity> members) implements ClassicRequest {}
 }

@@ -1,15 +1,11 @@
 package io.minikafka.group.classic;
 
 import io.minikafka.codec.Bytes;
+import io.minikafka.group.GroupResult;
 import java.util.List;
 
-/** The response to a {@link ClassicRequest}. Immutable. */
-public sealed interface ClassicResponse {
-  /** The outcome of a heartbeat, or the failure of any request as a whole. */
-  record Status(ClassicError error) implements ClassicResponse {}
-
-  /** One outcome for each member or partition, in request order. */
-  record Statuses(List<ClassicError> errors) implements ClassicResponse {}
+/** The response to a successful JoinGroup or SyncGroup. Immutable. */
+public sealed interface ClassicResponse extends GroupResult.ProtocolResult {
 
   /** The client must join again with this id. */
   record MemberIdRequired(String member) implements ClassicResponse {}

@@ -19,7 +19,6 @@ import java.util.function.Function;
  * the fields read here. Clients may send any bytes, so no count is trusted for an allocation.
  */
 public final class ConsumerPayloads {
-  public static final String PROTOCOL_TYPE = "consumer";
 
   private ConsumerPayloads() {}
 

@@ -1,5 +1,7 @@
 package io.minikafka.group.classic;
 
+import io.minikafka.codec.Sink;
+import io.minikafka.group.GroupRecord;
 import java.util.List;
 
 /**
@@ -8,10 +10,17 @@ import java.util.List;
  * @param protocolType such as "consumer" or "connect"; empty if the group never had a member
  */
 public record GroupMetadata(
-    ClassicState state, String protocolType, String leader, List<MemberMetadata> members) {
+    ClassicState state, String protocolType, String leader, List<MemberMetadata> members)
+    implements GroupRecord.ProtocolState {
   public static final GroupMetadata EMPTY =
       new GroupMetadata(ClassicState.EMPTY, "", "", List.of());
 
+  @Override
+  public void write(Sink out) {
+    GroupMetadataCodec.CODEC.write(this, out);
+  }
+
+  @Override
   public long heapBytes() {
     return 2L * protocolType.length() + members.stream().mapToLong(MemberMetadata::heapBytes).sum();
   }

@@ -15,7 +15,7 @@ import io.minikafka.group.classic.MemberMetadata.Protocol;
 import java.util.List;
 
 /** The encoding of a classic group's membership in the offsets log. */
-public final class GroupMetadataCodec {
+final class GroupMetadataCodec {
   /** In the order of their stored numbers. */
   private static final List<ClassicState> STATES =
       List.of(
@@ -46,7 +46,7 @@ public final class GroupMetadataCodec {
           field("protocols", list(PROTOCOL), MemberMetadata::protocols),
           field("assignment", COPIED, MemberMetadata::assignment));
 
-  public static final Codec<GroupMetadata> CODEC =
+  static final Codec<GroupMetadata> CODEC =
       Messages.of(
           GroupMetadataCodec::group,
           field("state", U8, group -> STATES.indexOf(group.state())),

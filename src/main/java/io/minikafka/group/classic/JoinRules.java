@@ -1,7 +1,8 @@
 package io.minikafka.group.classic;
 
 import io.minikafka.codec.Bytes;
-import io.minikafka.group.classic.ClassicRequest.Identity;
+import io.minikafka.group.CoordinatorError;
+import io.minikafka.group.MemberIdentity;
 import org.jspecify.annotations.Nullable;
 
 /** Decides whether one JoinGroup request is admitted, and whether it needs a rebalance. */
@@ -25,14 +26,14 @@ final class JoinRules {
   }
 
   void run() {
-    Identity sender = new Identity(sent.id(), sent.instance());
+    MemberIdentity sender = new MemberIdentity(sent.id(), sent.instance());
     if (!isCompatible()) {
-      context.respond(ticket, ClassicError.INCONSISTENT_GROUP_PROTOCOL);
+      context.respond(ticket, CoordinatorError.INCONSISTENT_GROUP_PROTOCOL);
     } else if (sent.id().isEmpty()) {
       firstJoin(roster.find(sender));
     } else if (sent.instance().isEmpty() && roster.pendingIds.remove(sent.id()) != null) {
       add(sent.id());
-    } else if (roster.check(sender) == ClassicError.NONE) {
+    } else if (roster.check(sender) == CoordinatorError.NONE) {
       rejoin(roster.get(sender));
     } else {
       context.respond(ticket, roster.check(sender));
@@ -102,7 +103,7 @@ final class JoinRules {
     if (!context.admit(ticket, 0, metadata.heapBytes() - old.metadata.heapBytes())) {
       return;
     }
-    old.fail(context, ClassicError.FENCED_INSTANCE_ID);
+    old.fail(context, CoordinatorError.FENCED_INSTANCE_ID);
     roster.remove(old);
     ClassicMember member = roster.add(metadata, context.nowMs());
     String oldLeader = group.leader;

@@ -1,7 +1,9 @@
 package io.minikafka.group.classic;
 
 import io.minikafka.codec.Bytes;
-import io.minikafka.group.classic.ClassicRequest.Identity;
+import io.minikafka.group.CoordinatorError;
+import io.minikafka.group.KafkaCommit;
+import io.minikafka.group.MemberIdentity;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -13,7 +15,7 @@ import java.util.Set;
  * generation or assignment. Joins and departures in between are not saved: after a restart the
  * client retries its join, and the session of a departed member expires.
  */
-public final class Membership {
+final class Membership {
   private static final int MAX_REASONS = 10;
   private static final long NEVER = Long.MAX_VALUE;
 
@@ -34,7 +36,7 @@ public final class Membership {
   private long windowEndsAtMs = NEVER;
 
   /** Restores a saved group. Every member starts a full session. */
-  public Membership(int generation, String protocol, GroupMetadata saved, long nowMs) {
+  Membership(int generation, String protocol, GroupMetadata saved, long nowMs) {
     this.generation = generation;
     this.protocol = protocol;
     this.state = saved.state();
@@ -49,20 +51,20 @@ public final class Membership {
     }
   }
 
-  public void join(ClassicContext context, long ticket, ClassicRequest.Join join) {
+  void join(ClassicContext context, long ticket, ClassicRequest.Join join) {
     new JoinRules(this, context, ticket, join).run();
     completeJoinIfReady(context);
   }
 
-  public void sync(ClassicContext context, long ticket, ClassicRequest.Sync sync) {
-    ClassicError error = touch(sync.sender(), sync.generation(), context.nowMs());
-    if (error != ClassicError.NONE) {
+  void sync(ClassicContext context, long ticket, ClassicRequest.Sync sync) {
+    CoordinatorError error = touch(sync.sender(), sync.generation(), context.nowMs());
+    if (error != CoordinatorError.NONE) {
       context.respond(ticket, error);
     } else if (!sync.protocolType().orElse(protocolType).equals(protocolType)
         || !sync.protocol().orElse(protocol).equals(protocol)) {
-      context.respond(ticket, ClassicError.INCONSISTENT_GROUP_PROTOCOL);
+      context.respond(ticket, CoordinatorError.INCONSISTENT_GROUP_PROTOCOL);
     } else if (state == ClassicState.PREPARING_REBALANCE) {
-      context.respond(ticket, ClassicError.REBALANCE_IN_PROGRESS);
+      context.respond(ticket, CoordinatorError.REBALANCE_IN_PROGRESS);
     } else {
       ClassicMember member = roster.get(sync.sender());
       member.owesSync = false;
@@ -100,48 +102,50 @@ public final class Membership {
     endRebalance(context, ClassicState.STABLE);
   }
 
-  public ClassicError heartbeat(ClassicRequest.Heartbeat beat, long nowMs) {
-    ClassicError error = touch(beat.sender(), beat.generation(), nowMs);
-    return error == ClassicError.NONE && state == ClassicState.PREPARING_REBALANCE
-        ? ClassicError.REBALANCE_IN_PROGRESS
+  CoordinatorError heartbeat(ClassicRequest.Heartbeat beat, long nowMs) {
+    CoordinatorError error = touch(beat.sender(), beat.generation(), nowMs);
+    return error == CoordinatorError.NONE && state == ClassicState.PREPARING_REBALANCE
+        ? CoordinatorError.REBALANCE_IN_PROGRESS
         : error;
   }
 
   /** Members may still commit while a rebalance is prepared: they do so before they rejoin. */
-  public ClassicError checkCommit(ClassicRequest.Commit commit, long nowMs) {
+  CoordinatorError checkCommit(KafkaCommit commit, long nowMs) {
     if (commit.generation() < 0 && state == ClassicState.EMPTY) {
-      return ClassicError.NONE;
+      return CoordinatorError.NONE;
     }
-    ClassicError error = touch(commit.sender(), commit.generation(), nowMs);
-    return error == ClassicError.NONE && state == ClassicState.COMPLETING_REBALANCE
-        ? ClassicError.REBALANCE_IN_PROGRESS
+    CoordinatorError error = touch(commit.sender(), commit.generation(), nowMs);
+    return error == CoordinatorError.NONE && state == ClassicState.COMPLETING_REBALANCE
+        ? CoordinatorError.REBALANCE_IN_PROGRESS
         : error;
   }
 
   /** Renews the session if the sender is a member of the current generation. */
-  private ClassicError touch(Identity sender, int senderGeneration, long nowMs) {
-    ClassicError error = roster.check(sender);
-    if (error != ClassicError.NONE) {
+  private CoordinatorError touch(MemberIdentity sender, int senderGeneration, long nowMs) {
+    CoordinatorError error = roster.check(sender);
+    if (error != CoordinatorError.NONE) {
       return error;
     }
     if (senderGeneration != generation) {
-      return ClassicError.ILLEGAL_GENERATION;
+      return CoordinatorError.ILLEGAL_GENERATION;
     }
     roster.get(sender).heardAtMs = nowMs;
-    return ClassicError.NONE;
+    return CoordinatorError.NONE;
   }
 
-  public List<ClassicError> leave(ClassicContext context, ClassicRequest.Leave leave) {
-    List<ClassicError> errors = new ArrayList<>();
-    for (Identity who : leave.members()) {
+  List<CoordinatorError> leave(ClassicContext context, List<MemberIdentity> members) {
+    List<CoordinatorError> errors = new ArrayList<>();
+    for (MemberIdentity who : members) {
       ClassicMember member = roster.find(who);
       // Admin clients remove a static member by its instance id alone.
       if (member != null && (who.member().isEmpty() || who.member().equals(member.id()))) {
         remove(context, member, " left");
-        errors.add(ClassicError.NONE);
+        errors.add(CoordinatorError.NONE);
       } else {
         errors.add(
-            roster.pendingIds.remove(who.member()) != null ? ClassicError.NONE : roster.check(who));
+            roster.pendingIds.remove(who.member()) != null
+                ? CoordinatorError.NONE
+                : roster.check(who));
       }
     }
     completeJoinIfReady(context);
@@ -149,7 +153,7 @@ public final class Membership {
   }
 
   /** Removes every member, so that each drops its positions and reads the committed offsets. */
-  public void evictAll(ClassicContext context, String reason) {
+  void evictAll(ClassicContext context, String reason) {
     prepareRebalance(context, reason);
     roster.pendingIds.clear();
     List.copyOf(roster.all()).forEach(member -> remove(context, member, " was evicted"));
@@ -157,7 +161,7 @@ public final class Membership {
   }
 
   /** When {@link #expire} must run next; {@link Long#MAX_VALUE} for never. */
-  public long nextDeadlineMs() {
+  long nextDeadlineMs() {
     long next = Math.min(phaseEndsAtMs, windowEndsAtMs);
     for (ClassicMember member : roster.all()) {
       next = Math.min(next, member.expiresAtMs());
@@ -165,7 +169,7 @@ public final class Membership {
     return roster.pendingIds.values().stream().reduce(next, Math::min);
   }
 
-  public void expire(ClassicContext context) {
+  void expire(ClassicContext context) {
     long nowMs = context.nowMs();
     roster.pendingIds.values().removeIf(expiresAtMs -> expiresAtMs <= nowMs);
     roster
@@ -192,7 +196,7 @@ public final class Membership {
   }
 
   /** Postpones the timeouts after the broker itself stalled. */
-  public void extendSessions(long byMs) {
+  void extendSessions(long byMs) {
     roster.all().forEach(member -> member.heardAtMs += byMs);
     roster.pendingIds.replaceAll((_, expiresAtMs) -> expiresAtMs + byMs);
     if (phaseEndsAtMs != NEVER) {
@@ -201,7 +205,7 @@ public final class Membership {
   }
 
   private void remove(ClassicContext context, ClassicMember member, String why) {
-    member.fail(context, ClassicError.UNKNOWN_MEMBER_ID);
+    member.fail(context, CoordinatorError.UNKNOWN_MEMBER_ID);
     roster.remove(member);
     prepareRebalance(context, member.id() + why);
   }
@@ -220,7 +224,7 @@ public final class Membership {
       reasons.add(reason);
     }
     if (state != ClassicState.PREPARING_REBALANCE) {
-      roster.all().forEach(member -> member.fail(context, ClassicError.REBALANCE_IN_PROGRESS));
+      roster.all().forEach(member -> member.fail(context, CoordinatorError.REBALANCE_IN_PROGRESS));
       state = ClassicState.PREPARING_REBALANCE;
       startPhase(context);
     }
@@ -289,45 +293,45 @@ public final class Membership {
     return new ClassicResponse.Synced(protocolType, protocol, member.metadata.assignment());
   }
 
-  public GroupMetadata metadata() {
+  GroupMetadata metadata() {
     return new GroupMetadata(state, protocolType, leader, members());
   }
 
-  public List<MemberMetadata> members() {
+  List<MemberMetadata> members() {
     return roster.all().stream().map(member -> member.metadata).toList();
   }
 
-  public int size() {
+  int size() {
     return roster.all().size();
   }
 
   /** The ids of clients that are between their first and second JoinGroup. */
-  public Set<String> pendingIds() {
+  Set<String> pendingIds() {
     return Collections.unmodifiableSet(roster.pendingIds.keySet());
   }
 
-  public long heardAtMs(String member) {
-    return roster.get(new Identity(member, "")).heardAtMs;
+  long heardAtMs(String member) {
+    return roster.get(new MemberIdentity(member, "")).heardAtMs;
   }
 
-  public ClassicState state() {
+  ClassicState state() {
     return state;
   }
 
-  public int generation() {
+  int generation() {
     return generation;
   }
 
-  public String protocolType() {
+  String protocolType() {
     return protocolType;
   }
 
   /** The elected protocol; empty before the first generation and in an empty group. */
-  public String protocol() {
+  String protocol() {
     return protocol;
   }
 
-  public long heapBytes() {
+  long heapBytes() {
     return 2L * protocolType.length() + roster.heapBytes();
   }
 }

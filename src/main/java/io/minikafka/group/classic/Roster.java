@@ -1,6 +1,7 @@
 package io.minikafka.group.classic;
 
-import io.minikafka.group.classic.ClassicRequest.Identity;
+import io.minikafka.group.CoordinatorError;
+import io.minikafka.group.MemberIdentity;
 import io.minikafka.group.classic.MemberMetadata.Protocol;
 import java.util.Collection;
 import java.util.Collections;
@@ -37,20 +38,22 @@ final class Roster {
   }
 
   /** Looks up by instance id if there is one, so the result may have another member id. */
-  @Nullable ClassicMember find(Identity who) {
+  @Nullable ClassicMember find(MemberIdentity who) {
     return who.instance().isEmpty() ? byId.get(who.member()) : byInstance.get(who.instance());
   }
 
-  ClassicMember get(Identity checked) {
+  ClassicMember get(MemberIdentity checked) {
     return Objects.requireNonNull(find(checked));
   }
 
-  ClassicError check(Identity who) {
+  CoordinatorError check(MemberIdentity who) {
     ClassicMember member = find(who);
     if (member == null) {
-      return ClassicError.UNKNOWN_MEMBER_ID;
+      return CoordinatorError.UNKNOWN_MEMBER_ID;
     }
-    return member.id().equals(who.member()) ? ClassicError.NONE : ClassicError.FENCED_INSTANCE_ID;
+    return member.id().equals(who.member())
+        ? CoordinatorError.NONE
+        : CoordinatorError.FENCED_INSTANCE_ID;
   }
 
   ClassicMember add(MemberMetadata metadata, long nowMs) {

@@ -5,7 +5,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** What a membership needs from the coordinator while it handles one event. */
-public interface ConsumerContext {
+interface ConsumerContext {
   long nowMs();
 
   /** The sorted names of the topics that can be assigned. */

@@ -1,6 +1,9 @@
 package io.minikafka.group.consumer;
 
 import io.minikafka.PartitionId;
+import io.minikafka.group.GroupEvent;
+import io.minikafka.group.KafkaRequest;
+import io.minikafka.group.Turn;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
@@ -20,11 +23,22 @@ public record ConsumerHeartbeat(
     @Nullable String regex,
     @Nullable String assignor,
     @Nullable Set<PartitionId> owned,
-    Predicate<String> visible) {
+    Predicate<String> visible)
+    implements KafkaRequest {
   // Special values of the epoch.
   public static final int JOIN = 0;
   public static final int LEAVE = -1;
   public static final int LEAVE_TEMPORARILY = -2;
+
+  @Override
+  public void handle(Turn turn, long ticket, String group) {
+    turn.answer(ticket, ConsumerGroup.heartbeat(turn, group, this));
+  }
+
+  @Override
+  public GroupEvent.Effect effect() {
+    return epoch > 0 ? GroupEvent.Effect.MAY_WRITE : GroupEvent.Effect.WRITE;
+  }
 
   /** Clients send every field when they join and after a request has failed. */
   public boolean isFull() {

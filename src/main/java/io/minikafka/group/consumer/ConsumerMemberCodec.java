@@ -17,7 +17,7 @@ import java.util.Map;
 import java.util.UUID;
 
 /** The encoding of a member in the offsets log. */
-public final class ConsumerMemberCodec {
+final class ConsumerMemberCodec {
   private record Owned(UUID topic, int partition, int epoch) {}
 
   private static final Codec<Owned> OWNED =
@@ -51,7 +51,7 @@ public final class ConsumerMemberCodec {
           field("matches", list(STR), Subscription::matches),
           field("assignor", STR, Subscription::assignor));
 
-  public static final Codec<ConsumerMember> CODEC =
+  static final Codec<ConsumerMember> CODEC =
       Messages.of(
           ConsumerMember::new,
           field("client", CLIENT, ConsumerMember::client),

@@ -14,7 +14,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The members of one group, with their deadlines and the target assignment. */
-public final class ConsumerMembership {
+final class ConsumerMembership {
   private final Map<String, ConsumerMember> members = new TreeMap<>();
   private final Map<String, Session> sessions = new HashMap<>();
   private Map<PartitionId, ConsumerMember> owners = new HashMap<>();
@@ -32,7 +32,7 @@ public final class ConsumerMembership {
   }
 
   /** Applies a member's record, or its tombstone if null. */
-  public void apply(String id, @Nullable ConsumerMember member) {
+  void apply(String id, @Nullable ConsumerMember member) {
     ConsumerMember old = members.remove(id);
     if (old != null) {
       old.owned().keySet().forEach(owners::remove);
@@ -55,7 +55,7 @@ public final class ConsumerMembership {
   /**
    * Starts the replayed members' sessions. Returns false if their records contradict each other.
    */
-  public boolean open(long nowMs, int groupEpoch) {
+  boolean open(long nowMs, int groupEpoch) {
     for (ConsumerMember member : members()) {
       indexPartitions(member);
       renew(member, nowMs);
@@ -66,16 +66,16 @@ public final class ConsumerMembership {
   }
 
   /** A live view, sorted by id. */
-  public Collection<ConsumerMember> members() {
+  Collection<ConsumerMember> members() {
     return members.values();
   }
 
-  public @Nullable ConsumerMember member(String id) {
+  @Nullable ConsumerMember member(String id) {
     return members.get(id);
   }
 
   /** Finds a member by its instance id, or by its member id if the instance id is empty. */
-  public @Nullable ConsumerMember find(String id, String instance) {
+  @Nullable ConsumerMember find(String id, String instance) {
     ConsumerMember byId = members.get(id);
     if (instance.isEmpty() || (byId != null && byId.client().instance().equals(instance))) {
       return byId;
@@ -86,20 +86,20 @@ public final class ConsumerMembership {
         .orElse(null);
   }
 
-  public boolean isOwned(PartitionId partition) {
+  boolean isOwned(PartitionId partition) {
     return owners.containsKey(partition);
   }
 
-  public Set<PartitionId> target(ConsumerMember member) {
+  Set<PartitionId> target(ConsumerMember member) {
     return targets.getOrDefault(member.stableId(), Set.of());
   }
 
-  public void setTargets(Map<String, Set<PartitionId>> byStableId) {
+  void setTargets(Map<String, Set<PartitionId>> byStableId) {
     targets = byStableId;
   }
 
   /** For each partition, the stable id of the member that has it or is about to get it. */
-  public Map<PartitionId, String> holders() {
+  Map<PartitionId, String> holders() {
     Map<PartitionId, String> holders = new HashMap<>();
     for (ConsumerMember member : members()) {
       String id = member.stableId();
@@ -109,25 +109,25 @@ public final class ConsumerMembership {
     return holders;
   }
 
-  public Set<String> subscribedTopics() {
+  Set<String> subscribedTopics() {
     Set<String> topics = new HashSet<>();
     members().forEach(member -> topics.addAll(member.subscription().topics()));
     return topics;
   }
 
   /** The assignor that most members request. */
-  public String electAssignor() {
+  String electAssignor() {
     var votes = members().stream().map(member -> member.subscription().assignor()).toList();
     return Collections.max(
         Subscription.ASSIGNORS,
         Comparator.comparingInt(name -> Collections.frequency(votes, name)));
   }
 
-  public boolean hasReachedTarget(ConsumerMember member) {
+  boolean hasReachedTarget(ConsumerMember member) {
     return member.revoking().isEmpty() && member.assigned().keySet().equals(target(member));
   }
 
-  public boolean isStable(int groupEpoch) {
+  boolean isStable(int groupEpoch) {
     return members().stream()
         .allMatch(
             member ->
@@ -135,7 +135,7 @@ public final class ConsumerMembership {
   }
 
   /** Makes each member's next heartbeat match its regex again, with that caller's permissions. */
-  public void topicsChanged() {
+  void topicsChanged() {
     sessions.values().forEach(session -> session.matchRegexAtMs = Long.MIN_VALUE);
   }
 
@@ -152,22 +152,22 @@ public final class ConsumerMembership {
             : Math.min(session.revokeByMs, nowMs + member.client().rebalanceMs());
   }
 
-  public long sessionEndMs(ConsumerMember member) {
+  long sessionEndMs(ConsumerMember member) {
     return session(member).sessionEndMs;
   }
 
-  public long revokeByMs(ConsumerMember member) {
+  long revokeByMs(ConsumerMember member) {
     return session(member).revokeByMs;
   }
 
-  public long nextDeadlineMs() {
+  long nextDeadlineMs() {
     return sessions.values().stream()
         .mapToLong(session -> Math.min(session.sessionEndMs, session.revokeByMs))
         .min()
         .orElse(Long.MAX_VALUE);
   }
 
-  public void extendSessions(long byMs) {
+  void extendSessions(long byMs) {
     for (Session session : sessions.values()) {
       session.sessionEndMs += byMs;
       if (session.revokeByMs != Long.MAX_VALUE) {
@@ -176,7 +176,7 @@ public final class ConsumerMembership {
     }
   }
 
-  public void expire(ConsumerContext context) {
+  void expire(ConsumerContext context) {
     for (ConsumerMember member : List.copyOf(members())) {
       if (sessionEndMs(member) <= context.nowMs()) {
         remove(context, member, "timed out");
@@ -186,7 +186,7 @@ public final class ConsumerMembership {
     }
   }
 
-  public void remove(ConsumerContext context, ConsumerMember member, String reason) {
+  void remove(ConsumerContext context, ConsumerMember member, String reason) {
     context.delete(member.id());
     context.requestRebalance(member.id() + " " + reason);
   }

@@ -1,11 +1,12 @@
 package io.minikafka.group.consumer;
 
 import io.minikafka.PartitionId;
+import io.minikafka.group.GroupResult;
 import java.util.Optional;
 import java.util.Set;
 
 /** The response to a {@link ConsumerHeartbeat}. Immutable. */
-public sealed interface ConsumerResponse {
+public sealed interface ConsumerResponse extends GroupResult.ProtocolResult {
   /** The assignment is absent if the member already knows it. */
   record Accepted(int epoch, int intervalMs, Optional<Set<PartitionId>> assignment)
       implements ConsumerResponse {}

@@ -14,7 +14,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Handles one heartbeat: checks its sender, updates the subscription and moves partitions. */
-public final class HeartbeatRules {
+final class HeartbeatRules {
   private static final int INTERVAL_MS = 5_000;
 
   /** For a member that waits for partitions, which nobody consumes until its next heartbeat. */
@@ -28,15 +28,14 @@ public final class HeartbeatRules {
   private final ConsumerHeartbeat request;
   private final Client sender;
 
-  public HeartbeatRules(
-      ConsumerMembership group, ConsumerContext context, ConsumerHeartbeat request) {
+  HeartbeatRules(ConsumerMembership group, ConsumerContext context, ConsumerHeartbeat request) {
     this.group = group;
     this.context = context;
     this.request = request;
     this.sender = request.sender();
   }
 
-  public ConsumerResponse handle() {
+  ConsumerResponse handle() {
     ConsumerMember known = group.find(sender.member(), sender.instance());
     if (request.epoch() == ConsumerHeartbeat.JOIN) {
       return join(known);

@@ -1,7 +1,7 @@
 /**
  * Kafka's consumer protocol (KIP-848) for one group, as a pure state machine. The broker computes a
  * target assignment, and each heartbeat moves its member toward it. One thread at a time. The
- * parent package supplies time, storage, assignors and committed offsets.
+ * parent package supplies time, storage and committed offsets.
  */
 @NullMarked
 package io.minikafka.group.consumer;

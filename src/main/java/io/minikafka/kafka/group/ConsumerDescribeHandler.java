@@ -7,6 +7,7 @@ import io.minikafka.PartitionId;
 import io.minikafka.group.Groups;
 import io.minikafka.group.consumer.ConsumerGroupView;
 import io.minikafka.group.consumer.ConsumerMember;
+import io.minikafka.group.consumer.ConsumerProtocol;
 import io.minikafka.kafka.AuthorizedOperations;
 import io.minikafka.kafka.KafkaBroker;
 import io.minikafka.kafka.KafkaCall;
@@ -49,7 +50,7 @@ record ConsumerDescribeHandler(KafkaBroker broker) {
     if (call.access().denies(DESCRIBE, GROUP, name)) {
       return failure(name, Errors.GROUP_AUTHORIZATION_FAILED, call);
     }
-    ConsumerGroupView group = groups.consumer(name).orElse(null);
+    ConsumerGroupView group = ConsumerProtocol.describe(groups, name).orElse(null);
     if (group == null) {
       return failure(name, Errors.GROUP_ID_NOT_FOUND, call)
           .setErrorMessage("Consumer group %s not found.".formatted(Echo.of(name)));

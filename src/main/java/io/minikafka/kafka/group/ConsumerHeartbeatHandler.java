@@ -5,7 +5,6 @@ import static io.minikafka.security.Operation.DESCRIBE;
 import io.minikafka.PartitionId;
 import io.minikafka.broker.api.Reply;
 import io.minikafka.group.GroupEvent;
-import io.minikafka.group.GroupResult;
 import io.minikafka.group.consumer.ConsumerError;
 import io.minikafka.group.consumer.ConsumerHeartbeat;
 import io.minikafka.group.consumer.ConsumerMember;
@@ -63,10 +62,9 @@ final class ConsumerHeartbeatHandler {
     } else {
       call.session()
           .<ConsumerResponse>ask(
-              ticket ->
-                  new GroupEvent.Consumer(ticket, request.groupId(), heartbeat(request, call)),
+              ticket -> new GroupEvent.Kafka(ticket, request.groupId(), heartbeat(request, call)),
               reply -> call.guard(() -> respond(request, reply, call)),
-              result -> Reply.answer(((GroupResult.Consumer) result).response()));
+              result -> Reply.answer((ConsumerResponse) result));
     }
   }
 

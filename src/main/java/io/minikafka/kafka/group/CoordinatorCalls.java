@@ -1,11 +1,13 @@
 package io.minikafka.kafka.group;
 
 import io.minikafka.broker.api.Reply;
+import io.minikafka.group.CoordinatorError;
 import io.minikafka.group.GroupEvent;
 import io.minikafka.group.GroupResult;
-import io.minikafka.group.classic.ClassicError;
+import io.minikafka.group.KafkaCommit;
+import io.minikafka.group.KafkaRequest;
+import io.minikafka.group.MemberIdentity;
 import io.minikafka.group.classic.ClassicRequest;
-import io.minikafka.group.classic.ClassicResponse;
 import io.minikafka.kafka.KafkaBroker;
 import io.minikafka.kafka.KafkaCall;
 import io.minikafka.protocol.ErrorCode;
@@ -42,13 +44,13 @@ final class CoordinatorCalls {
   void send(
       KafkaCall call,
       String group,
-      ClassicRequest request,
+      KafkaRequest request,
       Function<Errors, ApiMessage> onStatus,
-      Function<ClassicResponse, ApiMessage> onResult) {
-    Consumer<Reply<ClassicResponse>> respond =
+      Function<GroupResult, ApiMessage> onResult) {
+    Consumer<Reply<GroupResult>> respond =
         reply -> {
           switch (reply) {
-            case Reply.Answer(ClassicResponse.Status(var error)) ->
+            case Reply.Answer(GroupResult.Status(var error)) ->
                 call.respond(onStatus.apply(error(error)));
             case Reply.Answer(var result) -> call.respond(onResult.apply(result));
             case Reply.Failure(var code, var message) ->
@@ -61,14 +63,14 @@ final class CoordinatorCalls {
           }
         };
     call.session()
-        .<ClassicResponse>ask(
-            ticket -> new GroupEvent.Classic(ticket, group, request),
+        .<GroupResult>ask(
+            ticket -> new GroupEvent.Kafka(ticket, group, request),
             reply -> call.guard(() -> respond.accept(reply)),
-            result -> Reply.answer(((GroupResult.Classic) result).response()));
+            Reply::answer);
   }
 
   /** These responses carry no message, so only the log can name the limit. */
-  private synchronized Errors limitError(String group, ClassicRequest request, String message) {
+  private synchronized Errors limitError(String group, KafkaRequest request, String message) {
     long now = broker.data().timers().nanoTime();
     if (now - nextWarningNanos >= 0) {
       nextWarningNanos = now + LOG_INTERVAL_NANOS;
@@ -78,12 +80,12 @@ final class CoordinatorCalls {
     }
     return switch (request) {
       case ClassicRequest.Join _ -> Errors.GROUP_MAX_SIZE_REACHED;
-      case ClassicRequest.Commit _ -> Errors.INVALID_COMMIT_OFFSET_SIZE;
+      case KafkaCommit _ -> Errors.INVALID_COMMIT_OFFSET_SIZE;
       default -> Errors.UNKNOWN_SERVER_ERROR;
     };
   }
 
-  static Errors error(ClassicError error) {
+  static Errors error(CoordinatorError error) {
     return Errors.valueOf(error.name());
   }
 
@@ -97,13 +99,13 @@ final class CoordinatorCalls {
   }
 
   /** The outcome for each member or partition of a request. */
-  static Iterator<Errors> errors(ClassicResponse response) {
-    return ((ClassicResponse.Statuses) response)
+  static Iterator<Errors> errors(GroupResult response) {
+    return ((GroupResult.Statuses) response)
         .errors().stream().map(CoordinatorCalls::error).iterator();
   }
 
-  static ClassicRequest.Identity identity(String member, @Nullable String instance) {
-    return new ClassicRequest.Identity(member, Objects.requireNonNullElse(instance, ""));
+  static MemberIdentity identity(String member, @Nullable String instance) {
+    return new MemberIdentity(member, Objects.requireNonNullElse(instance, ""));
   }
 
   static @Nullable String instanceId(String instance) {

@@ -7,8 +7,8 @@ import io.minikafka.group.GroupDescription.MemberView;
 import io.minikafka.group.GroupSummary;
 import io.minikafka.group.Groups;
 import io.minikafka.group.MemberState;
+import io.minikafka.group.classic.ClassicProtocol;
 import io.minikafka.group.classic.ClassicState;
-import io.minikafka.group.classic.ConsumerPayloads;
 import io.minikafka.group.classic.GroupMetadata;
 import io.minikafka.group.classic.MemberMetadata;
 import io.minikafka.kafka.KafkaBroker;
@@ -55,7 +55,7 @@ record GroupViews(KafkaBroker broker, Groups groups) {
 
   private DescribedGroup describe(GroupDescription group) {
     GroupSummary summary = group.summary();
-    Optional<GroupMetadata> classic = groups.classic(summary.group());
+    Optional<GroupMetadata> classic = ClassicProtocol.describe(groups, summary.group());
     Stream<DescribedGroupMember> members =
         classic.isPresent()
             ? classic.get().members().stream().map(member -> classicMember(member, summary))
@@ -72,7 +72,7 @@ record GroupViews(KafkaBroker broker, Groups groups) {
 
   private static String protocolType(GroupSummary group) {
     return group.kind() == GroupSummary.Kind.NATIVE && group.generation() > 0
-        ? ConsumerPayloads.PROTOCOL_TYPE
+        ? GroupSummary.CONSUMER_PROTOCOL_TYPE
         : group.protocolType();
   }
 
@@ -100,8 +100,7 @@ record GroupViews(KafkaBroker broker, Groups groups) {
       case EMPTY -> "Empty";
       case STABLE -> "Stable";
       case REBALANCING ->
-          groups
-                  .classic(group.group())
+          ClassicProtocol.describe(groups, group.group())
                   .filter(found -> found.state() == ClassicState.PREPARING_REBALANCE)
                   .isPresent()
               ? "PreparingRebalance"

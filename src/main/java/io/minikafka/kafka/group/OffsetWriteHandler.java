@@ -4,10 +4,12 @@ import static io.minikafka.security.Operation.READ;
 import static io.minikafka.security.ResourceType.TOPIC;
 
 import io.minikafka.PartitionId;
-import io.minikafka.group.classic.ClassicRequest;
+import io.minikafka.group.KafkaCommit;
+import io.minikafka.group.KafkaOffsetDelete;
 import io.minikafka.kafka.KafkaBroker;
 import io.minikafka.kafka.KafkaCall;
 import io.minikafka.topic.Topic;
+import io.minikafka.transaction.PartitionOffset;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -42,7 +44,7 @@ final class OffsetWriteHandler {
   void commit(OffsetCommitRequestData request, KafkaCall call) {
     boolean byId = call.version() >= COMMIT_USES_TOPIC_IDS;
     var response = new OffsetCommitResponseData();
-    List<ClassicRequest.Offset> offsets = new ArrayList<>();
+    List<PartitionOffset> offsets = new ArrayList<>();
     List<OffsetCommitResponsePartition> undecided = new ArrayList<>();
     for (var sent : request.topics()) {
       Optional<Topic> topic = byId ? broker.topic(sent.topicId()) : broker.topic(sent.name());
@@ -60,7 +62,7 @@ final class OffsetWriteHandler {
           result.setErrorCode(call.noteError(Errors.TOPIC_AUTHORIZATION_FAILED));
         } else if (id.isPresent()) {
           offsets.add(
-              new ClassicRequest.Offset(
+              new PartitionOffset(
                   id.get(),
                   partition.committedOffset(),
                   partition.committedLeaderEpoch(),
@@ -75,7 +77,7 @@ final class OffsetWriteHandler {
     coordinator.send(
         call,
         request.groupId(),
-        new ClassicRequest.Commit(sender, request.generationIdOrMemberEpoch(), offsets),
+        new KafkaCommit(sender, request.generationIdOrMemberEpoch(), offsets),
         error -> {
           boolean tooNew =
               error == Errors.GROUP_ID_NOT_FOUND && call.version() < COMMIT_REPORTS_UNKNOWN_GROUP;
@@ -121,7 +123,7 @@ final class OffsetWriteHandler {
     coordinator.send(
         call,
         request.groupId(),
-        new ClassicRequest.DeleteOffsets(ids),
+        new KafkaOffsetDelete(ids),
         error -> new OffsetDeleteResponseData().setErrorCode(error.code()),
         result -> {
           Iterator<Errors> errors = CoordinatorCalls.errors(result);

@@ -5,13 +5,14 @@ import static io.minikafka.security.Operation.READ;
 import io.minikafka.coordinator.GroupReply;
 import io.minikafka.group.GroupEvent;
 import io.minikafka.group.GroupResult;
-import io.minikafka.group.classic.ClassicRequest;
-import io.minikafka.group.classic.ClassicResponse;
+import io.minikafka.group.KafkaCommit;
+import io.minikafka.group.MemberIdentity;
 import io.minikafka.kafka.KafkaBroker;
 import io.minikafka.kafka.KafkaCall;
 import io.minikafka.kafka.KafkaHandler;
 import io.minikafka.partition.Partition;
 import io.minikafka.topic.Topic;
+import io.minikafka.transaction.PartitionOffset;
 import io.minikafka.transaction.ProducerEpoch;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -36,7 +37,7 @@ record TxnOffsetCommitHandler(KafkaBroker broker)
   public void handle(TxnOffsetCommitRequestData request, KafkaCall call) {
     boolean byId = call.version() >= TOPIC_IDS_SINCE;
     var response = new TxnOffsetCommitResponseData();
-    List<ClassicRequest.Offset> offsets = new ArrayList<>();
+    List<PartitionOffset> offsets = new ArrayList<>();
     List<TxnOffsetCommitResponsePartition> valid = new ArrayList<>();
     for (var sent : request.topics()) {
       Optional<Topic> topic = byId ? broker.topic(sent.topicId()) : broker.topic(sent.name());
@@ -60,7 +61,7 @@ record TxnOffsetCommitHandler(KafkaBroker broker)
         } else {
           valid.add(result);
           offsets.add(
-              new ClassicRequest.Offset(
+              new PartitionOffset(
                   partition.get().id(),
                   one.committedOffset(),
                   one.committedLeaderEpoch(),
@@ -84,13 +85,13 @@ record TxnOffsetCommitHandler(KafkaBroker broker)
   }
 
   private CompletableFuture<List<Errors>> send(
-      TxnOffsetCommitRequestData request, KafkaCall call, List<ClassicRequest.Offset> offsets) {
+      TxnOffsetCommitRequestData request, KafkaCall call, List<PartitionOffset> offsets) {
     String id = request.transactionalId();
     var producer = new ProducerEpoch(request.producerId(), request.producerEpoch());
     var sender =
-        new ClassicRequest.Identity(
+        new MemberIdentity(
             request.memberId(), Objects.requireNonNullElse(request.groupInstanceId(), ""));
-    var commit = new ClassicRequest.Commit(sender, request.generationIdOrMemberEpoch(), offsets);
+    var commit = new KafkaCommit(sender, request.generationIdOrMemberEpoch(), offsets);
     boolean addsGroup = call.version() >= ADDS_GROUP_SINCE;
     return TransactionCalls.ask(
             broker,
@@ -100,13 +101,11 @@ record TxnOffsetCommitHandler(KafkaBroker broker)
         .thenApply(
             reply ->
                 switch (reply) {
-                  case GroupReply.Answered(
-                          GroupResult.Classic(ClassicResponse.Statuses(var errors))) ->
+                  case GroupReply.Answered(GroupResult.Statuses(var errors)) ->
                       errors.stream()
                           .map(error -> forClient(Errors.valueOf(error.name()), call))
                           .toList();
-                  case GroupReply.Answered(
-                          GroupResult.Classic(ClassicResponse.Status(var error))) ->
+                  case GroupReply.Answered(GroupResult.Status(var error)) ->
                       Collections.nCopies(
                           offsets.size(), forClient(Errors.valueOf(error.name()), call));
                   default ->

@@ -1,9 +1,15 @@
-package io.minikafka.group;
+package io.minikafka.group.nativeprotocol;
 
 import io.minikafka.PartitionId;
-import io.minikafka.group.Assignor.Subscriber;
+import io.minikafka.group.GroupNews;
 import io.minikafka.group.GroupNews.EndReason;
-import io.minikafka.group.GroupRecord.Owned;
+import io.minikafka.group.GroupRecord;
+import io.minikafka.group.MemberState;
+import io.minikafka.group.Rebalance;
+import io.minikafka.group.TopicsView;
+import io.minikafka.group.Turn;
+import io.minikafka.group.assignor.Assignor.Subscriber;
+import io.minikafka.group.nativeprotocol.NativeMemberRecord.Owned;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -17,50 +23,50 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Moves partitions from what is to what is meant to be: what is not meant for its owner is asked
- * for, and what nobody owns is granted, never the other way round [I23].
+ * Moves a group toward its target assignment. A partition is first revoked from its owner, and is
+ * granted only when nobody owns it [I23].
  */
-final class Balance {
+final class Rebalancer {
   private final Turn turn;
 
-  Balance(Turn turn) {
+  Rebalancer(Turn turn) {
     this.turn = turn;
   }
 
-  /** Computes for whom each partition is meant; returns how many of them that moves. */
-  static int retarget(NativeGroup group, TopicsView topics) {
-    List<Member> members = new ArrayList<>();
+  /** Computes the target assignment and returns how many partitions it moves. */
+  static int computeTargets(NativeGroup group, TopicsView topics) {
+    List<NativeMember> members = new ArrayList<>();
     Map<PartitionId, String> kept = new HashMap<>();
-    for (Member member : group.members.values()) {
+    for (NativeMember member : group.members.values()) {
       member.target = List.of();
-      if (member.hasSeat()) {
+      if (member.isAssignable()) {
         members.add(member);
       }
       if (member.saved.state() == MemberState.AWAY) {
-        member.saved.owned().forEach(owned -> kept.put(owned.partition(), member.seat()));
+        member.saved.owned().forEach(owned -> kept.put(owned.partition(), member.stableId()));
       }
     }
-    members.sort(Comparator.comparing(Member::seat));
-    Map<PartitionId, Member> before = group.targets;
+    members.sort(Comparator.comparing(NativeMember::stableId));
+    Map<PartitionId, NativeMember> before = group.targets;
     List<List<PartitionId>> shares =
         group
             .assignor()
             .assign(
                 members.stream()
-                    .map(member -> new Subscriber(member.seat(), member.saved.topics()))
+                    .map(member -> new Subscriber(member.stableId(), member.saved.topics()))
                     .toList(),
                 topics,
                 partition -> has(group, partition, kept));
     int moved = 0;
-    Map<PartitionId, Member> targets = new HashMap<>();
+    Map<PartitionId, NativeMember> targets = new HashMap<>();
     for (int i = 0; i < members.size(); i++) {
-      Member member = members.get(i);
+      NativeMember member = members.get(i);
       member.target = shares.get(i);
       for (PartitionId partition : member.target) {
         targets.put(partition, member);
-        Optional<Member> last =
+        Optional<NativeMember> last =
             group.ownerOf(partition).or(() -> Optional.ofNullable(before.get(partition)));
-        if (last.isEmpty() || !last.get().seat().equals(member.seat())) {
+        if (last.isEmpty() || !last.get().stableId().equals(member.stableId())) {
           moved++;
         }
       }
@@ -71,41 +77,43 @@ final class Balance {
     return moved;
   }
 
-  /** The seat a sticky assignor leaves the partition to if it can; empty text for none. */
+  /**
+   * The stable id of the member with which a sticky assignor keeps the partition; empty for none.
+   */
   private static String has(
       NativeGroup group, PartitionId partition, Map<PartitionId, String> kept) {
-    Optional<Member> owner = group.ownerOf(partition);
+    Optional<NativeMember> owner = group.ownerOf(partition);
     if (owner.isPresent()) {
-      Holding holding = owner.get().owned.get(partition);
-      if (holding != null && !holding.asked() && !holding.isVoid()) {
-        return owner.get().seat();
+      OwnedPartition holding = owner.get().owned.get(partition);
+      if (holding != null && !holding.isRevoked() && !holding.isVoid()) {
+        return owner.get().stableId();
       }
     }
     return group
         .targetOf(partition)
         .or(() -> owner)
-        .map(Member::seat)
+        .map(NativeMember::stableId)
         .orElse(kept.getOrDefault(partition, ""));
   }
 
-  /** Takes in who waits to join, bumps the generation and computes anew what is meant for whom. */
+  /** Admits the pending joins, increments the generation and computes a new target assignment. */
   void rebalance(NativeGroup group) {
     turn.begin(group);
-    List<Joining> joining = List.copyOf(group.joining.values());
+    List<PendingJoin> joining = List.copyOf(group.joining.values());
     group.joining.clear();
     group.windowEndsAtMs = Long.MAX_VALUE;
     turn.table.deadlines.forget(group);
-    turn.table.gathering.remove(group);
+    NativeGroups.of(turn).inJoinWindow.remove(group);
     String assignor = group.assignor().title();
-    if (group.seated() == 0) {
+    if (group.assignable() == 0) {
       assignor =
           joining.stream()
-              .map(Joining::assignor)
+              .map(PendingJoin::assignor)
               .filter(title -> !title.isEmpty())
               .findFirst()
               .orElse(assignor);
     }
-    boolean empty = group.seated() == 0 && joining.isEmpty();
+    boolean empty = group.assignable() == 0 && joining.isEmpty();
     long emptySinceMs = group.saved.emptySinceMs() < 0 ? turn.wallMs : group.saved.emptySinceMs();
     turn.write(
         new GroupRecord.Group(
@@ -114,66 +122,67 @@ final class Balance {
             group.generation() + 1,
             assignor,
             empty ? emptySinceMs : -1));
-    joining.forEach(one -> takeIn(group, one));
-    int moved = retarget(group, turn.table.topics);
+    joining.forEach(one -> admit(group, one));
+    int moved = computeTargets(group, turn.table.topics);
     group
         .history
-        .begin(group.generation(), group.reasons, group.seated(), moved, turn.nowMs, turn.wallMs)
+        .begin(
+            group.generation(), group.reasons, group.assignable(), moved, turn.nowMs, turn.wallMs)
         .ifPresent(ended -> completed(group, ended));
     group.reasons.clear();
     group.rebalanceDue = false;
     group.touched.addAll(group.members.values());
-    Joins joins = new Joins(turn);
-    for (Joining one : joining) {
+    JoinRules joins = new JoinRules(turn);
+    for (PendingJoin one : joining) {
       group
           .member(one.member())
           .ifPresent(member -> joins.answer(member, one.ticket(), one.connection(), !one.known()));
     }
   }
 
-  private void takeIn(NativeGroup group, Joining joining) {
-    Optional<Member> known = group.member(joining.member());
+  private void admit(NativeGroup group, PendingJoin joining) {
+    Optional<NativeMember> known = group.member(joining.member());
     if (joining.known() && known.isPresent()) {
       turn.write(known.get().saved.subscribedTo(joining.topics()));
       group.reasons.add(known.get().title() + " changed its topics");
       return;
     }
     turn.write(joining.record(group.name));
-    Member member = group.member(joining.member()).orElseThrow();
+    NativeMember member = group.member(joining.member()).orElseThrow();
     member.number = turn.table.nextNumber();
-    member.leaseEndMs = turn.nowMs + joining.sessionMs();
-    turn.table.heard(member, joining.connection(), turn.nowMs);
+    member.sessionEndMs = turn.nowMs + joining.sessionMs();
+    NativeGroups.of(turn).heard(member, joining.connection(), turn.nowMs);
     turn.table.deadlines.watch(member);
     group.reasons.add(member.title() + " joined");
   }
 
   /**
-   * Before an answer to a live version 1 member: asks for what is not meant for it, and grants what
-   * is free. Returns whether its list changes with the answer; its number has risen then.
+   * Runs before each response to a live version 1 member. Revokes partitions outside its target and
+   * grants the free ones. Returns whether the assignment changed and so has a new number.
    */
-  boolean settle(Member member) {
+  boolean settle(NativeMember member) {
     NativeGroup group = member.group;
-    List<Holding> asked = new ArrayList<>();
-    for (Holding holding : member.owned.values()) {
-      if (!holding.asked()
+    List<OwnedPartition> revoked = new ArrayList<>();
+    for (OwnedPartition holding : member.owned.values()) {
+      if (!holding.isRevoked()
           && (holding.isVoid() || group.targets.get(holding.partition) != member)) {
-        holding.letGoByMs = turn.nowMs + member.saved.rebalanceMs();
-        asked.add(holding);
+        holding.releaseByMs = turn.nowMs + member.saved.rebalanceMs();
+        revoked.add(holding);
       }
     }
     boolean granted = !grant(member, partition -> true).isEmpty();
-    if (asked.isEmpty() && !granted && !member.listChanged) {
+    if (revoked.isEmpty() && !granted && !member.listChanged) {
       return false;
     }
     member.number = turn.table.nextNumber();
     member.listChanged = false;
-    asked.forEach(holding -> holding.askedIn = member.number);
+    revoked.forEach(holding -> holding.revokedIn = member.number);
     turn.table.deadlines.watch(member);
     return true;
   }
 
-  /** Grants what is meant for the member, free and wanted; returns it. */
-  List<PartitionId> grant(Member member, Predicate<PartitionId> wanted) {
+  /** Grants and returns the member's target partitions that are free and pass the filter. */
+  List<PartitionId> grant(NativeMember member, Predicate<PartitionId> wanted) {
     NativeGroup group = member.group;
     List<PartitionId> granted = new ArrayList<>();
     for (PartitionId partition : member.target) {
@@ -195,8 +204,8 @@ final class Balance {
     return granted;
   }
 
-  /** Ends the member's ownership of some partitions; whom they are meant for may have them now. */
-  void release(Member member, Collection<PartitionId> partitions, EndReason reason) {
+  /** Ends the member's ownership of the partitions, so that their target members can get them. */
+  void release(NativeMember member, Collection<PartitionId> partitions, EndReason reason) {
     if (partitions.isEmpty()) {
       return;
     }
@@ -205,17 +214,17 @@ final class Balance {
     touchTargets(member.group, partitions);
   }
 
-  /** Ends the member, and its ownership of all it has. */
-  void remove(Member member, EndReason reason) {
+  /** Deletes the member and releases all its partitions. */
+  void remove(NativeMember member, EndReason reason) {
     List<PartitionId> owned = List.copyOf(member.owned.keySet());
     tellEnded(member, owned, reason);
     turn.delete(member.saved.key());
-    turn.table.forget(member);
+    NativeGroups.of(turn).forget(member);
     member.group.touched.remove(member);
     touchTargets(member.group, owned);
   }
 
-  void tellEnded(Member member, Collection<PartitionId> partitions, EndReason reason) {
+  void tellEnded(NativeMember member, Collection<PartitionId> partitions, EndReason reason) {
     for (PartitionId partition : partitions) {
       turn.tell(
           new GroupNews.Ended(
@@ -233,14 +242,14 @@ final class Balance {
     partitions.forEach(partition -> group.targetOf(partition).ifPresent(group.touched::add));
   }
 
-  /** The end of a turn: rebalances, answers who waits for news, sees whether all is settled. */
+  /** Runs at the end of an event: rebalances if needed and completes the parked heartbeats. */
   void finish(NativeGroup group) {
     if (group.rebalanceDue || !group.reasons.isEmpty()) {
       rebalance(group);
     }
-    for (Member member : List.copyOf(group.touched)) {
+    for (NativeMember member : List.copyOf(group.touched)) {
       if (member.parked != null && member.isLive() && !member.removed && settle(member)) {
-        new Heartbeats(turn).answerParked(member);
+        new HeartbeatRules(turn).answerParked(member);
       }
     }
     group.touched.clear();
@@ -257,8 +266,8 @@ final class Balance {
     turn.tell(new GroupNews.Rebalanced(group.name, rebalance));
   }
 
-  private static Holding holding(Member member, PartitionId partition) {
-    Holding holding = member.owned.get(partition);
+  private static OwnedPartition holding(NativeMember member, PartitionId partition) {
+    OwnedPartition holding = member.owned.get(partition);
     if (holding == null) {
       throw new IllegalStateException(member.title() + " does not own " + partition);
     }
@@ -266,20 +275,20 @@ final class Balance {
   }
 
   /** Invalidates the current grants of the partitions, and with them late commits. */
-  void grantAnew(NativeGroup group, Set<PartitionId> partitions) {
-    for (Member member : List.copyOf(group.members.values())) {
+  void renewGrants(NativeGroup group, Set<PartitionId> partitions) {
+    for (NativeMember member : List.copyOf(group.members.values())) {
       if (!member.isLive()) {
         continue;
       }
       Map<PartitionId, Long> grants = new LinkedHashMap<>();
-      for (Holding holding : member.owned.values()) {
-        // What was granted in this very turn has seen no commit yet.
+      for (OwnedPartition holding : member.owned.values()) {
+        // A grant from this event has had no commit yet.
         if (partitions.contains(holding.partition) && holding.grant != group.generation()) {
-          // Version 0 would not see another grant: it must see the partition go and come back. And
-          // what is on its way out is to be committed by nobody.
+          // Version 0 has no grants, so it must see the partition removed and assigned again. A
+          // partition that is being revoked must accept no commit.
           boolean goes =
               member.saved.version() == 0
-                  || holding.asked()
+                  || holding.isRevoked()
                   || group.targets.get(holding.partition) != member;
           grants.put(holding.partition, goes ? Owned.VOID : group.generation());
         }

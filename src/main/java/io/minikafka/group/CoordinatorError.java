@@ -1,7 +1,7 @@
-package io.minikafka.group.classic;
+package io.minikafka.group;
 
-/** The outcomes of classic requests. Each has the name of the Kafka error that reports it. */
-public enum ClassicError {
+/** The outcomes of Kafka group requests. Each has the name of the Kafka error that reports it. */
+public enum CoordinatorError {
   NONE,
   INVALID_GROUP_ID,
   INVALID_SESSION_TIMEOUT,

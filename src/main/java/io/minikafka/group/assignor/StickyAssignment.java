@@ -1,8 +1,9 @@
-package io.minikafka.group;
+package io.minikafka.group.assignor;
 
 import io.minikafka.PartitionId;
-import io.minikafka.group.Assignor.Subscriber;
-import io.minikafka.group.Shares.Wanted;
+import io.minikafka.group.TopicsView;
+import io.minikafka.group.assignor.Assignor.Subscriber;
+import io.minikafka.group.assignor.StatelessAssignment.SubscribedTopic;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -12,37 +13,37 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /**
- * One sticky assignment. When all want the same topics, sizes differ by at most one and no
- * assignment so even moves fewer partitions. Otherwise no single move would make it more even. Used
- * once, by one thread.
+ * One sticky assignment. With equal subscriptions, sizes differ by at most one, and no assignment
+ * that is as balanced moves fewer partitions. Otherwise no single move improves the balance. Used
+ * once.
  */
-final class StickyShares {
+final class StickyAssignment {
   private final List<Subscriber> subscribers;
-  private final List<Wanted> wanted;
+  private final List<SubscribedTopic> wanted;
 
-  /** By topic (index into {@link #wanted}) and subscriber: the partitions it gets of that topic. */
+  /** The assigned partitions, by topic index and subscriber index. */
   private final List<List<List<PartitionId>>> shares = new ArrayList<>();
 
-  /** By topic: the partitions nobody has. */
+  /** The unassigned partitions, by topic index. */
   private final List<List<PartitionId>> free = new ArrayList<>();
 
   private final int[] sizes;
 
-  StickyShares(
+  StickyAssignment(
       List<Subscriber> subscribers, TopicsView topics, Function<PartitionId, String> current) {
     this.subscribers = subscribers;
-    this.wanted = new Shares(subscribers, topics).wanted();
+    this.wanted = new StatelessAssignment(subscribers, topics).wanted();
     this.sizes = new int[subscribers.size()];
     Map<String, Integer> indexes = new HashMap<>();
     for (int i = 0; i < subscribers.size(); i++) {
-      indexes.put(subscribers.get(i).seat(), i);
+      indexes.put(subscribers.get(i).stableId(), i);
     }
-    for (Wanted one : wanted) {
+    for (SubscribedTopic one : wanted) {
       List<List<PartitionId>> shares = new ArrayList<>();
       subscribers.forEach(subscriber -> shares.add(new ArrayList<>()));
       boolean[] wants = new boolean[subscribers.size()];
       one.by().forEach(index -> wants[index] = true);
-      List<PartitionId> nobodys = new ArrayList<>();
+      List<PartitionId> unassigned = new ArrayList<>();
       for (int i = 0; i < one.topic().partitions(); i++) {
         PartitionId partition = new PartitionId(one.topic().id(), i);
         int index = indexes.getOrDefault(current.apply(partition), -1);
@@ -50,11 +51,11 @@ final class StickyShares {
           shares.get(index).add(partition);
           sizes[index]++;
         } else {
-          nobodys.add(partition);
+          unassigned.add(partition);
         }
       }
       this.shares.add(shares);
-      this.free.add(nobodys);
+      this.free.add(unassigned);
     }
   }
 
@@ -76,18 +77,18 @@ final class StickyShares {
     return result;
   }
 
-  /** Those who have most keep one more than the others, if the numbers do not divide. */
+  /** Takes away partitions above the quota. The largest members keep the remainder. */
   private void takeAboveQuota() {
     int partitions = wanted.stream().mapToInt(one -> one.topic().partitions()).sum();
     int least = partitions / sizes.length;
     int withOneMore = partitions % sizes.length;
-    List<Integer> byHaving =
+    List<Integer> bySize =
         IntStream.range(0, sizes.length)
             .boxed()
             .sorted(Comparator.comparingInt((Integer index) -> -sizes[index]))
             .toList();
-    for (int i = 0; i < byHaving.size(); i++) {
-      int index = byHaving.get(i);
+    for (int i = 0; i < bySize.size(); i++) {
+      int index = bySize.get(i);
       int quota = least + (i < withOneMore ? 1 : 0);
       for (int topic = shares.size() - 1; topic >= 0 && sizes[index] > quota; topic--) {
         List<PartitionId> share = shares.get(topic).get(index);
@@ -100,14 +101,14 @@ final class StickyShares {
     free.forEach(list -> list.sort(Comparator.comparingInt(PartitionId::partition)));
   }
 
-  /** To whoever has least, topics with the fewest takers first. */
+  /** Gives each free partition to the smallest member, topics with the fewest subscribers first. */
   private void giveFree() {
-    List<Integer> byTakers =
+    List<Integer> bySubscribers =
         IntStream.range(0, wanted.size())
             .boxed()
             .sorted(Comparator.comparingInt((Integer topic) -> wanted.get(topic).by().size()))
             .toList();
-    for (int topic : byTakers) {
+    for (int topic : bySubscribers) {
       for (PartitionId partition : free.get(topic)) {
         int index = least(wanted.get(topic).by());
         shares.get(topic).get(index).add(partition);
@@ -116,7 +117,7 @@ final class StickyShares {
     }
   }
 
-  /** Each move makes the sum of squared sizes smaller, so this ends. */
+  /** Terminates, because each move reduces the sum of the squared sizes. */
   private void even() {
     boolean moved;
     do {

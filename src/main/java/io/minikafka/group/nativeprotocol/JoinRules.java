@@ -1,31 +1,38 @@
-package io.minikafka.group;
+package io.minikafka.group.nativeprotocol;
 
+import io.minikafka.group.Checks;
+import io.minikafka.group.Footprint;
+import io.minikafka.group.Group;
+import io.minikafka.group.GroupError;
+import io.minikafka.group.GroupLimits;
 import io.minikafka.group.GroupResult.Refused;
+import io.minikafka.group.MemberState;
+import io.minikafka.group.Turn;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** JoinGroup of both versions: who may come in, and when. */
-final class Joins {
+/** Handles JoinGroup, versions 0 and 1. */
+final class JoinRules {
   private static final Refused SUPERSEDED =
       new Refused(GroupError.REBALANCE_IN_PROGRESS, "superseded by a newer join request");
 
   private final Turn turn;
   private final GroupLimits limits;
 
-  Joins(Turn turn) {
+  JoinRules(Turn turn) {
     this.turn = turn;
     this.limits = turn.table.limits;
   }
 
-  void on(GroupEvent.Join join) {
+  void on(NativeRequest.Join join) {
     Optional<Refused> refusal =
         Checks.name("group", join.group(), false, limits)
             .or(() -> Checks.name("member", join.member(), join.version() == 0, limits))
             .or(() -> Checks.name("instance", join.instance(), true, limits))
-            .or(() -> Checks.topics(join.topics(), limits))
-            .or(() -> Checks.assignor(join.assignor()))
+            .or(() -> NativeChecks.topics(join.topics(), limits))
+            .or(() -> NativeChecks.assignor(join.assignor()))
             .or(() -> checkKind(join.group()));
     if (join.version() != 0) {
       refusal =
@@ -36,10 +43,11 @@ final class Joins {
     if (Checks.refused(turn, join.ticket(), refusal)) {
       return;
     }
-    Optional<Member> known = turn.table.nativeMember(join.group(), join.member());
+    Optional<NativeMember> known = NativeGroups.of(turn).member(join.group(), join.member());
     long before = known.map(member -> Footprint.ofMember(member.saved.topics())).orElse(0L);
     long more = Footprint.ofMember(join.topics()) - before;
-    long members = turn.table.nativeGroup(join.group()).map(group -> group.memberBytes).orElse(0L);
+    long members =
+        NativeGroups.of(turn).group(join.group()).map(group -> group.memberBytes).orElse(0L);
     refusal =
         turn.capacity
             .checkMembers(join.group(), more + assignmentGrowth(join))
@@ -51,14 +59,14 @@ final class Joins {
       turn.begin(known.get().group);
       fromKnown(known.get(), join);
     } else if (join.version() == 0 && !join.member().isEmpty()) {
-      turn.answer(join.ticket(), Checks.unknown(join.group(), join.member()));
+      turn.answer(join.ticket(), NativeChecks.unknown(join.group(), join.member()));
     } else {
       fromNew(join);
     }
   }
 
   private Optional<Refused> checkKind(String name) {
-    Group group = turn.table.groups.get(name);
+    Group group = turn.table.group(name).orElse(null);
     return group != null && !(group instanceof NativeGroup) && group.isInUse()
         ? GroupError.INVALID_REQUEST.refuse(
             "group %s has Kafka members; stop them or use another group".formatted(name))
@@ -66,8 +74,8 @@ final class Joins {
   }
 
   /** The memory for the partitions that the join adds to its group. */
-  private long assignmentGrowth(GroupEvent.Join join) {
-    Optional<NativeGroup> group = turn.table.nativeGroup(join.group());
+  private long assignmentGrowth(NativeRequest.Join join) {
+    Optional<NativeGroup> group = NativeGroups.of(turn).group(join.group());
     Set<String> topics = new HashSet<>(join.topics());
     group.ifPresent(found -> topics.addAll(found.subscribedTopics()));
     long partitions = turn.table.topics.partitionCount(topics);
@@ -76,9 +84,9 @@ final class Joins {
         .orElse(Footprint.ofPartitions(partitions));
   }
 
-  private void fromKnown(Member member, GroupEvent.Join join) {
+  private void fromKnown(NativeMember member, NativeRequest.Join join) {
     if (member.isGone()) {
-      turn.answer(join.ticket(), Checks.whyGone(member));
+      turn.answer(join.ticket(), NativeChecks.evictionError(member));
       return;
     }
     if (member.saved.version() != join.version()) {
@@ -94,23 +102,23 @@ final class Joins {
       return;
     }
     if (!member.isLive()) {
-      takeSeat(member, join);
+      replaceStatic(member, join);
       return;
     }
-    Heartbeats.refresh(turn, member, join.connection());
+    HeartbeatRules.refresh(turn, member, join.connection());
     List<String> topics = sorted(join.topics());
     NativeGroup group = member.group;
     withdraw(group, member.id(), SUPERSEDED);
     if (topics.equals(member.saved.topics())) {
       answer(member, join.ticket(), join.connection(), false);
     } else {
-      gather(group, joining(member.id(), true, join), false);
+      enqueue(group, joining(member.id(), true, join), false);
     }
   }
 
-  /** What a member cannot change by joining again. */
-  private static Optional<Refused> changed(Member member, GroupEvent.Join join) {
-    GroupRecord.Member saved = member.saved;
+  /** Refuses a rejoin that changes the instance, the timeouts or the assignor. */
+  private static Optional<Refused> changed(NativeMember member, NativeRequest.Join join) {
+    NativeMemberRecord saved = member.saved;
     String what;
     if (!saved.instance().equals(join.instance())) {
       what = "instance is '%s'".formatted(saved.instance());
@@ -127,20 +135,21 @@ final class Joins {
         "member '%s': %s and cannot change on rejoin".formatted(member.id(), what));
   }
 
-  private void fromNew(GroupEvent.Join join) {
-    Optional<NativeGroup> existing = turn.table.nativeGroup(join.group());
+  private void fromNew(NativeRequest.Join join) {
+    Optional<NativeGroup> existing = NativeGroups.of(turn).group(join.group());
     if (Checks.refused(turn, join.ticket(), turn.capacity.checkCount(join.group()))) {
       return;
     }
     if (existing.isPresent()
-        && existing.get().seated() > 0
+        && existing.get().assignable() > 0
         && isOther(existing.get(), join.assignor())) {
       turn.answer(join.ticket(), otherAssignor(existing.get()));
       return;
     }
-    Optional<Member> seat = existing.flatMap(group -> group.seatOf(join.instance()));
-    if (seat.isPresent()) {
-      takeSeat(seat.get(), join);
+    Optional<NativeMember> stableId =
+        existing.flatMap(group -> group.staticMember(join.instance()));
+    if (stableId.isPresent()) {
+      replaceStatic(stableId.get(), join);
       return;
     }
     String id = join.member();
@@ -150,7 +159,7 @@ final class Joins {
         withdraw(group, id, SUPERSEDED);
       }
       withdrawInstance(group, join.instance());
-      if (group.seated() + group.joining.size() >= limits.maxMembers()) {
+      if (group.assignable() + group.joining.size() >= limits.maxMembers()) {
         turn.refuse(
             join.ticket(),
             GroupError.LIMIT_REACHED,
@@ -159,46 +168,46 @@ final class Joins {
         return;
       }
     }
-    NativeGroup group = turn.begin(turn.table.obtainNative(join.group()));
+    NativeGroup group = turn.begin(NativeGroups.of(turn).obtain(join.group()));
     if (id.isEmpty()) {
       id = newId(group);
     }
-    boolean first = group.seated() == 0 && group.joining.isEmpty();
-    gather(group, joining(id, false, join), first);
+    boolean first = group.assignable() == 0 && group.joining.isEmpty();
+    enqueue(group, joining(id, false, join), first);
   }
 
-  /** A new process of a static member comes while the old one is there, or has kept its seat. */
-  private void takeSeat(Member old, GroupEvent.Join join) {
+  /** Replaces the previous process of a static member, whether that is live or absent. */
+  private void replaceStatic(NativeMember old, NativeRequest.Join join) {
     NativeGroup group = turn.begin(old.group);
     if (old.isLive()) {
-      Departures departures = new Departures(turn);
-      departures.forgetReplaced(group, join.instance());
-      departures.dismiss(old, Checks.fenced(join.instance()));
+      LeaveRules leaves = new LeaveRules(turn);
+      leaves.forgetReplaced(group, join.instance());
+      leaves.failRequests(old, NativeChecks.fenced(join.instance()));
       turn.write(old.saved.in(MemberState.GONE));
-      old.told = null;
+      old.sent = null;
     } else if (!old.id().equals(join.member())) {
       turn.delete(old.saved.key());
-      turn.table.forget(old);
+      NativeGroups.of(turn).forget(old);
     }
-    gather(group, joining(join.member(), false, join), true);
+    enqueue(group, joining(join.member(), false, join), true);
   }
 
-  /** Lets the join wait for others, unless it must not. */
-  private void gather(NativeGroup group, Joining joining, boolean atOnce) {
+  /** Queues the join until the join window ends, or rebalances in this event. */
+  private void enqueue(NativeGroup group, PendingJoin joining, boolean atOnce) {
     group.joining.put(joining.member(), joining);
     group.reservedPartitions = turn.table.topics.partitionCount(group.subscribedTopics());
     if (atOnce || limits.joinWindowMs() == 0) {
       group.rebalanceDue = true;
     } else if (group.windowEndsAtMs == Long.MAX_VALUE) {
       group.windowEndsAtMs = turn.nowMs + limits.joinWindowMs();
-      turn.table.gathering.add(group);
+      NativeGroups.of(turn).inJoinWindow.add(group);
       turn.table.deadlines.watch(group);
     }
   }
 
-  /** Refuses a join of that member that still waits. */
+  /** Fails the member's pending join, if any. */
   void withdraw(NativeGroup group, String id, Refused why) {
-    Joining joining = group.joining.remove(id);
+    PendingJoin joining = group.joining.remove(id);
     if (joining != null) {
       turn.answer(joining.ticket(), why);
     }
@@ -208,24 +217,24 @@ final class Joins {
     if (instance.isEmpty()) {
       return;
     }
-    for (Joining other : List.copyOf(group.joining.values())) {
+    for (PendingJoin other : List.copyOf(group.joining.values())) {
       if (other.instance().equals(instance)) {
-        withdraw(group, other.member(), Checks.fenced(instance));
+        withdraw(group, other.member(), NativeChecks.fenced(instance));
       }
     }
   }
 
-  /** Answers a join of a live member with what is granted now. */
-  void answer(Member member, long ticket, long connection, boolean isNew) {
+  /** Responds to a live member's join with its current assignment. */
+  void answer(NativeMember member, long ticket, long connection, boolean isNew) {
     if (member.saved.version() == 0) {
-      new Version0(turn).answerJoin(member, ticket, connection, isNew);
+      new Version0Rules(turn).answerJoin(member, ticket, connection, isNew);
       return;
     }
-    new Balance(turn).settle(member);
-    new Heartbeats(turn).answerParked(member);
+    new Rebalancer(turn).settle(member);
+    new HeartbeatRules(turn).answerParked(member);
     turn.answer(
         ticket,
-        new GroupResult.Joined(
+        new NativeResult.Joined(
             member.id(),
             member.group.generation(),
             member.number,
@@ -234,10 +243,10 @@ final class Joins {
             member.list(turn.table.topics)));
   }
 
-  private Joining joining(String id, boolean known, GroupEvent.Join join) {
+  private PendingJoin joining(String id, boolean known, NativeRequest.Join join) {
     int sessionMs =
         (int) Math.clamp(join.sessionMs(), (long) limits.minSessionMs(), limits.maxSessionMs());
-    return new Joining(
+    return new PendingJoin(
         join.ticket(),
         join.connection(),
         id,
@@ -253,7 +262,7 @@ final class Joins {
   private String newId(NativeGroup group) {
     String id;
     do {
-      id = "v0-%d-%d".formatted(turn.table.opening, ++turn.table.idsMade);
+      id = "v0-%d-%d".formatted(turn.table.opening, turn.table.nextId());
     } while (group.members.containsKey(id) || group.joining.containsKey(id));
     return id;
   }

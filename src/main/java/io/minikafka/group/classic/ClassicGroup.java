@@ -1,15 +1,23 @@
-package io.minikafka.group;
+package io.minikafka.group.classic;
 
 import io.minikafka.PartitionId;
+import io.minikafka.group.Checks;
+import io.minikafka.group.CoordinatorError;
+import io.minikafka.group.Group;
 import io.minikafka.group.GroupDescription.MemberView;
 import io.minikafka.group.GroupDescription.OwnedView;
+import io.minikafka.group.GroupError;
+import io.minikafka.group.GroupNews;
+import io.minikafka.group.GroupProtocol;
+import io.minikafka.group.GroupRecord;
+import io.minikafka.group.GroupResult;
 import io.minikafka.group.GroupResult.Refused;
-import io.minikafka.group.classic.ClassicContext;
-import io.minikafka.group.classic.ClassicResponse;
-import io.minikafka.group.classic.ConsumerPayloads;
-import io.minikafka.group.classic.GroupMetadata;
-import io.minikafka.group.classic.MemberMetadata;
-import io.minikafka.group.classic.Membership;
+import io.minikafka.group.GroupSummary;
+import io.minikafka.group.GroupTable;
+import io.minikafka.group.KafkaCommit;
+import io.minikafka.group.MemberIdentity;
+import io.minikafka.group.MemberState;
+import io.minikafka.group.Turn;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -28,32 +36,37 @@ final class ClassicGroup extends Group {
 
   private static final long MIN_PENDING_ID_BYTES = 16 << 10;
 
-  private final GroupTable table;
-
   /** Replaced by {@link #open}. It runs ahead of the saved record during a rebalance. */
   Membership membership;
 
   private long savedBytes;
 
-  ClassicGroup(Group previous, GroupTable table) {
-    super(previous);
-    this.table = table;
+  ClassicGroup(GroupTable table, String name) {
+    super(table, name);
     this.membership = new Membership((int) generation(), "", GroupMetadata.EMPTY, 0);
   }
 
   @Override
-  long apply(GroupRecord record) {
+  protected GroupProtocol protocol() {
+    return ClassicProtocol.INSTANCE;
+  }
+
+  private GroupMetadata savedMetadata() {
+    return (GroupMetadata) saved.state().orElseThrow();
+  }
+
+  @Override
+  protected long apply(GroupRecord record) {
     long growth = super.apply(record);
-    savedBytes = saved.classic().orElseThrow().heapBytes();
+    savedBytes = savedMetadata().heapBytes();
     return growth;
   }
 
   @Override
-  void open(Turn turn) {
+  protected void open(Turn turn) {
     if (isSaved) {
       membership =
-          new Membership(
-              (int) generation(), saved.assignor(), saved.classic().orElseThrow(), turn.nowMs);
+          new Membership((int) generation(), saved.assignor(), savedMetadata(), turn.nowMs);
       table.deadlines.watch(this);
     }
   }
@@ -66,28 +79,28 @@ final class ClassicGroup extends Group {
   }
 
   @Override
-  long wakeAtMs() {
+  protected long wakeAtMs() {
     return membership.nextDeadlineMs();
   }
 
   @Override
-  void expire(Turn turn) {
+  protected void expire(Turn turn) {
     change(turn, membership::expire);
   }
 
   @Override
-  void extendSessions(long byMs) {
+  protected void extendSessions(long byMs) {
     membership.extendSessions(byMs);
   }
 
   /** A rebalance is not enough: cooperative consumers would keep their positions through it. */
   @Override
-  void fence(Turn turn, Set<PartitionId> partitions, String reason) {
+  protected void fence(Turn turn, Set<PartitionId> partitions, String reason) {
     removeMembers(turn, reason);
   }
 
   @Override
-  void removeMembers(Turn turn, String reason) {
+  protected void removeMembers(Turn turn, String reason) {
     if (isInUse()) {
       change(turn, context -> membership.evictAll(context, reason));
     }
@@ -95,23 +108,23 @@ final class ClassicGroup extends Group {
 
   /** The leader watches the topics and rejoins when they change. */
   @Override
-  void topicsChanged(Turn turn, Map<String, String> changes) {}
+  protected void topicsChanged(Turn turn, Map<String, String> changes) {}
 
   @Override
-  void finish(Turn turn) {}
+  protected void finish(Turn turn) {}
 
   @Override
-  boolean isInUse() {
+  public boolean isInUse() {
     return membership.size() > 0 || !membership.pendingIds().isEmpty();
   }
 
   @Override
-  long pendingBytes() {
+  protected long pendingBytes() {
     return Math.max(0, membership.heapBytes() - savedBytes);
   }
 
   @Override
-  List<String> memberIds() {
+  protected List<String> memberIds() {
     return Stream.concat(
             membership.members().stream().map(MemberMetadata::id), membership.pendingIds().stream())
         .sorted()
@@ -119,12 +132,12 @@ final class ClassicGroup extends Group {
   }
 
   @Override
-  List<GroupRecord> memberRecords() {
+  protected List<GroupRecord> memberRecords() {
     return List.of();
   }
 
   @Override
-  GroupSummary summary() {
+  protected GroupSummary summary() {
     GroupSummary.State state =
         switch (membership.state()) {
           case EMPTY -> GroupSummary.State.EMPTY;
@@ -137,13 +150,13 @@ final class ClassicGroup extends Group {
         generation(),
         membership.protocol(),
         membership.size(),
-        offsets.commits.size(),
+        offsets.size(),
         GroupSummary.Kind.CLASSIC,
         membership.protocolType());
   }
 
   @Override
-  List<MemberView> describeMembers(long nowMs) {
+  protected List<MemberView> describeMembers(long nowMs) {
     return membership.members().stream()
         .sorted(Comparator.comparing(MemberMetadata::id))
         .map(member -> describe(member, nowMs))
@@ -177,8 +190,26 @@ final class ClassicGroup extends Group {
         member.host());
   }
 
-  boolean hasConsumers() {
-    return membership.protocolType().equals(ConsumerPayloads.PROTOCOL_TYPE);
+  @Override
+  protected CoordinatorError checkCommit(KafkaCommit commit, long nowMs) {
+    return membership.checkCommit(commit, nowMs);
+  }
+
+  @Override
+  public List<CoordinatorError> leave(Turn turn, List<MemberIdentity> members) {
+    turn.begin(this);
+    List<CoordinatorError> errors = membership.leave(new Context(turn), members);
+    table.deadlines.watch(this);
+    return errors;
+  }
+
+  @Override
+  protected boolean hasOpaqueSubscriptions() {
+    return membership.size() > 0 && !hasConsumers();
+  }
+
+  private boolean hasConsumers() {
+    return membership.protocolType().equals(GroupSummary.CONSUMER_PROTOCOL_TYPE);
   }
 
   private Set<PartitionId> assigned(MemberMetadata member) {
@@ -191,7 +222,7 @@ final class ClassicGroup extends Group {
   /** Counts the partitions whose current owner did not have them in the saved record. */
   private int movedPartitions() {
     Map<PartitionId, String> before = new HashMap<>();
-    for (MemberMetadata member : saved.classic().orElseThrow().members()) {
+    for (MemberMetadata member : savedMetadata().members()) {
       assigned(member).forEach(id -> before.put(id, member.id()));
     }
     return (int)
@@ -249,15 +280,15 @@ final class ClassicGroup extends Group {
     }
 
     @Override
-    public void respond(long ticket, ClassicResponse response) {
-      event.answer(ticket, new GroupResult.Classic(response));
+    public void respond(long ticket, GroupResult response) {
+      event.answer(ticket, response);
     }
 
     @Override
     public void save() {
       long emptySinceMs = membership.size() == 0 ? event.wallMs : -1;
       event.write(
-          GroupRecord.Group.ofClassic(
+          ClassicProtocol.groupRecord(
               name,
               membership.generation(),
               membership.protocol(),

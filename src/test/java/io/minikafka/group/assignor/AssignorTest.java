@@ -1,11 +1,12 @@
-package io.minikafka.group;
+package io.minikafka.group.assignor;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.PartitionId;
-import io.minikafka.group.Assignor.Subscriber;
+import io.minikafka.group.TopicsView;
 import io.minikafka.group.TopicsView.TopicView;
+import io.minikafka.group.assignor.Assignor.Subscriber;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -121,9 +122,9 @@ class AssignorTest {
           List<String> wants = subscribers.getFirst().topics();
           all.removeIf(partition -> !wants.contains(TOPICS.nameOf(partition)));
           for (PartitionId partition : all) {
-            String seat = someSeat(random, subscribers);
-            current.put(partition, seat);
-            sizes.merge(seat, 1, Integer::sum);
+            String stableId = someSeat(random, subscribers);
+            current.put(partition, stableId);
+            sizes.merge(stableId, 1, Integer::sum);
           }
           sizes.remove("");
           int least = all.size() / subscribers.size();
@@ -139,8 +140,8 @@ class AssignorTest {
 
           long kept = 0;
           for (int i = 0; i < shares.size(); i++) {
-            String seat = subscribers.get(i).seat();
-            kept += shares.get(i).stream().filter(one -> seat.equals(current.get(one))).count();
+            String stableId = subscribers.get(i).stableId();
+            kept += shares.get(i).stream().filter(one -> stableId.equals(current.get(one))).count();
           }
           assertEquals(mostKept, kept);
         });
@@ -200,11 +201,11 @@ class AssignorTest {
     int index = random.nextInt(subscribers.size() + 1);
     return index == subscribers.size()
         ? ""
-        : subscribers.get(index * index / subscribers.size()).seat();
+        : subscribers.get(index * index / subscribers.size()).stableId();
   }
 
-  private static Subscriber subscriber(String seat, String... topics) {
-    return new Subscriber(seat, Arrays.asList(topics));
+  private static Subscriber subscriber(String stableId, String... topics) {
+    return new Subscriber(stableId, Arrays.asList(topics));
   }
 
   private static TopicsView topics(int a, int b, int c) {

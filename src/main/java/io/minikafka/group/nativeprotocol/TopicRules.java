@@ -1,7 +1,10 @@
-package io.minikafka.group;
+package io.minikafka.group.nativeprotocol;
 
 import io.minikafka.PartitionId;
 import io.minikafka.group.GroupNews.EndReason;
+import io.minikafka.group.GroupResult;
+import io.minikafka.group.MemberState;
+import io.minikafka.group.Turn;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -9,18 +12,18 @@ import java.util.Optional;
 import java.util.Set;
 
 /** Updates a native group when topics are created, deleted or grown. */
-final class Subscriptions {
+final class TopicRules {
   private final Turn turn;
 
-  Subscriptions(Turn turn) {
+  TopicRules(Turn turn) {
     this.turn = turn;
   }
 
   void topicsChanged(NativeGroup group, Map<String, String> changes) {
     releaseDeleted(group);
     Set<String> subscribed = new HashSet<>();
-    for (Member member : group.members.values()) {
-      if (member.hasSeat()) {
+    for (NativeMember member : group.members.values()) {
+      if (member.isAssignable()) {
         subscribed.addAll(member.saved.topics());
       }
     }
@@ -39,7 +42,7 @@ final class Subscriptions {
     Optional<GroupResult.Refused> refusal =
         turn.capacity.checkMembers(group.name, group.growthFor(partitions));
     if (refusal.isPresent()) {
-      new Departures(turn).evictAll(group, refusal.get());
+      new LeaveRules(turn).evictAll(group, refusal.get());
     } else {
       group.reservedPartitions = partitions;
       turn.table.reserve(group);
@@ -48,10 +51,10 @@ final class Subscriptions {
 
   /** Ends the ownership of deleted partitions. */
   void releaseDeleted(NativeGroup group) {
-    for (Member member : List.copyOf(group.members.values())) {
+    for (NativeMember member : List.copyOf(group.members.values())) {
       List<PartitionId> gone =
           member.saved.owned().stream()
-              .map(GroupRecord.Owned::partition)
+              .map(NativeMemberRecord.Owned::partition)
               .filter(turn.table.topics::isDeleted)
               .toList();
       if (gone.isEmpty()) {
@@ -61,7 +64,7 @@ final class Subscriptions {
       if (member.saved.state() == MemberState.AWAY) {
         turn.write(member.saved.without(Set.copyOf(gone)));
       } else {
-        new Balance(turn).release(member, gone, EndReason.TOPIC_DELETED);
+        new Rebalancer(turn).release(member, gone, EndReason.TOPIC_DELETED);
         member.listChanged = true;
         group.touched.add(member);
       }

@@ -1,46 +1,50 @@
-package io.minikafka.group;
+package io.minikafka.group.assignor;
 
 import io.minikafka.PartitionId;
-import io.minikafka.group.Assignor.Subscriber;
+import io.minikafka.group.TopicsView;
 import io.minikafka.group.TopicsView.TopicView;
+import io.minikafka.group.assignor.Assignor.Subscriber;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** One assignment without regard to who has what. Used once, by one thread. */
-final class Shares {
+/** One range or round-robin assignment, which ignores the current owners. Used once. */
+final class StatelessAssignment {
   private final List<Subscriber> subscribers;
 
-  /** The topics somebody wants and that are there, by name, with the indexes of who wants them. */
-  private final Map<String, Wanted> wanted = new TreeMap<>();
+  /** The subscribed topics that exist, by name. */
+  private final Map<String, SubscribedTopic> wanted = new TreeMap<>();
 
   private final List<List<PartitionId>> shares = new ArrayList<>();
 
-  /** A topic and, rising, the indexes of its subscribers. */
-  record Wanted(TopicView topic, List<Integer> by) {}
+  /** A topic and the ascending indexes of its subscribers. */
+  record SubscribedTopic(TopicView topic, List<Integer> by) {}
 
-  Shares(List<Subscriber> subscribers, TopicsView topics) {
+  StatelessAssignment(List<Subscriber> subscribers, TopicsView topics) {
     this.subscribers = subscribers;
     for (int i = 0; i < subscribers.size(); i++) {
       shares.add(new ArrayList<>());
       for (String name : subscribers.get(i).topics()) {
         Optional<TopicView> topic = topics.named(name).filter(view -> !view.internal());
         if (topic.isPresent()) {
-          wanted.computeIfAbsent(name, key -> new Wanted(topic.get(), new ArrayList<>())).by.add(i);
+          wanted
+              .computeIfAbsent(name, key -> new SubscribedTopic(topic.get(), new ArrayList<>()))
+              .by
+              .add(i);
         }
       }
     }
   }
 
-  /** The topics to be shared, by name. */
-  List<Wanted> wanted() {
+  /** The subscribed topics that exist, sorted by name. */
+  List<SubscribedTopic> wanted() {
     return List.copyOf(wanted.values());
   }
 
   List<List<PartitionId>> ranges() {
-    for (Wanted one : wanted.values()) {
+    for (SubscribedTopic one : wanted.values()) {
       int least = one.topic.partitions() / one.by.size();
       int withOneMore = one.topic.partitions() % one.by.size();
       int partition = 0;
@@ -54,9 +58,9 @@ final class Shares {
     return shares;
   }
 
-  List<List<PartitionId>> inTurn() {
+  List<List<PartitionId>> roundRobin() {
     int turn = 0;
-    for (Wanted one : wanted.values()) {
+    for (SubscribedTopic one : wanted.values()) {
       boolean[] wants = new boolean[subscribers.size()];
       one.by.forEach(index -> wants[index] = true);
       for (int partition = 0; partition < one.topic.partitions(); partition++) {

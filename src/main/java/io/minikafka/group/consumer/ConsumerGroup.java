@@ -1,19 +1,24 @@
-package io.minikafka.group;
+package io.minikafka.group.consumer;
 
 import io.minikafka.PartitionId;
+import io.minikafka.group.CoordinatorError;
+import io.minikafka.group.Footprint;
+import io.minikafka.group.Group;
 import io.minikafka.group.GroupDescription.MemberView;
 import io.minikafka.group.GroupDescription.OwnedView;
-import io.minikafka.group.classic.ClassicError;
-import io.minikafka.group.classic.ClassicRequest;
-import io.minikafka.group.classic.ConsumerPayloads;
-import io.minikafka.group.consumer.ConsumerContext;
-import io.minikafka.group.consumer.ConsumerError;
-import io.minikafka.group.consumer.ConsumerGroupView;
-import io.minikafka.group.consumer.ConsumerHeartbeat;
-import io.minikafka.group.consumer.ConsumerMember;
-import io.minikafka.group.consumer.ConsumerMembership;
-import io.minikafka.group.consumer.ConsumerResponse;
-import io.minikafka.group.consumer.HeartbeatRules;
+import io.minikafka.group.GroupNews;
+import io.minikafka.group.GroupProtocol;
+import io.minikafka.group.GroupRecord;
+import io.minikafka.group.GroupResult;
+import io.minikafka.group.GroupSummary;
+import io.minikafka.group.GroupTable;
+import io.minikafka.group.KafkaCommit;
+import io.minikafka.group.MemberIdentity;
+import io.minikafka.group.MemberState;
+import io.minikafka.group.Rebalance;
+import io.minikafka.group.TopicsView;
+import io.minikafka.group.Turn;
+import io.minikafka.group.assignor.Assignor;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -30,7 +35,6 @@ import org.jspecify.annotations.Nullable;
 
 /** A KIP-848 group (kind 2): connects its membership to the log, assignors, limits and views. */
 final class ConsumerGroup extends Group {
-  private final GroupTable table;
   private final ConsumerMembership membership = new ConsumerMembership();
 
   /** Why a rebalance is due; empty if none is. */
@@ -39,14 +43,13 @@ final class ConsumerGroup extends Group {
   private long targetPartitions;
   private long ownedPartitions;
 
-  ConsumerGroup(Group previous, GroupTable table) {
-    super(previous);
-    this.table = table;
+  ConsumerGroup(GroupTable table, String name) {
+    super(table, name);
   }
 
   static ConsumerResponse heartbeat(Turn turn, String name, ConsumerHeartbeat request) {
     GroupTable table = turn.table;
-    Group existing = table.groups.get(name);
+    Group existing = table.group(name).orElse(null);
     if (existing instanceof ConsumerGroup group) {
       return new HeartbeatRules(group.membership, group.new Context(turn), request).handle();
     }
@@ -58,17 +61,19 @@ final class ConsumerGroup extends Group {
       return ConsumerError.GROUP_ID_NOT_FOUND.because("There is no such consumer group.");
     }
     // It enters the table with its first member, so a rejected join changes nothing.
-    var group =
-        new ConsumerGroup(
-            existing == null ? new NativeGroup(name, table.limits.maxRebalances()) : existing,
-            table);
+    var group = new ConsumerGroup(table, name);
     return new HeartbeatRules(group.membership, group.new Context(turn), request).handle();
   }
 
-  /** Applies a member's record or tombstone and returns the change in memory use. */
-  long applyMember(String id, GroupRecord record) {
+  @Override
+  protected GroupProtocol protocol() {
+    return ConsumerProtocol.INSTANCE;
+  }
+
+  @Override
+  protected long applyMember(String id, GroupRecord record) {
     ConsumerMember before = membership.member(id);
-    ConsumerMember after = record instanceof GroupRecord.Consumer stored ? stored.value() : null;
+    ConsumerMember after = record instanceof ConsumerMemberRecord stored ? stored.value() : null;
     membership.apply(id, after);
     ownedPartitions += partitions(after) - partitions(before);
     return bytes(after) - bytes(before);
@@ -87,7 +92,7 @@ final class ConsumerGroup extends Group {
   }
 
   @Override
-  void open(Turn turn) {
+  protected void open(Turn turn) {
     if (!membership.open(turn.nowMs, epoch())) {
       evictAll(turn, "member records were lost from the offsets log");
     } else if (isInUse() && fitsOrEvicts(turn)) {
@@ -101,7 +106,7 @@ final class ConsumerGroup extends Group {
   }
 
   @Override
-  void topicsChanged(Turn turn, Map<String, String> changes) {
+  protected void topicsChanged(Turn turn, Map<String, String> changes) {
     membership.topicsChanged();
     var relevant =
         changes.keySet().stream().filter(membership.subscribedTopics()::contains).toList();
@@ -134,7 +139,7 @@ final class ConsumerGroup extends Group {
             .map(
                 member ->
                     new Assignor.Subscriber(member.stableId(), member.subscription().topics()))
-            .sorted(Comparator.comparing(Assignor.Subscriber::seat))
+            .sorted(Comparator.comparing(Assignor.Subscriber::stableId))
             .toList();
     Map<PartitionId, String> holders = membership.holders();
     // Kafka's "uniform" is the sticky assignor.
@@ -145,7 +150,7 @@ final class ConsumerGroup extends Group {
     Map<String, Set<PartitionId>> targets = new HashMap<>();
     int moved = 0;
     for (int i = 0; i < shares.size(); i++) {
-      String id = subscribers.get(i).seat();
+      String id = subscribers.get(i).stableId();
       targets.put(id, Collections.unmodifiableSet(new HashSet<>(shares.get(i))));
       moved += (int) shares.get(i).stream().filter(one -> !id.equals(holders.get(one))).count();
     }
@@ -156,12 +161,12 @@ final class ConsumerGroup extends Group {
   }
 
   @Override
-  void fence(Turn turn, Set<PartitionId> partitions, String reason) {
+  protected void fence(Turn turn, Set<PartitionId> partitions, String reason) {
     removeMembers(turn, reason);
   }
 
   @Override
-  void removeMembers(Turn turn, String reason) {
+  protected void removeMembers(Turn turn, String reason) {
     if (isInUse()) {
       evictAll(turn, reason);
     }
@@ -171,48 +176,54 @@ final class ConsumerGroup extends Group {
     var context = new Context(turn);
     if (!isSaved) {
       // The table would drop a group without a record along with its last member.
-      turn.write(new GroupRecord.Group(saved.key(), GroupRecord.Group.CONSUMER, 0, "", -1));
+      turn.write(new GroupRecord.Group(saved.key(), ConsumerProtocol.KIND, 0, "", -1));
     }
     memberIds().forEach(context::delete);
     context.requestRebalance(reason);
     context.rebalance();
   }
 
-  /** LeaveGroup, which Kafka's admin client sends to remove a member. */
-  ClassicError remove(Turn turn, ClassicRequest.Identity identity) {
-    ConsumerMember member = membership.find(identity.member(), identity.instance());
-    if (member == null) {
-      return ClassicError.UNKNOWN_MEMBER_ID;
-    }
-    if (!identity.member().isEmpty() && !identity.member().equals(member.id())) {
-      return ClassicError.FENCED_INSTANCE_ID;
-    }
-    membership.remove(new Context(turn), member, "was removed");
-    return ClassicError.NONE;
+  @Override
+  public List<CoordinatorError> leave(Turn turn, List<MemberIdentity> members) {
+    return members.stream().map(member -> remove(turn, member)).toList();
   }
 
-  ClassicError checkCommit(ClassicRequest.Commit commit) {
+  private CoordinatorError remove(Turn turn, MemberIdentity identity) {
+    ConsumerMember member = membership.find(identity.member(), identity.instance());
+    if (member == null) {
+      return CoordinatorError.UNKNOWN_MEMBER_ID;
+    }
+    if (!identity.member().isEmpty() && !identity.member().equals(member.id())) {
+      return CoordinatorError.FENCED_INSTANCE_ID;
+    }
+    membership.remove(new Context(turn), member, "was removed");
+    return CoordinatorError.NONE;
+  }
+
+  @Override
+  protected CoordinatorError checkCommit(KafkaCommit commit, long nowMs) {
     if (commit.generation() < 0 && !isInUse()) {
-      return ClassicError.NONE;
+      return CoordinatorError.NONE;
     }
     ConsumerMember member = membership.member(commit.sender().member());
     return member != null
             && commit.offsets().stream()
                 .allMatch(offset -> member.mayCommit(offset.partition(), commit.generation()))
-        ? ClassicError.NONE
+        ? CoordinatorError.NONE
         : checkEpoch(commit.sender().member(), commit.generation());
   }
 
-  ClassicError checkEpoch(String id, int epoch) {
+  @Override
+  protected CoordinatorError checkEpoch(String id, int epoch) {
     ConsumerMember member = membership.member(id);
     if (member == null) {
-      return ClassicError.UNKNOWN_MEMBER_ID;
+      return CoordinatorError.UNKNOWN_MEMBER_ID;
     }
-    return member.epoch() == epoch ? ClassicError.NONE : ClassicError.STALE_MEMBER_EPOCH;
+    return member.epoch() == epoch ? CoordinatorError.NONE : CoordinatorError.STALE_MEMBER_EPOCH;
   }
 
   @Override
-  void finish(Turn turn) {
+  protected void finish(Turn turn) {
     new Context(turn).rebalance();
     if (membership.isStable(epoch())) {
       history.settle(turn.nowMs).ifPresent(ended -> report(turn, ended));
@@ -226,47 +237,51 @@ final class ConsumerGroup extends Group {
   }
 
   @Override
-  long wakeAtMs() {
+  protected long wakeAtMs() {
     return membership.nextDeadlineMs();
   }
 
   @Override
-  void expire(Turn turn) {
+  protected void expire(Turn turn) {
     turn.begin(this);
     membership.expire(new Context(turn));
   }
 
   @Override
-  void extendSessions(long byMs) {
+  protected void extendSessions(long byMs) {
     membership.extendSessions(byMs);
   }
 
   @Override
-  boolean isInUse() {
+  public boolean isInUse() {
     return !membership.members().isEmpty();
   }
 
   @Override
-  long pendingBytes() {
+  protected long pendingBytes() {
     return Footprint.ofPartitions(targetPartitions - ownedPartitions);
   }
 
   @Override
-  List<String> memberIds() {
+  protected List<String> memberIds() {
     return membership.members().stream().map(ConsumerMember::id).toList();
   }
 
   @Override
-  List<GroupRecord> memberRecords() {
+  protected List<GroupRecord> memberRecords() {
     return membership.members().stream().map(this::recordOf).toList();
   }
 
+  private GroupRecord.MemberKey key(String member) {
+    return new GroupRecord.MemberKey(ConsumerProtocol.MEMBER_KEY_TYPE, name, member);
+  }
+
   private GroupRecord recordOf(ConsumerMember member) {
-    return new GroupRecord.Consumer(new GroupRecord.ConsumerKey(name, member.id()), member);
+    return new ConsumerMemberRecord(key(member.id()), member);
   }
 
   @Override
-  GroupSummary summary() {
+  protected GroupSummary summary() {
     var state =
         membership.isStable(epoch()) ? GroupSummary.State.STABLE : GroupSummary.State.REBALANCING;
     return new GroupSummary(
@@ -275,9 +290,9 @@ final class ConsumerGroup extends Group {
         generation(),
         saved.assignor(),
         membership.members().size(),
-        offsets.commits.size(),
+        offsets.size(),
         GroupSummary.Kind.CONSUMER,
-        ConsumerPayloads.PROTOCOL_TYPE);
+        GroupSummary.CONSUMER_PROTOCOL_TYPE);
   }
 
   ConsumerGroupView view() {
@@ -289,7 +304,7 @@ final class ConsumerGroup extends Group {
   }
 
   @Override
-  List<MemberView> describeMembers(long nowMs) {
+  protected List<MemberView> describeMembers(long nowMs) {
     return membership.members().stream().map(member -> describe(member, nowMs)).toList();
   }
 
@@ -368,15 +383,15 @@ final class ConsumerGroup extends Group {
 
     @Override
     public void save(ConsumerMember member) {
-      if (!(table.groups.get(name) instanceof ConsumerGroup)) {
-        table.replace(table.obtain(name), ConsumerGroup.this);
+      if (!(table.group(name).orElse(null) instanceof ConsumerGroup)) {
+        table.put(ConsumerGroup.this);
       }
       write(recordOf(member));
     }
 
     @Override
     public void delete(String member) {
-      write(new GroupRecord.Tombstone(new GroupRecord.ConsumerKey(name, member)));
+      write(new GroupRecord.Tombstone(key(member)));
     }
 
     @Override
@@ -391,7 +406,7 @@ final class ConsumerGroup extends Group {
         write(
             new GroupRecord.Group(
                 saved.key(),
-                GroupRecord.Group.CONSUMER,
+                ConsumerProtocol.KIND,
                 generation() + 1,
                 membership.electAssignor(),
                 isInUse() ? -1 : event.wallMs));

@@ -1,0 +1,18 @@
+package io.minikafka.group;
+
+import io.minikafka.transaction.PartitionOffset;
+import java.util.List;
+
+/** Kafka's OffsetCommit. The generation is negative if the sender is not a member. */
+public record KafkaCommit(MemberIdentity sender, int generation, List<PartitionOffset> offsets)
+    implements KafkaRequest {
+  @Override
+  public void handle(Turn turn, long ticket, String group) {
+    new KafkaCommits(turn, ticket, group).commit(this);
+  }
+
+  @Override
+  public GroupEvent.Effect effect() {
+    return GroupEvent.Effect.ATOMIC_WRITE;
+  }
+}

@@ -1,0 +1,87 @@
+package io.minikafka.group.classic;
+
+import io.minikafka.group.Checks;
+import io.minikafka.group.CoordinatorError;
+import io.minikafka.group.Group;
+import io.minikafka.group.GroupResult;
+import io.minikafka.group.GroupTable;
+import io.minikafka.group.Turn;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Routes one classic membership request to its group, which the first join creates. */
+final class ClassicRules {
+  private final Turn turn;
+  private final GroupTable table;
+  private final long ticket;
+  private final String name;
+  private final @Nullable Group existing;
+
+  ClassicRules(Turn turn, long ticket, String name) {
+    this.turn = turn;
+    this.table = turn.table;
+    this.ticket = ticket;
+    this.name = name;
+    this.existing = table.group(name).orElse(null);
+  }
+
+  void on(ClassicRequest request) {
+    if (name.isEmpty()) {
+      respond(CoordinatorError.INVALID_GROUP_ID);
+      return;
+    }
+    switch (request) {
+      case ClassicRequest.Join join -> join(join);
+
+      case ClassicRequest.Heartbeat beat when existing instanceof ClassicGroup group ->
+          respond(group.membership.heartbeat(beat, turn.nowMs));
+      case ClassicRequest.Sync sync when existing instanceof ClassicGroup group ->
+          group.change(turn, context -> group.membership.sync(context, ticket, sync));
+      case ClassicRequest.Leave leave when existing != null ->
+          respond(existing.leave(turn, leave.members()));
+      case ClassicRequest.Leave leave ->
+          respond(Collections.nCopies(leave.members().size(), CoordinatorError.UNKNOWN_MEMBER_ID));
+      case ClassicRequest.Heartbeat _, ClassicRequest.Sync _ ->
+          respond(CoordinatorError.UNKNOWN_MEMBER_ID);
+    }
+  }
+
+  private void join(ClassicRequest.Join join) {
+    MemberMetadata member = join.member();
+    if (Checks.duration("session", member.sessionMs(), table.limits).isPresent()) {
+      respond(CoordinatorError.INVALID_SESSION_TIMEOUT);
+    } else if (existing instanceof ClassicGroup group) {
+      group.change(turn, context -> group.membership.join(context, ticket, join));
+    } else if (!member.id().isEmpty()) {
+      respond(CoordinatorError.UNKNOWN_MEMBER_ID);
+    } else if ((existing != null && existing.isInUse())
+        || join.protocolType().isEmpty()
+        || member.protocols().isEmpty()) {
+      respond(CoordinatorError.INCONSISTENT_GROUP_PROTOCOL);
+    } else if (admit(turn.capacity.checkMembers(name, member.heapBytes()))) {
+      ClassicGroup group = create();
+      group.change(turn, context -> group.membership.join(context, ticket, join));
+    }
+  }
+
+  /** Creates the group, or converts an empty one and keeps its offsets. */
+  private ClassicGroup create() {
+    long generation = existing == null ? 0 : existing.generation();
+    turn.write(ClassicProtocol.groupRecord(name, generation, "", turn.wallMs, GroupMetadata.EMPTY));
+    return (ClassicGroup) table.obtain(name);
+  }
+
+  private boolean admit(Optional<GroupResult.Refused> memory) {
+    return !Checks.refused(turn, ticket, turn.capacity.checkCount(name).or(() -> memory));
+  }
+
+  private void respond(CoordinatorError error) {
+    turn.answer(ticket, new GroupResult.Status(error));
+  }
+
+  private void respond(List<CoordinatorError> errors) {
+    turn.answer(ticket, new GroupResult.Statuses(errors));
+  }
+}
