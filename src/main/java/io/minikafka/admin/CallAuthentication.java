@@ -7,11 +7,11 @@ import io.grpc.StatusRuntimeException;
 import io.minikafka.Caller;
 import io.minikafka.broker.ControlPlane;
 import io.minikafka.net.http.OpenCalls;
-import io.minikafka.protocol.ErrorCode;
+import io.minikafka.result.BrokerError;
+import io.minikafka.result.Refusal;
+import io.minikafka.result.Result;
 import io.minikafka.security.Authenticator;
 import io.minikafka.security.Login;
-import io.minikafka.topic.Refusal;
-import io.minikafka.topic.Result;
 import io.quarkus.vertx.http.runtime.filters.Filters;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
@@ -61,7 +61,7 @@ public class CallAuthentication {
         return true;
       }
       if (login != null && login.isRevoked()) {
-        Statuses.refuse(call, Refusal.of(ErrorCode.UNAUTHENTICATED, Login.REVOKED));
+        Statuses.refuse(call, Refusal.of(BrokerError.UNAUTHENTICATED, Login.REVOKED));
         return true;
       }
       return false;
@@ -88,7 +88,7 @@ public class CallAuthentication {
     return verdict != null
         ? verdict
         : Verdict.of(
-            Result.refused(ErrorCode.UNAUTHENTICATED, Authenticator.whyRequired(null, PASSWORD)));
+            Result.refused(BrokerError.UNAUTHENTICATED, Authenticator.whyRequired(null, PASSWORD)));
   }
 
   void install(@Observes Filters filters) {

@@ -11,8 +11,8 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.StatusRuntimeException;
 import io.minikafka.Caller;
-import io.minikafka.protocol.ErrorCode;
-import io.minikafka.topic.Refusal;
+import io.minikafka.result.BrokerError;
+import io.minikafka.result.Refusal;
 import io.quarkus.grpc.GlobalInterceptor;
 import io.vertx.core.Vertx;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -42,7 +42,7 @@ public class CallContext implements ServerInterceptor {
 
   private static final Refusal NO_REQUEST =
       Refusal.of(
-          ErrorCode.INVALID_REQUEST,
+          BrokerError.INVALID_REQUEST,
           "the request is missing or malformed (for example invalid UTF-8 or a truncated field)");
 
   private static final Context.Key<Call> KEY = Context.key("minikafka-call");
@@ -170,7 +170,7 @@ public class CallContext implements ServerInterceptor {
   /** Whoever wanted a deadline shall not wait for ever because nobody understood it. */
   private static Refusal noTimeout(String given) {
     return Refusal.of(
-        ErrorCode.INVALID_REQUEST,
+        BrokerError.INVALID_REQUEST,
         "grpc-timeout is '%s', must be 1 to 8 digits and one of H, M, S, m, u, n"
             .formatted(given.substring(0, Math.min(given.length(), MAX_NAME_CHARS))));
   }

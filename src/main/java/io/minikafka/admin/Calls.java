@@ -5,10 +5,10 @@ import io.grpc.StatusRuntimeException;
 import io.minikafka.Caller;
 import io.minikafka.broker.ControlPlane;
 import io.minikafka.broker.api.Feed;
-import io.minikafka.protocol.ErrorCode;
+import io.minikafka.result.BrokerError;
+import io.minikafka.result.Refusal;
+import io.minikafka.result.Result;
 import io.minikafka.security.Access;
-import io.minikafka.topic.Refusal;
-import io.minikafka.topic.Result;
 import io.smallrye.mutiny.Multi;
 import io.smallrye.mutiny.Uni;
 import io.smallrye.mutiny.subscription.Cancellable;
@@ -168,7 +168,7 @@ final class Calls {
                 () ->
                     flow.fail(
                         Statuses.of(
-                            Refusal.of(ErrorCode.SHUTTING_DOWN, "the broker is stopping")))));
+                            Refusal.of(BrokerError.SHUTTING_DOWN, "the broker is stopping")))));
   }
 
   private static <A> Uni<A> within(CallContext.Call call, Uni<A> asked) {
@@ -192,7 +192,7 @@ final class Calls {
     }
     LOG.log(System.Logger.Level.ERROR, "gRPC call to " + service + " failed", failure);
     return Statuses.of(
-        Refusal.of(ErrorCode.INTERNAL_ERROR, "internal error; see the broker's log"));
+        Refusal.of(BrokerError.INTERNAL_ERROR, "internal error; see the broker's log"));
   }
 
   private static void endWhenRevoked(

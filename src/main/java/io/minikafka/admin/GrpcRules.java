@@ -52,9 +52,9 @@ import io.minikafka.admin.v1.UserServiceDeleteRequest;
 import io.minikafka.admin.v1.UserServiceListRequest;
 import io.minikafka.admin.v1.UserServiceSetPasswordRequest;
 import io.minikafka.broker.ControlPlane;
+import io.minikafka.result.Refusal;
 import io.minikafka.security.Access;
 import io.minikafka.security.Operation;
-import io.minikafka.topic.Refusal;
 import java.util.List;
 import java.util.Optional;
 

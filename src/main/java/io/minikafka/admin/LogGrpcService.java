@@ -22,11 +22,11 @@ import io.minikafka.broker.logs.AppendedRecord;
 import io.minikafka.broker.logs.LogAdministration;
 import io.minikafka.broker.logs.SegmentPage;
 import io.minikafka.partition.Durability;
-import io.minikafka.protocol.ErrorCode;
 import io.minikafka.record.Partitioner;
+import io.minikafka.result.BrokerError;
+import io.minikafka.result.Refusal;
+import io.minikafka.result.Result;
 import io.minikafka.security.Throttle;
-import io.minikafka.topic.Refusal;
-import io.minikafka.topic.Result;
 import io.quarkus.grpc.GrpcService;
 import io.smallrye.common.annotation.Blocking;
 import io.smallrye.mutiny.Multi;
@@ -93,7 +93,7 @@ public class LogGrpcService implements LogService {
     if (delayMs > 0) {
       return refused(
           Refusal.of(
-              ErrorCode.THROTTLED,
+              BrokerError.THROTTLED,
               "The produce quota is exceeded; retry in %d ms".formatted(delayMs)));
     }
     throttle.charge(caller.principal(), request.getSerializedSize());

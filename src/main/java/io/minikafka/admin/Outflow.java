@@ -1,8 +1,8 @@
 package io.minikafka.admin;
 
 import io.minikafka.broker.api.Feed;
-import io.minikafka.topic.Refusal;
-import io.minikafka.topic.Result;
+import io.minikafka.result.Refusal;
+import io.minikafka.result.Result;
 import io.smallrye.mutiny.subscription.MultiEmitter;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.minikafka.admin;
 
-import io.minikafka.protocol.ErrorCode;
-import io.minikafka.topic.Refusal;
+import io.minikafka.result.BrokerError;
+import io.minikafka.result.Refusal;
 
 /** Counts large gRPC responses until they are written to their sockets. Thread-safe. */
 public final class ResponseMemory {
@@ -30,7 +30,7 @@ public final class ResponseMemory {
 
   Refusal refusal() {
     return Refusal.of(
-        ErrorCode.LIMIT_REACHED,
+        BrokerError.LIMIT_REACHED,
         "unread admin responses exceed %d bytes; retry later or raise the heap size (-Xmx)"
             .formatted(limitBytes));
   }

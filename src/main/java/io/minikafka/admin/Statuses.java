@@ -7,8 +7,9 @@ import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.StatusProto;
-import io.minikafka.topic.Refusal;
-import io.minikafka.topic.Refusal.FieldError;
+import io.minikafka.result.BrokerError;
+import io.minikafka.result.Refusal;
+import io.minikafka.result.Refusal.FieldError;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.UnaryOperator;
@@ -34,9 +35,9 @@ final class Statuses {
   static StatusRuntimeException of(Refusal refusal, UnaryOperator<String> path) {
     com.google.rpc.Status.Builder status =
         com.google.rpc.Status.newBuilder()
-            .setCode(code(refusal.kind()).value())
+            .setCode(code(refusal.error()).value())
             .setMessage(cut(refusal.message()))
-            .addDetails(reason(refusal.reason()));
+            .addDetails(reason(reasonOf(refusal.error())));
     if (!refusal.fields().isEmpty()) {
       status.addDetails(Any.pack(badRequest(refusal.fields(), path)));
     }
@@ -80,21 +81,54 @@ final class Statuses {
         : message.substring(0, MAX_MESSAGE_CHARS) + "…";
   }
 
-  static Status.Code code(Refusal.Kind kind) {
-    return switch (kind) {
-      case INVALID -> Status.Code.INVALID_ARGUMENT;
-      case NOT_FOUND -> Status.Code.NOT_FOUND;
-      case ALREADY_EXISTS -> Status.Code.ALREADY_EXISTS;
+  private static String reasonOf(BrokerError error) {
+    return switch (error) {
+      case COORDINATOR_LOADING, COORDINATOR_UNAVAILABLE -> "GROUPS_NOT_SERVED";
+      case KEY_REQUIRED -> BrokerError.INVALID_REQUEST.name();
+      default -> error.name();
+    };
+  }
+
+  private static Status.Code code(BrokerError error) {
+    return switch (error) {
+      case NONE -> Status.Code.OK;
+      case INVALID_REQUEST, CORRUPT_MESSAGE, MESSAGE_TOO_LARGE, KEY_REQUIRED ->
+          Status.Code.INVALID_ARGUMENT;
+      case UNKNOWN_TOPIC,
+          UNKNOWN_MEMBER,
+          UNKNOWN_GROUP,
+          UNKNOWN_TRANSACTIONAL_ID,
+          UNKNOWN_PLAN,
+          UNKNOWN_CONNECTION,
+          UNKNOWN_USER ->
+          Status.Code.NOT_FOUND;
+      case TOPIC_EXISTS, USER_EXISTS -> Status.Code.ALREADY_EXISTS;
       case FORBIDDEN -> Status.Code.PERMISSION_DENIED;
       case UNAUTHENTICATED -> Status.Code.UNAUTHENTICATED;
-      case OUT_OF_RANGE -> Status.Code.OUT_OF_RANGE;
-      case EXHAUSTED -> Status.Code.RESOURCE_EXHAUSTED;
-      case STATE -> Status.Code.FAILED_PRECONDITION;
-      case ABORTED -> Status.Code.ABORTED;
-      case UNAVAILABLE -> Status.Code.UNAVAILABLE;
-      case DATA_LOSS -> Status.Code.DATA_LOSS;
-      case UNIMPLEMENTED -> Status.Code.UNIMPLEMENTED;
-      case INTERNAL -> Status.Code.INTERNAL;
+      case OFFSET_OUT_OF_RANGE -> Status.Code.OUT_OF_RANGE;
+      case DISK_FULL, LIMIT_REACHED, THROTTLED -> Status.Code.RESOURCE_EXHAUSTED;
+      case LOG_TRUNCATED,
+          PARTITION_OFFLINE,
+          OUT_OF_ORDER_SEQUENCE,
+          FENCED_PRODUCER,
+          INVALID_TRANSACTION,
+          ILLEGAL_GENERATION,
+          REBALANCE_IN_PROGRESS,
+          NOT_OWNER,
+          FENCED_INSTANCE,
+          GROUP_IN_USE,
+          TRANSACTION_NOT_ONGOING,
+          STATE_MOVED,
+          NOTHING_TO_UNDO,
+          NOT_DAMAGED,
+          NOT_POSSIBLE,
+          SECURITY_DISABLED ->
+          Status.Code.FAILED_PRECONDITION;
+      case WITHDRAWN, CANCELLED, BACKUP_STALLED -> Status.Code.ABORTED;
+      case SHUTTING_DOWN, NOT_LEADER, COORDINATOR_LOADING, COORDINATOR_UNAVAILABLE ->
+          Status.Code.UNAVAILABLE;
+      case DAMAGED_RANGE -> Status.Code.DATA_LOSS;
+      case INTERNAL_ERROR, STORAGE_FAILED -> Status.Code.INTERNAL;
     };
   }
 }

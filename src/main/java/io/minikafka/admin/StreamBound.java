@@ -8,8 +8,8 @@ import io.grpc.ServerInterceptor;
 import io.minikafka.Caller;
 import io.minikafka.broker.HttpUse;
 import io.minikafka.net.http.CallMemory;
-import io.minikafka.protocol.ErrorCode;
-import io.minikafka.topic.Refusal;
+import io.minikafka.result.BrokerError;
+import io.minikafka.result.Refusal;
 import io.quarkus.grpc.GlobalInterceptor;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.util.HashMap;
@@ -71,7 +71,7 @@ public class StreamBound implements ServerInterceptor {
     if (own >= limit - total || fillsConnections) {
       return Optional.of(
           Refusal.of(
-              ErrorCode.LIMIT_REACHED,
+              BrokerError.LIMIT_REACHED,
               "too many streams: this client has %d of the %d that are open; close some, or raise %s"
                   .formatted(
                       own,
@@ -92,7 +92,7 @@ public class StreamBound implements ServerInterceptor {
 
   private static Refusal tooMany(HttpUse use) {
     return Refusal.of(
-        ErrorCode.LIMIT_REACHED,
+        BrokerError.LIMIT_REACHED,
         ("too many streams: %d HTTP connections are busy, and streams may use %d of %d "
                 + "(minikafka.http.max-connections)")
             .formatted(use.busy(), use.streamLimit(), use.limit()));

@@ -11,8 +11,8 @@ import io.minikafka.admin.v1.TailedRecord;
 import io.minikafka.broker.logs.Tail;
 import io.minikafka.broker.logs.TailItem;
 import io.minikafka.broker.logs.TailStart;
-import io.minikafka.topic.Refusal;
-import io.minikafka.topic.Result;
+import io.minikafka.result.Refusal;
+import io.minikafka.result.Result;
 import java.util.List;
 
 /** Requests to look at records, and what there is to see, as messages. Stateless. */

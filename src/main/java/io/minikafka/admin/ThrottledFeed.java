@@ -2,8 +2,8 @@ package io.minikafka.admin;
 
 import com.google.protobuf.Message;
 import io.minikafka.broker.api.Feed;
+import io.minikafka.result.Result;
 import io.minikafka.security.Throttle;
-import io.minikafka.topic.Result;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;

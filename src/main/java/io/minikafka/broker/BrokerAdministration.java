@@ -9,8 +9,9 @@ import io.minikafka.broker.api.Paging;
 import io.minikafka.coordinator.Coordinator;
 import io.minikafka.coordinator.Status;
 import io.minikafka.partition.Partition;
-import io.minikafka.topic.Refusal;
-import io.minikafka.topic.Result;
+import io.minikafka.result.BrokerError;
+import io.minikafka.result.Refusal;
+import io.minikafka.result.Result;
 import io.minikafka.topic.Topic;
 import io.minikafka.topic.Topics;
 import java.time.Duration;
@@ -169,8 +170,7 @@ public final class BrokerAdministration {
   private static Result<ConnectionDescription> unknown(long id) {
     return Result.refused(
         Refusal.of(
-            Refusal.Kind.NOT_FOUND,
-            "UNKNOWN_CONNECTION",
+            BrokerError.UNKNOWN_CONNECTION,
             "Unknown connection %d; it may have closed".formatted(id)));
   }
 

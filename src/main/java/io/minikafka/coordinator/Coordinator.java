@@ -6,9 +6,13 @@ import io.minikafka.group.GroupDescription;
 import io.minikafka.group.GroupEvent;
 import io.minikafka.group.GroupEvent.LogEnds;
 import io.minikafka.group.GroupEvent.LogStarts;
+import io.minikafka.group.GroupResult;
 import io.minikafka.group.Groups;
 import io.minikafka.group.GroupsPart;
 import io.minikafka.partition.Partition;
+import io.minikafka.result.BrokerError;
+import io.minikafka.result.Refusal;
+import io.minikafka.result.Result;
 import java.lang.System.Logger.Level;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -50,7 +54,7 @@ public final class Coordinator {
   private final AtomicLong tickets = new AtomicLong();
   private final CompletableFuture<Void> started = new CompletableFuture<>();
 
-  /** Groups could not be looked at: why is in the reply. */
+  /** Groups could not be looked at: why is in the refusal. */
   public static final class RefusedException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
@@ -61,8 +65,8 @@ public final class Coordinator {
       this.failed = failed;
     }
 
-    public GroupReply.Failed failed() {
-      return failed;
+    public Refusal refusal() {
+      return Refusal.of(failed.error(), failed.message());
     }
 
     /**
@@ -125,11 +129,18 @@ public final class Coordinator {
     if (mailbox.depth() >= maxQueued) {
       done.accept(
           new GroupReply.Failed(
-              GroupReply.Cause.LOADING, "the group coordinator is overloaded; retry"));
+              BrokerError.COORDINATOR_LOADING, "the group coordinator is overloaded; retry"));
       return;
     }
     long ticket = tickets.incrementAndGet();
     post(new Mail.Ask(ticket, connection, event.apply(ticket), done));
+  }
+
+  /** Sends a request that belongs to no connection. The future completes on any thread. */
+  public CompletableFuture<Result<GroupResult>> ask(LongFunction<GroupEvent> event) {
+    var result = new CompletableFuture<Result<GroupResult>>();
+    ask(0, event, reply -> result.complete(reply.toResult()));
+    return result;
   }
 
   /** Topics were created, changed or deleted. */

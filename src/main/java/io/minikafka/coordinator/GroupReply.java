@@ -1,6 +1,8 @@
 package io.minikafka.coordinator;
 
 import io.minikafka.group.GroupResult;
+import io.minikafka.result.BrokerError;
+import io.minikafka.result.Result;
 
 /** What comes of asking the coordinator. Immutable. */
 public sealed interface GroupReply {
@@ -12,21 +14,15 @@ public sealed interface GroupReply {
    *
    * @param message one sentence for people
    */
-  record Failed(Cause cause, String message) implements GroupReply {}
+  record Failed(BrokerError error, String message) implements GroupReply {}
 
-  /** Why. */
-  enum Cause {
-    /** No room on the disk for what had to be written; nothing was changed. */
-    DISK_FULL,
-    /**
-     * The offsets log failed, or cannot be read; whether the request was carried out is unknown.
-     */
-    STORAGE_FAILED,
-    /** The broker failed. */
-    INTERNAL,
-    /** The offsets log is being read, or the mailbox is full; the request may be retried. */
-    LOADING,
-    /** The broker shuts down. */
-    SHUTTING_DOWN
+  /** Treats a failure of the coordinator and a refusal by the rules alike. */
+  default Result<GroupResult> toResult() {
+    return switch (this) {
+      case Failed(var error, String message) -> Result.refused(error, message);
+      case Answered(GroupResult.Refused(var error, String message)) ->
+          Result.refused(error, message);
+      case Answered(GroupResult result) -> Result.done(result);
+    };
   }
 }

@@ -9,6 +9,7 @@ import io.minikafka.partition.Partition;
 import io.minikafka.record.BatchBuilder;
 import io.minikafka.record.BatchCheck;
 import io.minikafka.record.CheckedBatch;
+import io.minikafka.result.BrokerError;
 import java.nio.ByteBuffer;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
@@ -130,27 +131,17 @@ final class OffsetsLog {
 
   record Durable() implements Outcome {}
 
-  record NotDurable(AppendResult.Reason reason, String message) implements Outcome {
-    GroupReply.Cause cause() {
-      return switch (reason) {
-        case DISK_FULL -> GroupReply.Cause.DISK_FULL;
-        case SHUTTING_DOWN -> GroupReply.Cause.SHUTTING_DOWN;
-        case STORAGE_FAILED,
-            DELETED,
-            TOO_LARGE,
-            KEYLESS,
-            OUT_OF_ORDER_SEQUENCE,
-            FENCED_PRODUCER,
-            INVALID_TRANSACTION ->
-            GroupReply.Cause.STORAGE_FAILED;
-      };
-    }
-  }
+  record NotDurable(BrokerError error, String message) implements Outcome {}
 
   private static Outcome outcome(AppendResult result) {
     return switch (result) {
       case Appended appended -> new Durable();
-      case Refused(AppendResult.Reason reason, String message) -> new NotDurable(reason, message);
+      case Refused(BrokerError error, String message) ->
+          new NotDurable(
+              error == BrokerError.DISK_FULL || error == BrokerError.SHUTTING_DOWN
+                  ? error
+                  : BrokerError.COORDINATOR_UNAVAILABLE,
+              message);
     };
   }
 

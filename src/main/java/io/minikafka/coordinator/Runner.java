@@ -1,6 +1,5 @@
 package io.minikafka.coordinator;
 
-import io.minikafka.coordinator.GroupReply.Cause;
 import io.minikafka.coordinator.GroupReply.Failed;
 import io.minikafka.coordinator.OffsetsLog.Durable;
 import io.minikafka.coordinator.OffsetsLog.NotDurable;
@@ -11,9 +10,9 @@ import io.minikafka.group.GroupRecordCodec;
 import io.minikafka.group.GroupResult;
 import io.minikafka.group.Groups;
 import io.minikafka.group.Step;
-import io.minikafka.partition.AppendResult;
 import io.minikafka.partition.FormatVersion;
 import io.minikafka.partition.Partition;
+import io.minikafka.result.BrokerError;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;
@@ -48,11 +47,11 @@ final class Runner implements Mailbox.Handler<Mail> {
 
   private static final System.Logger LOG = System.getLogger(Runner.class.getName());
   private static final Failed LOADING =
-      new Failed(Cause.LOADING, "the group coordinator is loading; retry");
+      new Failed(BrokerError.COORDINATOR_LOADING, "the group coordinator is loading; retry");
   private static final Failed STOPPED =
-      new Failed(Cause.SHUTTING_DOWN, "the broker is shutting down");
+      new Failed(BrokerError.SHUTTING_DOWN, "the broker is shutting down");
   private static final Failed BUG =
-      new Failed(Cause.INTERNAL, "internal error; see the broker log");
+      new Failed(BrokerError.INTERNAL_ERROR, "internal error; see the broker log");
 
   // Constant after construction.
   private final CoordinatorSettings settings;
@@ -296,8 +295,7 @@ final class Runner implements Mailbox.Handler<Mail> {
         // Handled like a full disk, its usual cause: nothing was appended, and writes back off.
         done.accept(
             new NotDurable(
-                AppendResult.Reason.DISK_FULL,
-                "cannot upgrade the data format: " + e.getMessage()));
+                BrokerError.DISK_FULL, "cannot upgrade the data format: " + e.getMessage()));
         return;
       }
     }
@@ -321,14 +319,14 @@ final class Runner implements Mailbox.Handler<Mail> {
 
   private void notDurable(NotDurable failed, Round round) {
     String message = "the offsets log could not be written: " + failed.message();
-    if (stopping && failed.cause() == Cause.SHUTTING_DOWN) {
+    if (stopping && failed.error() == BrokerError.SHUTTING_DOWN) {
       LOG.log(Level.DEBUG, message);
     } else {
       LOG.log(Level.WARNING, message);
       around.observer().onGroupsFailed();
     }
-    Failed reply = new Failed(failed.cause(), message);
-    if (reply.cause() == Cause.DISK_FULL) {
+    Failed reply = new Failed(failed.error(), message);
+    if (reply.error() == BrokerError.DISK_FULL) {
       full(reply, round);
       return;
     }
@@ -467,7 +465,9 @@ final class Runner implements Mailbox.Handler<Mail> {
     noRoom.forgetRun();
     unavailable(
         reason,
-        new Failed(Cause.STORAGE_FAILED, "the group coordinator is unavailable: " + reason));
+        new Failed(
+            BrokerError.COORDINATOR_UNAVAILABLE,
+            "the group coordinator is unavailable: " + reason));
   }
 
   private void unavailable(String reason, Failed failed) {

@@ -1,6 +1,7 @@
 package io.minikafka.group;
 
 import io.minikafka.group.GroupResult.Refused;
+import io.minikafka.result.BrokerError;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -32,7 +33,8 @@ public final class Capacity {
     int excess = table.groups.size() + 1 - limits.maxGroups();
     return excess <= 0 || table.groups.containsKey(group) || evictable().count() >= excess
         ? Optional.empty()
-        : GroupError.LIMIT_REACHED.refuse(
+        : Checks.refuse(
+            BrokerError.LIMIT_REACHED,
             "too many groups; the limit is %d".formatted(limits.maxGroups()));
   }
 
@@ -49,13 +51,15 @@ public final class Capacity {
     }
     long evictable = evictableBytes(evictable().filter(other -> !other.name.equals(group)));
     if (excessForNew > evictable) {
-      return GroupError.LIMIT_REACHED.refuse(
+      return Checks.refuse(
+          BrokerError.LIMIT_REACHED,
           "no memory for a new group: the rest of the %d bytes is reserved for existing groups; delete unused groups, lower minikafka.group.offsets-retention-ms, or increase the heap and minikafka.group.max-bytes"
               .formatted(limits.maxBytes()));
     }
     return excess <= evictable
         ? Optional.empty()
-        : GroupError.LIMIT_REACHED.refuse(
+        : Checks.refuse(
+            BrokerError.LIMIT_REACHED,
             "group memory limit of %d bytes reached; delete unused groups, or increase the heap and minikafka.group.max-bytes"
                 .formatted(limits.maxBytes()));
   }

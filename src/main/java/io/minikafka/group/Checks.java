@@ -2,6 +2,7 @@ package io.minikafka.group;
 
 import io.minikafka.Counted;
 import io.minikafka.group.GroupResult.Refused;
+import io.minikafka.result.BrokerError;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
@@ -76,7 +77,8 @@ public final class Checks {
   public static Optional<Refused> oneBatch(String what, long bytes) {
     return bytes <= MAX_CHANGE_BYTES
         ? Optional.empty()
-        : GroupError.LIMIT_REACHED.refuse(
+        : refuse(
+            BrokerError.LIMIT_REACHED,
             "%s of %d bytes; the limit is %d".formatted(what, bytes, MAX_CHANGE_BYTES));
   }
 
@@ -96,7 +98,7 @@ public final class Checks {
         turn::begin,
         () ->
             turn.refuse(
-                ticket, GroupError.UNKNOWN_GROUP, "there is no group '%s'".formatted(name)));
+                ticket, BrokerError.UNKNOWN_GROUP, "there is no group '%s'".formatted(name)));
     return group;
   }
 
@@ -113,7 +115,8 @@ public final class Checks {
             .collect(Collectors.joining(", "));
     String more =
         ids.size() > NAMED_MEMBERS ? " and %d more".formatted(ids.size() - NAMED_MEMBERS) : "";
-    return GroupError.GROUP_IN_USE.refuse(
+    return refuse(
+        BrokerError.GROUP_IN_USE,
         "group %s has %s: %s%s"
             .formatted(group.name, Counted.of(ids.size(), "member"), named, more));
   }
@@ -124,7 +127,11 @@ public final class Checks {
     return refusal.isPresent();
   }
 
+  public static Optional<Refused> refuse(BrokerError error, String message) {
+    return Optional.of(new Refused(error, message));
+  }
+
   public static Optional<Refused> invalid(String message) {
-    return GroupError.INVALID_REQUEST.refuse(message);
+    return refuse(BrokerError.INVALID_REQUEST, message);
   }
 }

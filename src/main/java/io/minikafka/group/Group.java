@@ -2,6 +2,7 @@ package io.minikafka.group;
 
 import io.minikafka.PartitionId;
 import io.minikafka.group.GroupDescription.MemberView;
+import io.minikafka.result.CoordinatorError;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;

@@ -1,8 +1,9 @@
 package io.minikafka.group;
 
 import io.minikafka.PartitionId;
+import io.minikafka.result.BrokerError;
+import io.minikafka.result.CoordinatorError;
 import io.minikafka.transaction.ProducerEpoch;
-import io.minikafka.transaction.TransactionError;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -11,13 +12,13 @@ import java.util.Set;
 public sealed interface GroupResult {
 
   /** The request changed nothing, but perhaps refreshed a session. */
-  record Refused(GroupError error, String message) implements GroupResult {}
+  record Refused(BrokerError error, String message) implements GroupResult {}
 
   /** The request was carried out and has no more to say. */
   record Done() implements GroupResult {}
 
   /** The response to a transaction request. The producer is NONE after an error. */
-  record Transactional(TransactionError error, ProducerEpoch producer) implements GroupResult {}
+  record Transactional(CoordinatorError error, ProducerEpoch producer) implements GroupResult {}
 
   /**
    * Answers an offset fetch of either version.

@@ -1,5 +1,6 @@
 package io.minikafka.group;
 
+import io.minikafka.result.CoordinatorError;
 import io.minikafka.transaction.TransactionLimits;
 import io.minikafka.transaction.TransactionTable;
 import java.util.ArrayList;

@@ -1,6 +1,7 @@
 package io.minikafka.group;
 
 import io.minikafka.PartitionId;
+import io.minikafka.result.CoordinatorError;
 import io.minikafka.transaction.PartitionOffset;
 import java.util.ArrayList;
 import java.util.Collection;

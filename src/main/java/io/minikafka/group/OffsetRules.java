@@ -3,6 +3,7 @@ package io.minikafka.group;
 import io.minikafka.PartitionId;
 import io.minikafka.group.GroupEvent.LogEnds;
 import io.minikafka.group.GroupResult.Refused;
+import io.minikafka.result.BrokerError;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 
@@ -23,7 +24,8 @@ public final class OffsetRules {
     CommittedOffset current = turn.table.offsets(group).commits.get(partition);
     return failure.isEmpty() || (current != null && current.offset() == offset)
         ? Optional.empty()
-        : GroupError.PARTITION_OFFLINE.refuse(
+        : Checks.refuse(
+            BrokerError.PARTITION_OFFLINE,
             "%s is offline: %s".formatted(turn.table.topics.title(partition), failure.get()));
   }
 

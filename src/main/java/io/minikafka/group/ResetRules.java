@@ -6,6 +6,7 @@ import io.minikafka.group.GroupEvent.OffsetChange;
 import io.minikafka.group.GroupResult.FetchedOffset;
 import io.minikafka.group.GroupResult.Refused;
 import io.minikafka.group.GroupResult.UndoneOffset;
+import io.minikafka.result.BrokerError;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -82,7 +83,8 @@ final class ResetRules {
 
   private Optional<Refused> check(Optional<Group> found, GroupEvent.SetOffsets set) {
     if (set.changes().size() > GroupEvent.SetOffsets.MAX_CHANGES) {
-      return GroupError.LIMIT_REACHED.refuse(
+      return Checks.refuse(
+          BrokerError.LIMIT_REACHED,
           "a reset of %d partitions; the limit is %d"
               .formatted(set.changes().size(), GroupEvent.SetOffsets.MAX_CHANGES));
     }
@@ -108,7 +110,8 @@ final class ResetRules {
       refusal =
           seen.add(change.partition())
               ? check(change, set)
-              : GroupError.INVALID_REQUEST.refuse(
+              : Checks.refuse(
+                  BrokerError.INVALID_REQUEST,
                   title(change.partition()) + " is listed more than once");
       if (refusal.isPresent()) {
         return refusal;
@@ -191,7 +194,8 @@ final class ResetRules {
       return used;
     }
     if (group.offsets.resets.isEmpty()) {
-      return GroupError.NOTHING_TO_UNDO.refuse(
+      return Checks.refuse(
+          BrokerError.NOTHING_TO_UNDO,
           "group %s was not reset, or the reset was undone".formatted(group.name));
     }
     for (var entry : group.offsets.resets.entrySet()) {
@@ -286,6 +290,6 @@ final class ResetRules {
   }
 
   private static Optional<Refused> moved(String message) {
-    return GroupError.STATE_MOVED.refuse(message);
+    return Checks.refuse(BrokerError.STATE_MOVED, message);
   }
 }

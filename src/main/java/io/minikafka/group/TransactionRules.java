@@ -1,5 +1,7 @@
 package io.minikafka.group;
 
+import io.minikafka.result.BrokerError;
+import io.minikafka.result.CoordinatorError;
 import io.minikafka.transaction.Lifecycle;
 import io.minikafka.transaction.PartitionTask;
 import io.minikafka.transaction.PendingOffsets;
@@ -7,7 +9,6 @@ import io.minikafka.transaction.ProducerEpoch;
 import io.minikafka.transaction.RequestRules;
 import io.minikafka.transaction.Transaction;
 import io.minikafka.transaction.TransactionContext;
-import io.minikafka.transaction.TransactionError;
 import java.util.Optional;
 
 /** Connects the transaction state machine to the offsets log and to the offsets of groups. */
@@ -37,7 +38,8 @@ record TransactionRules(Turn turn) implements TransactionContext {
         .findFirst()
         .flatMap(
             open ->
-                GroupError.GROUP_IN_USE.refuse(
+                Checks.refuse(
+                    BrokerError.GROUP_IN_USE,
                     "group %s has pending offsets in transaction '%s'"
                         .formatted(group, open.id())));
   }
@@ -91,13 +93,13 @@ record TransactionRules(Turn turn) implements TransactionContext {
   }
 
   @Override
-  public void respond(long ticket, TransactionError error, ProducerEpoch producer) {
+  public void respond(long ticket, CoordinatorError error, ProducerEpoch producer) {
     turn.answer(ticket, new GroupResult.Transactional(error, producer));
   }
 
   @Override
   public void refuseForLimit(long ticket, String message) {
-    turn.refuse(ticket, GroupError.LIMIT_REACHED, message);
+    turn.refuse(ticket, BrokerError.LIMIT_REACHED, message);
   }
 
   @Override

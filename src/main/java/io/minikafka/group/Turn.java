@@ -1,5 +1,6 @@
 package io.minikafka.group;
 
+import io.minikafka.result.BrokerError;
 import io.minikafka.transaction.PartitionTask;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -67,7 +68,7 @@ public final class Turn {
     answers.add(new Answer(ticket, result));
   }
 
-  public void refuse(long ticket, GroupError error, String message) {
+  public void refuse(long ticket, BrokerError error, String message) {
     answer(ticket, new GroupResult.Refused(error, message));
   }
 

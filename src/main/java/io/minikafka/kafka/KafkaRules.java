@@ -10,9 +10,9 @@ import static io.minikafka.security.Operation.WRITE;
 import static io.minikafka.security.ResourceType.GROUP;
 import static io.minikafka.security.ResourceType.TRANSACTIONAL_ID;
 
+import io.minikafka.result.Refusal;
 import io.minikafka.security.Access;
 import io.minikafka.security.Operation;
-import io.minikafka.topic.Refusal;
 import java.util.Optional;
 import org.apache.kafka.common.message.AddOffsetsToTxnRequestData;
 import org.apache.kafka.common.message.AddPartitionsToTxnRequestData;

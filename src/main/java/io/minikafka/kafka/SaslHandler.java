@@ -5,10 +5,10 @@ import io.minikafka.codec.Bytes;
 import io.minikafka.net.CloseReason;
 import io.minikafka.net.Request;
 import io.minikafka.net.Response;
-import io.minikafka.protocol.ErrorCode;
+import io.minikafka.result.BrokerError;
+import io.minikafka.result.Refusal;
+import io.minikafka.result.Result;
 import io.minikafka.security.Authentication;
-import io.minikafka.topic.Refusal;
-import io.minikafka.topic.Result;
 import java.nio.ByteOrder;
 import org.apache.kafka.common.message.SaslAuthenticateRequestData;
 import org.apache.kafka.common.message.SaslAuthenticateResponseData;
@@ -58,7 +58,7 @@ final class SaslHandler {
                     call.respond(response.setAuthBytes(token.toArray()));
                 // Clients retry after a disconnect, but not after an authentication error.
                 case Result.Refused<Bytes>(Refusal refusal)
-                    when refusal.code() == ErrorCode.THROTTLED ->
+                    when refusal.error() == BrokerError.THROTTLED ->
                     call.close(CloseReason.UNAUTHENTICATED, refusal.message());
                 case Result.Refused<Bytes>(Refusal refusal) ->
                     call.respondAndClose(

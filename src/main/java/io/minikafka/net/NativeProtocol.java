@@ -10,6 +10,7 @@ import io.minikafka.protocol.Calls;
 import io.minikafka.protocol.ErrorCode;
 import io.minikafka.protocol.Frames;
 import io.minikafka.protocol.Produce;
+import io.minikafka.result.BrokerError;
 import java.net.SocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -88,7 +89,7 @@ public final class NativeProtocol implements WireProtocol {
       String message =
           "The request has %d bytes; minikafka.net.max-frame-bytes is %d"
               .formatted(request.oversizedBytes(), maxFrameBytes);
-      done.accept(Reply.failure(ErrorCode.MESSAGE_TOO_LARGE, message));
+      done.accept(Reply.failure(BrokerError.MESSAGE_TOO_LARGE, message));
       return;
     }
     if (call.api() == Api.PRODUCE && call.version() == 3 && body.remaining() >= Integer.BYTES) {
@@ -96,7 +97,7 @@ public final class NativeProtocol implements WireProtocol {
       if (batches > Produce.MAX_BATCHES) {
         String message =
             "%d batches in one request; the limit is %d".formatted(batches, Produce.MAX_BATCHES);
-        done.accept(Reply.failure(ErrorCode.INVALID_REQUEST, message));
+        done.accept(Reply.failure(BrokerError.INVALID_REQUEST, message));
         return;
       }
       request.countBatches(batches);
@@ -110,7 +111,7 @@ public final class NativeProtocol implements WireProtocol {
       String message =
           "Not enough broker heap for a request of %d bytes. Retry, send a smaller request or give the broker more memory"
               .formatted(body.remaining());
-      done.accept(Reply.failure(ErrorCode.LIMIT_REACHED, message));
+      done.accept(Reply.failure(BrokerError.LIMIT_REACHED, message));
     }
   }
 
@@ -124,7 +125,7 @@ public final class NativeProtocol implements WireProtocol {
       // Version 0 ignores trailing bytes.
       decoded = call.version() == 0 ? call.request().read(body) : call.request().readAll(body);
     } catch (MalformedException e) {
-      done.accept(Reply.failure(ErrorCode.INVALID_REQUEST, String.valueOf(e.getMessage())));
+      done.accept(Reply.failure(BrokerError.INVALID_REQUEST, String.valueOf(e.getMessage())));
       return;
     }
     if (call.version() == 0 && call.api() == Api.FETCH) {

@@ -1,6 +1,7 @@
 package io.minikafka.net;
 
 import io.minikafka.broker.api.Reply;
+import io.minikafka.broker.wire.NativeErrors;
 import io.minikafka.codec.Bytes;
 import io.minikafka.codec.Codec;
 import io.minikafka.codec.LengthSink;
@@ -8,6 +9,7 @@ import io.minikafka.protocol.Api;
 import io.minikafka.protocol.Call;
 import io.minikafka.protocol.ErrorCode;
 import io.minikafka.protocol.Frames;
+import io.minikafka.result.BrokerError;
 import java.io.UncheckedIOException;
 import java.nio.ByteOrder;
 import java.util.Optional;
@@ -21,7 +23,8 @@ record NativeResponse<R>(int correlationId, Call<?, R> call, Reply<R> reply, int
   @Override
   public void encode(ResponseEncoder out) {
     switch (reply) {
-      case Reply.Failure<R>(ErrorCode code, String message) -> fail(out, code, message);
+      case Reply.Failure<R>(BrokerError error, String message) ->
+          fail(out, NativeErrors.of(error), message);
       case Reply.Abandoned<R>() -> throw new IllegalStateException("The connection is closed");
       case Reply.Answer<R>(R response) -> {
         // A fetch limits itself, and a produce response is a few numbers.
@@ -91,12 +94,12 @@ record NativeResponse<R>(int correlationId, Call<?, R> call, Reply<R> reply, int
 
   @Override
   public Optional<CloseReason> closes() {
-    if (call.api() == Api.AUTHENTICATE && reply.error() == ErrorCode.UNAUTHENTICATED) {
+    if (call.api() == Api.AUTHENTICATE && reply.error() == BrokerError.UNAUTHENTICATED) {
       return Optional.of(CloseReason.UNAUTHENTICATED);
     }
     // Version 0 has no error codes for these.
     boolean denied =
-        reply.error() == ErrorCode.UNAUTHENTICATED || reply.error() == ErrorCode.FORBIDDEN;
+        reply.error() == BrokerError.UNAUTHENTICATED || reply.error() == BrokerError.FORBIDDEN;
     return call.version() == 0 && denied ? Optional.of(CloseReason.NOT_ALLOWED) : Optional.empty();
   }
 }

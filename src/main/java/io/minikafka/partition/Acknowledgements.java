@@ -3,8 +3,8 @@ package io.minikafka.partition;
 import io.minikafka.EngineObserver;
 import io.minikafka.PartitionId;
 import io.minikafka.partition.AppendResult.Appended;
-import io.minikafka.partition.AppendResult.Reason;
 import io.minikafka.partition.AppendResult.Refused;
+import io.minikafka.result.BrokerError;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -70,7 +70,7 @@ final class Acknowledgements {
             done.accept(appended(batch, Durability.FLUSHED));
             observer.onAcknowledged(id, true, nanoTime.getAsLong() - offeredNanos);
           } else {
-            done.accept(new Refused(Reason.STORAGE_FAILED, failure));
+            done.accept(new Refused(BrokerError.STORAGE_FAILED, failure));
           }
         });
   }

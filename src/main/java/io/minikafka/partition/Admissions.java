@@ -1,10 +1,10 @@
 package io.minikafka.partition;
 
 import io.minikafka.kafkabatch.TransactionFlags;
-import io.minikafka.partition.AppendResult.Reason;
 import io.minikafka.partition.AppendResult.Refused;
 import io.minikafka.partition.ProducerStates.Check;
 import io.minikafka.record.CheckedBatch;
+import io.minikafka.result.BrokerError;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -91,7 +91,7 @@ final class Admissions {
   /** Adds the transaction rules to the result of the sequence check. */
   Check checkData(CheckedBatch batch, Check sequence) {
     if (sequence instanceof Check.Rejected(Refused refusal)
-        && refusal.reason() == Reason.FENCED_PRODUCER) {
+        && refusal.error() == BrokerError.FENCED_PRODUCER) {
       return sequence;
     }
     Optional<OpenTransaction> open = store.transactions().open(batch.producerId());
@@ -99,22 +99,23 @@ final class Admissions {
       return open.isEmpty()
           ? sequence
           : reject(
-              Reason.INVALID_TRANSACTION,
+              BrokerError.INVALID_TRANSACTION,
               batch,
               "sent a non-transactional batch during a transaction");
     }
     if (isFenced(batch)) {
-      return reject(Reason.FENCED_PRODUCER, batch, "was fenced by a later epoch");
+      return reject(BrokerError.FENCED_PRODUCER, batch, "was fenced by a later epoch");
     }
     if (!isAdmitted(batch.producerId(), batch.producerEpoch())) {
       return reject(
-          Reason.INVALID_TRANSACTION,
+          BrokerError.INVALID_TRANSACTION,
           batch,
           "has no ongoing transaction that includes this partition");
     }
     return open.isEmpty() || open.get().epoch() == batch.producerEpoch()
         ? sequence
-        : reject(Reason.INVALID_TRANSACTION, batch, "has an open transaction from another epoch");
+        : reject(
+            BrokerError.INVALID_TRANSACTION, batch, "has an open transaction from another epoch");
   }
 
   private synchronized boolean isFenced(CheckedBatch batch) {
@@ -122,7 +123,7 @@ final class Admissions {
     return known != null && known.epoch > batch.producerEpoch();
   }
 
-  private static Check reject(Reason reason, CheckedBatch batch, String problem) {
+  private static Check reject(BrokerError reason, CheckedBatch batch, String problem) {
     return new Check.Rejected(
         new Refused(
             reason,

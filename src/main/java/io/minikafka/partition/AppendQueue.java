@@ -5,7 +5,6 @@ import io.minikafka.PartitionId;
 import io.minikafka.kafkabatch.KafkaBatch;
 import io.minikafka.kafkabatch.TransactionFlags;
 import io.minikafka.partition.Acknowledgements.Position;
-import io.minikafka.partition.AppendResult.Reason;
 import io.minikafka.partition.AppendResult.Refused;
 import io.minikafka.partition.ProducerStates.Check;
 import io.minikafka.record.BatchMarker;
@@ -14,6 +13,7 @@ import io.minikafka.record.Crc32c;
 import io.minikafka.record.EntriesHash;
 import io.minikafka.record.Entry;
 import io.minikafka.record.RecordCursor;
+import io.minikafka.result.BrokerError;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -351,12 +351,12 @@ final class AppendQueue {
       observer.onWriteFailed(id, true, String.valueOf(e.getMessage()));
       refuseRest(
           new Refused(
-              Reason.DISK_FULL,
+              BrokerError.DISK_FULL,
               "the broker's disk is full or at its reserve; the batch was not written"));
       return;
     } catch (IOException e) {
       observer.onWriteFailed(id, false, String.valueOf(e.getMessage()));
-      refuseRest(new Refused(Reason.STORAGE_FAILED, "the append failed: " + e.getMessage()));
+      refuseRest(new Refused(BrokerError.STORAGE_FAILED, "the append failed: " + e.getMessage()));
       return;
     }
     long took = around.nanoTime().getAsLong() - began;
@@ -479,7 +479,7 @@ final class AppendQueue {
     LOG.log(System.Logger.Level.ERROR, "partition " + id + " is offline", bug);
     String reason = "an internal error took the partition offline, see the broker's log";
     if (ended.isEmpty()) {
-      ended = Optional.of(new Refused(Reason.STORAGE_FAILED, reason));
+      ended = Optional.of(new Refused(BrokerError.STORAGE_FAILED, reason));
       broken = reason;
       Outside.run(id, () -> observer.onOffline(id, reason));
     }

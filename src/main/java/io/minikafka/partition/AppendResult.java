@@ -1,5 +1,7 @@
 package io.minikafka.partition;
 
+import io.minikafka.result.BrokerError;
+
 /** The answer to an append. */
 public sealed interface AppendResult {
   /**
@@ -28,30 +30,5 @@ public sealed interface AppendResult {
    *
    * @param message names the bound or the cause
    */
-  record Refused(Reason reason, String message) implements AppendResult {}
-
-  /** Why. */
-  enum Reason {
-    /** Over the topic's {@code max.message.bytes}; nothing was written. */
-    TOO_LARGE,
-    /** A record without a key, where compaction goes by keys; nothing was written. */
-    KEYLESS,
-    /** The batch does not follow the producer's previous one; nothing was written. */
-    OUT_OF_ORDER_SEQUENCE,
-    /** The producer has written with a later epoch; nothing was written. */
-    FENCED_PRODUCER,
-    /** The batch does not belong to an ongoing transaction of its producer; nothing was written. */
-    INVALID_TRANSACTION,
-    /** No room on the disk; nothing was written. */
-    DISK_FULL,
-    /**
-     * The partition's storage failed. If the batch was already written its fate is unknown: it may
-     * or may not be there after a restart.
-     */
-    STORAGE_FAILED,
-    /** The topic was deleted. */
-    DELETED,
-    /** The broker shuts down; nothing was written. */
-    SHUTTING_DOWN
-  }
+  record Refused(BrokerError error, String message) implements AppendResult {}
 }

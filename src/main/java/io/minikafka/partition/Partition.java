@@ -5,7 +5,6 @@ import io.minikafka.PartitionId;
 import io.minikafka.Pressure;
 import io.minikafka.codec.Bytes;
 import io.minikafka.kafkabatch.KafkaBatch;
-import io.minikafka.partition.AppendResult.Reason;
 import io.minikafka.partition.AppendResult.Refused;
 import io.minikafka.partition.admin.DamagedRange;
 import io.minikafka.partition.admin.DeletionOutlook;
@@ -17,6 +16,7 @@ import io.minikafka.partition.admin.RepairResult;
 import io.minikafka.partition.admin.SegmentDescription;
 import io.minikafka.record.CheckedBatch;
 import io.minikafka.record.PartitionHash;
+import io.minikafka.result.BrokerError;
 import java.io.IOException;
 import java.time.InstantSource;
 import java.util.List;
@@ -189,14 +189,14 @@ public final class Partition {
             - (KafkaBatch.isEntry(batch.buffer(), batch.entriesAt()) ? KafkaBatch.PREFIX_BYTES : 0);
     if (bytes > settings.maxMessageBytes()) {
       return new Refused(
-          Reason.TOO_LARGE,
+          BrokerError.MESSAGE_TOO_LARGE,
           "batch of %d bytes; max.message.bytes is %d"
               .formatted(bytes, settings.maxMessageBytes()));
     }
     Cleanup cleanup = settings.store().cleanup();
     if (batch.firstKeyless() >= 0 && cleanup.compacts()) {
       return new Refused(
-          Reason.KEYLESS,
+          BrokerError.KEY_REQUIRED,
           "record %d of the batch has no key; cleanup.policy is %s, which requires keys"
               .formatted(batch.firstKeyless(), cleanup.policy().text()));
     }
@@ -355,10 +355,10 @@ public final class Partition {
   private RepairResult explained(RepairResult result) {
     Refused why = closed.get();
     return why != null
-            && why.reason() == Reason.SHUTTING_DOWN
-            && result instanceof RepairResult.Refused(RepairResult.Reason reason, String message)
-            && reason == RepairResult.Reason.CLOSED
-        ? new RepairResult.Refused(RepairResult.Reason.SHUTTING_DOWN, why.message())
+            && why.error() == BrokerError.SHUTTING_DOWN
+            && result instanceof RepairResult.Refused(BrokerError reason, String message)
+            && reason == BrokerError.UNKNOWN_TOPIC
+        ? new RepairResult.Refused(BrokerError.SHUTTING_DOWN, why.message())
         : result;
   }
 
@@ -428,11 +428,11 @@ public final class Partition {
    * Refuses appends from now on, finishes those that were offered, makes all durable and closes the
    * store. Closing again changes nothing.
    *
-   * @param reason what later appends are told: {@link Reason#DELETED} or {@link
-   *     Reason#SHUTTING_DOWN}
+   * @param reason what later appends are told: {@link BrokerError#UNKNOWN_TOPIC} or {@link
+   *     BrokerError#SHUTTING_DOWN}
    * @return completes when the store is closed, exceptionally if closing failed
    */
-  public CompletableFuture<Void> close(Reason reason, String message) {
+  public CompletableFuture<Void> close(BrokerError reason, String message) {
     Refused refused = new Refused(reason, message);
     if (closed.compareAndSet(null, refused)) {
       queue.end(refused, this::closeStore);

@@ -1,10 +1,10 @@
 package io.minikafka.partition;
 
 import io.minikafka.kafkabatch.ControlBatch;
-import io.minikafka.partition.AppendResult.Reason;
 import io.minikafka.partition.AppendResult.Refused;
 import io.minikafka.partition.admin.Repair;
 import io.minikafka.partition.admin.RepairAction;
+import io.minikafka.result.BrokerError;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -76,7 +76,7 @@ public final class PartitionTransactions {
         commit && !admissions.isIncomplete(producerId),
         result -> {
           boolean completed =
-              !(result instanceof Refused refused) || refused.reason() == Reason.DELETED;
+              !(result instanceof Refused refused) || refused.error() == BrokerError.UNKNOWN_TOPIC;
           if (completed) {
             admissions.removeIncomplete(producerId);
           }

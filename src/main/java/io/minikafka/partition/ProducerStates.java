@@ -1,9 +1,9 @@
 package io.minikafka.partition;
 
 import io.minikafka.kafkabatch.TransactionFlags;
-import io.minikafka.partition.AppendResult.Reason;
 import io.minikafka.partition.AppendResult.Refused;
 import io.minikafka.record.BatchMarker;
+import io.minikafka.result.BrokerError;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -61,7 +61,7 @@ public final class ProducerStates {
     if (batch.epoch() < state.epoch()) {
       return new Check.Rejected(
           new Refused(
-              Reason.FENCED_PRODUCER,
+              BrokerError.FENCED_PRODUCER,
               "Producer %d sent epoch %d, but its current epoch is %d"
                   .formatted(state.id(), batch.epoch(), state.epoch())));
     }
@@ -77,7 +77,7 @@ public final class ProducerStates {
     }
     return new Check.Rejected(
         new Refused(
-            Reason.OUT_OF_ORDER_SEQUENCE,
+            BrokerError.OUT_OF_ORDER_SEQUENCE,
             "Producer %d sent sequence number %d in epoch %d; expected %d"
                 .formatted(state.id(), batch.first(), batch.epoch(), expected)));
   }

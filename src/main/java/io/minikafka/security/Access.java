@@ -9,10 +9,10 @@ import static io.minikafka.security.ResourceType.GROUP;
 import static io.minikafka.security.ResourceType.TOPIC;
 
 import io.minikafka.Caller;
-import io.minikafka.protocol.ErrorCode;
+import io.minikafka.result.BrokerError;
+import io.minikafka.result.Echo;
+import io.minikafka.result.Refusal;
 import io.minikafka.text.Printable;
-import io.minikafka.topic.Echo;
-import io.minikafka.topic.Refusal;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -139,7 +139,7 @@ public final class Access {
 
   private Refusal refusal(String action) {
     return Refusal.of(
-        ErrorCode.FORBIDDEN,
+        BrokerError.FORBIDDEN,
         Printable.of("User '" + caller.principal() + "' is not authorized to " + action));
   }
 

@@ -2,10 +2,10 @@ package io.minikafka.security;
 
 import io.minikafka.codec.Bytes;
 import io.minikafka.protocol.Authenticate;
-import io.minikafka.protocol.ErrorCode;
-import io.minikafka.topic.Echo;
-import io.minikafka.topic.Refusal;
-import io.minikafka.topic.Result;
+import io.minikafka.result.BrokerError;
+import io.minikafka.result.Echo;
+import io.minikafka.result.Refusal;
+import io.minikafka.result.Result;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -134,7 +134,7 @@ public final class Authentication {
     unsubscribe.run();
     if (evaluating != null) {
       // A delayed response must not keep the connection in memory.
-      evaluating.complete(Result.refused(ErrorCode.UNAUTHENTICATED, "The connection is closed"));
+      evaluating.complete(Result.refused(BrokerError.UNAUTHENTICATED, "The connection is closed"));
     }
   }
 }

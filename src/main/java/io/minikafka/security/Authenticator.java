@@ -2,10 +2,10 @@ package io.minikafka.security;
 
 import io.minikafka.EngineObserver;
 import io.minikafka.Timers;
-import io.minikafka.protocol.ErrorCode;
 import io.minikafka.protocol.Scram;
-import io.minikafka.topic.Refusal;
-import io.minikafka.topic.Result;
+import io.minikafka.result.BrokerError;
+import io.minikafka.result.Refusal;
+import io.minikafka.result.Result;
 import java.lang.System.Logger.Level;
 import java.security.MessageDigest;
 import java.util.Arrays;
@@ -120,7 +120,7 @@ public final class Authenticator {
     } else if (!hashing.offer(
         source.host(), () -> checked.complete(verify(name, password, fingerprint)))) {
       checked.complete(
-          Result.refused(ErrorCode.THROTTLED, "Too many authentication attempts; retry"));
+          Result.refused(BrokerError.THROTTLED, "Too many authentication attempts; retry"));
     }
     // A copy, so that cancelling cannot keep a failure from being recorded.
     return checked.thenCompose(result -> conclude(source, name, result)).copy();
@@ -157,7 +157,8 @@ public final class Authenticator {
 
   static Result<Login> invalidCredentials(String detail) {
     return Result.refused(
-        ErrorCode.UNAUTHENTICATED, "Authentication failed: invalid user name or password" + detail);
+        BrokerError.UNAUTHENTICATED,
+        "Authentication failed: invalid user name or password" + detail);
   }
 
   /** Records the result of an attempt, and returns it after the delay that it has earned. */
@@ -184,7 +185,7 @@ public final class Authenticator {
   /** Counts and logs a failure that involves no password check, such as missing credentials. */
   public Refusal refuse(Source source, String message) {
     report(source, message);
-    return Refusal.of(ErrorCode.UNAUTHENTICATED, message);
+    return Refusal.of(BrokerError.UNAUTHENTICATED, message);
   }
 
   private void report(Source source, String message) {

@@ -1,8 +1,8 @@
 package io.minikafka.security;
 
 import io.minikafka.Caller;
-import io.minikafka.protocol.ErrorCode;
-import io.minikafka.topic.Result;
+import io.minikafka.result.BrokerError;
+import io.minikafka.result.Result;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -81,7 +81,7 @@ public final class Authorizer {
               List<Acl> next = edit.apply(old);
               return next.size() > MAX_ACLS
                   ? Result.refused(
-                      ErrorCode.LIMIT_REACHED,
+                      BrokerError.LIMIT_REACHED,
                       "The limit is %d ACLs; use prefixes or delete unused ones"
                           .formatted(MAX_ACLS))
                   : Result.done(validateOnly || changed.isEmpty() ? old : new AclSet(next));

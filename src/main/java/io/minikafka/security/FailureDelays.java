@@ -1,6 +1,6 @@
 package io.minikafka.security;
 
-import io.minikafka.topic.Echo;
+import io.minikafka.result.Echo;
 import java.util.LinkedHashMap;
 import java.util.concurrent.TimeUnit;
 

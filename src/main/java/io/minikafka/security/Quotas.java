@@ -2,8 +2,8 @@ package io.minikafka.security;
 
 import io.minikafka.Caller;
 import io.minikafka.codec.Codecs;
-import io.minikafka.topic.Refusal;
-import io.minikafka.topic.Result;
+import io.minikafka.result.Refusal;
+import io.minikafka.result.Result;
 import java.lang.System.Logger.Level;
 import java.util.Collections;
 import java.util.Comparator;

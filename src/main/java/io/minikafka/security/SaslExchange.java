@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.minikafka.codec.Bytes;
 import io.minikafka.protocol.Authenticate;
 import io.minikafka.protocol.Scram;
-import io.minikafka.topic.Result;
+import io.minikafka.result.Result;
 import java.util.Base64;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Matcher;

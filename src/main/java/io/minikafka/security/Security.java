@@ -4,8 +4,9 @@ import io.minikafka.Caller;
 import io.minikafka.EngineObserver;
 import io.minikafka.Timers;
 import io.minikafka.partition.MetaStore;
-import io.minikafka.topic.Refusal;
-import io.minikafka.topic.Result;
+import io.minikafka.result.BrokerError;
+import io.minikafka.result.Refusal;
+import io.minikafka.result.Result;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Executor;
@@ -15,9 +16,6 @@ import org.jspecify.annotations.Nullable;
 public final class Security {
   /** The built-in superuser, whose password comes from a file. */
   public static final String ADMIN = "admin";
-
-  /** The reason of the refusal to manage ACLs that would not be enforced. */
-  public static final String DISABLED = "SECURITY_DISABLED";
 
   private final Options options;
   private final @Nullable Authorizer authorizer;
@@ -94,6 +92,6 @@ public final class Security {
         ? Result.done(authorizer)
         : Result.refused(
             Refusal.of(
-                Refusal.Kind.STATE, DISABLED, "ACLs require minikafka.security.enabled=true"));
+                BrokerError.SECURITY_DISABLED, "ACLs require minikafka.security.enabled=true"));
   }
 }

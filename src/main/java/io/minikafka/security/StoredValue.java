@@ -5,8 +5,8 @@ import io.minikafka.codec.Codec;
 import io.minikafka.codec.MalformedException;
 import io.minikafka.partition.FormatVersion;
 import io.minikafka.partition.MetaStore;
-import io.minikafka.protocol.ErrorCode;
-import io.minikafka.topic.Result;
+import io.minikafka.result.BrokerError;
+import io.minikafka.result.Result;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -79,7 +79,7 @@ public final class StoredValue<T> {
     ByteBuffer bytes = BufferSink.encode(codec, next);
     if (bytes.remaining() > MAX_BYTES) {
       return Result.refused(
-          ErrorCode.LIMIT_REACHED,
+          BrokerError.LIMIT_REACHED,
           "The %s would exceed %d bytes; delete unused ones".formatted(name, MAX_BYTES));
     }
     try {
@@ -92,7 +92,7 @@ public final class StoredValue<T> {
       }
     } catch (IOException e) {
       return Result.refused(
-          ErrorCode.STORAGE_FAILED, "Cannot store the %s: %s".formatted(name, e.getMessage()));
+          BrokerError.STORAGE_FAILED, "Cannot store the %s: %s".formatted(name, e.getMessage()));
     }
     value = next;
     return Result.done(next);

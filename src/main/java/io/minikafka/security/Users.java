@@ -3,10 +3,11 @@ package io.minikafka.security;
 import io.minikafka.Caller;
 import io.minikafka.codec.Codecs;
 import io.minikafka.protocol.Scram;
+import io.minikafka.result.BrokerError;
+import io.minikafka.result.Echo;
+import io.minikafka.result.Refusal;
+import io.minikafka.result.Result;
 import io.minikafka.text.Printable;
-import io.minikafka.topic.Echo;
-import io.minikafka.topic.Refusal;
-import io.minikafka.topic.Result;
 import java.lang.System.Logger.Level;
 import java.util.List;
 import java.util.Map;
@@ -78,10 +79,7 @@ public final class Users {
   public CompletableFuture<Result<String>> create(
       Caller caller, String name, String password, boolean validateOnly) {
     Refusal exists =
-        Refusal.of(
-            Refusal.Kind.ALREADY_EXISTS,
-            "USER_EXISTS",
-            "User '%s' already exists".formatted(Echo.of(name)));
+        Refusal.of(BrokerError.USER_EXISTS, "User '%s' already exists".formatted(Echo.of(name)));
     return hash(password)
         .thenCompose(
             hashed ->
@@ -293,7 +291,7 @@ public final class Users {
   }
 
   private static <T> Result<T> notFound(String message) {
-    return Result.refused(Refusal.of(Refusal.Kind.NOT_FOUND, "UNKNOWN_USER", message));
+    return Result.refused(Refusal.of(BrokerError.UNKNOWN_USER, message));
   }
 
   private static <T> CompletableFuture<Result<T>> invalid(String field, String message) {

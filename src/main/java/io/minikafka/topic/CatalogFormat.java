@@ -10,6 +10,8 @@ import io.minikafka.codec.Field;
 import io.minikafka.codec.MalformedException;
 import io.minikafka.codec.Messages;
 import io.minikafka.record.Crc32c;
+import io.minikafka.result.Refusal;
+import io.minikafka.result.Result;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.HashSet;

@@ -1,6 +1,7 @@
 package io.minikafka.topic;
 
 import io.minikafka.partition.PartitionSettings;
+import io.minikafka.result.Result;
 import java.util.List;
 
 /**

@@ -2,6 +2,7 @@ package io.minikafka.topic;
 
 import io.minikafka.Counted;
 import io.minikafka.partition.PartitionStores;
+import io.minikafka.result.Refusal;
 import java.io.IOException;
 import java.util.Optional;
 

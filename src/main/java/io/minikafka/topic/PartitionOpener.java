@@ -1,11 +1,11 @@
 package io.minikafka.topic;
 
 import io.minikafka.PartitionId;
-import io.minikafka.partition.AppendResult.Reason;
 import io.minikafka.partition.Partition;
 import io.minikafka.partition.PartitionSettings;
 import io.minikafka.partition.PartitionStore;
 import io.minikafka.partition.PartitionStores;
+import io.minikafka.result.BrokerError;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
@@ -125,7 +125,9 @@ final class PartitionOpener {
   static CompletableFuture<Void> close(List<Partition> partitions) {
     return CompletableFuture.allOf(
         partitions.stream()
-            .map(partition -> partition.close(Reason.SHUTTING_DOWN, "the partition was not opened"))
+            .map(
+                partition ->
+                    partition.close(BrokerError.SHUTTING_DOWN, "the partition was not opened"))
             .toArray(CompletableFuture<?>[]::new));
   }
 }

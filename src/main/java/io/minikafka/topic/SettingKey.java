@@ -3,6 +3,7 @@ package io.minikafka.topic;
 import io.minikafka.partition.CleanupPolicy;
 import io.minikafka.partition.FlushPolicy;
 import io.minikafka.partition.PartitionSettings;
+import io.minikafka.result.Echo;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;

@@ -3,7 +3,8 @@ package io.minikafka.topic;
 import io.minikafka.codec.MalformedException;
 import io.minikafka.partition.MetaStore;
 import io.minikafka.partition.NoRoomException;
-import io.minikafka.protocol.ErrorCode;
+import io.minikafka.result.BrokerError;
+import io.minikafka.result.Refusal;
 import io.minikafka.storage.DiskFullException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -119,10 +120,10 @@ final class TopicCatalog {
     boolean full = e instanceof DiskFullException || e instanceof NoRoomException;
     return full
         ? Refusal.of(
-            ErrorCode.DISK_FULL,
+            BrokerError.DISK_FULL,
             "not enough disk space to write the topic catalog; nothing was changed")
         : Refusal.of(
-            ErrorCode.STORAGE_FAILED,
+            BrokerError.STORAGE_FAILED,
             "the topic catalog could not be written (%s); nothing was changed"
                 .formatted(e.getMessage()));
   }
@@ -130,7 +131,7 @@ final class TopicCatalog {
   private Optional<Refusal> fail(String reason) {
     unsure =
         Refusal.of(
-            ErrorCode.STORAGE_FAILED,
+            BrokerError.STORAGE_FAILED,
             "writing the topic catalog failed (%s); the outcome is unknown until the"
                     .formatted(reason)
                 + " next start; until then no topic can be changed");

@@ -4,7 +4,9 @@ import io.minikafka.PartitionId;
 import io.minikafka.partition.Partition;
 import io.minikafka.partition.PartitionSettings;
 import io.minikafka.partition.PartitionStores;
-import io.minikafka.protocol.ErrorCode;
+import io.minikafka.result.BrokerError;
+import io.minikafka.result.Refusal;
+import io.minikafka.result.Result;
 import io.minikafka.storage.DiskFullException;
 import io.minikafka.storage.OpenFileLimitException;
 import java.util.ArrayList;
@@ -75,7 +77,7 @@ final class TopicChanges {
       error =
           Optional.of(
               Refusal.of(
-                  ErrorCode.TOPIC_EXISTS, "topic '%s' already exists".formatted(draft.name())));
+                  BrokerError.TOPIC_EXISTS, "topic '%s' already exists".formatted(draft.name())));
     }
     error = error.or(() -> limitError(draft, 1, draft.partitions()));
     if (error.isPresent() || validateOnly) {
@@ -242,16 +244,16 @@ final class TopicChanges {
         .error(topics, partitions)
         .filter(error -> !entry.isInternal())
         .or(() -> stores.limitError(partitions))
-        .map(limit -> Refusal.of(ErrorCode.LIMIT_REACHED, limit));
+        .map(limit -> Refusal.of(BrokerError.LIMIT_REACHED, limit));
   }
 
   private static Refusal openError(Throwable failure) {
     Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-    ErrorCode code =
+    BrokerError code =
         switch (cause) {
-          case OpenFileLimitException e -> ErrorCode.LIMIT_REACHED;
-          case DiskFullException e -> ErrorCode.DISK_FULL;
-          case null, default -> ErrorCode.STORAGE_FAILED;
+          case OpenFileLimitException e -> BrokerError.LIMIT_REACHED;
+          case DiskFullException e -> BrokerError.DISK_FULL;
+          case null, default -> BrokerError.STORAGE_FAILED;
         };
     String reason = cause == null ? "unknown" : String.valueOf(cause.getMessage());
     return Refusal.of(

@@ -1,7 +1,9 @@
 package io.minikafka.topic;
 
 import io.minikafka.Names;
-import io.minikafka.topic.Refusal.FieldError;
+import io.minikafka.result.Refusal;
+import io.minikafka.result.Refusal.FieldError;
+import io.minikafka.result.Result;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;

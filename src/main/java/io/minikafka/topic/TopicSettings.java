@@ -6,8 +6,11 @@ import io.minikafka.partition.CleanupPolicy;
 import io.minikafka.partition.FlushPolicy;
 import io.minikafka.partition.PartitionSettings;
 import io.minikafka.partition.StoreSettings;
-import io.minikafka.protocol.ErrorCode;
-import io.minikafka.topic.Refusal.FieldError;
+import io.minikafka.result.BrokerError;
+import io.minikafka.result.Echo;
+import io.minikafka.result.Refusal;
+import io.minikafka.result.Refusal.FieldError;
+import io.minikafka.result.Result;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -46,8 +49,8 @@ public final class TopicSettings {
   /**
    * These settings with changes; all or none of them.
    *
-   * @return refused with {@link ErrorCode#INVALID_REQUEST} and one field error for each change that
-   *     is not legal
+   * @return refused with {@link BrokerError#INVALID_REQUEST} and one field error for each change
+   *     that is not legal
    */
   public Result<TopicSettings> with(List<SettingChange> changes) {
     Map<SettingKey, String> changed = new EnumMap<>(SettingKey.class);

@@ -3,7 +3,6 @@ package io.minikafka.topic;
 import io.minikafka.Names;
 import io.minikafka.PartitionId;
 import io.minikafka.TopicPartition;
-import io.minikafka.partition.AppendResult.Reason;
 import io.minikafka.partition.Backup;
 import io.minikafka.partition.Cleanup;
 import io.minikafka.partition.CleanupPolicy;
@@ -12,7 +11,9 @@ import io.minikafka.partition.Partition;
 import io.minikafka.partition.PartitionSettings;
 import io.minikafka.partition.PartitionStores;
 import io.minikafka.partition.StoreSettings;
-import io.minikafka.protocol.ErrorCode;
+import io.minikafka.result.BrokerError;
+import io.minikafka.result.Refusal;
+import io.minikafka.result.Result;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -350,7 +351,8 @@ public final class Topics {
                     .orElseGet(
                         () ->
                             CompletableFuture.completedFuture(
-                                Result.refused(ErrorCode.UNKNOWN_TOPIC, "no topic has this id")))),
+                                Result.refused(
+                                    BrokerError.UNKNOWN_TOPIC, "no topic has this id")))),
         false);
   }
 
@@ -392,7 +394,8 @@ public final class Topics {
       return Result.done(
           stores.backup(topics().stream().collect(Collectors.toMap(Topic::id, Topic::name))));
     } catch (IOException e) {
-      return Result.refused(ErrorCode.STORAGE_FAILED, "cannot take a snapshot: " + e.getMessage());
+      return Result.refused(
+          BrokerError.STORAGE_FAILED, "cannot take a snapshot: " + e.getMessage());
     }
   }
 
@@ -410,7 +413,7 @@ public final class Topics {
                     () ->
                         CompletableFuture.completedFuture(
                             Result.refused(
-                                ErrorCode.SHUTTING_DOWN, "the broker is starting or stopping"))));
+                                BrokerError.SHUTTING_DOWN, "the broker is starting or stopping"))));
   }
 
   /**
@@ -429,7 +432,8 @@ public final class Topics {
                   .flatMap(topic -> topic.partitions().stream())
                   .map(
                       partition ->
-                          partition.close(Reason.SHUTTING_DOWN, "the broker is shutting down"));
+                          partition.close(
+                              BrokerError.SHUTTING_DOWN, "the broker is shutting down"));
           return CompletableFuture.allOf(
               Stream.concat(closing, deletions.underWay()).toArray(CompletableFuture<?>[]::new));
         });
@@ -497,7 +501,7 @@ public final class Topics {
       String message = "topic '%s' was deleted".formatted(topic.name());
       CompletableFuture<?>[] closing =
           topic.partitions().stream()
-              .map(partition -> partition.close(Reason.DELETED, message))
+              .map(partition -> partition.close(BrokerError.UNKNOWN_TOPIC, message))
               .toArray(CompletableFuture<?>[]::new);
       listener.onDeleted(topic);
       return CompletableFuture.allOf(closing);

@@ -5,8 +5,7 @@
  * <p>Doors: {@link io.minikafka.topic.Topics} (the live registry: lookups and changes), {@link
  * io.minikafka.topic.Topic} (one topic as it was at one moment), {@link
  * io.minikafka.topic.TopicSettings} and {@link io.minikafka.topic.SettingKey} (what a topic can be
- * told), {@link io.minikafka.topic.Result} and {@link io.minikafka.topic.Refusal} (the answer to a
- * change), {@link io.minikafka.topic.TopicListener}. Called by coordinator and broker: lookups on
+ * told), {@link io.minikafka.topic.TopicListener}. Called by coordinator and broker: lookups on
  * event loops, without a lock; changes from anywhere, carried out one at a time on the worker.
  */
 @NullMarked

@@ -1,10 +1,11 @@
 package io.minikafka.transaction;
 
-import static io.minikafka.transaction.TransactionError.NONE;
-import static io.minikafka.transaction.TransactionError.PRODUCER_FENCED;
+import static io.minikafka.result.CoordinatorError.NONE;
+import static io.minikafka.result.CoordinatorError.PRODUCER_FENCED;
 import static io.minikafka.transaction.TransactionState.ONGOING;
 
 import io.minikafka.PartitionId;
+import io.minikafka.result.CoordinatorError;
 import io.minikafka.transaction.PartitionTask.Action;
 import io.minikafka.transaction.TransactionTable.Entry;
 import java.util.HashMap;
@@ -112,7 +113,7 @@ public final class Lifecycle {
     }
   }
 
-  private void respond(Entry entry, TransactionError error, ProducerEpoch producer) {
+  private void respond(Entry entry, CoordinatorError error, ProducerEpoch producer) {
     entry.waitingTicket.ifPresent(ticket -> context.respond(ticket, error, producer));
     entry.waitingTicket = OptionalLong.empty();
   }

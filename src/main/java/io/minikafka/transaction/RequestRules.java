@@ -1,14 +1,15 @@
 package io.minikafka.transaction;
 
-import static io.minikafka.transaction.TransactionError.CONCURRENT_TRANSACTIONS;
-import static io.minikafka.transaction.TransactionError.INVALID_PRODUCER_ID_MAPPING;
-import static io.minikafka.transaction.TransactionError.INVALID_TRANSACTION_TIMEOUT;
-import static io.minikafka.transaction.TransactionError.INVALID_TXN_STATE;
-import static io.minikafka.transaction.TransactionError.NONE;
-import static io.minikafka.transaction.TransactionError.PRODUCER_FENCED;
-import static io.minikafka.transaction.TransactionError.TRANSACTIONAL_ID_NOT_FOUND;
+import static io.minikafka.result.CoordinatorError.CONCURRENT_TRANSACTIONS;
+import static io.minikafka.result.CoordinatorError.INVALID_PRODUCER_ID_MAPPING;
+import static io.minikafka.result.CoordinatorError.INVALID_TRANSACTION_TIMEOUT;
+import static io.minikafka.result.CoordinatorError.INVALID_TXN_STATE;
+import static io.minikafka.result.CoordinatorError.NONE;
+import static io.minikafka.result.CoordinatorError.PRODUCER_FENCED;
+import static io.minikafka.result.CoordinatorError.TRANSACTIONAL_ID_NOT_FOUND;
 import static io.minikafka.transaction.TransactionState.ONGOING;
 
+import io.minikafka.result.CoordinatorError;
 import io.minikafka.transaction.PartitionTask.Action;
 import io.minikafka.transaction.TransactionTable.Entry;
 import java.util.List;
@@ -171,7 +172,7 @@ public final class RequestRules {
     }
   }
 
-  private void repeatEnd(Transaction ended, TransactionRequest.End end, TransactionError mismatch) {
+  private void repeatEnd(Transaction ended, TransactionRequest.End end, CoordinatorError mismatch) {
     if (ended.state() == TransactionState.EMPTY || ended.state().isCommitted() != end.commit()) {
       fail(mismatch);
     } else if (ended.state().isCompleting()) {
@@ -209,7 +210,7 @@ public final class RequestRules {
     context.respond(ticket, NONE, table.entry(id).value.producer());
   }
 
-  private void fail(TransactionError error) {
+  private void fail(CoordinatorError error) {
     context.respond(ticket, error, ProducerEpoch.NONE);
   }
 }

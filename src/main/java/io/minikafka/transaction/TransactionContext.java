@@ -1,5 +1,7 @@
 package io.minikafka.transaction;
 
+import io.minikafka.result.CoordinatorError;
+
 /** Time, storage and responses for one event. Its writes form one atomic batch. */
 public interface TransactionContext {
   /** Monotonic. */
@@ -16,7 +18,7 @@ public interface TransactionContext {
 
   void start(PartitionTask task);
 
-  void respond(long ticket, TransactionError error, ProducerEpoch producer);
+  void respond(long ticket, CoordinatorError error, ProducerEpoch producer);
 
   void refuseForLimit(long ticket, String message);
 

@@ -2,44 +2,39 @@ package io.minikafka.admin;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
-import io.minikafka.broker.data.Appender;
-import io.minikafka.broker.data.GroupCall;
-import io.minikafka.broker.groups.GroupRefusals;
-import io.minikafka.coordinator.Coordinator;
-import io.minikafka.coordinator.GroupReply;
-import io.minikafka.group.GroupError;
+import io.minikafka.broker.wire.NativeErrors;
 import io.minikafka.kafka.KafkaErrors;
-import io.minikafka.kafka.transaction.TransactionCalls;
 import io.minikafka.ops.MetricsObserver;
-import io.minikafka.partition.AppendResult;
-import io.minikafka.partition.admin.RepairResult;
-import io.minikafka.protocol.ErrorCode;
-import io.minikafka.topic.Refusal;
-import io.minikafka.topic.Result;
-import java.util.Arrays;
-import org.apache.kafka.common.requests.ApiError;
+import io.minikafka.result.BrokerError;
+import io.minikafka.result.CoordinatorError;
+import io.minikafka.result.Refusal;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvFileSource;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Pins what each protocol reports for each internal error. */
 class ErrorCodesTest {
   @ParameterizedTest
   @CsvFileSource(resources = "/error-codes.csv", nullValues = "-")
   void everyProtocol(
-      String error,
+      BrokerError error,
       Integer code,
       String label,
       Integer version0,
       String kafka,
       String status,
-      String reason)
-      throws Exception {
+      String reason) {
     if (code != null) {
-      assertEquals(code, code(error).code());
-      assertEquals(version0, code(error).forVersion0().code());
+      assertEquals(code, NativeErrors.of(error).code());
+      assertEquals(version0, NativeErrors.of(error).forVersion0().code());
     }
     if (code != null && code != 0) {
       var registry = new SimpleMeterRegistry();
@@ -47,10 +42,10 @@ class ErrorCodesTest {
       assertNotNull(registry.find("minikafka.request.errors").tag("error", label).counter());
     }
     if (kafka != null) {
-      assertEquals(kafka, KafkaErrors.of(code(error)).name());
+      assertEquals(kafka, KafkaErrors.of(error).name());
     }
     if (status != null) {
-      var failure = Statuses.of(refusal(error));
+      var failure = Statuses.of(Refusal.of(error, ""));
       var seen =
           ControlPlane.refused(
               () -> {
@@ -67,10 +62,9 @@ class ErrorCodesTest {
     "STORAGE_FAILED, KAFKA_STORAGE_ERROR, NOT_LEADER_OR_FOLLOWER",
     "LIMIT_REACHED, POLICY_VIOLATION, POLICY_VIOLATION"
   })
-  void kafkaAdminAndOldDataVersions(String error, String admin, String oldData) throws Exception {
-    var response = (ApiError) call("kafka.admin.AdminErrors", "of", Result.refused(refusal(error)));
-    assertEquals(admin, response.error().name());
-    assertEquals(oldData, call("kafka.data.Partitions", "error", code(error), false).toString());
+  void kafkaAdminAndOldDataVersions(BrokerError error, String admin, String oldData) {
+    assertEquals(admin, KafkaErrors.ofAdmin(error).name());
+    assertEquals(oldData, KafkaErrors.ofProduceOrFetch(error, false).name());
   }
 
   @ParameterizedTest
@@ -81,19 +75,9 @@ class ErrorCodesTest {
     "DISK_FULL, COORDINATOR_NOT_AVAILABLE, COORDINATOR_NOT_AVAILABLE",
     "INTERNAL_ERROR, COORDINATOR_NOT_AVAILABLE, COORDINATOR_NOT_AVAILABLE"
   })
-  void kafkaCoordinatorFailures(String error, String members, String others) throws Exception {
-    assertEquals(members, call("kafka.group.CoordinatorCalls", "error", code(error)).toString());
-    var failed = new GroupReply.Failed(cause(error), "");
-    var outcome =
-        (TransactionCalls.Outcome)
-            call("kafka.transaction.TransactionCalls", "outcome", null, "", failed);
-    assertEquals(others, outcome.error().name());
-    var constructor = Coordinator.RefusedException.class.getDeclaredConstructors()[0];
-    constructor.setAccessible(true);
-    assertEquals(
-        others,
-        call("kafka.group.GroupAdminHandler", "unavailable", constructor.newInstance(failed))
-            .toString());
+  void kafkaCoordinatorFailures(BrokerError error, String members, String others) {
+    assertEquals(members, KafkaErrors.ofGroupMember(error).name());
+    assertEquals(others, KafkaErrors.ofCoordinator(error).name());
   }
 
   @ParameterizedTest
@@ -103,52 +87,21 @@ class ErrorCodesTest {
     "COORDINATOR_LOADING, COORDINATOR_NOT_AVAILABLE",
     "SHUTTING_DOWN, COORDINATOR_NOT_AVAILABLE"
   })
-  void kafkaDeleteGroups(String error, String kafka) throws Exception {
-    assertEquals(kafka, call("kafka.group.GroupAdminHandler", "error", refusal(error)).toString());
+  void kafkaDeleteGroups(BrokerError error, String kafka) {
+    assertEquals(kafka, KafkaErrors.ofDeleteGroups(error).name());
   }
 
-  private static ErrorCode code(String error) throws Exception {
-    return switch (error) {
-      case "INVALID_TRANSACTION" -> Appender.code(AppendResult.Reason.INVALID_TRANSACTION);
-      case "KEY_REQUIRED" -> Appender.code(AppendResult.Reason.KEYLESS);
-      case "COORDINATOR_LOADING", "COORDINATOR_UNAVAILABLE" ->
-          (ErrorCode) call("broker.data.GroupCall", "code", cause(error));
-      case "PARTITION_OFFLINE" -> GroupCall.code(GroupError.PARTITION_OFFLINE);
-      default -> ErrorCode.valueOf(error);
-    };
-  }
-
-  private static GroupReply.Cause cause(String error) {
-    return switch (error) {
-      case "COORDINATOR_LOADING" -> GroupReply.Cause.LOADING;
-      case "COORDINATOR_UNAVAILABLE" -> GroupReply.Cause.STORAGE_FAILED;
-      case "INTERNAL_ERROR" -> GroupReply.Cause.INTERNAL;
-      default -> GroupReply.Cause.valueOf(error);
-    };
-  }
-
-  private static Refusal refusal(String error) throws Exception {
-    if (error.startsWith("COORDINATOR_")) {
-      return GroupRefusals.of(new GroupReply.Failed(cause(error), ""));
+  @Test
+  void everyErrorIsPinned() throws IOException {
+    var rows = Files.readAllLines(Path.of("src/test/resources/error-codes.csv"));
+    for (BrokerError error : BrokerError.values()) {
+      assertTrue(rows.stream().anyMatch(row -> row.startsWith(error + ",")), error::name);
     }
-    if (error.equals("NOT_DAMAGED") || error.equals("NOT_POSSIBLE")) {
-      return (Refusal)
-          call("broker.logs.LogRepairs", "refusal", RepairResult.Reason.valueOf(error), "");
-    }
-    return Arrays.stream(GroupError.values()).anyMatch(one -> one.name().equals(error))
-        ? GroupRefusals.of(GroupError.valueOf(error), "")
-        : Refusal.of(code(error), "");
   }
 
-  /** Most translations are private to their handlers. */
-  private static Object call(String type, String name, Object... arguments) throws Exception {
-    for (var method : Class.forName("io.minikafka." + type).getDeclaredMethods()) {
-      if (method.getName().equals(name)
-          && (arguments[0] == null || method.getParameterTypes()[0].isInstance(arguments[0]))) {
-        method.setAccessible(true);
-        return method.invoke(null, arguments);
-      }
-    }
-    throw new NoSuchMethodException(name);
+  @ParameterizedTest
+  @EnumSource
+  void coordinatorErrorsHaveKafkasNames(CoordinatorError error) {
+    assertEquals(error.name(), KafkaErrors.of(error).name());
   }
 }

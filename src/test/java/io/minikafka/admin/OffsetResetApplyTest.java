@@ -13,10 +13,10 @@ import io.minikafka.admin.v1.GroupServiceApplyOffsetResetRequest;
 import io.minikafka.admin.v1.GroupServiceListRequest;
 import io.minikafka.admin.v1.GroupServiceUndoOffsetResetRequest;
 import io.minikafka.admin.v1.TopicServiceDeleteRequest;
-import io.minikafka.group.GroupError;
 import io.minikafka.group.GroupResult;
 import io.minikafka.group.nativeprotocol.NativeRequest;
 import io.minikafka.group.nativeprotocol.NativeResult;
+import io.minikafka.result.BrokerError;
 import io.quarkus.test.junit.QuarkusTest;
 import io.quarkus.test.junit.TestProfile;
 import java.io.IOException;
@@ -308,7 +308,7 @@ class OffsetResetApplyTest extends GroupChangesBench {
     assertEquals("0", committed("g").get("a-0"));
     GroupResult late = commitBy("g", "m1", joined.generation(), "a", 0, 50);
     assertEquals(
-        GroupError.ILLEGAL_GENERATION,
+        BrokerError.ILLEGAL_GENERATION,
         ((NativeResult.Committed) late).parts().getFirst().error().orElseThrow());
     commitBy("g", "m1", joined.generation(), "a", 1, 51);
     assertEquals("51 note", committed("g").get("a-1"));

@@ -5,8 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.grpc.Status;
 import io.minikafka.broker.api.Feed;
-import io.minikafka.topic.Refusal;
-import io.minikafka.topic.Result;
+import io.minikafka.result.BrokerError;
+import io.minikafka.result.Refusal;
+import io.minikafka.result.Result;
 import io.smallrye.mutiny.Multi;
 import io.smallrye.mutiny.subscription.Cancellable;
 import java.util.ArrayDeque;
@@ -74,7 +75,7 @@ class OutflowTest {
                       new Outflow<>(
                           feed,
                           part -> "part " + 100 / part,
-                          refusal -> new IllegalStateException(refusal.reason()),
+                          refusal -> new IllegalStateException(refusal.error().name()),
                           failure -> new IllegalStateException("failed: " + failure),
                           outlet,
                           out);
@@ -114,9 +115,8 @@ class OutflowTest {
   void refusalIsTheStatusOfTheCall() {
     begin();
     outlet.takeAll();
-    feed.asked.complete(
-        Result.refused(Refusal.of(Refusal.Kind.UNAVAILABLE, "GROUPS_NOT_SERVED", "not now")));
-    assertEquals(List.of("GROUPS_NOT_SERVED"), told);
+    feed.asked.complete(Result.refused(Refusal.of(BrokerError.COORDINATOR_LOADING, "not now")));
+    assertEquals(List.of("COORDINATOR_LOADING"), told);
     assertEquals(1, feed.closings);
   }
 

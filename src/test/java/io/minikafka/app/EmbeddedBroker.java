@@ -5,7 +5,7 @@ import io.minikafka.Caller;
 import io.minikafka.FreePorts;
 import io.minikafka.broker.ControlPlane;
 import io.minikafka.broker.topics.TopicDescription;
-import io.minikafka.topic.Result;
+import io.minikafka.result.Result;
 import io.minikafka.topic.SettingChange;
 import java.io.IOException;
 import java.nio.file.Path;

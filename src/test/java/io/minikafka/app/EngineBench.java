@@ -3,7 +3,7 @@ package io.minikafka.app;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.minikafka.Caller;
 import io.minikafka.app.settings.BrokerSettings;
-import io.minikafka.topic.Result;
+import io.minikafka.result.Result;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import java.io.IOException;

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.LogLines;
 import io.minikafka.PartitionId;
-import io.minikafka.coordinator.GroupReply.Cause;
 import io.minikafka.coordinator.Rig.Reply;
 import io.minikafka.group.GroupResult;
 import io.minikafka.group.GroupSummary;
@@ -15,6 +14,7 @@ import io.minikafka.group.Groups;
 import io.minikafka.group.nativeprotocol.NativeResult;
 import io.minikafka.partition.NoRoomException;
 import io.minikafka.partition.PartitionStore;
+import io.minikafka.result.BrokerError;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -107,7 +107,7 @@ class CoordinatorTest {
     rig.commit("g", 0, 5);
     rig.store.trouble = Optional.of(CoordinatorTest::noRoom);
     Reply refused = rig.commit("g", 0, 6);
-    assertEquals(Cause.DISK_FULL, refused.failed().cause());
+    assertEquals(BrokerError.DISK_FULL, refused.failed().error());
     assertTrue(refused.failed().message().contains("disk is full"), refused.failed().message());
     assertTrue(rig.observed.told.contains("failed"));
     rig.store.trouble = Optional.empty();
@@ -127,7 +127,7 @@ class CoordinatorTest {
               throw new IOException("no luck");
             });
     rig.commit("h", 0, 6);
-    assertEquals(Cause.STORAGE_FAILED, parked.failed().cause());
+    assertEquals(BrokerError.COORDINATOR_UNAVAILABLE, parked.failed().error());
   }
 
   @Test
@@ -136,7 +136,7 @@ class CoordinatorTest {
     rig.topics.offsetsLog = CompletableFuture.failedFuture(new IOException("no descriptors"));
     rig.start();
     Reply refused = rig.join("g", "a");
-    assertEquals(Cause.STORAGE_FAILED, refused.failed().cause());
+    assertEquals(BrokerError.COORDINATOR_UNAVAILABLE, refused.failed().error());
     assertTrue(refused.failed().message().contains("no descriptors"), refused.failed().message());
     rig.topics.offsetsLog = CompletableFuture.completedFuture(TestLog.partition(rig.store));
     rig.store.forceOnFlush = true;
@@ -153,9 +153,9 @@ class CoordinatorTest {
     CompletableFuture<Void> stopped = rig.coordinator.stop();
     rig.worker.runAll();
     assertTrue(stopped.isDone());
-    assertEquals(Cause.SHUTTING_DOWN, parked.failed().cause());
+    assertEquals(BrokerError.SHUTTING_DOWN, parked.failed().error());
     rig.coordinator.disconnected(1);
-    assertEquals(Cause.SHUTTING_DOWN, rig.join("g", "b").failed().cause());
+    assertEquals(BrokerError.SHUTTING_DOWN, rig.join("g", "b").failed().error());
     rig.advanceMs(2 * Rig.SESSION_MS);
     assertEquals(before, rig.store.kept.size());
     assertEquals(0, rig.timers.waiting());
@@ -323,6 +323,6 @@ class CoordinatorTest {
     Status.Unavailable status =
         assertInstanceOf(Status.Unavailable.class, next.coordinator.status());
     assertTrue(status.reason().contains("cannot read"), status.reason());
-    assertEquals(Cause.STORAGE_FAILED, next.join("g", "a").failed().cause());
+    assertEquals(BrokerError.COORDINATOR_UNAVAILABLE, next.join("g", "a").failed().error());
   }
 }

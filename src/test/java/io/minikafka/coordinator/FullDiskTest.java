@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.PartitionId;
-import io.minikafka.coordinator.GroupReply.Cause;
 import io.minikafka.coordinator.Rig.Reply;
 import io.minikafka.group.GroupDescription;
 import io.minikafka.group.GroupEvent;
@@ -14,6 +13,7 @@ import io.minikafka.group.KafkaCommit;
 import io.minikafka.group.MemberIdentity;
 import io.minikafka.group.nativeprotocol.NativeResult;
 import io.minikafka.partition.NoRoomException;
+import io.minikafka.result.BrokerError;
 import io.minikafka.transaction.PartitionOffset;
 import java.io.IOException;
 import java.util.List;
@@ -48,7 +48,7 @@ class FullDiskTest {
     fill(rig);
     for (int i = 0; i < 30; i++) {
       for (Reply refused : new Reply[] {rig.commit("g", 0, 6), joined(rig, "h" + i)}) {
-        assertEquals(Cause.DISK_FULL, refused.failed().cause());
+        assertEquals(BrokerError.DISK_FULL, refused.failed().error());
         assertTrue(refused.failed().message().contains("disk is full"), refused.failed()::message);
       }
       rig.advanceMs(Runner.RETRY_MS / 3);
@@ -136,7 +136,7 @@ class FullDiskTest {
     rig.store.forceOnFlush = true;
     rig.store.force();
     rig.worker.runAll();
-    assertEquals(Cause.DISK_FULL, refused.failed().cause());
+    assertEquals(BrokerError.DISK_FULL, refused.failed().error());
     assertEquals(
         5,
         fetch.as(GroupResult.Offsets.class).offsets().getFirst().commit().orElseThrow().offset());
@@ -175,8 +175,8 @@ class FullDiskTest {
     for (int i = 0; i < 10; i++) {
       assertEquals(5, rig.committed("g", 0));
       assertEquals(1, members(rig, "h"));
-      assertEquals(Cause.DISK_FULL, rig.commit("g", 0, 6).failed().cause());
-      assertEquals(Cause.DISK_FULL, rig.join("h", "b").failed().cause());
+      assertEquals(BrokerError.DISK_FULL, rig.commit("g", 0, 6).failed().error());
+      assertEquals(BrokerError.DISK_FULL, rig.join("h", "b").failed().error());
       rig.advanceMs(Rig.SESSION_MS / 3);
     }
     makeRoom(rig);
@@ -194,7 +194,7 @@ class FullDiskTest {
     Reply fetch = rig.fetch("g", 0);
     rig.coordinator.stop();
     rig.worker.runAll();
-    assertEquals(Cause.SHUTTING_DOWN, fetch.failed().cause());
+    assertEquals(BrokerError.SHUTTING_DOWN, fetch.failed().error());
     assertEquals(0, rig.timers.waiting());
   }
 
@@ -225,7 +225,7 @@ class FullDiskTest {
     var offset = new PartitionOffset(new PartitionId(Rig.ORDERS, 0), 6, 0, "");
     var commit = new KafkaCommit(new MemberIdentity("", ""), -1, List.of(offset));
     LongFunction<GroupEvent> event = ticket -> new GroupEvent.Kafka(ticket, "g", commit);
-    assertEquals(Cause.DISK_FULL, rig.ask(1, event).failed().cause());
+    assertEquals(BrokerError.DISK_FULL, rig.ask(1, event).failed().error());
     assertEquals(5, rig.committed("g", 0));
     rig.format = _ -> {};
     rig.advanceMs(Runner.RETRY_MS);

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.PartitionId;
 import io.minikafka.group.GroupDescription;
-import io.minikafka.group.GroupError;
 import io.minikafka.group.GroupEvent;
 import io.minikafka.group.GroupLimits;
 import io.minikafka.group.GroupResult;
@@ -15,6 +14,7 @@ import io.minikafka.group.nativeprotocol.NativeRequest;
 import io.minikafka.group.nativeprotocol.NativeRequest.CommitPart;
 import io.minikafka.group.nativeprotocol.NativeResult;
 import io.minikafka.partition.MemoryStore;
+import io.minikafka.result.BrokerError;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -102,7 +102,7 @@ class GroupMemoryTest {
     Rig.Reply first = rig.commit("g", 0, 1);
     IntStream.range(0, 2000).forEach(i -> rig.commit("g", 0, 2));
     assertFalse(first.isThere());
-    assertEquals(GroupReply.Cause.LOADING, rig.commit("g", 0, 3).failed().cause());
+    assertEquals(BrokerError.COORDINATOR_LOADING, rig.commit("g", 0, 3).failed().error());
     store.forceOnFlush = true;
     store.force();
     rig.worker.runAll();
@@ -181,6 +181,6 @@ class GroupMemoryTest {
   }
 
   private static void assertLimitReached(Rig.Reply reply) {
-    assertEquals(GroupError.LIMIT_REACHED, reply.as(GroupResult.Refused.class).error());
+    assertEquals(BrokerError.LIMIT_REACHED, reply.as(GroupResult.Refused.class).error());
   }
 }

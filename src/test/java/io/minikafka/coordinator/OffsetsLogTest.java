@@ -7,11 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.minikafka.codec.Bytes;
 import io.minikafka.codec.MalformedException;
 import io.minikafka.coordinator.OffsetsLog.Outcome;
-import io.minikafka.partition.AppendResult.Reason;
 import io.minikafka.partition.MemoryStore;
 import io.minikafka.partition.NoRoomException;
 import io.minikafka.partition.ReadResult;
 import io.minikafka.record.BatchMarker;
+import io.minikafka.result.BrokerError;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -137,7 +137,7 @@ class OffsetsLogTest {
     append(log, "b=2");
     assertTrue(
         outcomes.getFirst() instanceof OffsetsLog.NotDurable refused
-            && refused.reason() == Reason.DISK_FULL);
+            && refused.error() == BrokerError.DISK_FULL);
     assertEquals(List.of("b=2"), replay(log));
   }
 

@@ -3,12 +3,12 @@ package io.minikafka.group;
 import static io.minikafka.group.ClassicDriver.REBALANCE_MS;
 import static io.minikafka.group.ClassicDriver.SESSION_MS;
 import static io.minikafka.group.ClassicDriver.WINDOW_MS;
-import static io.minikafka.group.CoordinatorError.FENCED_INSTANCE_ID;
-import static io.minikafka.group.CoordinatorError.ILLEGAL_GENERATION;
-import static io.minikafka.group.CoordinatorError.INCONSISTENT_GROUP_PROTOCOL;
-import static io.minikafka.group.CoordinatorError.NONE;
-import static io.minikafka.group.CoordinatorError.REBALANCE_IN_PROGRESS;
-import static io.minikafka.group.CoordinatorError.UNKNOWN_MEMBER_ID;
+import static io.minikafka.result.CoordinatorError.FENCED_INSTANCE_ID;
+import static io.minikafka.result.CoordinatorError.ILLEGAL_GENERATION;
+import static io.minikafka.result.CoordinatorError.INCONSISTENT_GROUP_PROTOCOL;
+import static io.minikafka.result.CoordinatorError.NONE;
+import static io.minikafka.result.CoordinatorError.REBALANCE_IN_PROGRESS;
+import static io.minikafka.result.CoordinatorError.UNKNOWN_MEMBER_ID;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -24,6 +24,8 @@ import io.minikafka.group.classic.GroupMetadata;
 import io.minikafka.group.classic.MemberMetadata;
 import io.minikafka.group.classic.MemberMetadata.Protocol;
 import io.minikafka.group.nativeprotocol.NativeResult;
+import io.minikafka.result.BrokerError;
+import io.minikafka.result.CoordinatorError;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.Stream;
@@ -150,7 +152,7 @@ class ClassicGroupTest {
   @Test
   void onlyAnEmptyGroupChangesItsKind() {
     stabilize(a);
-    assertEquals(GroupError.INVALID_REQUEST, driver.joinNative());
+    assertEquals(BrokerError.INVALID_REQUEST, driver.joinNative());
     a.leave();
     assertInstanceOf(NativeResult.Joined.class, driver.joinNative());
     assertEquals("range", driver.groups.list().getFirst().assignor());
@@ -162,13 +164,13 @@ class ClassicGroupTest {
   void limitsRefuseMembersMetadataAndAssignments() {
     join(a);
     b.subscription = "x".repeat(40_000);
-    assertEquals(GroupError.LIMIT_REACHED, b.join().resultNow());
+    assertEquals(BrokerError.LIMIT_REACHED, b.join().resultNow());
     a.padding = b.subscription;
-    assertEquals(GroupError.LIMIT_REACHED, a.sync().resultNow());
+    assertEquals(BrokerError.LIMIT_REACHED, a.sync().resultNow());
     for (int i = 1; i < ClassicDriver.LIMITS.maxMembers(); i++) {
       assertFalse(driver.client("").join().isDone());
     }
-    assertEquals(GroupError.LIMIT_REACHED, driver.client("").join().resultNow());
+    assertEquals(BrokerError.LIMIT_REACHED, driver.client("").join().resultNow());
   }
 
   @Test

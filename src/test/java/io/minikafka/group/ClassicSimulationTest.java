@@ -1,7 +1,7 @@
 package io.minikafka.group;
 
-import static io.minikafka.group.CoordinatorError.NONE;
-import static io.minikafka.group.CoordinatorError.UNKNOWN_MEMBER_ID;
+import static io.minikafka.result.CoordinatorError.NONE;
+import static io.minikafka.result.CoordinatorError.UNKNOWN_MEMBER_ID;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -10,6 +10,7 @@ import io.minikafka.group.ClassicDriver.Client;
 import io.minikafka.group.classic.ClassicResponse.Joined;
 import io.minikafka.group.classic.ClassicResponse.Synced;
 import io.minikafka.group.classic.ClassicState;
+import io.minikafka.result.CoordinatorError;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;

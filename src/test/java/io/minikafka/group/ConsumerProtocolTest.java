@@ -8,13 +8,14 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.PartitionId;
-import io.minikafka.group.consumer.ConsumerError;
 import io.minikafka.group.consumer.ConsumerHeartbeat;
 import io.minikafka.group.consumer.ConsumerMember;
 import io.minikafka.group.consumer.ConsumerProtocol;
 import io.minikafka.group.consumer.ConsumerResponse;
 import io.minikafka.group.consumer.Subscription;
 import io.minikafka.group.nativeprotocol.NativeResult;
+import io.minikafka.result.BrokerError;
+import io.minikafka.result.CoordinatorError;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
@@ -103,7 +104,7 @@ class ConsumerProtocolTest {
     }
     next.heartbeat();
     assertEquals(2, next.owned.size());
-    slow.expect(ConsumerError.UNKNOWN_MEMBER_ID, "not in the group");
+    slow.expect(CoordinatorError.UNKNOWN_MEMBER_ID, "not in the group");
   }
 
   @Test
@@ -121,9 +122,9 @@ class ConsumerProtocolTest {
     for (int i = 0; i < ClassicDriver.LIMITS.maxMembers(); i++) {
       new Client("").heartbeat();
     }
-    new Client("").expect(ConsumerError.GROUP_MAX_SIZE_REACHED, "max-members");
+    new Client("").expect(CoordinatorError.GROUP_MAX_SIZE_REACHED, "max-members");
     resize(1_000);
-    new Client("").expect(ConsumerError.GROUP_MAX_SIZE_REACHED, "max-bytes");
+    new Client("").expect(CoordinatorError.GROUP_MAX_SIZE_REACHED, "max-bytes");
     assertEquals(Footprint.ofGroup("g"), driver.groups.memoryBytes());
   }
 
@@ -132,7 +133,7 @@ class ConsumerProtocolTest {
     var client = new Client("");
     for (String regex : List.of("((a{1000}){1,1000}){1000,}", "a{1000}\\Q\\E{1000}")) {
       client.regex = regex;
-      client.expect(ConsumerError.INVALID_REGULAR_EXPRESSION, "repetitions");
+      client.expect(CoordinatorError.INVALID_REGULAR_EXPRESSION, "repetitions");
     }
     assertEquals(List.of(), driver.groups.list());
     client.regex = "t|\\w{8}(-\\w{4}){3}-\\w{12}";
@@ -145,13 +146,13 @@ class ConsumerProtocolTest {
     var client = new Client("");
     client.heartbeat();
     assertTrue(driver.log.stream().skip(1).allMatch(GroupRecord::needsKafkaFormat));
-    assertEquals(GroupError.INVALID_REQUEST, driver.joinNative());
+    assertEquals(BrokerError.INVALID_REQUEST, driver.joinNative());
     assertEquals(
         CoordinatorError.INCONSISTENT_GROUP_PROTOCOL, driver.client("").join().resultNow());
     client.close();
     assertInstanceOf(NativeResult.Joined.class, driver.joinNative());
     driver.restart();
-    client.expect(ConsumerError.GROUP_ID_NOT_FOUND, "another protocol");
+    client.expect(CoordinatorError.GROUP_ID_NOT_FOUND, "another protocol");
   }
 
   @Test
@@ -162,7 +163,7 @@ class ConsumerProtocolTest {
     client.heartbeat();
     driver.log.removeIf(GroupRecord.Tombstone.class::isInstance);
     driver.restart();
-    client.expect(ConsumerError.UNKNOWN_MEMBER_ID, "not in the group");
+    client.expect(CoordinatorError.UNKNOWN_MEMBER_ID, "not in the group");
   }
 
   private void advance(int ms) {
@@ -216,7 +217,7 @@ class ConsumerProtocolTest {
       }
     }
 
-    void expect(ConsumerError error, String text) {
+    void expect(CoordinatorError error, String text) {
       var failed = assertInstanceOf(ConsumerResponse.Failed.class, send(epoch));
       assertEquals(error, failed.error());
       assertTrue(failed.message().contains(text), failed.message());

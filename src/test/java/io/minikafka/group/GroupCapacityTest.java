@@ -14,9 +14,10 @@ import io.minikafka.group.consumer.ConsumerMember;
 import io.minikafka.group.consumer.ConsumerResponse;
 import io.minikafka.group.nativeprotocol.NativeRequest;
 import io.minikafka.group.nativeprotocol.NativeResult;
+import io.minikafka.result.BrokerError;
+import io.minikafka.result.CoordinatorError;
 import io.minikafka.transaction.PartitionOffset;
 import io.minikafka.transaction.ProducerEpoch;
-import io.minikafka.transaction.TransactionError;
 import io.minikafka.transaction.TransactionRequest;
 import java.util.List;
 import java.util.Optional;
@@ -79,7 +80,7 @@ class GroupCapacityTest {
     int admitted = fillWithGroups();
     commit("unused0", PARTITIONS);
     driver.advance(RETENTION_MS - admitted);
-    assertEquals(GroupError.LIMIT_REACHED, commit("new", PARTITIONS));
+    assertEquals(BrokerError.LIMIT_REACHED, commit("new", PARTITIONS));
     assertEquals(admitted, names().size());
     assertTrue(driver.groups.usage(0) >= 1);
 
@@ -103,7 +104,7 @@ class GroupCapacityTest {
   void groupWithoutOffsetsGivesWayAtTheCountLimit() {
     driver.joinNative();
     IntStream.range(1, LIMITS.maxGroups()).forEach(i -> commit("unused" + i, 1));
-    assertEquals(GroupError.LIMIT_REACHED, commit("new", 1));
+    assertEquals(BrokerError.LIMIT_REACHED, commit("new", 1));
 
     driver.ask(ticket -> new NativeRequest.Leave(ticket, 1, "g", "n", false)).resultNow();
     assertEquals(CoordinatorError.NONE, commit("new", 1));
@@ -145,21 +146,21 @@ class GroupCapacityTest {
   @Test
   void finishedIdsGiveWayOldestFirstAndTheirProducersCannotWrite() {
     ProducerEpoch open = init("open");
-    assertEquals(TransactionError.NONE, begin("open", open));
+    assertEquals(CoordinatorError.NONE, begin("open", open));
     ProducerEpoch zombie = init("idle");
     fillWithIds();
 
-    assertEquals(TransactionError.NONE, begin("open", open));
+    assertEquals(CoordinatorError.NONE, begin("open", open));
     assertTrue(driver.groups.transactions().find("id0").isEmpty());
     assertTrue(driver.groups.transactions().find("id190").isPresent());
-    assertEquals(TransactionError.INVALID_PRODUCER_ID_MAPPING, begin("idle", zombie));
+    assertEquals(CoordinatorError.INVALID_PRODUCER_ID_MAPPING, begin("idle", zombie));
 
     ProducerEpoch successor = init("idle");
-    assertEquals(TransactionError.INVALID_PRODUCER_ID_MAPPING, begin("idle", zombie));
+    assertEquals(CoordinatorError.INVALID_PRODUCER_ID_MAPPING, begin("idle", zombie));
     assertEquals(
-        TransactionError.PRODUCER_FENCED,
+        CoordinatorError.PRODUCER_FENCED,
         transact("idle", new TransactionRequest.Init(zombie, 60_000, ++producerIds)).error());
-    assertEquals(TransactionError.NONE, begin("idle", successor));
+    assertEquals(CoordinatorError.NONE, begin("idle", successor));
   }
 
   @Test
@@ -172,7 +173,7 @@ class GroupCapacityTest {
   void transactionsWorkWhenOffsetsFillAllMemory() {
     fillWithOffsets();
     fillWithIds();
-    assertEquals(TransactionError.NONE, begin("tx", init("tx")));
+    assertEquals(CoordinatorError.NONE, begin("tx", init("tx")));
   }
 
   @Test
@@ -280,7 +281,7 @@ class GroupCapacityTest {
         .producer();
   }
 
-  private TransactionError begin(String id, ProducerEpoch producer) {
+  private CoordinatorError begin(String id, ProducerEpoch producer) {
     return transact(id, new TransactionRequest.AddPartitions(producer, List.of(PARTITION))).error();
   }
 

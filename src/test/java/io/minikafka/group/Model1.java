@@ -4,6 +4,7 @@ import io.minikafka.PartitionId;
 import io.minikafka.group.nativeprotocol.AssignedPartition;
 import io.minikafka.group.nativeprotocol.NativeRequest;
 import io.minikafka.group.nativeprotocol.NativeResult;
+import io.minikafka.result.BrokerError;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -186,10 +187,10 @@ final class Model1 extends ModelMember {
         }
       }
       case GroupResult.Refused refused -> {
-        if (refused.error() == GroupError.FENCED_INSTANCE) {
+        if (refused.error() == BrokerError.FENCED_INSTANCE) {
           drop();
           alive = false;
-        } else if (refused.error() == GroupError.UNKNOWN_MEMBER) {
+        } else if (refused.error() == BrokerError.UNKNOWN_MEMBER) {
           drop();
         }
       }

@@ -3,6 +3,7 @@ package io.minikafka.group;
 import io.minikafka.PartitionId;
 import io.minikafka.TopicPartition;
 import io.minikafka.group.GroupEvent.OffsetChange;
+import io.minikafka.result.BrokerError;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -125,8 +126,8 @@ final class Operator {
 
   private static void forced(GroupResult result, boolean force, boolean members) {
     boolean refused =
-        result instanceof GroupResult.Refused(GroupError error, String message)
-            && error == GroupError.GROUP_IN_USE;
+        result instanceof GroupResult.Refused(BrokerError error, String message)
+            && error == BrokerError.GROUP_IN_USE;
     Promises.require(!force || !refused, "refused in spite of force: %s", result);
     Promises.require(force || !members || refused, "done beside members without force: %s", result);
   }

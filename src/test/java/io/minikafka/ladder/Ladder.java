@@ -26,14 +26,14 @@ final class Ladder {
   private static final String[] WORDS = {ROOT, "codec"};
   private static final String[] FORMATS = {ROOT, "codec", "record", "protocol"};
   private static final String[] STORE = {
-    ROOT, "codec", "text", "record", "kafkabatch", "protocol", "storage"
+    ROOT, "codec", "text", "record", "kafkabatch", "protocol", "storage", "result"
   };
   private static final String[] BENCH = {
     "bench", "bench.model", "bench.output", "bench.process", "bench.load"
   };
   private static final String[] CLI_SHARED = {"cli.output", "cli.option", "cli.command"};
   private static final String[] BELOW_LOG = {
-    ROOT, "codec", "record", "kafkabatch", "storage", "partition"
+    ROOT, "codec", "record", "kafkabatch", "storage", "result", "partition"
   };
   private static final String[] GRPC = {"io.grpc.", "com.google.protobuf.", "com.google.common."};
   private static final String[] CDI = {"jakarta.", "io.quarkus.", "org.eclipse.microprofile."};
@@ -51,8 +51,9 @@ final class Ladder {
               .on(WORDS)
               .on("record")
               .using("com.github.luben.zstd.", "net.jpountz.", "org.xerial.snappy."),
-          rung("partition.admin").on(WORDS),
-          rung("partition").on(WORDS).on("record", "kafkabatch", "partition.admin"),
+          rung("result").on(ROOT),
+          rung("partition.admin").on(WORDS).on("result"),
+          rung("partition").on(WORDS).on("record", "kafkabatch", "result", "partition.admin"),
           rung("log.file").on(BELOW_LOG),
           rung("log.segment").on(BELOW_LOG).on("log.file"),
           rung("log.recovery").on(BELOW_LOG).on("log.file", "log.segment"),
@@ -72,22 +73,23 @@ final class Ladder {
               .on(BELOW_LOG)
               .on("log.file", "log.segment", "log.recovery", "log.state")
               .on("log.read", "log.write", "log.compact", "log.repair"),
-          rung("transaction").on(WORDS),
-          rung("group").on(WORDS).on("transaction"),
+          rung("transaction").on(WORDS).on("result"),
+          rung("group").on(WORDS).on("result").on("transaction"),
           rung("group.assignor").on(WORDS).on("group"),
-          rung("group.classic").on(WORDS).on("group", "transaction"),
+          rung("group.classic").on(WORDS).on("result").on("group", "transaction"),
           rung("group.consumer")
               .on(WORDS)
+              .on("result")
               .on("group", "group.assignor", "transaction")
               .using("com.google.re2j."),
-          rung("group.nativeprotocol").on(WORDS).on("group", "group.assignor"),
+          rung("group.nativeprotocol").on(WORDS).on("result").on("group", "group.assignor"),
           rung("topic").on(STORE).on("partition"),
           rung("security")
               .on(FORMATS)
-              .on("text", "partition", "topic")
+              .on("text", "result", "partition", "topic")
               .using("javax.net.ssl.", "javax.naming."),
           // These two know partitions by offset only: no file, path or position, no local store.
-          rung("coordinator").on(FORMATS).on("partition", "group", "transaction"),
+          rung("coordinator").on(FORMATS).on("result", "partition", "group", "transaction"),
           broker("broker.api"),
           broker("broker.data").on("broker.api"),
           broker("broker.topics").on("broker.api", "broker.data"),
@@ -215,6 +217,7 @@ final class Ladder {
           "kafkabatch",
           "protocol",
           "storage",
+          "result",
           "partition",
           "log",
           "group",
@@ -322,6 +325,7 @@ final class Ladder {
   private static Rung broker(String name) {
     return rung(name)
         .on(FORMATS)
+        .on("result")
         .on("kafkabatch", "partition", "group", "transaction", "topic", "coordinator", "security");
   }
 

@@ -13,9 +13,10 @@ import io.minikafka.net.GroupWire.List1;
 import io.minikafka.net.GroupWire.Owned;
 import io.minikafka.net.WireClient.Answer;
 import io.minikafka.protocol.ErrorCode;
+import io.minikafka.result.BrokerError;
+import io.minikafka.result.Refusal;
+import io.minikafka.result.Result;
 import io.minikafka.security.Access;
-import io.minikafka.topic.Refusal;
-import io.minikafka.topic.Result;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.Arrays;
@@ -78,7 +79,7 @@ class GroupResetTest extends GroupPortHarness {
     Result<?> unforced = get(resets.apply(Caller.BROKER, plan.token(), false, false));
     assertTrue(
         unforced instanceof Result.Refused<?>(Refusal refusal)
-            && refusal.reason().equals("GROUP_IN_USE")
+            && refusal.error() == BrokerError.GROUP_IN_USE
             && refusal.message().equals("group g has 1 member: m"),
         unforced::toString);
 

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.EngineObserver;
 import io.minikafka.PartitionId;
-import io.minikafka.partition.AppendResult.Reason;
+import io.minikafka.result.BrokerError;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -321,7 +321,7 @@ class AppendQueueTest {
 
   @Test
   void theStoreIsClosedByTheWorkerAndNeverByTheCaller() {
-    var _ = bench.partition.close(Reason.SHUTTING_DOWN, "stopping");
+    var _ = bench.partition.close(BrokerError.SHUTTING_DOWN, "stopping");
     assertFalse(bench.store.closed);
     bench.worker.runAll();
     assertTrue(bench.store.closed);

@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.partition.AppendResult.Appended;
-import io.minikafka.partition.AppendResult.Reason;
 import io.minikafka.partition.AppendResult.Refused;
+import io.minikafka.result.BrokerError;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -150,7 +150,7 @@ class InterleavingsTest {
         offline = true;
         bench.store.goOffline("gone");
       } else if (random.nextInt(10) == 0 && closing.isEmpty()) {
-        closing = Optional.of(bench.partition.close(Reason.DELETED, "deleted"));
+        closing = Optional.of(bench.partition.close(BrokerError.UNKNOWN_TOPIC, "deleted"));
       }
     }
 
@@ -202,17 +202,11 @@ class InterleavingsTest {
 
     private void expected(Refused refused) {
       boolean fits =
-          switch (refused.reason()) {
+          switch (refused.error()) {
             case DISK_FULL -> true;
             case STORAGE_FAILED -> offline;
-            case DELETED -> closing.isPresent();
-            case TOO_LARGE,
-                KEYLESS,
-                OUT_OF_ORDER_SEQUENCE,
-                FENCED_PRODUCER,
-                INVALID_TRANSACTION,
-                SHUTTING_DOWN ->
-                false;
+            case UNKNOWN_TOPIC -> closing.isPresent();
+            default -> false;
           };
       assertTrue(fits, refused::toString);
     }

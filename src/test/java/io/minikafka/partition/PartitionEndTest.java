@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.minikafka.partition.AppendResult.Reason;
 import io.minikafka.partition.AppendResult.Refused;
+import io.minikafka.result.BrokerError;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,14 +21,14 @@ class PartitionEndTest {
   void closeFinishesWhatWasOfferedAndRefusesWhatComesLater() {
     Bench bench = new Bench(FlushPolicy.COMMIT);
     assertTrue(bench.offer("a", Bench.batch(1), Durability.TOPIC));
-    CompletableFuture<Void> done = bench.partition.close(Reason.SHUTTING_DOWN, "stopping");
+    CompletableFuture<Void> done = bench.partition.close(BrokerError.SHUTTING_DOWN, "stopping");
     bench.append("b", 1, Durability.TOPIC);
     bench.partition.drain();
     assertFalse(done.isDone());
     bench.worker.runAll();
     assertTrue(done.isDone());
     assertEquals("b SHUTTING_DOWN, a@0 FLUSHED", bench.answers());
-    assertEquals(new Refused(Reason.SHUTTING_DOWN, "stopping"), bench.answers.get(0).result());
+    assertEquals(new Refused(BrokerError.SHUTTING_DOWN, "stopping"), bench.answers.get(0).result());
   }
 
   @Test
@@ -37,7 +37,7 @@ class PartitionEndTest {
     bench.append("a", 1, Durability.TOPIC);
     bench.store.closeFailure = Optional.of(new IOException("Input/output error"));
     List<String> order = new ArrayList<>();
-    CompletableFuture<Void> done = bench.partition.close(Reason.SHUTTING_DOWN, "stopping");
+    CompletableFuture<Void> done = bench.partition.close(BrokerError.SHUTTING_DOWN, "stopping");
     done.whenComplete((nothing, failure) -> order.add("closed after " + bench.answers()));
     bench.worker.runAll();
     assertThrows(CompletionException.class, done::join);
@@ -47,22 +47,22 @@ class PartitionEndTest {
   @Test
   void aSecondCloseIsTheFirst() {
     Bench bench = new Bench(FlushPolicy.COMMIT);
-    CompletableFuture<Void> first = bench.partition.close(Reason.DELETED, "deleted");
-    CompletableFuture<Void> second = bench.partition.close(Reason.SHUTTING_DOWN, "stopping");
+    CompletableFuture<Void> first = bench.partition.close(BrokerError.UNKNOWN_TOPIC, "deleted");
+    CompletableFuture<Void> second = bench.partition.close(BrokerError.SHUTTING_DOWN, "stopping");
     bench.worker.runAll();
     bench.append("a", 1, Durability.TOPIC);
     assertTrue(first.isDone() && second.isDone() && !second.isCompletedExceptionally());
-    assertEquals("a DELETED", bench.answers());
+    assertEquals("a UNKNOWN_TOPIC", bench.answers());
   }
 
   /** The batch passed the first look before the close and was queued behind it. */
   @Test
   void aBatchThatSlippedInBehindTheCloseIsToldSo() {
     Bench bench = new Bench(FlushPolicy.COMMIT);
-    bench.onClock = () -> bench.partition.close(Reason.DELETED, "the topic was deleted");
+    bench.onClock = () -> bench.partition.close(BrokerError.UNKNOWN_TOPIC, "the topic was deleted");
     bench.append("a", 1, Durability.TOPIC);
     bench.worker.runAll();
-    assertEquals("a DELETED", bench.answers());
+    assertEquals("a UNKNOWN_TOPIC", bench.answers());
   }
 
   @Test
@@ -76,7 +76,7 @@ class PartitionEndTest {
         };
     Bench bench = new Bench(FlushPolicy.COMMIT, store);
     bench.append("a", 1, Durability.TOPIC);
-    CompletableFuture<Void> done = bench.partition.close(Reason.DELETED, "deleted");
+    CompletableFuture<Void> done = bench.partition.close(BrokerError.UNKNOWN_TOPIC, "deleted");
     bench.worker.runAll();
     assertTrue(done.isCompletedExceptionally());
     assertEquals("a STORAGE_FAILED", bench.answers());
@@ -85,7 +85,7 @@ class PartitionEndTest {
   @Test
   void settingsThatComeAfterTheCloseDoNotReachTheStore() {
     Bench bench = new Bench(FlushPolicy.NONE);
-    var _ = bench.partition.close(Reason.DELETED, "deleted");
+    var _ = bench.partition.close(BrokerError.UNKNOWN_TOPIC, "deleted");
     bench.worker.runAll();
     assertTrue(bench.partition.configure(Bench.settings(FlushPolicy.COMMIT)).isDone());
     assertEquals(1, bench.store.configured.size());

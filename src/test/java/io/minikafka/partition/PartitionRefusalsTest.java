@@ -3,8 +3,8 @@ package io.minikafka.partition;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.minikafka.partition.AppendResult.Reason;
 import io.minikafka.partition.AppendResult.Refused;
+import io.minikafka.result.BrokerError;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -18,7 +18,7 @@ class PartitionRefusalsTest {
     var _ = bench.partition.configure(Bench.settings(FlushPolicy.NONE, 171));
     bench.append("a", 2, Durability.TOPIC);
     assertEquals(
-        new Refused(Reason.TOO_LARGE, "batch of 172 bytes; max.message.bytes is 171"),
+        new Refused(BrokerError.MESSAGE_TOO_LARGE, "batch of 172 bytes; max.message.bytes is 171"),
         bench.answers.getFirst().result());
     assertEquals(List.of(), bench.store.kept);
   }
@@ -34,7 +34,7 @@ class PartitionRefusalsTest {
     bench.append("a", 2, Durability.TOPIC);
     assertEquals(
         new Refused(
-            Reason.KEYLESS,
+            BrokerError.KEY_REQUIRED,
             "record 0 of the batch has no key; cleanup.policy is compact,delete, which requires keys"),
         bench.answers.getFirst().result());
     assertEquals(List.of(), bench.store.kept);
@@ -72,7 +72,7 @@ class PartitionRefusalsTest {
 
     assertEquals(
         new Refused(
-            Reason.DISK_FULL,
+            BrokerError.DISK_FULL,
             "the broker's disk is full or at its reserve; the batch was not written"),
         bench.answers.getLast().result());
   }
@@ -87,7 +87,7 @@ class PartitionRefusalsTest {
             });
     bench.append("a", 3, Durability.WRITTEN);
     assertEquals(
-        new Refused(Reason.STORAGE_FAILED, "the append failed: Input/output error"),
+        new Refused(BrokerError.STORAGE_FAILED, "the append failed: Input/output error"),
         bench.answers.getFirst().result());
   }
 
@@ -117,7 +117,7 @@ class PartitionRefusalsTest {
     assertEquals(
         "a@0 FLUSHED, b STORAGE_FAILED, c STORAGE_FAILED, d STORAGE_FAILED", bench.answers());
     assertEquals(
-        new Refused(Reason.STORAGE_FAILED, "a force failed"), bench.answers.get(1).result());
+        new Refused(BrokerError.STORAGE_FAILED, "a force failed"), bench.answers.get(1).result());
   }
 
   @Test

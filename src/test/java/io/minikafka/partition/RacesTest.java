@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.EngineObserver;
 import io.minikafka.partition.AppendResult.Appended;
-import io.minikafka.partition.AppendResult.Reason;
 import io.minikafka.partition.AppendResult.Refused;
 import io.minikafka.record.CheckedBatch;
+import io.minikafka.result.BrokerError;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -40,7 +40,7 @@ class RacesTest {
   private static final class Sent {
     final int producer;
     final AtomicInteger answers = new AtomicInteger();
-    volatile AppendResult result = new Refused(Reason.STORAGE_FAILED, "no answer");
+    volatile AppendResult result = new Refused(BrokerError.STORAGE_FAILED, "no answer");
 
     Sent(int producer) {
       this.producer = producer;
@@ -196,7 +196,7 @@ class RacesTest {
                       answered.await(20, TimeUnit.SECONDS);
                     }
                     partition
-                        .close(Reason.SHUTTING_DOWN, "stopping")
+                        .close(BrokerError.SHUTTING_DOWN, "stopping")
                         .whenComplete((nothing, failure) -> closed.countDown());
                   }));
       if (!answered.await(20, TimeUnit.SECONDS)) {
@@ -247,7 +247,7 @@ class RacesTest {
         }
         case Refused why -> {
           assertTrue(closesEarly, why::toString);
-          assertEquals(Reason.SHUTTING_DOWN, why.reason());
+          assertEquals(BrokerError.SHUTTING_DOWN, why.error());
           refused[one.producer] = true;
         }
       }

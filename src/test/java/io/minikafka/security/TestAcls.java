@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.minikafka.Caller;
 import io.minikafka.kafka.KafkaWire;
-import io.minikafka.topic.Result;
+import io.minikafka.result.Result;
 import java.io.IOException;
 import java.util.stream.Stream;
 import org.apache.kafka.common.message.SaslAuthenticateRequestData;

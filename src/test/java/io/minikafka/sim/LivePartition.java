@@ -3,7 +3,6 @@ package io.minikafka.sim;
 import io.minikafka.PartitionId;
 import io.minikafka.codec.Blob;
 import io.minikafka.partition.AppendResult;
-import io.minikafka.partition.AppendResult.Reason;
 import io.minikafka.partition.AppendTimeLookup;
 import io.minikafka.partition.Durability;
 import io.minikafka.partition.FlushPolicy;
@@ -15,6 +14,7 @@ import io.minikafka.partition.ReadResult;
 import io.minikafka.partition.ReadResult.Entries;
 import io.minikafka.partition.StoreSettings;
 import io.minikafka.partition.TimeLookup;
+import io.minikafka.result.BrokerError;
 import io.minikafka.sim.ModelLog.End;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -92,7 +92,7 @@ final class LivePartition {
     model.walkEnds(end, opened.snapshot(), opened.highWatermark());
   }
 
-  CompletableFuture<Void> close(Reason reason) {
+  CompletableFuture<Void> close(BrokerError reason) {
     releaseAll();
     return live().close(reason, "the test closes it");
   }

@@ -3,7 +3,6 @@ package io.minikafka.sim;
 import io.minikafka.PartitionId;
 import io.minikafka.partition.AppendResult;
 import io.minikafka.partition.AppendResult.Appended;
-import io.minikafka.partition.AppendResult.Reason;
 import io.minikafka.partition.AppendResult.Refused;
 import io.minikafka.partition.Durability;
 import io.minikafka.partition.PartitionStore.Snapshot;
@@ -11,6 +10,7 @@ import io.minikafka.partition.StoreSettings;
 import io.minikafka.partition.TimeLookup;
 import io.minikafka.record.BatchMarker;
 import io.minikafka.record.RecordView;
+import io.minikafka.result.BrokerError;
 import io.minikafka.sim.SentBatch.Fate;
 import io.minikafka.sim.SentBatch.Sent;
 import java.util.ArrayDeque;
@@ -119,7 +119,7 @@ final class ModelLog {
     switch (result) {
       case Appended appended -> acknowledged(batch, appended, now, highWatermark);
       case Refused refused -> {
-        boolean written = refused.reason() == Reason.STORAGE_FAILED;
+        boolean written = refused.error() == BrokerError.STORAGE_FAILED;
         if (batch.baseOffset >= 0 && !written) {
           throw new Violation("%s: %s was seen and then refused: %s", id, batch, refused);
         }

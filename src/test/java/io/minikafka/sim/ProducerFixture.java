@@ -15,6 +15,7 @@ import io.minikafka.partition.StoreSettings;
 import io.minikafka.record.BatchBuilder;
 import io.minikafka.record.BatchCheck;
 import io.minikafka.record.CheckedBatch;
+import io.minikafka.result.BrokerError;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -69,7 +70,7 @@ final class ProducerFixture {
   }
 
   void stop() {
-    var _ = partition.close(AppendResult.Reason.SHUTTING_DOWN, "stopping");
+    var _ = partition.close(BrokerError.SHUTTING_DOWN, "stopping");
     process.settle();
     try {
       stores.close();

@@ -166,7 +166,7 @@ class ProducerStateTest {
   private static String describe(AppendResult result) {
     return switch (result) {
       case AppendResult.Appended done -> (done.duplicate() ? "dup:" : "") + done.baseOffset();
-      case AppendResult.Refused refused -> refused.reason().name();
+      case AppendResult.Refused refused -> refused.error().name();
     };
   }
 }

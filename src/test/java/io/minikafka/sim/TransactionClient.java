@@ -11,9 +11,9 @@ import io.minikafka.group.MemberIdentity;
 import io.minikafka.partition.AppendResult;
 import io.minikafka.partition.Durability;
 import io.minikafka.partition.Partition;
+import io.minikafka.result.CoordinatorError;
 import io.minikafka.transaction.PartitionOffset;
 import io.minikafka.transaction.ProducerEpoch;
-import io.minikafka.transaction.TransactionError;
 import io.minikafka.transaction.TransactionRequest;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -127,7 +127,7 @@ final class TransactionClient {
                     commit
                         && !world.disk.isOff()
                         && response instanceof GroupReply.Answered(GroupResult.Transactional result)
-                        && result.error() == TransactionError.NONE;
+                        && result.error() == CoordinatorError.NONE;
                 done.accept(response);
               });
         });
@@ -141,11 +141,11 @@ final class TransactionClient {
   private void receive(Object response) {
     switch (response) {
       case GroupReply.Answered(GroupResult.Transactional(var error, var current)) -> {
-        if (error == TransactionError.NONE) {
+        if (error == CoordinatorError.NONE) {
           sequence = current.equals(producer) ? sequence : 0;
           producer = current;
           proceed();
-        } else if (error != TransactionError.CONCURRENT_TRANSACTIONS) {
+        } else if (error != CoordinatorError.CONCURRENT_TRANSACTIONS) {
           restart();
         }
       }

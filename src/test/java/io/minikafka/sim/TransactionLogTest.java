@@ -9,7 +9,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.log.LogDirectory;
 import io.minikafka.partition.AppendResult;
-import io.minikafka.partition.AppendResult.Reason;
 import io.minikafka.partition.CleanupPolicy;
 import io.minikafka.partition.Durability;
 import io.minikafka.partition.FlushPolicy;
@@ -18,6 +17,7 @@ import io.minikafka.partition.admin.RepairAction;
 import io.minikafka.partition.admin.RepairResult;
 import io.minikafka.record.BatchMarker;
 import io.minikafka.record.CheckedBatch;
+import io.minikafka.result.BrokerError;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -54,8 +54,8 @@ class TransactionLogTest {
     return await(done);
   }
 
-  private Reason refusal(CheckedBatch batch) {
-    return assertInstanceOf(AppendResult.Refused.class, append(batch)).reason();
+  private BrokerError refusal(CheckedBatch batch) {
+    return assertInstanceOf(AppendResult.Refused.class, append(batch)).error();
   }
 
   private void write(long producer, String record) {
@@ -90,7 +90,7 @@ class TransactionLogTest {
   @Test
   void onlyAnAdmittedEpochCanWrite() {
     start(CleanupPolicy.DELETE, -1);
-    assertEquals(Reason.INVALID_TRANSACTION, refusal(batch(1, 0, 0, "k=early")));
+    assertEquals(BrokerError.INVALID_TRANSACTION, refusal(batch(1, 0, 0, "k=early")));
     assertEquals(List.of(), log.disk.filesEnding("transactional"));
     write(1, "k=v");
     var plain = new CompletableFuture<AppendResult>();
@@ -98,9 +98,9 @@ class TransactionLogTest {
     assertInstanceOf(AppendResult.Refused.class, await(plain));
     assertTrue(await(log.partition.transactions().prepare(1)));
     assertEquals(1, log.partition.snapshot().durable());
-    assertEquals(Reason.INVALID_TRANSACTION, refusal(batch(1, 0, 1, "k=late")));
+    assertEquals(BrokerError.INVALID_TRANSACTION, refusal(batch(1, 0, 1, "k=late")));
     assertTrue(await(log.partition.transactions().complete(1, (short) 1, false)));
-    assertEquals(Reason.FENCED_PRODUCER, refusal(batch(1, 0, 1, "k=fenced")));
+    assertEquals(BrokerError.FENCED_PRODUCER, refusal(batch(1, 0, 1, "k=fenced")));
   }
 
   @Test

@@ -1,10 +1,10 @@
 package io.minikafka.sim;
 
 import io.minikafka.PartitionId;
-import io.minikafka.partition.AppendResult.Reason;
 import io.minikafka.partition.Durability;
 import io.minikafka.partition.PartitionStores;
 import io.minikafka.partition.StoreSettings;
+import io.minikafka.result.BrokerError;
 import io.minikafka.sim.ModelLog.End;
 import io.minikafka.sim.Troubles.Trouble;
 import java.io.IOException;
@@ -284,7 +284,7 @@ final class World {
     UUID topic = any().id.topicId();
     List<LivePartition> gone =
         partitions.stream().filter(partition -> partition.id.topicId().equals(topic)).toList();
-    close(gone, Reason.DELETED);
+    close(gone, BrokerError.UNKNOWN_TOPIC);
     if (disk.isOff()) {
       return;
     }
@@ -299,7 +299,7 @@ final class World {
     }
   }
 
-  private void close(List<LivePartition> closing, Reason reason) {
+  private void close(List<LivePartition> closing, BrokerError reason) {
     List<CompletableFuture<Void>> done =
         closing.stream().map(partition -> partition.close(reason)).toList();
     process.settle();
@@ -338,7 +338,7 @@ final class World {
         return;
       }
     }
-    close(partitions, Reason.SHUTTING_DOWN);
+    close(partitions, BrokerError.SHUTTING_DOWN);
     if (!disk.isOff() && stores != null) {
       stores.close();
       end(End.CLEAN);

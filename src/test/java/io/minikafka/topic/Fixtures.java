@@ -13,6 +13,8 @@ import io.minikafka.partition.StoreSettings;
 import io.minikafka.record.BatchBuilder;
 import io.minikafka.record.BatchCheck;
 import io.minikafka.record.CheckedBatch;
+import io.minikafka.result.Refusal;
+import io.minikafka.result.Result;
 import java.time.Instant;
 import java.util.List;
 import java.util.UUID;

@@ -12,7 +12,9 @@ import io.minikafka.partition.CleanupPolicy;
 import io.minikafka.partition.FlushPolicy;
 import io.minikafka.partition.PartitionSettings;
 import io.minikafka.partition.StoreSettings;
-import io.minikafka.topic.Refusal.FieldError;
+import io.minikafka.result.BrokerError;
+import io.minikafka.result.Refusal;
+import io.minikafka.result.Refusal.FieldError;
 import io.minikafka.topic.SettingKey.Unit;
 import io.minikafka.topic.TopicSettings.InForce;
 import io.minikafka.topic.TopicSettings.Source;
@@ -62,8 +64,7 @@ class TopicSettingsTest {
     String message = "%s is %d, must be %s".formatted(key, value, bounds);
     assertEquals(
         new Refusal(
-            Refusal.Kind.INVALID,
-            "INVALID_REQUEST",
+            BrokerError.INVALID_REQUEST,
             message,
             List.of(new FieldError("settings." + key, message))),
         error);

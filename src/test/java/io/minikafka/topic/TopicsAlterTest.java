@@ -9,7 +9,8 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import io.minikafka.PartitionId;
 import io.minikafka.partition.FlushPolicy;
 import io.minikafka.partition.Partition;
-import io.minikafka.protocol.ErrorCode;
+import io.minikafka.result.BrokerError;
+import io.minikafka.result.Refusal;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -148,7 +149,7 @@ class TopicsAlterTest {
     create("t", 3);
     Refusal error = refused(topics.addPartitions("t", 6, false));
     assertEquals(
-        Refusal.of(ErrorCode.LIMIT_REACHED, "6 partitions are more than the limit 5"), error);
+        Refusal.of(BrokerError.LIMIT_REACHED, "6 partitions are more than the limit 5"), error);
     assertEquals(3, topics.topic("t").orElseThrow().partitions().size());
   }
 }

@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.partition.AppendResult.Appended;
+import io.minikafka.result.Refusal;
+import io.minikafka.result.Result;
 import io.minikafka.sim.PowerOff;
 import io.minikafka.sim.SimDisk;
 import java.io.IOException;

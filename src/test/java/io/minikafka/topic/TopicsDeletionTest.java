@@ -10,9 +10,9 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import io.minikafka.PartitionId;
 import io.minikafka.TopicPartition;
 import io.minikafka.partition.AppendResult;
-import io.minikafka.partition.AppendResult.Reason;
 import io.minikafka.partition.Partition;
-import io.minikafka.protocol.ErrorCode;
+import io.minikafka.result.BrokerError;
+import io.minikafka.result.Refusal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -58,7 +58,8 @@ class TopicsDeletionTest {
     assertNotEquals(first.id(), second.id());
     assertEquals(0, topics.partition(new TopicPartition("t", 0)).orElseThrow().snapshot().end());
     AppendResult late = append(old);
-    assertEquals(new AppendResult.Refused(Reason.DELETED, "topic 't' was deleted"), late);
+    assertEquals(
+        new AppendResult.Refused(BrokerError.UNKNOWN_TOPIC, "topic 't' was deleted"), late);
   }
 
   @Test
@@ -77,13 +78,13 @@ class TopicsDeletionTest {
     create("t", 1);
     done(topics.delete("t", false));
     assertEquals(
-        List.of("found false, Refused[reason=DELETED, message=topic 't' was deleted]"), told);
+        List.of("found false, Refused[error=UNKNOWN_TOPIC, message=topic 't' was deleted]"), told);
   }
 
   @Test
   void deletionOfATopicThatIsNotThereIsRefused() {
     Refusal error = refused(topics.delete("t", false));
-    assertEquals(Refusal.of(ErrorCode.UNKNOWN_TOPIC, "there is no topic 't'"), error);
+    assertEquals(Refusal.of(BrokerError.UNKNOWN_TOPIC, "there is no topic 't'"), error);
   }
 
   @Test

@@ -4,7 +4,9 @@ import static io.minikafka.topic.Fixtures.done;
 import static io.minikafka.topic.Fixtures.refused;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.minikafka.protocol.ErrorCode;
+import io.minikafka.result.BrokerError;
+import io.minikafka.result.Refusal;
+import io.minikafka.result.Result;
 import io.minikafka.sim.SimDisk;
 import java.io.IOException;
 import java.util.List;
@@ -43,7 +45,7 @@ class TopicsOnAFullDiskTest {
   void nothingIsCreatedFromTheReserve() {
     Refusal error = refused(broker.await(broker.topics.create("u", 1, List.of(), false)));
 
-    assertEquals(ErrorCode.DISK_FULL, error.code());
+    assertEquals(BrokerError.DISK_FULL, error.error());
     assertEquals(Optional.empty(), broker.topics.topic("u"));
   }
 

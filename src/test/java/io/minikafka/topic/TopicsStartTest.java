@@ -11,10 +11,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.minikafka.PartitionId;
 import io.minikafka.TopicPartition;
 import io.minikafka.partition.AppendResult;
-import io.minikafka.partition.AppendResult.Reason;
 import io.minikafka.partition.HandExecutor;
 import io.minikafka.partition.Partition;
-import io.minikafka.protocol.ErrorCode;
+import io.minikafka.result.BrokerError;
+import io.minikafka.result.Refusal;
+import io.minikafka.result.Result;
 import io.minikafka.topic.FakeStores.FakeMeta.Fault;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -177,7 +178,7 @@ class TopicsStartTest {
     Refusal error = refused(topics.create("t", 2, List.of(), false));
     assertEquals(
         Refusal.of(
-            ErrorCode.STORAGE_FAILED,
+            BrokerError.STORAGE_FAILED,
             "the topic catalog could not be written (no luck); nothing was changed"),
         error);
     assertEquals(Set.of(), stores.open.keySet());
@@ -212,7 +213,7 @@ class TopicsStartTest {
     refused(topics.delete("t", false));
     assertEquals(Optional.empty(), topics.topic("t"));
     AppendResult late = Fixtures.append(partition);
-    assertEquals(Reason.DELETED, ((AppendResult.Refused) late).reason());
+    assertEquals(BrokerError.UNKNOWN_TOPIC, ((AppendResult.Refused) late).error());
     assertEquals(List.of(), stores.deleted);
   }
 
@@ -239,8 +240,9 @@ class TopicsStartTest {
     topics.start().join();
 
     assertEquals(30, topics.topic("t").orElseThrow().partitions().size());
-    assertEquals(ErrorCode.LIMIT_REACHED, refused(topics.create("u", 1, List.of(), false)).code());
-    assertEquals(ErrorCode.LIMIT_REACHED, refused(topics.addPartitions("t", 31, true)).code());
+    assertEquals(
+        BrokerError.LIMIT_REACHED, refused(topics.create("u", 1, List.of(), false)).error());
+    assertEquals(BrokerError.LIMIT_REACHED, refused(topics.addPartitions("t", 31, true)).error());
     done(topics.ensureInternal("__consumer_offsets", 1, List.of()));
     done(topics.delete("t", false));
     done(topics.create("u", 10, List.of(), false));

@@ -13,12 +13,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.minikafka.PartitionId;
 import io.minikafka.TopicPartition;
 import io.minikafka.partition.AppendResult;
-import io.minikafka.partition.AppendResult.Reason;
 import io.minikafka.partition.FlushPolicy;
 import io.minikafka.partition.HandExecutor;
 import io.minikafka.partition.Partition;
-import io.minikafka.protocol.ErrorCode;
-import io.minikafka.topic.Refusal.FieldError;
+import io.minikafka.result.BrokerError;
+import io.minikafka.result.Refusal;
+import io.minikafka.result.Refusal.FieldError;
+import io.minikafka.result.Result;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -82,7 +83,7 @@ class TopicsTest {
   void everyFieldThatIsWrongIsNamedInOneAnswer() {
     Refusal error =
         refused(topics.create("../x", 0, List.of(SettingChange.set("segment.bytes", "1")), false));
-    assertEquals(ErrorCode.INVALID_REQUEST, error.code());
+    assertEquals(BrokerError.INVALID_REQUEST, error.error());
     assertEquals(
         List.of("name", "partitions", "settings.segment.bytes"),
         error.fields().stream().map(FieldError::field).toList());
@@ -98,7 +99,7 @@ class TopicsTest {
   void nameOfATopicThatExistsIsRefused() {
     create("t", 3);
     Refusal error = refused(topics.create("t", 1, List.of(), false));
-    assertEquals(Refusal.of(ErrorCode.TOPIC_EXISTS, "topic 't' already exists"), error);
+    assertEquals(Refusal.of(BrokerError.TOPIC_EXISTS, "topic 't' already exists"), error);
     assertEquals(3, topics.topic("t").orElseThrow().partitions().size());
   }
 
@@ -114,7 +115,7 @@ class TopicsTest {
     create("t", 3);
     Refusal error = refused(topics.create("u", 3, List.of(), false));
     assertEquals(
-        Refusal.of(ErrorCode.LIMIT_REACHED, "6 partitions are more than the limit 5"), error);
+        Refusal.of(BrokerError.LIMIT_REACHED, "6 partitions are more than the limit 5"), error);
     assertEquals(3, stores.open.size());
     assertEquals(1, stores.meta.replacements);
   }
@@ -123,7 +124,7 @@ class TopicsTest {
   void partitionThatCannotBeOpenedUndoesTheCreation() {
     stores.failOpenOf = Optional.of(new PartitionId(new UUID(7, 1), 2));
     Refusal error = refused(topics.create("t", 4, List.of(), false));
-    assertEquals(ErrorCode.STORAGE_FAILED, error.code());
+    assertEquals(BrokerError.STORAGE_FAILED, error.error());
     assertTrue(error.message().contains("no luck with"), error.message());
     assertEquals(Set.of(), stores.open.keySet());
     assertEquals(0, stores.meta.replacements);
@@ -144,7 +145,7 @@ class TopicsTest {
         "5", done(topics.alter("t", settings, true)).own().own().get(SettingKey.RETENTION_MS));
     assertEquals(7, done(topics.addPartitions("t", 7, true)).partitions());
     assertEquals(before.entry(), done(topics.delete("t", true)));
-    assertEquals(ErrorCode.TOPIC_EXISTS, refused(topics.create("t", 1, List.of(), true)).code());
+    assertEquals(BrokerError.TOPIC_EXISTS, refused(topics.create("t", 1, List.of(), true)).error());
     assertEquals(replacements, stores.meta.replacements);
     assertEquals(3, stores.open.size());
     assertSame(before, topics.topic("t").orElseThrow());
@@ -206,11 +207,13 @@ class TopicsTest {
   @Test
   void changesBeforeTheStartAndAfterTheEndAreRefused() {
     topics = Fixtures.topics(stores, Runnable::run);
-    assertEquals(ErrorCode.SHUTTING_DOWN, refused(topics.create("t", 1, List.of(), false)).code());
+    assertEquals(
+        BrokerError.SHUTTING_DOWN, refused(topics.create("t", 1, List.of(), false)).error());
     topics.start().join();
     topics.close().join();
-    assertEquals(ErrorCode.SHUTTING_DOWN, refused(topics.create("t", 1, List.of(), false)).code());
-    assertEquals(ErrorCode.SHUTTING_DOWN, refused(topics.delete("t", false)).code());
+    assertEquals(
+        BrokerError.SHUTTING_DOWN, refused(topics.create("t", 1, List.of(), false)).error());
+    assertEquals(BrokerError.SHUTTING_DOWN, refused(topics.delete("t", false)).error());
   }
 
   @Test
@@ -219,7 +222,7 @@ class TopicsTest {
     Partition partition = topics.partition(new TopicPartition("t", 0)).orElseThrow();
     topics.close().join();
     AppendResult late = append(partition);
-    assertEquals(Reason.SHUTTING_DOWN, ((AppendResult.Refused) late).reason());
+    assertEquals(BrokerError.SHUTTING_DOWN, ((AppendResult.Refused) late).error());
   }
 
   @ParameterizedTest

@@ -1,16 +1,16 @@
 package io.minikafka.transaction;
 
+import static io.minikafka.result.CoordinatorError.CONCURRENT_TRANSACTIONS;
+import static io.minikafka.result.CoordinatorError.INVALID_PRODUCER_ID_MAPPING;
+import static io.minikafka.result.CoordinatorError.INVALID_TRANSACTION_TIMEOUT;
+import static io.minikafka.result.CoordinatorError.INVALID_TXN_STATE;
+import static io.minikafka.result.CoordinatorError.NONE;
+import static io.minikafka.result.CoordinatorError.PRODUCER_FENCED;
 import static io.minikafka.transaction.PartitionTask.Action.ABORT;
 import static io.minikafka.transaction.PartitionTask.Action.COMMIT;
 import static io.minikafka.transaction.PartitionTask.Action.FLUSH;
 import static io.minikafka.transaction.TransactionDriver.PARTITION;
 import static io.minikafka.transaction.TransactionDriver.TIMEOUT_MS;
-import static io.minikafka.transaction.TransactionError.CONCURRENT_TRANSACTIONS;
-import static io.minikafka.transaction.TransactionError.INVALID_PRODUCER_ID_MAPPING;
-import static io.minikafka.transaction.TransactionError.INVALID_TRANSACTION_TIMEOUT;
-import static io.minikafka.transaction.TransactionError.INVALID_TXN_STATE;
-import static io.minikafka.transaction.TransactionError.NONE;
-import static io.minikafka.transaction.TransactionError.PRODUCER_FENCED;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -21,6 +21,7 @@ import io.minikafka.group.GroupEvent;
 import io.minikafka.group.GroupRecord;
 import io.minikafka.group.GroupResult;
 import io.minikafka.group.TopicsView;
+import io.minikafka.result.CoordinatorError;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -267,7 +268,7 @@ class TransactionsTest {
   }
 
   private static void assertError(
-      TransactionError expected, CompletableFuture<GroupResult> response) {
+      CoordinatorError expected, CompletableFuture<GroupResult> response) {
     assertEquals(expected, ((GroupResult.Transactional) response.resultNow()).error());
   }
 

@@ -1,6 +1,6 @@
 package io.minikafka.broker.api;
 
-import io.minikafka.protocol.ErrorCode;
+import io.minikafka.result.BrokerError;
 import java.util.function.Consumer;
 
 /**
@@ -37,7 +37,7 @@ public record BrokerLimits(
     int limit = Math.min(MAX_PARTITIONS_A_REQUEST, maxFrameBytes / 2 / answerBytes);
     if (partitions > limit) {
       String message = "%d partitions in one request; the limit is %d".formatted(partitions, limit);
-      done.accept(Reply.failure(ErrorCode.LIMIT_REACHED, message));
+      done.accept(Reply.failure(BrokerError.LIMIT_REACHED, message));
     }
     return partitions > limit;
   }

@@ -1,6 +1,6 @@
 package io.minikafka.broker.api;
 
-import io.minikafka.topic.Result;
+import io.minikafka.result.Result;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 

@@ -1,7 +1,7 @@
 package io.minikafka.broker.api;
 
-import io.minikafka.topic.Refusal;
-import io.minikafka.topic.Result;
+import io.minikafka.result.Refusal;
+import io.minikafka.result.Result;
 
 /** The page size rule of every list call. */
 public final class Paging {

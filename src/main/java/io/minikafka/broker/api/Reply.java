@@ -1,7 +1,7 @@
 package io.minikafka.broker.api;
 
-import io.minikafka.protocol.ErrorCode;
-import io.minikafka.topic.Refusal;
+import io.minikafka.result.BrokerError;
+import io.minikafka.result.Refusal;
 import java.util.function.Function;
 
 /**
@@ -16,10 +16,10 @@ public sealed interface Reply<R> {
   /**
    * It was not done.
    *
-   * @param code never {@link ErrorCode#NONE}
+   * @param error never {@link BrokerError#NONE}
    * @param message one sentence for people; names the field and the bound
    */
-  record Failure<R>(ErrorCode code, String message) implements Reply<R> {}
+  record Failure<R>(BrokerError error, String message) implements Reply<R> {}
 
   /** Nobody is there any more to hear it. */
   record Abandoned<R>() implements Reply<R> {}
@@ -28,36 +28,33 @@ public sealed interface Reply<R> {
     return new Answer<>(response);
   }
 
-  static <R> Reply<R> failure(ErrorCode code, String message) {
-    return new Failure<>(code, message);
+  static <R> Reply<R> failure(BrokerError error, String message) {
+    return new Failure<>(error, message);
   }
 
   static <R> Reply<R> failure(Refusal refusal) {
-    return failure(refusal.code(), refusal.message());
+    return failure(refusal.error(), refusal.message());
   }
 
   static <R> Reply<R> internalError() {
-    return failure(ErrorCode.INTERNAL_ERROR, "Internal error; see the broker log");
+    return failure(BrokerError.INTERNAL_ERROR, "Internal error; see the broker log");
   }
 
   static <R> Reply<R> shuttingDown() {
-    return failure(ErrorCode.SHUTTING_DOWN, "The broker is shutting down");
+    return failure(BrokerError.SHUTTING_DOWN, "The broker is shutting down");
   }
 
   /** The same with another response. */
   default <S> Reply<S> map(Function<? super R, ? extends S> change) {
     return switch (this) {
       case Answer<R>(R response) -> new Answer<>(change.apply(response));
-      case Failure<R>(ErrorCode code, String message) -> new Failure<>(code, message);
+      case Failure<R>(BrokerError error, String message) -> new Failure<>(error, message);
       case Abandoned<R>() -> new Abandoned<>();
     };
   }
 
-  default ErrorCode error() {
-    return switch (this) {
-      case Answer<R> answer -> ErrorCode.NONE;
-      case Abandoned<R> abandoned -> ErrorCode.NONE;
-      case Failure<R> failure -> failure.code;
-    };
+  /** The error of a failure, and otherwise NONE. */
+  default BrokerError error() {
+    return BrokerError.NONE;
   }
 }

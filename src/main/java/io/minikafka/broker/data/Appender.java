@@ -7,11 +7,11 @@ import io.minikafka.partition.AppendResult;
 import io.minikafka.partition.AppendResult.Appended;
 import io.minikafka.partition.Durability;
 import io.minikafka.partition.Partition;
-import io.minikafka.protocol.ErrorCode;
 import io.minikafka.record.BatchCheck;
 import io.minikafka.record.CheckedBatch;
-import io.minikafka.topic.Refusal;
-import io.minikafka.topic.Result;
+import io.minikafka.result.BrokerError;
+import io.minikafka.result.Refusal;
+import io.minikafka.result.Result;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -39,7 +39,7 @@ public final class Appender {
       case Result.Done<Partition>(Partition partition) -> {
         switch (check.get()) {
           case BatchCheck.Refused(String reason) ->
-              done.accept(Reply.failure(ErrorCode.CORRUPT_MESSAGE, reason));
+              done.accept(Reply.failure(BrokerError.CORRUPT_MESSAGE, reason));
 
           case CheckedBatch batch -> {
             session.burst().offer(partition, batch, durability, r -> done.accept(reply(r)));
@@ -57,18 +57,18 @@ public final class Appender {
     Partition partition = target.partition();
     if (target.topic().isInternal()) {
       return Result.refused(
-          ErrorCode.FORBIDDEN,
+          BrokerError.FORBIDDEN,
           "Cannot write to internal topic '%s'".formatted(target.topic().name()));
     }
     int maxBytes = partition.settings().maxMessageBytes();
     if (bytes > maxBytes) {
       return Result.refused(
-          ErrorCode.MESSAGE_TOO_LARGE,
+          BrokerError.MESSAGE_TOO_LARGE,
           "batch of %d bytes; max.message.bytes is %d".formatted(bytes, maxBytes));
     }
     if (epoch != 0 && epoch != partition.snapshot().epoch()) {
       return Result.refused(
-          ErrorCode.NOT_LEADER,
+          BrokerError.NOT_LEADER,
           "The log epoch of %s is %d, but the request has %d"
               .formatted(
                   partition.id(), partition.snapshot().epoch(), Integer.toUnsignedLong(epoch)));
@@ -79,21 +79,7 @@ public final class Appender {
   private static Reply<Appended> reply(AppendResult result) {
     return switch (result) {
       case Appended done -> Reply.answer(done);
-      case AppendResult.Refused refused -> Reply.failure(code(refused.reason()), refused.message());
-    };
-  }
-
-  public static ErrorCode code(AppendResult.Reason reason) {
-    return switch (reason) {
-      case TOO_LARGE -> ErrorCode.MESSAGE_TOO_LARGE;
-      case KEYLESS -> ErrorCode.INVALID_REQUEST;
-      case OUT_OF_ORDER_SEQUENCE -> ErrorCode.OUT_OF_ORDER_SEQUENCE;
-      case FENCED_PRODUCER -> ErrorCode.FENCED_PRODUCER;
-      case INVALID_TRANSACTION -> ErrorCode.UNKNOWN_PRODUCER;
-      case DISK_FULL -> ErrorCode.DISK_FULL;
-      case STORAGE_FAILED -> ErrorCode.STORAGE_FAILED;
-      case DELETED -> ErrorCode.UNKNOWN_TOPIC;
-      case SHUTTING_DOWN -> ErrorCode.SHUTTING_DOWN;
+      case AppendResult.Refused refused -> Reply.failure(refused.error(), refused.message());
     };
   }
 }

@@ -4,7 +4,7 @@ import io.minikafka.Timers.Timer;
 import io.minikafka.broker.api.Reply;
 import io.minikafka.partition.Partition;
 import io.minikafka.partition.Wakeups;
-import io.minikafka.protocol.ErrorCode;
+import io.minikafka.result.BrokerError;
 import java.lang.System.Logger.Level;
 import java.util.List;
 import java.util.Optional;
@@ -199,7 +199,7 @@ final class FetchRun<R> {
       Optional<String> refusal = park();
       if (refusal.isPresent()) {
         plan.discard(attempt.response());
-        answer(Reply.failure(ErrorCode.LIMIT_REACHED, refusal.get()));
+        answer(Reply.failure(BrokerError.LIMIT_REACHED, refusal.get()));
         return;
       }
       parked = true;

@@ -9,9 +9,9 @@ import io.minikafka.broker.data.Fetcher.Position;
 import io.minikafka.broker.data.Locator.Target;
 import io.minikafka.partition.Partition;
 import io.minikafka.partition.PartitionStore;
-import io.minikafka.protocol.ErrorCode;
+import io.minikafka.result.BrokerError;
+import io.minikafka.result.Result;
 import io.minikafka.security.Access;
-import io.minikafka.topic.Result;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -290,7 +290,7 @@ public final class FetchSession {
 
     /** Notes a result and returns whether the client needs it. */
     private boolean report(PartitionData read) {
-      boolean failed = read.error() != ErrorCode.NONE;
+      boolean failed = read.error() != BrokerError.NONE;
       boolean changed =
           read.highWatermark() != reportedHighWatermark
               || read.logStart() != reportedStart

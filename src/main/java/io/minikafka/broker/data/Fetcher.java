@@ -15,11 +15,11 @@ import io.minikafka.partition.CommittedRead;
 import io.minikafka.partition.Partition;
 import io.minikafka.partition.PartitionStore;
 import io.minikafka.partition.ReadResult;
-import io.minikafka.protocol.ErrorCode;
 import io.minikafka.record.BatchMarker;
 import io.minikafka.record.CorruptEntryException;
+import io.minikafka.result.BrokerError;
+import io.minikafka.result.Result;
 import io.minikafka.security.Access;
-import io.minikafka.topic.Result;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.nio.ByteBuffer;
@@ -91,7 +91,7 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
    * @param to the end of that range or epoch; without an error, the offset after what was read
    */
   public record PartitionData(
-      ErrorCode error,
+      BrokerError error,
       long highWatermark,
       long lastStableOffset,
       long logStart,
@@ -276,7 +276,7 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
         positions.get(index).availableBytes = length;
         bytes += length;
         left = Math.max(0, left - length);
-        complete |= results[index].error != ErrorCode.NONE;
+        complete |= results[index].error != BrokerError.NONE;
       }
     } catch (RuntimeException | Error e) {
       discard(Arrays.stream(results).filter(Objects::nonNull).toList());
@@ -289,30 +289,30 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
     Partition partition = at.partition;
     // Checked at every read: access may have been revoked while the fetch was parked.
     if (at.denied || (partition != null && access.denies(READ, TOPIC, at.topic))) {
-      return new PartitionData(ErrorCode.FORBIDDEN, 0, 0, 0, 0, 0, 0, Bytes.EMPTY);
+      return new PartitionData(BrokerError.FORBIDDEN, 0, 0, 0, 0, 0, 0, Bytes.EMPTY);
     }
     if (partition == null || data.topics().partition(partition.id()).isEmpty()) {
-      return new PartitionData(ErrorCode.UNKNOWN_TOPIC, 0, 0, 0, 0, 0, 0, Bytes.EMPTY);
+      return new PartitionData(BrokerError.UNKNOWN_TOPIC, 0, 0, 0, 0, 0, 0, Bytes.EMPTY);
     }
     // Before the read, so that records arriving during it count as new.
     at.seenEnd = limits.isolation.end(partition);
     PartitionStore.Snapshot now = partition.snapshot();
     if (now.readable() && Integer.compareUnsigned(at.lastEpoch, now.epoch()) > 0) {
-      return result(partition, ErrorCode.LOG_TRUNCATED, now.epoch(), now.end(), Bytes.EMPTY);
+      return result(partition, BrokerError.LOG_TRUNCATED, now.epoch(), now.end(), Bytes.EMPTY);
     }
     if (full && now.readable() && at.offset >= now.start() && at.offset < at.seenEnd) {
       // Saves an index lookup and a file read for each of the remaining partitions.
-      return result(partition, ErrorCode.NONE, 0, at.offset, Bytes.EMPTY);
+      return result(partition, BrokerError.NONE, 0, at.offset, Bytes.EMPTY);
     }
     try (ScratchMemory scratch = ScratchMemory.open()) {
       return at.offset < 0
-          ? failed(partition, ErrorCode.OFFSET_OUT_OF_RANGE)
+          ? failed(partition, BrokerError.OFFSET_OUT_OF_RANGE)
           : readRecords(at, partition, scratch);
     } catch (IOException | CorruptEntryException e) {
       data.locator().warn(LOG, "Reading", partition.id(), e);
       return failed(
           partition,
-          e instanceof IOException ? ErrorCode.STORAGE_FAILED : ErrorCode.CORRUPT_MESSAGE);
+          e instanceof IOException ? BrokerError.STORAGE_FAILED : BrokerError.CORRUPT_MESSAGE);
     }
   }
 
@@ -330,7 +330,7 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
           if (!onWorker && (spills || (converts && bytes + stored.length() > MANY_BYTES))) {
             stored.release();
             needsWorker = true;
-            return result(partition, ErrorCode.NONE, 0, at.offset, Bytes.EMPTY);
+            return result(partition, BrokerError.NONE, 0, at.offset, Bytes.EMPTY);
           }
           if (spills) {
             scratch.acquire();
@@ -351,7 +351,7 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
             }
             out = spills ? spill(out, exhausted) : pooled(out);
             if (out.length() == 0) {
-              return result(partition, ErrorCode.NONE, 0, at.offset, Bytes.EMPTY);
+              return result(partition, BrokerError.NONE, 0, at.offset, Bytes.EMPTY);
             }
           }
           // What does not fit now will not fit later: no reason to wait.
@@ -362,20 +362,20 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
                   && next < at.seenEnd
                   && maxBytes == left;
           records += next - at.offset;
-          return result(partition, ErrorCode.NONE, 0, next, out);
+          return result(partition, BrokerError.NONE, 0, next, out);
         }
         case ReadResult.Damaged(long from, long to) -> {
-          return result(partition, ErrorCode.DAMAGED_RANGE, from, to, Bytes.EMPTY);
+          return result(partition, BrokerError.DAMAGED_RANGE, from, to, Bytes.EMPTY);
         }
         case ReadResult.OutOfRange _ -> {
-          return failed(partition, ErrorCode.OFFSET_OUT_OF_RANGE);
+          return failed(partition, BrokerError.OFFSET_OUT_OF_RANGE);
         }
         case ReadResult.Offline _ -> {
-          return failed(partition, ErrorCode.STORAGE_FAILED);
+          return failed(partition, BrokerError.STORAGE_FAILED);
         }
       }
     }
-    return result(partition, ErrorCode.NONE, 0, at.offset, Bytes.EMPTY);
+    return result(partition, BrokerError.NONE, 0, at.offset, Bytes.EMPTY);
   }
 
   /** Kafka consumers keep one fetch in flight, so they get a double share while memory is free. */
@@ -465,12 +465,12 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
     }
   }
 
-  private PartitionData failed(Partition partition, ErrorCode error) {
+  private PartitionData failed(Partition partition, BrokerError error) {
     return result(partition, error, 0, 0, Bytes.EMPTY);
   }
 
   private PartitionData result(
-      Partition partition, ErrorCode error, long from, long to, Blob records) {
+      Partition partition, BrokerError error, long from, long to, Blob records) {
     PartitionStore.Snapshot now = partition.snapshot();
     long stable = partition.lastStableOffset();
     // The high watermark is read last, so that it is below neither the start nor the records.

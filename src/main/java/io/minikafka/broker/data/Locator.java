@@ -4,11 +4,11 @@ import static io.minikafka.security.ResourceType.TOPIC;
 
 import io.minikafka.PartitionId;
 import io.minikafka.partition.Partition;
-import io.minikafka.protocol.ErrorCode;
+import io.minikafka.result.BrokerError;
+import io.minikafka.result.Refusal;
+import io.minikafka.result.Result;
 import io.minikafka.security.Access;
 import io.minikafka.security.Operation;
-import io.minikafka.topic.Refusal;
-import io.minikafka.topic.Result;
 import io.minikafka.topic.Topic;
 import io.minikafka.topic.Topics;
 import java.lang.System.Logger.Level;
@@ -20,7 +20,8 @@ import java.util.UUID;
 /** Resolves the topics and partitions that a request names. Any thread. */
 public final class Locator {
   /** For responses that carry only a code for each partition. */
-  public static final Result<Target> DENIED = Result.refused(ErrorCode.FORBIDDEN, "Not authorized");
+  public static final Result<Target> DENIED =
+      Result.refused(BrokerError.FORBIDDEN, "Not authorized");
 
   private final Topics topics;
 
@@ -48,7 +49,7 @@ public final class Locator {
   public Result<Target> locate(UUID topic, long partition) {
     Optional<Topic> found = topics.topic(topic);
     return found.isEmpty()
-        ? Result.refused(ErrorCode.UNKNOWN_TOPIC, "Unknown topic id " + topic)
+        ? Result.refused(BrokerError.UNKNOWN_TOPIC, "Unknown topic id " + topic)
         : in(found.get(), partition);
   }
 
@@ -72,13 +73,13 @@ public final class Locator {
   }
 
   static boolean isDenied(Result<Target> located) {
-    return located instanceof Result.Refused<?>(var why) && why.kind() == Refusal.Kind.FORBIDDEN;
+    return located instanceof Result.Refused<?>(var why) && why.error() == BrokerError.FORBIDDEN;
   }
 
   public static Result<Target> in(Topic topic, long partition) {
     Optional<Partition> found = topic.partition((int) partition);
     return found.isEmpty()
-        ? Result.refused(ErrorCode.UNKNOWN_TOPIC, topic.noPartition(partition))
+        ? Result.refused(BrokerError.UNKNOWN_TOPIC, topic.noPartition(partition))
         : Result.done(new Target(topic, found.get()));
   }
 

@@ -5,8 +5,8 @@ import io.minikafka.broker.data.Locator.Target;
 import io.minikafka.partition.Partition;
 import io.minikafka.partition.PartitionStore;
 import io.minikafka.partition.TimeLookup;
-import io.minikafka.protocol.ErrorCode;
-import io.minikafka.topic.Result;
+import io.minikafka.result.BrokerError;
+import io.minikafka.result.Result;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.Executor;
@@ -31,7 +31,7 @@ public final class OffsetLookup {
 
   /** The result of one query. */
   public record Offsets(
-      ErrorCode error, long logStart, long highWatermark, TimeLookup found, int epoch) {}
+      BrokerError error, long logStart, long highWatermark, TimeLookup found, int epoch) {}
 
   private OffsetLookup() {}
 
@@ -51,15 +51,15 @@ public final class OffsetLookup {
   /** Blocks unless the query is for {@link #EARLIEST} or {@link #LATEST}. */
   public static Offsets find(DataPlane data, Query query) {
     if (!(query.located instanceof Result.Done<Target>(Target target))) {
-      ErrorCode error =
-          Locator.isDenied(query.located) ? ErrorCode.FORBIDDEN : ErrorCode.UNKNOWN_TOPIC;
+      BrokerError error =
+          Locator.isDenied(query.located) ? BrokerError.FORBIDDEN : BrokerError.UNKNOWN_TOPIC;
       return new Offsets(error, 0, 0, TimeLookup.NONE, 0);
     }
     Partition partition = target.partition();
     if (!partition.snapshot().readable()) {
-      return new Offsets(ErrorCode.STORAGE_FAILED, 0, 0, TimeLookup.NONE, 0);
+      return new Offsets(BrokerError.STORAGE_FAILED, 0, 0, TimeLookup.NONE, 0);
     }
-    ErrorCode error = query.time < MAX_TIMESTAMP ? ErrorCode.INVALID_REQUEST : ErrorCode.NONE;
+    BrokerError error = query.time < MAX_TIMESTAMP ? BrokerError.INVALID_REQUEST : BrokerError.NONE;
     TimeLookup found = TimeLookup.NONE;
     try {
       if (query.time >= 0) {
@@ -69,7 +69,7 @@ public final class OffsetLookup {
       }
     } catch (IOException e) {
       data.locator().warn(LOG, "Timestamp lookup in", partition.id(), e);
-      error = ErrorCode.STORAGE_FAILED;
+      error = BrokerError.STORAGE_FAILED;
     }
     PartitionStore.Snapshot now = partition.snapshot();
     long end = query.isolation.end(partition);

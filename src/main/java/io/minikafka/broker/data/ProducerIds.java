@@ -1,8 +1,8 @@
 package io.minikafka.broker.data;
 
 import io.minikafka.partition.MetaStore;
-import io.minikafka.protocol.ErrorCode;
-import io.minikafka.topic.Result;
+import io.minikafka.result.BrokerError;
+import io.minikafka.result.Result;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.nio.ByteBuffer;
@@ -47,7 +47,7 @@ public final class ProducerIds {
     } catch (IOException e) {
       String message = "Cannot allocate a producer id: " + e.getMessage();
       System.getLogger(ProducerIds.class.getName()).log(Level.WARNING, message);
-      return Result.refused(ErrorCode.STORAGE_FAILED, message);
+      return Result.refused(BrokerError.STORAGE_FAILED, message);
     }
   }
 

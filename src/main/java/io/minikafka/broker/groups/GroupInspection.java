@@ -14,13 +14,12 @@ import io.minikafka.coordinator.Coordinator;
 import io.minikafka.group.GroupChoice;
 import io.minikafka.group.GroupDescription;
 import io.minikafka.group.GroupDescription.MemberView;
-import io.minikafka.group.GroupError;
 import io.minikafka.group.GroupsPart;
-import io.minikafka.protocol.ErrorCode;
+import io.minikafka.result.BrokerError;
+import io.minikafka.result.Echo;
+import io.minikafka.result.Refusal;
+import io.minikafka.result.Result;
 import io.minikafka.security.Access;
-import io.minikafka.topic.Echo;
-import io.minikafka.topic.Refusal;
-import io.minikafka.topic.Result;
 import io.minikafka.topic.Topics;
 import java.math.BigDecimal;
 import java.time.Duration;
@@ -264,8 +263,8 @@ public final class GroupInspection {
 
   /** The answer to whoever names a group that does not exist. */
   static Refusal unknownGroup(String group) {
-    return GroupRefusals.of(
-        GroupError.UNKNOWN_GROUP, "there is no group '%s'".formatted(Echo.of(group)));
+    return Refusal.of(
+        BrokerError.UNKNOWN_GROUP, "there is no group '%s'".formatted(Echo.of(group)));
   }
 
   /**
@@ -277,8 +276,8 @@ public final class GroupInspection {
             ? failure.getCause()
             : failure;
     if (cause instanceof RejectedExecutionException) {
-      return Result.refused(ErrorCode.SHUTTING_DOWN, "the broker is shutting down");
+      return Result.refused(BrokerError.SHUTTING_DOWN, "the broker is shutting down");
     }
-    return Result.refused(GroupRefusals.of(Coordinator.RefusedException.of(cause).failed()));
+    return Result.refused(Coordinator.RefusedException.of(cause).refusal());
   }
 }

@@ -2,8 +2,8 @@ package io.minikafka.broker.groups;
 
 import io.minikafka.Timers;
 import io.minikafka.broker.api.Feed;
-import io.minikafka.topic.Refusal;
-import io.minikafka.topic.Result;
+import io.minikafka.result.Refusal;
+import io.minikafka.result.Result;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayDeque;

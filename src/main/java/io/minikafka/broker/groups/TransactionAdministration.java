@@ -7,17 +7,17 @@ import io.minikafka.Caller;
 import io.minikafka.TopicPartition;
 import io.minikafka.broker.api.Paging;
 import io.minikafka.coordinator.Coordinator;
-import io.minikafka.coordinator.GroupReply;
 import io.minikafka.group.GroupEvent;
 import io.minikafka.group.GroupResult;
+import io.minikafka.result.BrokerError;
+import io.minikafka.result.CoordinatorError;
+import io.minikafka.result.Echo;
+import io.minikafka.result.Refusal;
+import io.minikafka.result.Result;
 import io.minikafka.security.Access;
-import io.minikafka.topic.Echo;
-import io.minikafka.topic.Refusal;
-import io.minikafka.topic.Result;
 import io.minikafka.topic.Topics;
 import io.minikafka.transaction.PendingOffsets;
 import io.minikafka.transaction.Transaction;
-import io.minikafka.transaction.TransactionError;
 import io.minikafka.transaction.TransactionRequest;
 import io.minikafka.transaction.TransactionState;
 import io.minikafka.transaction.TransactionTable;
@@ -81,8 +81,7 @@ public record TransactionAdministration(
                     () ->
                         Result.refused(
                             Refusal.of(
-                                Refusal.Kind.NOT_FOUND,
-                                "UNKNOWN_TRANSACTIONAL_ID",
+                                BrokerError.UNKNOWN_TRANSACTIONAL_ID,
                                 "unknown transactional id '%s'".formatted(Echo.of(id))))));
   }
 
@@ -129,29 +128,27 @@ public record TransactionAdministration(
   private CompletableFuture<Result<Description>> abort(Caller caller, Description found) {
     String id = found.transaction().id();
     var abort = new TransactionRequest.Abort(found.transaction().startedMs());
-    var done = new CompletableFuture<GroupReply>();
-    coordinator.ask(0, ticket -> new GroupEvent.Transactional(ticket, id, abort), done::complete);
-    return done.thenApply(
-        reply ->
-            switch (reply) {
-              case GroupReply.Answered(GroupResult.Transactional(var error, _))
-                  when error == TransactionError.NONE -> {
-                LOG.log(
-                    Level.INFO,
-                    "Transaction '%s' was aborted by %s at %s"
-                        .formatted(Echo.of(id), Echo.of(caller.principal()), caller.host()));
-                yield Result.done(found);
-              }
-              case GroupReply.Answered _ -> notOngoing(id);
-              case GroupReply.Failed failed -> Result.refused(GroupRefusals.of(failed));
-            });
+    return coordinator
+        .ask(ticket -> new GroupEvent.Transactional(ticket, id, abort))
+        .thenApply(reply -> reply.flatMap(result -> aborted(caller, found, result)));
+  }
+
+  private static Result<Description> aborted(Caller caller, Description found, GroupResult result) {
+    String id = found.transaction().id();
+    if (((GroupResult.Transactional) result).error() != CoordinatorError.NONE) {
+      return notOngoing(id);
+    }
+    LOG.log(
+        Level.INFO,
+        "Transaction '%s' was aborted by %s at %s"
+            .formatted(Echo.of(id), Echo.of(caller.principal()), caller.host()));
+    return Result.done(found);
   }
 
   private static Result<Description> notOngoing(String id) {
     return Result.refused(
         Refusal.of(
-            Refusal.Kind.STATE,
-            "TRANSACTION_NOT_ONGOING",
+            BrokerError.TRANSACTION_NOT_ONGOING,
             "nothing to abort: the transaction of '%s' is not ongoing".formatted(Echo.of(id))));
   }
 
@@ -159,8 +156,6 @@ public record TransactionAdministration(
     return coordinator
         .look(groups -> query.apply(groups.transactions()))
         .exceptionally(
-            failure ->
-                Result.refused(
-                    GroupRefusals.of(Coordinator.RefusedException.of(failure).failed())));
+            failure -> Result.refused(Coordinator.RefusedException.of(failure).refusal()));
   }
 }

@@ -1,7 +1,7 @@
 package io.minikafka.broker.logs;
 
 import io.minikafka.partition.Durability;
-import io.minikafka.topic.Refusal;
+import io.minikafka.result.Refusal;
 
 /** Where a record of an operator went. */
 public sealed interface AppendedRecord {

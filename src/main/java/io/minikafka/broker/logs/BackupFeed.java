@@ -5,9 +5,9 @@ import io.minikafka.Counted;
 import io.minikafka.Timers;
 import io.minikafka.broker.api.Feed;
 import io.minikafka.partition.Backup;
-import io.minikafka.protocol.ErrorCode;
-import io.minikafka.topic.Refusal;
-import io.minikafka.topic.Result;
+import io.minikafka.result.BrokerError;
+import io.minikafka.result.Refusal;
+import io.minikafka.result.Result;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.util.Optional;
@@ -63,8 +63,7 @@ final class BackupFeed implements Feed<Backup.Chunk> {
 
   @Override
   public void close() {
-    afterSnapshot(
-        () -> abort(Refusal.of(Refusal.Kind.ABORTED, "CANCELLED", "the call ended early")));
+    afterSnapshot(() -> abort(Refusal.of(BrokerError.CANCELLED, "the call ended early")));
   }
 
   private void afterSnapshot(Runnable work) {
@@ -106,7 +105,7 @@ final class BackupFeed implements Feed<Backup.Chunk> {
       return Result.done(backup.read());
     } catch (IOException e) {
       return Result.refused(
-          ErrorCode.STORAGE_FAILED, "cannot read the snapshot: " + e.getMessage());
+          BrokerError.STORAGE_FAILED, "cannot read the snapshot: " + e.getMessage());
     }
   }
 
@@ -115,8 +114,7 @@ final class BackupFeed implements Feed<Backup.Chunk> {
     if (leftNanos <= 0) {
       abort(
           Refusal.of(
-              Refusal.Kind.ABORTED,
-              "BACKUP_STALLED",
+              BrokerError.BACKUP_STALLED,
               "the client read nothing for %d s".formatted(STALL_SECONDS)));
     } else if (outcome == null) {
       stallTimer = timers.after(leftNanos, () -> worker.execute(this::abortIfStalled));

@@ -15,10 +15,10 @@ import io.minikafka.partition.PartitionStore;
 import io.minikafka.partition.admin.Repair;
 import io.minikafka.partition.admin.RepairAction;
 import io.minikafka.partition.admin.SegmentDescription;
-import io.minikafka.protocol.ErrorCode;
 import io.minikafka.record.Partitioner;
-import io.minikafka.topic.Refusal;
-import io.minikafka.topic.Result;
+import io.minikafka.result.BrokerError;
+import io.minikafka.result.Refusal;
+import io.minikafka.result.Result;
 import io.minikafka.topic.Topic;
 import io.minikafka.topic.Topics;
 import java.io.IOException;
@@ -125,14 +125,15 @@ public final class LogAdministration {
     return backups.tryAcquire()
         ? Result.done(
             new BackupFeed(caller, topics.backup(), worker, around.timers, backups::release))
-        : Result.refused(ErrorCode.LIMIT_REACHED, "another backup is running; retry when it ends");
+        : Result.refused(
+            BrokerError.LIMIT_REACHED, "another backup is running; retry when it ends");
   }
 
   private static <T> Result<T> acquire(Result<T> found, Semaphore permits, String limit) {
     return found instanceof Result.Refused || permits.tryAcquire()
         ? found
         : Result.refused(
-            ErrorCode.LIMIT_REACHED,
+            BrokerError.LIMIT_REACHED,
             limit + " are running, which is the limit; retry when one ends");
   }
 
@@ -202,7 +203,7 @@ public final class LogAdministration {
                   found.subList(0, size), OptionalLong.of(found.get(size).baseOffset())));
     } catch (IOException e) {
       return Result.refused(
-          ErrorCode.STORAGE_FAILED,
+          BrokerError.STORAGE_FAILED,
           "Cannot list the segments of %s: %s".formatted(target.text(), e.getMessage()));
     }
   }
@@ -227,7 +228,7 @@ public final class LogAdministration {
           if (found.isInternal()) {
             return now(
                 Result.refused(
-                    ErrorCode.FORBIDDEN,
+                    BrokerError.FORBIDDEN,
                     "topic '%s' is internal and cannot be written".formatted(topic)));
           }
           if (partition.isPresent()

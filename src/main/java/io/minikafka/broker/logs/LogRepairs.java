@@ -3,14 +3,13 @@ package io.minikafka.broker.logs;
 import io.minikafka.broker.data.Locator.Target;
 import io.minikafka.broker.data.ParkedFetches;
 import io.minikafka.coordinator.Coordinator;
-import io.minikafka.coordinator.GroupReply;
 import io.minikafka.group.GroupEvent;
 import io.minikafka.partition.admin.Repair;
 import io.minikafka.partition.admin.RepairAction;
 import io.minikafka.partition.admin.RepairResult;
-import io.minikafka.protocol.ErrorCode;
-import io.minikafka.topic.Refusal;
-import io.minikafka.topic.Result;
+import io.minikafka.result.BrokerError;
+import io.minikafka.result.Refusal;
+import io.minikafka.result.Result;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -33,8 +32,7 @@ final class LogRepairs {
       return CompletableFuture.completedFuture(
           Result.refused(
               Refusal.of(
-                  Refusal.Kind.STATE,
-                  "NOT_POSSIBLE",
+                  BrokerError.NOT_POSSIBLE,
                   "Cannot truncate %s while the broker uses it; skip the corrupt range instead"
                       .formatted(target.text()))));
     }
@@ -52,18 +50,16 @@ final class LogRepairs {
    * transactions lost records, so they could commit the rest.
    */
   private CompletableFuture<Result<Repair>> abortTransactions(Target target, Repair plan) {
-    var done = new CompletableFuture<GroupReply>();
-    coordinator.ask(
-        0, ticket -> new GroupEvent.PrepareRepair(ticket, target.partition().id()), done::complete);
-    return done.thenApply(
-        reply ->
-            reply instanceof GroupReply.Failed(_, String why)
-                ? Result.refused(
-                    refusal(
-                        RepairResult.Reason.NOT_POSSIBLE,
+    return coordinator
+        .ask(ticket -> new GroupEvent.PrepareRepair(ticket, target.partition().id()))
+        .thenApply(
+            result ->
+                result instanceof Result.Refused<?>(Refusal why)
+                    ? Result.refused(
+                        BrokerError.NOT_POSSIBLE,
                         "Cannot abort the transactions in %s before the repair: %s"
-                            .formatted(target.text(), why)))
-                : Result.done(plan));
+                            .formatted(target.text(), why.message()))
+                    : Result.done(plan));
   }
 
   private CompletableFuture<Result<Repair>> run(
@@ -79,26 +75,16 @@ final class LogRepairs {
       Target target, @Nullable RepairResult result, @Nullable Throwable failure) {
     return switch (result) {
       case RepairResult.Done(Repair repair) -> Result.done(repair);
-      case RepairResult.Refused(RepairResult.Reason reason, String message) ->
-          Result.refused(refusal(reason, target.text() + ": " + message));
+      case RepairResult.Refused(BrokerError error, String message) ->
+          Result.refused(error, target.text() + ": " + message);
       case null -> {
         if (failure instanceof IOException e) {
           yield Result.refused(
-              ErrorCode.STORAGE_FAILED,
+              BrokerError.STORAGE_FAILED,
               "repairing %s failed: %s".formatted(target.text(), e.getMessage()));
         }
         throw new CompletionException(failure);
       }
-    };
-  }
-
-  private static Refusal refusal(RepairResult.Reason reason, String message) {
-    return switch (reason) {
-      case NOT_DAMAGED -> Refusal.of(Refusal.Kind.STATE, "NOT_DAMAGED", message);
-      case NOT_POSSIBLE -> Refusal.of(Refusal.Kind.STATE, "NOT_POSSIBLE", message);
-      case NO_ROOM -> Refusal.of(ErrorCode.DISK_FULL, message);
-      case CLOSED -> Refusal.of(ErrorCode.UNKNOWN_TOPIC, message);
-      case SHUTTING_DOWN -> Refusal.of(ErrorCode.SHUTTING_DOWN, message);
     };
   }
 

@@ -1,19 +1,18 @@
 package io.minikafka.broker.logs;
 
-import io.minikafka.broker.data.Appender;
 import io.minikafka.codec.Bytes;
 import io.minikafka.partition.AppendResult;
 import io.minikafka.partition.AppendResult.Appended;
 import io.minikafka.partition.Durability;
 import io.minikafka.partition.Partition;
-import io.minikafka.protocol.ErrorCode;
 import io.minikafka.record.BatchBuilder;
 import io.minikafka.record.BatchCheck;
 import io.minikafka.record.CheckedBatch;
 import io.minikafka.record.Partitioner;
-import io.minikafka.topic.Refusal;
-import io.minikafka.topic.Refusal.FieldError;
-import io.minikafka.topic.Result;
+import io.minikafka.result.BrokerError;
+import io.minikafka.result.Refusal;
+import io.minikafka.result.Refusal.FieldError;
+import io.minikafka.result.Result;
 import io.minikafka.topic.Topic;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -107,7 +106,7 @@ final class RecordAppends {
       }
       String offline = lot.partition.snapshot().offline();
       if (validateOnly && !offline.isEmpty()) {
-        var failed = new AppendResult.Refused(AppendResult.Reason.STORAGE_FAILED, offline);
+        var failed = new AppendResult.Refused(BrokerError.STORAGE_FAILED, offline);
         return now(Result.refused(refusal(lot, failed)));
       }
       batches.put(lot, batch);
@@ -181,16 +180,12 @@ final class RecordAppends {
 
   private static Refusal refusal(Lot lot, AppendResult.Refused refused) {
     String message = "partition %d: %s".formatted(lot.number(), refused.message());
-    return switch (refused.reason()) {
-      case TOO_LARGE ->
-          new Refusal(
-              Refusal.Kind.INVALID,
-              ErrorCode.MESSAGE_TOO_LARGE.name(),
-              message,
-              List.of(new FieldError("records", message)));
-      case KEYLESS -> Refusal.invalid("records", message);
-      default -> Refusal.of(Appender.code(refused.reason()), message);
-    };
+    boolean blamesRecords =
+        refused.error() == BrokerError.MESSAGE_TOO_LARGE
+            || refused.error() == BrokerError.KEY_REQUIRED;
+    return blamesRecords
+        ? Refusal.ofFields(refused.error(), List.of(new FieldError("records", message)))
+        : Refusal.of(refused.error(), message);
   }
 
   private static <T> CompletableFuture<T> now(T value) {

@@ -11,14 +11,14 @@ import io.minikafka.partition.Partition;
 import io.minikafka.partition.PartitionStore;
 import io.minikafka.partition.ReadResult;
 import io.minikafka.partition.admin.DamagedRange;
-import io.minikafka.protocol.ErrorCode;
 import io.minikafka.record.BatchMarker;
 import io.minikafka.record.CorruptEntryException;
 import io.minikafka.record.Entry;
 import io.minikafka.record.RecordCursor;
 import io.minikafka.record.RecordView;
-import io.minikafka.topic.Refusal;
-import io.minikafka.topic.Result;
+import io.minikafka.result.BrokerError;
+import io.minikafka.result.Refusal;
+import io.minikafka.result.Result;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -137,7 +137,7 @@ final class TailFeed implements Feed<TailItem> {
 
   private void read() {
     if (!isThere.getAsBoolean()) {
-      trouble = refuse(ErrorCode.UNKNOWN_TOPIC, "Topic '%s' was deleted".formatted(name()));
+      trouble = refuse(BrokerError.UNKNOWN_TOPIC, "Topic '%s' was deleted".formatted(name()));
       return;
     }
     try {
@@ -152,22 +152,22 @@ final class TailFeed implements Feed<TailItem> {
         case ReadResult.OutOfRange range ->
             trouble =
                 refuse(
-                    ErrorCode.OFFSET_OUT_OF_RANGE,
+                    BrokerError.OFFSET_OUT_OF_RANGE,
                     "offset %d is outside of %s, which has %s"
                         .formatted(
                             next, target.text(), HeldOffsets.inWords(range.start(), range.end())));
         case ReadResult.Offline offline ->
             trouble =
                 refuse(
-                    ErrorCode.STORAGE_FAILED,
+                    BrokerError.STORAGE_FAILED,
                     "%s cannot be read: %s".formatted(target.text(), offline.reason()));
       }
     } catch (CorruptEntryException e) {
-      trouble = refuse(ErrorCode.DAMAGED_RANGE, target.text() + ": " + e.getMessage());
+      trouble = refuse(BrokerError.DAMAGED_RANGE, target.text() + ": " + e.getMessage());
     } catch (IOException e) {
       trouble =
           refuse(
-              ErrorCode.STORAGE_FAILED,
+              BrokerError.STORAGE_FAILED,
               "reading %s failed: %s".formatted(target.text(), e.getMessage()));
     }
   }
@@ -246,12 +246,12 @@ final class TailFeed implements Feed<TailItem> {
             .findFirst()
             .orElse("damaged");
     return refuse(
-        ErrorCode.DAMAGED_RANGE,
+        BrokerError.DAMAGED_RANGE,
         "offsets %d to %d of %s are corrupt (%s); the next readable offset is %d"
             .formatted(damaged.from(), damaged.to() - 1, target.text(), cause, damaged.to()));
   }
 
-  private static Optional<Refusal> refuse(ErrorCode code, String message) {
+  private static Optional<Refusal> refuse(BrokerError code, String message) {
     return Optional.of(Refusal.of(code, message));
   }
 

@@ -7,7 +7,7 @@ import io.minikafka.partition.PartitionStore;
 import io.minikafka.partition.admin.LogCheck;
 import io.minikafka.partition.admin.LogCheck.Finding;
 import io.minikafka.partition.admin.LogStats;
-import io.minikafka.topic.Result;
+import io.minikafka.result.Result;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,14 +2,13 @@ package io.minikafka.broker.offsets;
 
 import io.minikafka.PartitionId;
 import io.minikafka.TopicPartition;
-import io.minikafka.broker.groups.GroupRefusals;
-import io.minikafka.group.GroupError;
 import io.minikafka.group.GroupEvent.SetOffsets;
 import io.minikafka.partition.Partition;
-import io.minikafka.topic.Echo;
-import io.minikafka.topic.Refusal;
-import io.minikafka.topic.Refusal.FieldError;
-import io.minikafka.topic.Result;
+import io.minikafka.result.BrokerError;
+import io.minikafka.result.Echo;
+import io.minikafka.result.Refusal;
+import io.minikafka.result.Refusal.FieldError;
+import io.minikafka.result.Result;
 import io.minikafka.topic.Topic;
 import io.minikafka.topic.Topics;
 import java.util.ArrayList;
@@ -158,13 +157,12 @@ record ChosenPartition(Topic topic, Partition partition, OptionalLong wanted) {
         return Result.refused(Refusal.invalid(invalid));
       }
       if (!unknown.isEmpty()) {
-        return Result.refused(
-            Refusal.ofFields(Refusal.Kind.NOT_FOUND, GroupError.UNKNOWN_TOPIC.name(), unknown));
+        return Result.refused(Refusal.ofFields(BrokerError.UNKNOWN_TOPIC, unknown));
       }
       if (chosen.size() > SetOffsets.MAX_CHANGES) {
         return Result.refused(
-            GroupRefusals.of(
-                GroupError.LIMIT_REACHED,
+            Refusal.of(
+                BrokerError.LIMIT_REACHED,
                 "%d partitions at once; the limit is %d"
                     .formatted(chosen.size(), SetOffsets.MAX_CHANGES)));
       }

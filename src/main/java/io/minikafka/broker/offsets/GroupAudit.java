@@ -1,23 +1,11 @@
 package io.minikafka.broker.offsets;
 
 import io.minikafka.Caller;
-import io.minikafka.broker.groups.GroupRefusals;
-import io.minikafka.coordinator.Coordinator;
-import io.minikafka.coordinator.GroupReply;
-import io.minikafka.group.GroupError;
-import io.minikafka.group.GroupEvent;
-import io.minikafka.group.GroupResult;
-import io.minikafka.topic.Result;
 import java.lang.System.Logger.Level;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.LongFunction;
 import java.util.function.Supplier;
 
-/**
- * What is done to groups from outside: what the coordinator made of it, and the line in the
- * broker's log. Stateless.
- */
+/** Logs the changes that operators make to groups. Stateless. */
 final class GroupAudit {
   private static final System.Logger LOG = System.getLogger(GroupAudit.class.getName());
 
@@ -57,23 +45,5 @@ final class GroupAudit {
             reset.partition(),
             reset.oldOffset().isPresent() ? reset.oldOffset().getAsLong() : "none",
             reset.newOffset().isPresent() ? reset.newOffset().getAsLong() : "none");
-  }
-
-  /** Sends an administrative event to the coordinator. */
-  static <T> CompletableFuture<Result<T>> ask(
-      Coordinator coordinator, Class<T> expected, LongFunction<GroupEvent> event) {
-    CompletableFuture<GroupReply> reply = new CompletableFuture<>();
-    coordinator.ask(0, event, reply::complete);
-    return reply.thenApply(got -> result(got).map(expected::cast));
-  }
-
-  /** What the coordinator answered, or why it refused. */
-  private static Result<GroupResult> result(GroupReply reply) {
-    return switch (reply) {
-      case GroupReply.Failed failed -> Result.refused(GroupRefusals.of(failed));
-      case GroupReply.Answered(GroupResult.Refused(GroupError error, String message)) ->
-          Result.refused(GroupRefusals.of(error, message));
-      case GroupReply.Answered(GroupResult result) -> Result.done(result);
-    };
   }
 }

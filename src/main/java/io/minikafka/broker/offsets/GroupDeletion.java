@@ -4,9 +4,9 @@ import io.minikafka.Caller;
 import io.minikafka.coordinator.Coordinator;
 import io.minikafka.group.GroupEvent;
 import io.minikafka.group.GroupResult;
-import io.minikafka.topic.Echo;
-import io.minikafka.topic.Refusal;
-import io.minikafka.topic.Result;
+import io.minikafka.result.Echo;
+import io.minikafka.result.Refusal;
+import io.minikafka.result.Result;
 import io.minikafka.topic.Topics;
 import java.util.Comparator;
 import java.util.List;
@@ -70,8 +70,12 @@ public final class GroupDeletion {
 
   private CompletableFuture<Result<List<CommittedPartition>>> ask(
       Caller caller, String what, boolean validateOnly, LongFunction<GroupEvent> event) {
-    return GroupAudit.ask(coordinator, GroupResult.OffsetsSet.class, event)
-        .thenApply(result -> result.map(set -> deleted(caller, what, validateOnly, set)));
+    return coordinator
+        .ask(event)
+        .thenApply(
+            result ->
+                result.map(
+                    set -> deleted(caller, what, validateOnly, (GroupResult.OffsetsSet) set)));
   }
 
   private List<CommittedPartition> deleted(

@@ -6,21 +6,20 @@ import static io.minikafka.security.ResourceType.GROUP;
 import io.minikafka.Caller;
 import io.minikafka.PartitionId;
 import io.minikafka.broker.groups.GroupInspection;
-import io.minikafka.broker.groups.GroupRefusals;
 import io.minikafka.broker.offsets.PartitionReset.Clamp;
 import io.minikafka.coordinator.Coordinator;
 import io.minikafka.group.CommittedOffset;
-import io.minikafka.group.GroupError;
 import io.minikafka.group.GroupEvent;
 import io.minikafka.group.GroupEvent.OffsetChange;
 import io.minikafka.group.GroupPositions;
 import io.minikafka.group.GroupResult;
 import io.minikafka.group.GroupResult.UndoneOffset;
 import io.minikafka.partition.Partition;
+import io.minikafka.result.BrokerError;
+import io.minikafka.result.Echo;
+import io.minikafka.result.Refusal;
+import io.minikafka.result.Result;
 import io.minikafka.security.Access;
-import io.minikafka.topic.Echo;
-import io.minikafka.topic.Refusal;
-import io.minikafka.topic.Result;
 import io.minikafka.topic.Topics;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -40,16 +39,14 @@ import java.util.stream.Stream;
  *
  * <p><b>Plans</b> are kept in memory for {@link ResetPlans#LIFE}, so many and so large as {@link
  * ResetPlans} says. Each is applied once, and only if the group, the commits and the logs are as
- * they were: what has moved is {@link GroupError#STATE_MOVED}, and a plan that is not there is
- * {@link #UNKNOWN_PLAN}. A plan that was refused because the group is in use, or because the broker
- * could not write, can be applied again.
+ * they were: what has moved is {@link BrokerError#STATE_MOVED}, and a plan that is not there is
+ * {@link BrokerError#UNKNOWN_PLAN}. A plan that was refused because the group is in use, or because
+ * the broker could not write, can be applied again.
  *
  * <p><b>Trials.</b> With {@code validateOnly} the answer is the one the change would have had, and
  * nothing changes.
  */
 public final class OffsetResets {
-  /** The reason of a refusal: no such plan, or not any more. */
-  public static final String UNKNOWN_PLAN = "UNKNOWN_PLAN";
 
   private final Topics topics;
   private final Coordinator coordinator;
@@ -142,9 +139,8 @@ public final class OffsetResets {
       plans.drop(plan);
       return CompletableFuture.completedFuture(Result.refused(gone.get()));
     }
-    return GroupAudit.ask(
-            coordinator,
-            GroupResult.OffsetsSet.class,
+    return coordinator
+        .ask(
             ticket ->
                 new GroupEvent.SetOffsets(
                     ticket,
@@ -155,7 +151,9 @@ public final class OffsetResets {
                     OptionalLong.of(plan.generation()),
                     coordinator.logStarts(),
                     coordinator.logEnds()))
-        .thenApply(reply -> applied(caller, plan, validateOnly, reply));
+        .thenApply(
+            reply ->
+                applied(caller, plan, validateOnly, reply.map(GroupResult.OffsetsSet.class::cast)));
   }
 
   /** A topic that was deleted has no name any more but in the plan. */
@@ -166,8 +164,8 @@ public final class OffsetResets {
         .findFirst()
         .map(
             id ->
-                GroupRefusals.of(
-                    GroupError.STATE_MOVED,
+                Refusal.of(
+                    BrokerError.STATE_MOVED,
                     "the topic of %s was deleted after planning; plan again"
                         .formatted(plan.name(id))));
   }
@@ -201,9 +199,16 @@ public final class OffsetResets {
 
   /** Whether the plan is as good as before. */
   private static boolean canBeApplied(Refusal refusal) {
-    return refusal.reason().equals(GroupError.GROUP_IN_USE.name())
-        || refusal.kind() == Refusal.Kind.EXHAUSTED
-        || refusal.kind() == Refusal.Kind.UNAVAILABLE;
+    return switch (refusal.error()) {
+      case GROUP_IN_USE,
+          LIMIT_REACHED,
+          DISK_FULL,
+          SHUTTING_DOWN,
+          COORDINATOR_LOADING,
+          COORDINATOR_UNAVAILABLE ->
+          true;
+      default -> false;
+    };
   }
 
   /**
@@ -213,12 +218,13 @@ public final class OffsetResets {
    */
   public CompletableFuture<Result<UndoneReset>> undo(
       Caller caller, String group, boolean force, boolean validateOnly) {
-    return GroupAudit.ask(
-            coordinator,
-            GroupResult.Undone.class,
+    return coordinator
+        .ask(
             ticket ->
                 new GroupEvent.UndoReset(ticket, group, force, validateOnly, coordinator.logEnds()))
-        .thenApply(reply -> reply.map(done -> undone(caller, group, validateOnly, done)));
+        .thenApply(
+            reply ->
+                reply.map(done -> undone(caller, group, validateOnly, (GroupResult.Undone) done)));
   }
 
   /** Undoes the last reset if the caller may read all of its topics. */
@@ -297,8 +303,7 @@ public final class OffsetResets {
 
   private static Refusal unknownPlan() {
     return Refusal.of(
-        Refusal.Kind.NOT_FOUND,
-        UNKNOWN_PLAN,
+        BrokerError.UNKNOWN_PLAN,
         "Unknown plan: it expired after %d minutes, was applied, or was discarded"
                 .formatted(ResetPlans.LIFE.toMinutes())
             + " for newer ones or at a restart; plan again");

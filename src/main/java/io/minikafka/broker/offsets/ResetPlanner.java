@@ -4,7 +4,6 @@ import io.minikafka.Counted;
 import io.minikafka.PartitionId;
 import io.minikafka.broker.offsets.PartitionReset.Clamp;
 import io.minikafka.group.CommittedOffset;
-import io.minikafka.group.GroupError;
 import io.minikafka.group.GroupEvent.OffsetChange;
 import io.minikafka.group.GroupPositions;
 import io.minikafka.group.GroupSummary;
@@ -12,11 +11,11 @@ import io.minikafka.partition.Partition;
 import io.minikafka.partition.PartitionStore;
 import io.minikafka.partition.TimeLookup;
 import io.minikafka.partition.admin.DamagedRange;
-import io.minikafka.protocol.ErrorCode;
+import io.minikafka.result.BrokerError;
+import io.minikafka.result.Echo;
+import io.minikafka.result.Refusal;
+import io.minikafka.result.Result;
 import io.minikafka.security.Access;
-import io.minikafka.topic.Echo;
-import io.minikafka.topic.Refusal;
-import io.minikafka.topic.Result;
 import io.minikafka.topic.Topics;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
@@ -41,7 +40,7 @@ final class ResetPlanner {
   private static final System.Logger LOG = System.getLogger(ResetPlanner.class.getName());
 
   private static final Refusal WITHDRAWN =
-      Refusal.of(Refusal.Kind.ABORTED, "WITHDRAWN", "The plan request was cancelled");
+      Refusal.of(BrokerError.WITHDRAWN, "The plan request was cancelled");
 
   private final Topics topics;
   private final InstantSource clock;
@@ -102,8 +101,7 @@ final class ResetPlanner {
       case ResetTarget.FromGroup(String name) when question.from().isEmpty() ->
           Optional.of(
               new Refusal(
-                  Refusal.Kind.NOT_FOUND,
-                  GroupError.UNKNOWN_GROUP.name(),
+                  BrokerError.UNKNOWN_GROUP,
                   "there is no group '%s'".formatted(Echo.of(name)),
                   List.of(new Refusal.FieldError("from_group", "Unknown group"))));
       case ResetTarget.Offsets(List<PartitionOffset> offsets) when offsets.isEmpty() ->
@@ -151,8 +149,7 @@ final class ResetPlanner {
       if (log.isOffline()) {
         return Result.refused(
             Refusal.of(
-                Refusal.Kind.STATE,
-                "PARTITION_OFFLINE",
+                BrokerError.PARTITION_OFFLINE,
                 "%s is offline (%s): its start and end offsets are unknown"
                     .formatted(one.name(), log.offline())));
       }
@@ -167,7 +164,7 @@ final class ResetPlanner {
       } catch (IOException e) {
         LOG.log(Level.WARNING, "Timestamp lookup in " + one.name() + " failed", e);
         return Result.refused(
-            ErrorCode.STORAGE_FAILED,
+            BrokerError.STORAGE_FAILED,
             "Timestamp lookup in %s failed: %s".formatted(one.name(), e.getMessage()));
       }
     }

@@ -1,6 +1,6 @@
 package io.minikafka.broker.offsets;
 
-import io.minikafka.topic.Refusal;
+import io.minikafka.result.Refusal;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;

@@ -1,9 +1,9 @@
 package io.minikafka.broker.topics;
 
 import io.minikafka.partition.Partition;
-import io.minikafka.protocol.ErrorCode;
-import io.minikafka.topic.Refusal;
-import io.minikafka.topic.Result;
+import io.minikafka.result.BrokerError;
+import io.minikafka.result.Refusal;
+import io.minikafka.result.Result;
 import io.minikafka.topic.Topic;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -60,7 +60,7 @@ final class RecordDeletion {
       Optional<Partition> partition = topic.partition(next.partition());
       if (partition.isEmpty()) {
         return Optional.of(
-            Refusal.of(ErrorCode.UNKNOWN_TOPIC, topic.noPartition(next.partition())));
+            Refusal.of(BrokerError.UNKNOWN_TOPIC, topic.noPartition(next.partition())));
       }
       if (!seen.add(next.partition())) {
         return Optional.of(
@@ -71,7 +71,7 @@ final class RecordDeletion {
       if (!offline.isEmpty()) {
         return Optional.of(
             Refusal.of(
-                ErrorCode.STORAGE_FAILED,
+                BrokerError.STORAGE_FAILED,
                 "%s-%d is offline: %s".formatted(topic.name(), next.partition(), offline)));
       }
       long highWatermark = partition.get().highWatermark();
@@ -85,7 +85,7 @@ final class RecordDeletion {
       if (next.offset() > highWatermark) {
         return Optional.of(
             Refusal.of(
-                ErrorCode.OFFSET_OUT_OF_RANGE,
+                BrokerError.OFFSET_OUT_OF_RANGE,
                 "offset %d of partition %d is above its high watermark %d"
                     .formatted(next.offset(), next.partition(), highWatermark)));
       }
@@ -93,7 +93,7 @@ final class RecordDeletion {
       if (next.offset() > stable) {
         return Optional.of(
             Refusal.of(
-                ErrorCode.OFFSET_OUT_OF_RANGE,
+                BrokerError.OFFSET_OUT_OF_RANGE,
                 "offset %d of partition %d is above its last stable offset %d; a transaction is open"
                     .formatted(next.offset(), next.partition(), stable)));
       }
@@ -115,7 +115,7 @@ final class RecordDeletion {
         done.add(start(step, start(step.partition)));
       } catch (IOException e) {
         return Result.refused(
-            ErrorCode.STORAGE_FAILED,
+            BrokerError.STORAGE_FAILED,
             "deleting records of partition %d of topic '%s' failed (%s); completed: %s"
                 .formatted(number(step), topic.name(), e.getMessage(), done));
       }

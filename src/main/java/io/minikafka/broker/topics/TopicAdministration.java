@@ -4,11 +4,11 @@ import io.minikafka.Caller;
 import io.minikafka.Counted;
 import io.minikafka.broker.api.Paging;
 import io.minikafka.broker.data.Locator;
-import io.minikafka.protocol.ErrorCode;
+import io.minikafka.result.BrokerError;
+import io.minikafka.result.Refusal;
+import io.minikafka.result.Result;
 import io.minikafka.security.Access;
 import io.minikafka.topic.DynamicDefaults;
-import io.minikafka.topic.Refusal;
-import io.minikafka.topic.Result;
 import io.minikafka.topic.SettingChange;
 import io.minikafka.topic.Topic;
 import io.minikafka.topic.TopicEntry;
@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * far as can be told beforehand, and nothing changes.
  *
  * <p><b>Errors</b> are values; they name the field and the bound. Topics of the broker itself can
- * be looked at but not changed from here: {@link ErrorCode#FORBIDDEN}.
+ * be looked at but not changed from here: {@link BrokerError#FORBIDDEN}.
  */
 public final class TopicAdministration {
 
@@ -174,7 +174,7 @@ public final class TopicAdministration {
    * @param starts at least one, each partition once; an offset below the log start changes nothing,
    *     one above the high watermark is refused
    * @return the log starts now, in the order they were asked for. Refused with {@link
-   *     ErrorCode#STORAGE_FAILED} after a part was done: the message says which
+   *     BrokerError#STORAGE_FAILED} after a part was done: the message says which
    */
   public CompletableFuture<Result<List<LogStart>>> deleteRecords(
       Caller caller, String name, List<LogStart> starts, boolean validateOnly) {
@@ -205,7 +205,7 @@ public final class TopicAdministration {
     return internal
         ? now(
             Result.refused(
-                ErrorCode.FORBIDDEN,
+                BrokerError.FORBIDDEN,
                 "topic '%s' is internal and cannot be changed".formatted(name)))
         : change.get();
   }

@@ -4,10 +4,10 @@ import io.minikafka.broker.api.Reply;
 import io.minikafka.broker.data.Session;
 import io.minikafka.codec.Bytes;
 import io.minikafka.protocol.Authenticate;
-import io.minikafka.protocol.ErrorCode;
+import io.minikafka.result.BrokerError;
+import io.minikafka.result.Refusal;
+import io.minikafka.result.Result;
 import io.minikafka.security.Authentication;
-import io.minikafka.topic.Refusal;
-import io.minikafka.topic.Result;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -23,7 +23,8 @@ final class AuthenticateHandler {
           authentication.mechanisms().isEmpty()
               ? Optional.of(
                   Refusal.of(
-                      ErrorCode.INVALID_REQUEST, "Authentication is disabled or already complete"))
+                      BrokerError.INVALID_REQUEST,
+                      "Authentication is disabled or already complete"))
               : authentication.begin("native", request.mechanism());
       if (refusal.isPresent()) {
         done.accept(Reply.failure(refusal.get()));

@@ -3,7 +3,6 @@ package io.minikafka.broker.wire;
 import io.minikafka.PartitionId;
 import io.minikafka.broker.api.BrokerLimits;
 import io.minikafka.broker.api.Reply;
-import io.minikafka.broker.data.GroupCall;
 import io.minikafka.broker.data.Session;
 import io.minikafka.coordinator.Coordinator;
 import io.minikafka.group.CommittedOffset;
@@ -14,9 +13,9 @@ import io.minikafka.group.nativeprotocol.NativeRequest;
 import io.minikafka.group.nativeprotocol.NativeRequest.CommitPart;
 import io.minikafka.group.nativeprotocol.NativeResult;
 import io.minikafka.group.nativeprotocol.NativeResult.PartOutcome;
-import io.minikafka.protocol.ErrorCode;
 import io.minikafka.protocol.OffsetCommit;
 import io.minikafka.protocol.OffsetFetch;
+import io.minikafka.result.BrokerError;
 import io.minikafka.security.Access;
 import io.minikafka.topic.Topics;
 import java.util.List;
@@ -101,7 +100,7 @@ final class CommitHandler {
     return new OffsetCommit.Answer(
         outcome.partition().topicId(),
         outcome.partition().partition(),
-        outcome.error().map(GroupCall::code).orElse(ErrorCode.NONE).code());
+        NativeErrors.code(outcome.error().orElse(BrokerError.NONE)));
   }
 
   void offsetVersion0(

@@ -13,9 +13,9 @@ import io.minikafka.broker.data.Fetcher.PartitionData;
 import io.minikafka.broker.data.Fetcher.Position;
 import io.minikafka.broker.data.Isolation;
 import io.minikafka.broker.data.Session;
-import io.minikafka.protocol.ErrorCode;
 import io.minikafka.protocol.Fetch;
 import io.minikafka.record.Entry;
+import io.minikafka.result.BrokerError;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiFunction;
@@ -106,7 +106,7 @@ final class FetchHandler {
       String message =
           "kinds is %#x; bits 0 (batch header) and 1 (attributed record) must be set"
               .formatted(request.kinds());
-      done.accept(Reply.failure(ErrorCode.INVALID_REQUEST, message));
+      done.accept(Reply.failure(BrokerError.INVALID_REQUEST, message));
       return true;
     }
     return data.limits().rejects(request.partitions().size(), V1_PARTITION_BYTES, done);
@@ -173,17 +173,17 @@ final class FetchHandler {
     return new Fetch.Answer(
         asked.topicId(),
         asked.partition(),
-        got.error().code(),
+        NativeErrors.code(got.error()),
         got.highWatermark(),
         got.logStart(),
         got.epoch(),
         got.from(),
-        got.error() == ErrorCode.NONE ? 0 : got.to(),
+        got.error() == BrokerError.NONE ? 0 : got.to(),
         got.records());
   }
 
   private static Fetch.AnswerV0 version0(Fetch.PartitionV0 asked, PartitionData got) {
-    int error = got.error().forVersion0().code();
+    int error = NativeErrors.of(got.error()).forVersion0().code();
     return new Fetch.AnswerV0(
         asked.topic(),
         asked.partition(),

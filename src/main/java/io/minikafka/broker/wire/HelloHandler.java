@@ -5,8 +5,8 @@ import io.minikafka.broker.api.BrokerLimits;
 import io.minikafka.broker.api.Reply;
 import io.minikafka.broker.data.Session;
 import io.minikafka.protocol.Api;
-import io.minikafka.protocol.ErrorCode;
 import io.minikafka.protocol.Hello;
+import io.minikafka.result.BrokerError;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
@@ -33,7 +33,7 @@ final class HelloHandler {
     if (request.client().length() > MAX_CLIENT_NAME_LENGTH) {
       done.accept(
           Reply.failure(
-              ErrorCode.INVALID_REQUEST,
+              BrokerError.INVALID_REQUEST,
               "client name of %d characters; the limit is %d"
                   .formatted(request.client().length(), MAX_CLIENT_NAME_LENGTH)));
       return;

@@ -9,8 +9,8 @@ import io.minikafka.broker.api.Reply;
 import io.minikafka.broker.data.Session;
 import io.minikafka.partition.Partition;
 import io.minikafka.partition.PartitionStore;
-import io.minikafka.protocol.ErrorCode;
 import io.minikafka.protocol.Metadata;
+import io.minikafka.result.BrokerError;
 import io.minikafka.security.Access;
 import io.minikafka.topic.Topic;
 import io.minikafka.topic.Topics;
@@ -46,7 +46,7 @@ final class MetadataHandler {
     Optional<Topic> topic = topics.topic(request.topic());
     done.accept(
         topic.isEmpty()
-            ? Reply.failure(ErrorCode.UNKNOWN_TOPIC, "Unknown topic")
+            ? Reply.failure(BrokerError.UNKNOWN_TOPIC, "Unknown topic")
             : Reply.answer(new Metadata.ResponseV0(topic.get().partitions().size())));
   }
 
@@ -56,7 +56,7 @@ final class MetadataHandler {
     if (names.size() > limits.maxRequestTopics()) {
       done.accept(
           Reply.failure(
-              ErrorCode.LIMIT_REACHED,
+              BrokerError.LIMIT_REACHED,
               "%d topics in one request; the limit is %d (minikafka.net.max-request-topics)"
                   .formatted(names.size(), limits.maxRequestTopics())));
       return;
@@ -70,7 +70,7 @@ final class MetadataHandler {
     if (bytes > limits.maxFrameBytes()) {
       done.accept(
           Reply.failure(
-              ErrorCode.LIMIT_REACHED,
+              BrokerError.LIMIT_REACHED,
               ("the metadata of %d topics takes %d bytes or more, the limit is %d"
                       + " (minikafka.net.max-frame-bytes); request fewer topics")
                   .formatted(Math.max(names.size(), all.size()), bytes, limits.maxFrameBytes())));
@@ -83,13 +83,16 @@ final class MetadataHandler {
     Map<String, Metadata.Topic> built = new HashMap<>();
     for (String name : names) {
       if (access.denies(DESCRIBE, TOPIC, name)) {
-        answers.add(new Metadata.Topic(ErrorCode.FORBIDDEN.code(), name, NO_ID, 0, List.of()));
+        answers.add(
+            new Metadata.Topic(
+                NativeErrors.code(BrokerError.FORBIDDEN), name, NO_ID, 0, List.of()));
         continue;
       }
       Optional<Topic> topic = topics.topic(name);
       answers.add(
           topic.isEmpty()
-              ? new Metadata.Topic(ErrorCode.UNKNOWN_TOPIC.code(), name, NO_ID, 0, List.of())
+              ? new Metadata.Topic(
+                  NativeErrors.code(BrokerError.UNKNOWN_TOPIC), name, NO_ID, 0, List.of())
               : built.computeIfAbsent(name, _ -> answer(topic.get(), node)));
     }
     done.accept(Reply.answer(new Metadata.Response(identity.clusterId(), List.of(node), answers)));
@@ -122,10 +125,10 @@ final class MetadataHandler {
     List<Metadata.Partition> partitions = new ArrayList<>(topic.partitions().size());
     for (Partition partition : topic.partitions()) {
       PartitionStore.Snapshot now = partition.snapshot();
-      ErrorCode error = now.isOffline() ? ErrorCode.STORAGE_FAILED : ErrorCode.NONE;
+      BrokerError error = now.isOffline() ? BrokerError.STORAGE_FAILED : BrokerError.NONE;
       partitions.add(
           new Metadata.Partition(
-              partition.id().partition(), error.code(), node.node(), now.epoch()));
+              partition.id().partition(), NativeErrors.code(error), node.node(), now.epoch()));
     }
     int flags = topic.isInternal() ? Metadata.INTERNAL : 0;
     return new Metadata.Topic(0, topic.name(), topic.id(), flags, partitions);

@@ -9,8 +9,8 @@ import io.minikafka.broker.data.OffsetLookup;
 import io.minikafka.broker.data.OffsetLookup.Offsets;
 import io.minikafka.broker.data.OffsetLookup.Query;
 import io.minikafka.broker.data.Session;
-import io.minikafka.protocol.ErrorCode;
 import io.minikafka.protocol.ListOffsets;
+import io.minikafka.result.BrokerError;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -32,7 +32,7 @@ final class OffsetsHandler {
     Offsets got =
         OffsetLookup.find(data, new Query(located, OffsetLookup.LATEST, Isolation.NATIVE_V0));
     done.accept(
-        got.error() == ErrorCode.NONE
+        got.error() == BrokerError.NONE
             ? Reply.answer(new ListOffsets.ResponseV0(got.logStart(), got.highWatermark()))
             : Reply.failure(got.error(), "The partition is not available"));
   }
@@ -63,7 +63,7 @@ final class OffsetsHandler {
     return new ListOffsets.Answer(
         asked.topic(),
         asked.partition(),
-        got.error().code(),
+        NativeErrors.code(got.error()),
         got.logStart(),
         got.highWatermark(),
         got.found().offset(),

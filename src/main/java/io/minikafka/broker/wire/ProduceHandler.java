@@ -8,13 +8,13 @@ import io.minikafka.broker.data.Session;
 import io.minikafka.codec.Bytes;
 import io.minikafka.partition.AppendResult.Appended;
 import io.minikafka.partition.Durability;
-import io.minikafka.protocol.ErrorCode;
 import io.minikafka.protocol.InitProducer;
 import io.minikafka.protocol.Produce;
 import io.minikafka.record.BatchCheck;
 import io.minikafka.record.BatchMarker;
-import io.minikafka.topic.Refusal;
-import io.minikafka.topic.Result;
+import io.minikafka.result.BrokerError;
+import io.minikafka.result.Refusal;
+import io.minikafka.result.Result;
 import io.minikafka.topic.Topics;
 import java.util.List;
 import java.util.Optional;
@@ -94,8 +94,8 @@ final class ProduceHandler {
   private static Produce.BatchResult result(Reply<Produce.Response> reply) {
     return switch (reply) {
       case Reply.Answer<Produce.Response>(var response) -> new Produce.BatchResult(0, "", response);
-      case Reply.Failure<?>(ErrorCode code, String message) ->
-          new Produce.BatchResult(code.code(), message, NOT_APPENDED);
+      case Reply.Failure<?>(BrokerError code, String message) ->
+          new Produce.BatchResult(NativeErrors.code(code), message, NOT_APPENDED);
       case Reply.Abandoned<?> _ -> result(Reply.internalError());
     };
   }
@@ -117,7 +117,7 @@ final class ProduceHandler {
     if (request.durability() >= DURABILITIES.size()) {
       done.accept(
           Reply.failure(
-              ErrorCode.INVALID_REQUEST,
+              BrokerError.INVALID_REQUEST,
               "durability is %d, must be 0 to %d"
                   .formatted(request.durability(), DURABILITIES.size() - 1)));
       return;

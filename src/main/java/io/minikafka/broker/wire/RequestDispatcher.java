@@ -21,8 +21,8 @@ import io.minikafka.protocol.Metadata;
 import io.minikafka.protocol.OffsetCommit;
 import io.minikafka.protocol.OffsetFetch;
 import io.minikafka.protocol.Produce;
+import io.minikafka.result.Refusal;
 import io.minikafka.security.Access;
-import io.minikafka.topic.Refusal;
 import java.lang.System.Logger.Level;
 import java.util.IdentityHashMap;
 import java.util.Map;
@@ -146,7 +146,7 @@ public final class RequestDispatcher {
               call.version(),
               reply instanceof Reply.Answer<?>(Produce.ResponseV3 many)
                   ? ProduceHandler.firstError(many)
-                  : reply.error().code(),
+                  : NativeErrors.code(reply.error()),
               data.timers().nanoTime() - began);
       done.accept(reply);
     }

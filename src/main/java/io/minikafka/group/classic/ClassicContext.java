@@ -1,7 +1,7 @@
 package io.minikafka.group.classic;
 
-import io.minikafka.group.CoordinatorError;
 import io.minikafka.group.GroupResult;
+import io.minikafka.result.CoordinatorError;
 import java.util.List;
 import java.util.UUID;
 

@@ -2,11 +2,9 @@ package io.minikafka.group.classic;
 
 import io.minikafka.PartitionId;
 import io.minikafka.group.Checks;
-import io.minikafka.group.CoordinatorError;
 import io.minikafka.group.Group;
 import io.minikafka.group.GroupDescription.MemberView;
 import io.minikafka.group.GroupDescription.OwnedView;
-import io.minikafka.group.GroupError;
 import io.minikafka.group.GroupNews;
 import io.minikafka.group.GroupProtocol;
 import io.minikafka.group.GroupRecord;
@@ -18,6 +16,8 @@ import io.minikafka.group.KafkaCommit;
 import io.minikafka.group.MemberIdentity;
 import io.minikafka.group.MemberState;
 import io.minikafka.group.Turn;
+import io.minikafka.result.BrokerError;
+import io.minikafka.result.CoordinatorError;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -235,12 +235,14 @@ final class ClassicGroup extends Group {
 
   private Optional<Refused> checkGrowth(Turn turn, int moreMembers, long moreBytes) {
     if (moreMembers > 0 && membership.size() + moreMembers > table.limits.maxMembers()) {
-      return GroupError.LIMIT_REACHED.refuse(
+      return Checks.refuse(
+          BrokerError.LIMIT_REACHED,
           "too many members; minikafka.group.max-members is " + table.limits.maxMembers());
     }
     long bytes = membership.heapBytes() + moreBytes;
     if (bytes > MAX_MEMBERSHIP_BYTES) {
-      return GroupError.LIMIT_REACHED.refuse(
+      return Checks.refuse(
+          BrokerError.LIMIT_REACHED,
           "the members need %d bytes; the limit for one group is %d"
               .formatted(bytes, MAX_MEMBERSHIP_BYTES));
     }

@@ -1,7 +1,7 @@
 package io.minikafka.group.classic;
 
-import io.minikafka.group.CoordinatorError;
 import io.minikafka.group.GroupResult;
+import io.minikafka.result.CoordinatorError;
 import java.util.OptionalLong;
 
 /** A member's session and its waiting request. */

@@ -1,11 +1,11 @@
 package io.minikafka.group.classic;
 
 import io.minikafka.group.Checks;
-import io.minikafka.group.CoordinatorError;
 import io.minikafka.group.Group;
 import io.minikafka.group.GroupResult;
 import io.minikafka.group.GroupTable;
 import io.minikafka.group.Turn;
+import io.minikafka.result.CoordinatorError;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;

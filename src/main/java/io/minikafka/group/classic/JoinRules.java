@@ -1,8 +1,8 @@
 package io.minikafka.group.classic;
 
 import io.minikafka.codec.Bytes;
-import io.minikafka.group.CoordinatorError;
 import io.minikafka.group.MemberIdentity;
+import io.minikafka.result.CoordinatorError;
 import org.jspecify.annotations.Nullable;
 
 /** Decides whether one JoinGroup request is admitted, and whether it needs a rebalance. */

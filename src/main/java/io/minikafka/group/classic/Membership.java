@@ -1,9 +1,9 @@
 package io.minikafka.group.classic;
 
 import io.minikafka.codec.Bytes;
-import io.minikafka.group.CoordinatorError;
 import io.minikafka.group.KafkaCommit;
 import io.minikafka.group.MemberIdentity;
+import io.minikafka.result.CoordinatorError;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

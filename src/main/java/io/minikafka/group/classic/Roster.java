@@ -1,8 +1,8 @@
 package io.minikafka.group.classic;
 
-import io.minikafka.group.CoordinatorError;
 import io.minikafka.group.MemberIdentity;
 import io.minikafka.group.classic.MemberMetadata.Protocol;
+import io.minikafka.result.CoordinatorError;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;

@@ -1,7 +1,6 @@
 package io.minikafka.group.consumer;
 
 import io.minikafka.PartitionId;
-import io.minikafka.group.CoordinatorError;
 import io.minikafka.group.Footprint;
 import io.minikafka.group.Group;
 import io.minikafka.group.GroupDescription.MemberView;
@@ -19,6 +18,7 @@ import io.minikafka.group.Rebalance;
 import io.minikafka.group.TopicsView;
 import io.minikafka.group.Turn;
 import io.minikafka.group.assignor.Assignor;
+import io.minikafka.result.CoordinatorError;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -54,11 +54,13 @@ final class ConsumerGroup extends Group {
       return new HeartbeatRules(group.membership, group.new Context(turn), request).handle();
     }
     if (existing != null && existing.isInUse()) {
-      return ConsumerError.GROUP_ID_NOT_FOUND.because(
+      return new ConsumerResponse.Failed(
+          CoordinatorError.GROUP_ID_NOT_FOUND,
           "The group has members that use another protocol. Stop them before you switch to group.protocol=consumer.");
     }
     if (request.epoch() != ConsumerHeartbeat.JOIN) {
-      return ConsumerError.GROUP_ID_NOT_FOUND.because("There is no such consumer group.");
+      return new ConsumerResponse.Failed(
+          CoordinatorError.GROUP_ID_NOT_FOUND, "There is no such consumer group.");
     }
     // It enters the table with its first member, so a rejected join changes nothing.
     var group = new ConsumerGroup(table, name);

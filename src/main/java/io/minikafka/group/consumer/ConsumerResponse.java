@@ -2,6 +2,7 @@ package io.minikafka.group.consumer;
 
 import io.minikafka.PartitionId;
 import io.minikafka.group.GroupResult;
+import io.minikafka.result.CoordinatorError;
 import java.util.Optional;
 import java.util.Set;
 
@@ -11,5 +12,5 @@ public sealed interface ConsumerResponse extends GroupResult.ProtocolResult {
   record Accepted(int epoch, int intervalMs, Optional<Set<PartitionId>> assignment)
       implements ConsumerResponse {}
 
-  record Failed(ConsumerError error, String message) implements ConsumerResponse {}
+  record Failed(CoordinatorError error, String message) implements ConsumerResponse {}
 }

@@ -3,6 +3,7 @@ package io.minikafka.group.consumer;
 import com.google.re2j.PatternSyntaxException;
 import io.minikafka.PartitionId;
 import io.minikafka.group.consumer.ConsumerMember.Client;
+import io.minikafka.result.CoordinatorError;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -41,16 +42,19 @@ final class HeartbeatRules {
       return join(known);
     }
     if (known == null) {
-      return ConsumerError.UNKNOWN_MEMBER_ID.because("The member is not in the group.");
+      return new ConsumerResponse.Failed(
+          CoordinatorError.UNKNOWN_MEMBER_ID, "The member is not in the group.");
     }
     if (!known.id().equals(sender.member())) {
-      return ConsumerError.FENCED_INSTANCE_ID.because("Another member has this instance id.");
+      return new ConsumerResponse.Failed(
+          CoordinatorError.FENCED_INSTANCE_ID, "Another member has this instance id.");
     }
     if (request.epoch() < 0) {
       return leave(known);
     }
     if (request.epoch() != known.epoch() && !missedResponse(known)) {
-      return ConsumerError.FENCED_MEMBER_EPOCH.because(
+      return new ConsumerResponse.Failed(
+          CoordinatorError.FENCED_MEMBER_EPOCH,
           "The member epoch is %d, not %d. Release all partitions and rejoin."
               .formatted(known.epoch(), request.epoch()));
     }
@@ -68,10 +72,12 @@ final class HeartbeatRules {
   private ConsumerResponse join(@Nullable ConsumerMember known) {
     ConsumerMember sameId = group.member(sender.member());
     if (sameId != null && !sameId.client().instance().equals(sender.instance())) {
-      return ConsumerError.FENCED_INSTANCE_ID.because("This member id has another instance id.");
+      return new ConsumerResponse.Failed(
+          CoordinatorError.FENCED_INSTANCE_ID, "This member id has another instance id.");
     }
     if (known != null && sameId == null && !known.isAway()) {
-      return ConsumerError.UNRELEASED_INSTANCE_ID.because(
+      return new ConsumerResponse.Failed(
+          CoordinatorError.UNRELEASED_INSTANCE_ID,
           "The member with this instance id has not left or timed out yet.");
     }
     Map<PartitionId, Integer> kept = known == null ? Map.of() : known.assigned();
@@ -96,7 +102,8 @@ final class HeartbeatRules {
     try {
       subscription = subscription(base.subscription(), refresh);
     } catch (PatternSyntaxException e) {
-      return ConsumerError.INVALID_REGULAR_EXPRESSION.because(
+      return new ConsumerResponse.Failed(
+          CoordinatorError.INVALID_REGULAR_EXPRESSION,
           "The subscription is not a valid regular expression: " + e.getDescription() + ".");
     }
     var member =
@@ -110,7 +117,7 @@ final class HeartbeatRules {
     if (!member.equals(known)) {
       Optional<String> exceeded = context.checkLimits(known, member);
       if (exceeded.isPresent()) {
-        return ConsumerError.GROUP_MAX_SIZE_REACHED.because(exceeded.get());
+        return new ConsumerResponse.Failed(CoordinatorError.GROUP_MAX_SIZE_REACHED, exceeded.get());
       }
       replace(known, member);
       if (refresh && known != null && !subscription.regex().isEmpty()) {

@@ -4,7 +4,6 @@ import io.minikafka.PartitionId;
 import io.minikafka.group.Checks;
 import io.minikafka.group.CommittedOffsets;
 import io.minikafka.group.Group;
-import io.minikafka.group.GroupError;
 import io.minikafka.group.GroupEvent;
 import io.minikafka.group.GroupEvent.LogEnds;
 import io.minikafka.group.GroupResult;
@@ -13,6 +12,7 @@ import io.minikafka.group.OffsetRules;
 import io.minikafka.group.Turn;
 import io.minikafka.group.nativeprotocol.NativeRequest.CommitPart;
 import io.minikafka.group.nativeprotocol.NativeResult.PartOutcome;
+import io.minikafka.result.BrokerError;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -55,7 +55,7 @@ final class CommitRules {
         turn.table.topics.partition(commit.topic(), commit.partition());
     if (partition.isEmpty()) {
       String name = commit.topic() + "-" + Integer.toUnsignedString(commit.partition());
-      turn.refuse(commit.ticket(), GroupError.UNKNOWN_TOPIC, "unknown partition " + name);
+      turn.refuse(commit.ticket(), BrokerError.UNKNOWN_TOPIC, "unknown partition " + name);
       return;
     }
     CommitPart part = new CommitPart(partition.get(), 0, commit.offset(), 0, "");
@@ -65,7 +65,7 @@ final class CommitRules {
             : withoutMember(commit.group(), part, commit.ends());
     GroupResult result = commit(commit.group(), List.of(part), commit.ends(), any -> fenced);
     if (result instanceof NativeResult.Committed(var parts, String message)) {
-      Optional<GroupError> error = parts.getFirst().error();
+      Optional<BrokerError> error = parts.getFirst().error();
       result = error.isPresent() ? new Refused(error.get(), message) : new GroupResult.Done();
     }
     turn.answer(commit.ticket(), result);
@@ -84,7 +84,8 @@ final class CommitRules {
   private Optional<Refused> withoutMember(String group, CommitPart part, GroupEvent.LogEnds ends) {
     return part.grant() == 0
         ? offsets.offline(group, part.partition(), part.offset(), ends)
-        : GroupError.ILLEGAL_GENERATION.refuse(
+        : Checks.refuse(
+            BrokerError.ILLEGAL_GENERATION,
             "%s: grant is %d but must be 0 without a member"
                 .formatted(part.partition(), part.grant()));
   }
@@ -96,14 +97,16 @@ final class CommitRules {
     }
     return holding.grant == part.grant() && !holding.isVoid()
         ? Optional.empty()
-        : GroupError.ILLEGAL_GENERATION.refuse(
+        : Checks.refuse(
+            BrokerError.ILLEGAL_GENERATION,
             "%s: grant is %d, not %d".formatted(part.partition(), holding.grant, part.grant()));
   }
 
   private static Optional<Refused> owner0(
       NativeMember member, PartitionId partition, int generation) {
     if (!Version0Rules.isCurrent(member, generation)) {
-      return GroupError.ILLEGAL_GENERATION.refuse(
+      return Checks.refuse(
+          BrokerError.ILLEGAL_GENERATION,
           "generation %s is stale; rejoin the group"
               .formatted(Integer.toUnsignedString(generation)));
     }
@@ -112,8 +115,8 @@ final class CommitRules {
   }
 
   private static Optional<Refused> notOwner(NativeMember member, PartitionId partition) {
-    return GroupError.NOT_OWNER.refuse(
-        "%s is not owned by member '%s'".formatted(partition, member.id()));
+    return Checks.refuse(
+        BrokerError.NOT_OWNER, "%s is not owned by member '%s'".formatted(partition, member.id()));
   }
 
   /** Commits all parts or none. {@code fence} rejects a part that the sender may not commit. */
@@ -128,7 +131,7 @@ final class CommitRules {
       Optional<Refused> refusal =
           turn.table.topics.hasPartition(part.partition())
               ? fence.apply(part).or(() -> check(part, ends))
-              : GroupError.UNKNOWN_TOPIC.refuse("unknown partition " + part.partition());
+              : Checks.refuse(BrokerError.UNKNOWN_TOPIC, "unknown partition " + part.partition());
       if (message.isEmpty() && refusal.isPresent()) {
         message = refusal.get().message();
       }
@@ -170,17 +173,20 @@ final class CommitRules {
     PartitionId partition = part.partition();
     long offset = part.offset();
     if (part.epoch() < 0) {
-      return GroupError.INVALID_REQUEST.refuse(
+      return Checks.refuse(
+          BrokerError.INVALID_REQUEST,
           "%s: epoch %s is above 2147483647"
               .formatted(partition, Integer.toUnsignedString(part.epoch())));
     }
     if (offset < 0) {
-      return GroupError.OFFSET_OUT_OF_RANGE.refuse(
+      return Checks.refuse(
+          BrokerError.OFFSET_OUT_OF_RANGE,
           "%s: offset %s is out of range".formatted(partition, Long.toUnsignedString(offset)));
     }
     long end = ends.end(partition).orElse(Long.MAX_VALUE);
     if (offset > end) {
-      return GroupError.OFFSET_OUT_OF_RANGE.refuse(
+      return Checks.refuse(
+          BrokerError.OFFSET_OUT_OF_RANGE,
           "%s: offset %d is beyond the log end offset %d".formatted(partition, offset, end));
     }
     return Checks.metadata(part.metadata(), turn.table.limits);
@@ -189,7 +195,8 @@ final class CommitRules {
   /** A commit without a member is allowed only where it cannot disturb one. */
   private Optional<Refused> checkWithoutMember(String group) {
     return turn.table.group(group).filter(Group::isInUse).isPresent()
-        ? GroupError.UNKNOWN_MEMBER.refuse(
+        ? Checks.refuse(
+            BrokerError.UNKNOWN_MEMBER,
             "group %s has members; a commit requires a member id".formatted(group))
         : turn.capacity.checkCount(group);
   }

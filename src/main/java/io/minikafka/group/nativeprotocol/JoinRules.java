@@ -3,11 +3,11 @@ package io.minikafka.group.nativeprotocol;
 import io.minikafka.group.Checks;
 import io.minikafka.group.Footprint;
 import io.minikafka.group.Group;
-import io.minikafka.group.GroupError;
 import io.minikafka.group.GroupLimits;
 import io.minikafka.group.GroupResult.Refused;
 import io.minikafka.group.MemberState;
 import io.minikafka.group.Turn;
+import io.minikafka.result.BrokerError;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -16,7 +16,7 @@ import java.util.Set;
 /** Handles JoinGroup, versions 0 and 1. */
 final class JoinRules {
   private static final Refused SUPERSEDED =
-      new Refused(GroupError.REBALANCE_IN_PROGRESS, "superseded by a newer join request");
+      new Refused(BrokerError.REBALANCE_IN_PROGRESS, "superseded by a newer join request");
 
   private final Turn turn;
   private final GroupLimits limits;
@@ -68,7 +68,8 @@ final class JoinRules {
   private Optional<Refused> checkKind(String name) {
     Group group = turn.table.group(name).orElse(null);
     return group != null && !(group instanceof NativeGroup) && group.isInUse()
-        ? GroupError.INVALID_REQUEST.refuse(
+        ? Checks.refuse(
+            BrokerError.INVALID_REQUEST,
             "group %s has Kafka members; stop them or use another group".formatted(name))
         : Optional.empty();
   }
@@ -93,7 +94,7 @@ final class JoinRules {
       turn.answer(
           join.ticket(),
           new Refused(
-              GroupError.UNKNOWN_MEMBER,
+              BrokerError.UNKNOWN_MEMBER,
               "member '%s' joined with protocol version %d"
                   .formatted(member.id(), member.saved.version())));
       return;
@@ -131,7 +132,8 @@ final class JoinRules {
     } else {
       return Optional.empty();
     }
-    return GroupError.INVALID_REQUEST.refuse(
+    return Checks.refuse(
+        BrokerError.INVALID_REQUEST,
         "member '%s': %s and cannot change on rejoin".formatted(member.id(), what));
   }
 
@@ -162,7 +164,7 @@ final class JoinRules {
       if (group.assignable() + group.joining.size() >= limits.maxMembers()) {
         turn.refuse(
             join.ticket(),
-            GroupError.LIMIT_REACHED,
+            BrokerError.LIMIT_REACHED,
             "too many members in group %s; the limit is %d"
                 .formatted(group.name, limits.maxMembers()));
         return;
@@ -273,7 +275,7 @@ final class JoinRules {
 
   private static Refused otherAssignor(NativeGroup group) {
     return new Refused(
-        GroupError.INVALID_REQUEST,
+        BrokerError.INVALID_REQUEST,
         "assignor of group %s is %s while it has members"
             .formatted(group.name, group.saved.assignor()));
   }

@@ -1,12 +1,12 @@
 package io.minikafka.group.nativeprotocol;
 
-import io.minikafka.group.GroupError;
 import io.minikafka.group.GroupEvent;
 import io.minikafka.group.GroupNews.EndReason;
 import io.minikafka.group.GroupResult;
 import io.minikafka.group.GroupResult.Refused;
 import io.minikafka.group.MemberState;
 import io.minikafka.group.Turn;
+import io.minikafka.result.BrokerError;
 import java.util.List;
 import java.util.Optional;
 
@@ -35,7 +35,7 @@ final class LeaveRules {
           .withdraw(
               group.get(),
               leave.member(),
-              new Refused(GroupError.UNKNOWN_MEMBER, "the member left the group"));
+              new Refused(BrokerError.UNKNOWN_MEMBER, "the member left the group"));
       turn.answer(leave.ticket(), new GroupResult.Done());
       return;
     }

@@ -2,11 +2,11 @@ package io.minikafka.group.nativeprotocol;
 
 import io.minikafka.Names;
 import io.minikafka.group.Checks;
-import io.minikafka.group.GroupError;
 import io.minikafka.group.GroupLimits;
 import io.minikafka.group.GroupResult.Refused;
 import io.minikafka.group.Turn;
 import io.minikafka.group.assignor.Assignor;
+import io.minikafka.result.BrokerError;
 import java.util.List;
 import java.util.Optional;
 
@@ -16,7 +16,8 @@ final class NativeChecks {
 
   static Optional<Refused> topics(List<String> topics, GroupLimits limits) {
     if (topics.size() > limits.maxTopics()) {
-      return GroupError.LIMIT_REACHED.refuse(
+      return Checks.refuse(
+          BrokerError.LIMIT_REACHED,
           "topics has %d names; the limit is %d".formatted(topics.size(), limits.maxTopics()));
     }
     return topics.stream()
@@ -49,7 +50,7 @@ final class NativeChecks {
 
   static Refused unknown(String group, String id) {
     return new Refused(
-        GroupError.UNKNOWN_MEMBER, "group %s has no member '%s'".formatted(group, id));
+        BrokerError.UNKNOWN_MEMBER, "group %s has no member '%s'".formatted(group, id));
   }
 
   /** The error for a member that was evicted or replaced. */
@@ -59,14 +60,14 @@ final class NativeChecks {
       return fenced(instance);
     }
     return new Refused(
-        GroupError.UNKNOWN_MEMBER,
+        BrokerError.UNKNOWN_MEMBER,
         "member '%s' was evicted from group %s; rejoin with a new member id"
             .formatted(gone.id(), gone.group.name));
   }
 
   static Refused fenced(String instance) {
     return new Refused(
-        GroupError.FENCED_INSTANCE,
+        BrokerError.FENCED_INSTANCE,
         "fenced by a newer member with instance id '%s'".formatted(instance));
   }
 }

@@ -1,8 +1,8 @@
 package io.minikafka.group.nativeprotocol;
 
 import io.minikafka.PartitionId;
-import io.minikafka.group.GroupError;
 import io.minikafka.group.GroupResult;
+import io.minikafka.result.BrokerError;
 import java.util.List;
 import java.util.Optional;
 
@@ -41,5 +41,5 @@ public sealed interface NativeResult extends GroupResult.ProtocolResult {
   }
 
   /** The outcome for one partition of a commit, in request order. */
-  record PartOutcome(PartitionId partition, Optional<GroupError> error) {}
+  record PartOutcome(PartitionId partition, Optional<BrokerError> error) {}
 }

@@ -2,10 +2,10 @@ package io.minikafka.group.nativeprotocol;
 
 import io.minikafka.PartitionId;
 import io.minikafka.TopicPartition;
-import io.minikafka.group.GroupError;
 import io.minikafka.group.GroupNews.EndReason;
 import io.minikafka.group.GroupResult;
 import io.minikafka.group.Turn;
+import io.minikafka.result.BrokerError;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -92,7 +92,7 @@ final class Version0Rules {
     turn.table.deadlines.watch(member);
     turn.refuse(
         beat.ticket(),
-        GroupError.REBALANCE_IN_PROGRESS,
+        BrokerError.REBALANCE_IN_PROGRESS,
         "group %s is at generation %d; rejoin the group"
             .formatted(member.group.name, member.group.generation()));
   }

@@ -6,13 +6,12 @@ import static io.minikafka.security.Operation.DESCRIBE_CONFIGS;
 import io.minikafka.Names;
 import io.minikafka.kafka.KafkaBroker;
 import io.minikafka.kafka.KafkaErrors;
-import io.minikafka.protocol.ErrorCode;
+import io.minikafka.result.Echo;
+import io.minikafka.result.Refusal;
+import io.minikafka.result.Result;
 import io.minikafka.security.Access;
 import io.minikafka.security.Operation;
 import io.minikafka.security.ResourceType;
-import io.minikafka.topic.Echo;
-import io.minikafka.topic.Refusal;
-import io.minikafka.topic.Result;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -34,10 +33,7 @@ final class AdminErrors {
 
   private static Errors code(Refusal refusal) {
     if (refusal.fields().isEmpty()) {
-      // Admin clients retry on NOT_CONTROLLER, so a change survives a restart of the broker.
-      return refusal.code() == ErrorCode.SHUTTING_DOWN
-          ? Errors.NOT_CONTROLLER
-          : KafkaErrors.of(refusal.code());
+      return KafkaErrors.ofAdmin(refusal.error());
     }
     return switch (refusal.fields().getFirst().field()) {
       case "name" -> Errors.INVALID_TOPIC_EXCEPTION;

@@ -6,7 +6,7 @@ import static io.minikafka.security.ResourceType.TOPIC;
 import io.minikafka.kafka.KafkaBroker;
 import io.minikafka.kafka.KafkaCall;
 import io.minikafka.kafka.KafkaHandler;
-import io.minikafka.topic.Refusal;
+import io.minikafka.result.Refusal;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;

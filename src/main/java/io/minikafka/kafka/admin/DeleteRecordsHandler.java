@@ -9,7 +9,7 @@ import io.minikafka.kafka.KafkaCall;
 import io.minikafka.kafka.KafkaErrors;
 import io.minikafka.kafka.KafkaHandler;
 import io.minikafka.partition.CleanupPolicy;
-import io.minikafka.topic.Result;
+import io.minikafka.result.Result;
 import io.minikafka.topic.Topic;
 import java.util.List;
 import java.util.Optional;
@@ -70,7 +70,7 @@ record DeleteRecordsHandler(KafkaBroker broker) implements KafkaHandler<DeleteRe
                   case Result.Done<List<LogStart>>(var starts) ->
                       result.setLowWatermark(starts.getFirst().offset());
                   case Result.Refused<List<LogStart>>(var refusal) ->
-                      result.setErrorCode(call.noteError(KafkaErrors.of(refusal.code())));
+                      result.setErrorCode(call.noteError(KafkaErrors.of(refusal.error())));
                 });
   }
 

@@ -18,10 +18,11 @@ import io.minikafka.codec.Bytes;
 import io.minikafka.kafka.BlobRecords;
 import io.minikafka.kafka.KafkaBroker;
 import io.minikafka.kafka.KafkaCall;
+import io.minikafka.kafka.KafkaErrors;
 import io.minikafka.kafka.KafkaHandler;
 import io.minikafka.kafkabatch.ControlBatch;
-import io.minikafka.protocol.ErrorCode;
-import io.minikafka.topic.Result;
+import io.minikafka.result.BrokerError;
+import io.minikafka.result.Result;
 import io.minikafka.topic.Topic;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -122,7 +123,7 @@ final class FetchHandler implements KafkaHandler<FetchRequestData> {
           switch (reply) {
             case Reply.Answer<List<Change>>(var changes) ->
                 call.respond(response(request, call, changes).setSessionId(session.id()));
-            case Reply.Failure<?>(ErrorCode code, String _) -> {
+            case Reply.Failure<?>(BrokerError code, String _) -> {
               // Session id 0 makes the client send a full fetch next.
               session.close();
               fail(request, call, code);
@@ -186,15 +187,15 @@ final class FetchHandler implements KafkaHandler<FetchRequestData> {
           switch (reply) {
             case Reply.Answer<List<Fetcher.PartitionData>>(var read) ->
                 respond(request, call, read.iterator()::next);
-            case Reply.Failure<?>(ErrorCode code, String _) -> fail(request, call, code);
+            case Reply.Failure<?>(BrokerError code, String _) -> fail(request, call, code);
             case Reply.Abandoned<?> _ -> call.abandon();
           }
         });
   }
 
-  private void fail(FetchRequestData request, KafkaCall call, ErrorCode code) {
+  private void fail(FetchRequestData request, KafkaCall call, BrokerError code) {
     // Consumers throw on errors that they do not expect; after this one they retry.
-    ErrorCode error = code == ErrorCode.LIMIT_REACHED ? ErrorCode.NOT_LEADER : code;
+    BrokerError error = code == BrokerError.LIMIT_REACHED ? BrokerError.NOT_LEADER : code;
     respond(request, call, () -> new Fetcher.PartitionData(error, 0, 0, 0, 0, 0, 0, Bytes.EMPTY));
   }
 
@@ -226,13 +227,13 @@ final class FetchHandler implements KafkaHandler<FetchRequestData> {
         topic = new FetchableTopicResponse().setTopic(change.key().topic()).setTopicId(id);
         response.responses().add(topic);
       }
-      ErrorCode code = change.data().error();
+      BrokerError code = change.data().error();
       Errors error =
-          code == ErrorCode.UNKNOWN_TOPIC
+          code == BrokerError.UNKNOWN_TOPIC
                   && call.version() >= TOPIC_IDS_SINCE
                   && broker.topic(id).isEmpty()
               ? Errors.UNKNOWN_TOPIC_ID
-              : Partitions.error(code, call.version() >= STORAGE_ERROR_SINCE);
+              : KafkaErrors.ofProduceOrFetch(code, call.version() >= STORAGE_ERROR_SINCE);
       topic
           .partitions()
           .add(
@@ -271,7 +272,7 @@ final class FetchHandler implements KafkaHandler<FetchRequestData> {
             .setPartitionIndex(change.key().partition())
             .setHighWatermark(-1);
     Blob records = read.records();
-    if (read.error() == ErrorCode.NONE) {
+    if (read.error() == BrokerError.NONE) {
       result
           .setHighWatermark(read.highWatermark())
           .setLastStableOffset(read.lastStableOffset())

@@ -4,7 +4,7 @@ import io.minikafka.kafka.KafkaBroker;
 import io.minikafka.kafka.KafkaCall;
 import io.minikafka.kafka.KafkaHandler;
 import io.minikafka.kafka.transaction.TransactionCalls;
-import io.minikafka.topic.Result;
+import io.minikafka.result.Result;
 import io.minikafka.transaction.ProducerEpoch;
 import io.minikafka.transaction.TransactionRequest;
 import org.apache.kafka.common.message.InitProducerIdRequestData;

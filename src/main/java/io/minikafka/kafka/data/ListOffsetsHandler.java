@@ -14,8 +14,8 @@ import io.minikafka.kafka.KafkaCall;
 import io.minikafka.kafka.KafkaErrors;
 import io.minikafka.kafka.KafkaHandler;
 import io.minikafka.partition.TimeLookup;
-import io.minikafka.protocol.ErrorCode;
-import io.minikafka.topic.Result;
+import io.minikafka.result.BrokerError;
+import io.minikafka.result.Result;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -83,7 +83,7 @@ final class ListOffsetsHandler implements KafkaHandler<ListOffsetsRequestData> {
         queries,
         reply -> {
           for (int i = 0; i < pending.size(); i++) {
-            ErrorCode error = reply.error();
+            BrokerError error = reply.error();
             if (reply instanceof Reply.Answer<List<Offsets>>(var all)) {
               error = all.get(i).error();
               TimeLookup found = all.get(i).found();

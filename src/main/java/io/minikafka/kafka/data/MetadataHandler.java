@@ -11,11 +11,11 @@ import io.minikafka.kafka.KafkaCall;
 import io.minikafka.kafka.KafkaHandler;
 import io.minikafka.net.CloseReason;
 import io.minikafka.partition.Partition;
-import io.minikafka.protocol.ErrorCode;
 import io.minikafka.protocol.Metadata;
+import io.minikafka.result.BrokerError;
+import io.minikafka.result.Refusal;
+import io.minikafka.result.Result;
 import io.minikafka.security.Access;
-import io.minikafka.topic.Refusal;
-import io.minikafka.topic.Result;
 import io.minikafka.topic.Topic;
 import java.util.HashMap;
 import java.util.List;
@@ -120,7 +120,7 @@ final class MetadataHandler implements KafkaHandler<MetadataRequestData> {
         .thenApply(
             result ->
                 result instanceof Result.Refused<?>(Refusal refusal)
-                        && refusal.code() == ErrorCode.LIMIT_REACHED
+                        && refusal.error() == BrokerError.LIMIT_REACHED
                     ? Errors.POLICY_VIOLATION
                     : Errors.UNKNOWN_TOPIC_OR_PARTITION);
   }

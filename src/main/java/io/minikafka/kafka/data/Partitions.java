@@ -1,18 +1,16 @@
 package io.minikafka.kafka.data;
 
 import io.minikafka.broker.data.Locator.Target;
-import io.minikafka.kafka.KafkaErrors;
 import io.minikafka.partition.Partition;
-import io.minikafka.protocol.ErrorCode;
-import io.minikafka.topic.Result;
+import io.minikafka.result.BrokerError;
+import io.minikafka.result.Result;
 import io.minikafka.topic.Topic;
 import java.util.Optional;
-import org.apache.kafka.common.protocol.Errors;
 
-/** Finds the partitions that requests name, and translates their errors. */
+/** Finds the partitions that requests name. */
 final class Partitions {
   private static final Result<Target> UNKNOWN =
-      Result.refused(ErrorCode.UNKNOWN_TOPIC, "Unknown topic or partition");
+      Result.refused(BrokerError.UNKNOWN_TOPIC, "Unknown topic or partition");
 
   private Partitions() {}
 
@@ -21,13 +19,5 @@ final class Partitions {
     return partition.isEmpty()
         ? UNKNOWN
         : Result.done(new Target(topic.orElseThrow(), partition.get()));
-  }
-
-  /** As in Kafka, versions that predate KAFKA_STORAGE_ERROR get another retriable error. */
-  static Errors error(ErrorCode code, boolean knowsStorageError) {
-    Errors error = KafkaErrors.of(code);
-    return error == Errors.KAFKA_STORAGE_ERROR && !knowsStorageError
-        ? Errors.NOT_LEADER_OR_FOLLOWER
-        : error;
   }
 }

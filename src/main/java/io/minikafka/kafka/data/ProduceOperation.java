@@ -12,6 +12,7 @@ import io.minikafka.codec.Blob;
 import io.minikafka.codec.Bytes;
 import io.minikafka.kafka.KafkaBroker;
 import io.minikafka.kafka.KafkaCall;
+import io.minikafka.kafka.KafkaErrors;
 import io.minikafka.kafka.transaction.TransactionCalls;
 import io.minikafka.kafkabatch.BatchValidator;
 import io.minikafka.kafkabatch.InvalidBatchException;
@@ -21,9 +22,9 @@ import io.minikafka.net.CloseReason;
 import io.minikafka.partition.AppendResult.Appended;
 import io.minikafka.partition.Durability;
 import io.minikafka.partition.ProducerSequence;
-import io.minikafka.protocol.ErrorCode;
 import io.minikafka.record.CheckedBatch;
-import io.minikafka.topic.Result;
+import io.minikafka.result.BrokerError;
+import io.minikafka.result.Result;
 import io.minikafka.topic.Topic;
 import io.minikafka.transaction.ProducerEpoch;
 import io.minikafka.transaction.TransactionRequest;
@@ -356,13 +357,10 @@ final class ProduceOperation {
                 timestamps.logAppendTime()
                     ? (done.duplicate() ? done.appendTime() : batch.maxTimestamp())
                     : -1);
-      } else if (reply instanceof Reply.Failure<Appended>(ErrorCode code, String message)) {
-        boolean keyless = code == ErrorCode.INVALID_REQUEST;
+      } else if (reply instanceof Reply.Failure<Appended>(BrokerError code, String message)) {
         fail(
             result,
-            keyless
-                ? Errors.INVALID_RECORD
-                : Partitions.error(code, call.version() >= STORAGE_ERROR_SINCE),
+            KafkaErrors.ofProduceOrFetch(code, call.version() >= STORAGE_ERROR_SINCE),
             message);
       }
       completeOne();

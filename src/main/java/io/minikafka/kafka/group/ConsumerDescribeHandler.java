@@ -11,7 +11,7 @@ import io.minikafka.group.consumer.ConsumerProtocol;
 import io.minikafka.kafka.AuthorizedOperations;
 import io.minikafka.kafka.KafkaBroker;
 import io.minikafka.kafka.KafkaCall;
-import io.minikafka.topic.Echo;
+import io.minikafka.result.Echo;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

@@ -5,13 +5,14 @@ import static io.minikafka.security.Operation.DESCRIBE;
 import io.minikafka.PartitionId;
 import io.minikafka.broker.api.Reply;
 import io.minikafka.group.GroupEvent;
-import io.minikafka.group.consumer.ConsumerError;
 import io.minikafka.group.consumer.ConsumerHeartbeat;
 import io.minikafka.group.consumer.ConsumerMember;
 import io.minikafka.group.consumer.ConsumerResponse;
 import io.minikafka.group.consumer.Subscription;
 import io.minikafka.kafka.KafkaCall;
-import io.minikafka.topic.Echo;
+import io.minikafka.kafka.KafkaErrors;
+import io.minikafka.result.CoordinatorError;
+import io.minikafka.result.Echo;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -138,16 +139,16 @@ final class ConsumerHeartbeatHandler {
                 .setAssignment(assigned.map(ConsumerHeartbeatHandler::assignment).orElse(null)));
       }
       case Reply.Answer(ConsumerResponse.Failed(var error, var message)) -> {
-        if (error == ConsumerError.GROUP_ID_NOT_FOUND) {
+        if (error == CoordinatorError.GROUP_ID_NOT_FOUND) {
           // librdkafka retries this error without reporting it.
           call.warn(
               "Rejected a consumer of group '%s': %s"
                   .formatted(Echo.of(request.groupId()), message));
         }
-        call.respond(failure(Errors.valueOf(error.name()), message));
+        call.respond(failure(KafkaErrors.of(error), message));
       }
       case Reply.Failure(var code, var message) ->
-          call.respond(failure(CoordinatorCalls.error(code), message));
+          call.respond(failure(KafkaErrors.ofGroupMember(code), message));
       case Reply.Abandoned() -> call.abandon();
     }
   }

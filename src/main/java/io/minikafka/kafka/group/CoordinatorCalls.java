@@ -1,7 +1,6 @@
 package io.minikafka.kafka.group;
 
 import io.minikafka.broker.api.Reply;
-import io.minikafka.group.CoordinatorError;
 import io.minikafka.group.GroupEvent;
 import io.minikafka.group.GroupResult;
 import io.minikafka.group.KafkaCommit;
@@ -10,8 +9,9 @@ import io.minikafka.group.MemberIdentity;
 import io.minikafka.group.classic.ClassicRequest;
 import io.minikafka.kafka.KafkaBroker;
 import io.minikafka.kafka.KafkaCall;
-import io.minikafka.protocol.ErrorCode;
-import io.minikafka.topic.Echo;
+import io.minikafka.kafka.KafkaErrors;
+import io.minikafka.result.BrokerError;
+import io.minikafka.result.Echo;
 import java.lang.System.Logger.Level;
 import java.util.Iterator;
 import java.util.List;
@@ -51,14 +51,14 @@ final class CoordinatorCalls {
         reply -> {
           switch (reply) {
             case Reply.Answer(GroupResult.Status(var error)) ->
-                call.respond(onStatus.apply(error(error)));
+                call.respond(onStatus.apply(KafkaErrors.of(error)));
             case Reply.Answer(var result) -> call.respond(onResult.apply(result));
             case Reply.Failure(var code, var message) ->
                 call.respond(
                     onStatus.apply(
-                        code == ErrorCode.LIMIT_REACHED
+                        code == BrokerError.LIMIT_REACHED
                             ? limitError(group, request, message)
-                            : error(code)));
+                            : KafkaErrors.ofGroupMember(code)));
             case Reply.Abandoned() -> call.abandon();
           }
         };
@@ -85,23 +85,9 @@ final class CoordinatorCalls {
     };
   }
 
-  static Errors error(CoordinatorError error) {
-    return Errors.valueOf(error.name());
-  }
-
-  /** Translates a failure of the coordinator itself. Clients retry all of these. */
-  static Errors error(ErrorCode code) {
-    return switch (code) {
-      case NOT_LEADER -> Errors.COORDINATOR_LOAD_IN_PROGRESS;
-      case SHUTTING_DOWN -> Errors.NOT_COORDINATOR;
-      default -> Errors.COORDINATOR_NOT_AVAILABLE;
-    };
-  }
-
   /** The outcome for each member or partition of a request. */
   static Iterator<Errors> errors(GroupResult response) {
-    return ((GroupResult.Statuses) response)
-        .errors().stream().map(CoordinatorCalls::error).iterator();
+    return ((GroupResult.Statuses) response).errors().stream().map(KafkaErrors::of).iterator();
   }
 
   static MemberIdentity identity(String member, @Nullable String instance) {

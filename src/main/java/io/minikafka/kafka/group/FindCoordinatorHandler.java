@@ -5,8 +5,8 @@ import static io.minikafka.security.ResourceType.TRANSACTIONAL_ID;
 
 import io.minikafka.kafka.KafkaBroker;
 import io.minikafka.kafka.KafkaCall;
+import io.minikafka.result.Echo;
 import io.minikafka.security.ResourceType;
-import io.minikafka.topic.Echo;
 import io.minikafka.transaction.TransactionTable;
 import java.util.List;
 import java.util.Optional;

@@ -9,9 +9,9 @@ import io.minikafka.group.Groups;
 import io.minikafka.kafka.AuthorizedOperations;
 import io.minikafka.kafka.KafkaBroker;
 import io.minikafka.kafka.KafkaCall;
-import io.minikafka.topic.Echo;
-import io.minikafka.topic.Refusal;
-import io.minikafka.topic.Result;
+import io.minikafka.kafka.KafkaErrors;
+import io.minikafka.result.Echo;
+import io.minikafka.result.Result;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -127,24 +127,16 @@ final class GroupAdminHandler {
         .deletions()
         .group(call.caller(), name, false)
         .thenApply(
-            result -> result instanceof Result.Refused<?>(var why) ? error(why) : Errors.NONE)
+            result ->
+                result instanceof Result.Refused<?>(var why)
+                    ? KafkaErrors.ofDeleteGroups(why.error())
+                    : Errors.NONE)
         .thenApply(
             error ->
                 new DeletableGroupResult().setGroupId(name).setErrorCode(call.noteError(error)));
   }
 
-  private static Errors error(Refusal refusal) {
-    return switch (refusal.kind()) {
-      case NOT_FOUND -> Errors.GROUP_ID_NOT_FOUND;
-      case STATE -> Errors.NON_EMPTY_GROUP;
-      default -> Errors.COORDINATOR_NOT_AVAILABLE;
-    };
-  }
-
   static Errors unavailable(Throwable failure) {
-    return switch (Coordinator.RefusedException.of(failure).failed().cause()) {
-      case LOADING -> Errors.COORDINATOR_LOAD_IN_PROGRESS;
-      case DISK_FULL, STORAGE_FAILED, INTERNAL, SHUTTING_DOWN -> Errors.COORDINATOR_NOT_AVAILABLE;
-    };
+    return KafkaErrors.ofCoordinator(Coordinator.RefusedException.of(failure).refusal().error());
   }
 }

@@ -11,6 +11,7 @@ import io.minikafka.group.GroupResult;
 import io.minikafka.group.GroupResult.FetchedOffset;
 import io.minikafka.kafka.KafkaBroker;
 import io.minikafka.kafka.KafkaCall;
+import io.minikafka.kafka.KafkaErrors;
 import io.minikafka.security.Access;
 import io.minikafka.topic.Topic;
 import java.nio.charset.StandardCharsets;
@@ -105,7 +106,7 @@ final class OffsetFetchHandler {
               }
             }
             case Reply.Failure(var code, _) -> {
-              short error = call.noteError(CoordinatorCalls.error(code));
+              short error = call.noteError(KafkaErrors.ofGroupMember(code));
               if (call.version() < FIRST_TOP_LEVEL_ERROR_VERSION) {
                 wanted.values().forEach(partition -> partition.setErrorCode(error));
               } else {
@@ -131,7 +132,7 @@ final class OffsetFetchHandler {
         .data()
         .coordinator()
         .look(groups -> groups.checkMemberEpoch(request.groupId(), member, request.memberEpoch()))
-        .thenApply(CoordinatorCalls::error)
+        .thenApply(KafkaErrors::of)
         .exceptionally(GroupAdminHandler::unavailable)
         .thenCombine(
             fetched,

@@ -4,12 +4,11 @@ import io.minikafka.kafka.ApiTable;
 import io.minikafka.kafka.KafkaBroker;
 import io.minikafka.kafka.KafkaCall;
 import io.minikafka.kafka.KafkaErrors;
-import io.minikafka.protocol.ErrorCode;
+import io.minikafka.result.BrokerError;
+import io.minikafka.result.Refusal;
+import io.minikafka.result.Result;
 import io.minikafka.security.Acl;
 import io.minikafka.security.Authorizer;
-import io.minikafka.security.Security;
-import io.minikafka.topic.Refusal;
-import io.minikafka.topic.Result;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
@@ -29,7 +28,6 @@ import org.apache.kafka.common.message.DeleteAclsResponseData;
 import org.apache.kafka.common.message.DeleteAclsResponseData.DeleteAclsFilterResult;
 import org.apache.kafka.common.message.DescribeAclsRequestData;
 import org.apache.kafka.common.message.DescribeAclsResponseData;
-import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ApiError;
 import org.apache.kafka.common.requests.DeleteAclsResponse;
 import org.apache.kafka.common.requests.DescribeAclsResponse;
@@ -83,7 +81,7 @@ public final class AclHandler {
     var permission = AclPermissionType.fromCode(sent.permissionType());
     if (!pattern.isSpecific() || permission.isUnknown() || permission == AclPermissionType.ANY) {
       return Result.refused(
-          ErrorCode.INVALID_REQUEST, "An ACL must be LITERAL or PREFIXED, and ALLOW or DENY");
+          BrokerError.INVALID_REQUEST, "An ACL must be LITERAL or PREFIXED, and ALLOW or DENY");
     }
     return Acl.parse(
         sent.principal(),
@@ -130,7 +128,8 @@ public final class AclHandler {
     Result<Authorizer> admitted =
         request.filters().size() > MAX_FILTERS
             ? Result.refused(
-                ErrorCode.INVALID_REQUEST, "At most %d filters per request".formatted(MAX_FILTERS))
+                BrokerError.INVALID_REQUEST,
+                "At most %d filters per request".formatted(MAX_FILTERS))
             : authorizer;
     List<Result<AclBindingFilter>> parsed =
         request.filters().stream().map(one -> admitted.flatMap(_ -> filter(one))).toList();
@@ -187,7 +186,7 @@ public final class AclHandler {
                 AclOperation.fromCode(sent.operation()),
                 AclPermissionType.fromCode(sent.permissionType())));
     return filter.isUnknown()
-        ? Result.refused(ErrorCode.INVALID_REQUEST, "The filter has an unknown element")
+        ? Result.refused(BrokerError.INVALID_REQUEST, "The filter has an unknown element")
         : Result.done(filter);
   }
 
@@ -213,11 +212,7 @@ public final class AclHandler {
 
   private static ApiError error(Result<?> result) {
     return result instanceof Result.Refused<?>(Refusal why)
-        ? new ApiError(
-            why.reason().equals(Security.DISABLED)
-                ? Errors.SECURITY_DISABLED
-                : KafkaErrors.of(why.code()),
-            why.message())
+        ? new ApiError(KafkaErrors.of(why.error()), why.message())
         : ApiError.NONE;
   }
 }

@@ -4,12 +4,12 @@ import io.minikafka.kafka.ApiTable;
 import io.minikafka.kafka.KafkaBroker;
 import io.minikafka.kafka.KafkaCall;
 import io.minikafka.kafka.KafkaErrors;
-import io.minikafka.protocol.ErrorCode;
+import io.minikafka.result.BrokerError;
+import io.minikafka.result.Echo;
+import io.minikafka.result.Refusal;
+import io.minikafka.result.Result;
 import io.minikafka.security.Quota;
 import io.minikafka.security.Quotas;
-import io.minikafka.topic.Echo;
-import io.minikafka.topic.Refusal;
-import io.minikafka.topic.Result;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -143,7 +143,7 @@ public final class ClientQuotasHandler {
   }
 
   private static Result<Quotas.Change> invalid(String message) {
-    return Result.refused(ErrorCode.INVALID_REQUEST, message);
+    return Result.refused(BrokerError.INVALID_REQUEST, message);
   }
 
   private static AlterClientQuotasResponseData.EntryData altered(
@@ -159,7 +159,7 @@ public final class ClientQuotasHandler {
     }
     if (result instanceof Result.Refused<Quota>(Refusal why)) {
       altered
-          .setErrorCode(call.noteError(KafkaErrors.of(why.code())))
+          .setErrorCode(call.noteError(KafkaErrors.of(why.error())))
           .setErrorMessage(why.message());
     }
     return altered;

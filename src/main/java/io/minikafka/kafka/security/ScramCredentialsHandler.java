@@ -6,11 +6,12 @@ import io.minikafka.kafka.KafkaBroker;
 import io.minikafka.kafka.KafkaCall;
 import io.minikafka.kafka.KafkaErrors;
 import io.minikafka.protocol.Scram;
+import io.minikafka.result.BrokerError;
+import io.minikafka.result.Refusal;
+import io.minikafka.result.Result;
 import io.minikafka.security.ScramCredential;
 import io.minikafka.security.User;
 import io.minikafka.security.Users;
-import io.minikafka.topic.Refusal;
-import io.minikafka.topic.Result;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -178,11 +179,9 @@ public final class ScramCredentialsHandler {
       return ApiError.NONE;
     }
     Errors error =
-        switch (refusal.kind()) {
-          case INVALID -> Errors.UNACCEPTABLE_CREDENTIAL;
-          case NOT_FOUND -> Errors.RESOURCE_NOT_FOUND;
-          default -> KafkaErrors.of(refusal.code());
-        };
+        refusal.error() == BrokerError.INVALID_REQUEST
+            ? Errors.UNACCEPTABLE_CREDENTIAL
+            : KafkaErrors.of(refusal.error());
     return new ApiError(error, refusal.message());
   }
 }

@@ -1,12 +1,13 @@
 package io.minikafka.kafka.transaction;
 
-import io.minikafka.coordinator.GroupReply;
 import io.minikafka.group.GroupEvent;
 import io.minikafka.group.GroupResult;
 import io.minikafka.kafka.KafkaBroker;
 import io.minikafka.kafka.KafkaCall;
-import io.minikafka.topic.Echo;
-import io.minikafka.topic.Result;
+import io.minikafka.kafka.KafkaErrors;
+import io.minikafka.result.BrokerError;
+import io.minikafka.result.Echo;
+import io.minikafka.result.Result;
 import io.minikafka.transaction.ProducerEpoch;
 import io.minikafka.transaction.TransactionRequest;
 import java.util.concurrent.CompletableFuture;
@@ -37,7 +38,10 @@ public final class TransactionCalls {
     if (id.isEmpty()) {
       return CompletableFuture.completedFuture(new Outcome(Errors.INVALID_REQUEST));
     }
-    return ask(broker, ticket -> new GroupEvent.Transactional(ticket, id, request))
+    return broker
+        .data()
+        .coordinator()
+        .ask(ticket -> new GroupEvent.Transactional(ticket, id, request))
         .thenApply(reply -> outcome(call, id, reply));
   }
 
@@ -56,26 +60,18 @@ public final class TransactionCalls {
                         new Outcome(Errors.COORDINATOR_LOAD_IN_PROGRESS)));
   }
 
-  static CompletableFuture<GroupReply> ask(KafkaBroker broker, LongFunction<GroupEvent> event) {
-    var reply = new CompletableFuture<GroupReply>();
-    broker.data().coordinator().ask(0, event, reply::complete);
-    return reply;
-  }
-
-  static Outcome outcome(KafkaCall call, String id, GroupReply reply) {
+  static Outcome outcome(KafkaCall call, String id, Result<GroupResult> reply) {
     return switch (reply) {
-      case GroupReply.Answered(GroupResult.Transactional(var error, var producer)) ->
-          new Outcome(Errors.valueOf(error.name()), producer, null);
-      case GroupReply.Answered(GroupResult.Refused(_, String limit)) -> {
-        call.warn("Rejected a request for transactional id '%s': %s".formatted(Echo.of(id), limit));
-        yield new Outcome(Errors.POLICY_VIOLATION, ProducerEpoch.NONE, limit);
+      case Result.Done(GroupResult.Transactional(var error, var producer)) ->
+          new Outcome(KafkaErrors.of(error), producer, null);
+      case Result.Done(var other) -> throw new IllegalStateException("Unexpected " + other);
+      case Result.Refused(var why) when why.error() == BrokerError.LIMIT_REACHED -> {
+        call.warn(
+            "Rejected a request for transactional id '%s': %s"
+                .formatted(Echo.of(id), why.message()));
+        yield new Outcome(Errors.POLICY_VIOLATION, ProducerEpoch.NONE, why.message());
       }
-      case GroupReply.Answered other -> throw new IllegalStateException("Unexpected " + other);
-      case GroupReply.Failed(var cause, _) ->
-          new Outcome(
-              cause == GroupReply.Cause.LOADING
-                  ? Errors.COORDINATOR_LOAD_IN_PROGRESS
-                  : Errors.COORDINATOR_NOT_AVAILABLE);
+      case Result.Refused(var why) -> new Outcome(KafkaErrors.ofCoordinator(why.error()));
     };
   }
 }

@@ -2,15 +2,16 @@ package io.minikafka.kafka.transaction;
 
 import static io.minikafka.security.Operation.READ;
 
-import io.minikafka.coordinator.GroupReply;
 import io.minikafka.group.GroupEvent;
 import io.minikafka.group.GroupResult;
 import io.minikafka.group.KafkaCommit;
 import io.minikafka.group.MemberIdentity;
 import io.minikafka.kafka.KafkaBroker;
 import io.minikafka.kafka.KafkaCall;
+import io.minikafka.kafka.KafkaErrors;
 import io.minikafka.kafka.KafkaHandler;
 import io.minikafka.partition.Partition;
+import io.minikafka.result.Result;
 import io.minikafka.topic.Topic;
 import io.minikafka.transaction.PartitionOffset;
 import io.minikafka.transaction.ProducerEpoch;
@@ -93,21 +94,20 @@ record TxnOffsetCommitHandler(KafkaBroker broker)
             request.memberId(), Objects.requireNonNullElse(request.groupInstanceId(), ""));
     var commit = new KafkaCommit(sender, request.generationIdOrMemberEpoch(), offsets);
     boolean addsGroup = call.version() >= ADDS_GROUP_SINCE;
-    return TransactionCalls.ask(
-            broker,
+    return broker
+        .data()
+        .coordinator()
+        .ask(
             ticket ->
                 new GroupEvent.TransactionalCommit(
                     ticket, id, producer, addsGroup, request.groupId(), commit))
         .thenApply(
             reply ->
                 switch (reply) {
-                  case GroupReply.Answered(GroupResult.Statuses(var errors)) ->
-                      errors.stream()
-                          .map(error -> forClient(Errors.valueOf(error.name()), call))
-                          .toList();
-                  case GroupReply.Answered(GroupResult.Status(var error)) ->
-                      Collections.nCopies(
-                          offsets.size(), forClient(Errors.valueOf(error.name()), call));
+                  case Result.Done(GroupResult.Statuses(var errors)) ->
+                      errors.stream().map(error -> forClient(KafkaErrors.of(error), call)).toList();
+                  case Result.Done(GroupResult.Status(var error)) ->
+                      Collections.nCopies(offsets.size(), forClient(KafkaErrors.of(error), call));
                   default ->
                       Collections.nCopies(
                           offsets.size(),

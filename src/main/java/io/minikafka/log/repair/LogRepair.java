@@ -19,7 +19,7 @@ import io.minikafka.log.write.LogFlusher;
 import io.minikafka.log.write.LogWriter;
 import io.minikafka.partition.admin.RepairAction;
 import io.minikafka.partition.admin.RepairResult;
-import io.minikafka.partition.admin.RepairResult.Reason;
+import io.minikafka.result.BrokerError;
 import io.minikafka.storage.Disk;
 import io.minikafka.storage.DiskFile;
 import io.minikafka.storage.DiskFullException;
@@ -45,10 +45,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LogRepair {
   private static final RepairResult.Refused CLOSED =
-      new RepairResult.Refused(Reason.CLOSED, "the partition was closed");
+      new RepairResult.Refused(BrokerError.UNKNOWN_TOPIC, "the partition was closed");
 
   private static final RepairResult.Refused GIVEN_UP =
-      new RepairResult.Refused(Reason.NOT_DAMAGED, "retention has deleted the segment");
+      new RepairResult.Refused(BrokerError.NOT_DAMAGED, "retention has deleted the segment");
 
   private final OpenLog log;
   private final LogWriter writer;
@@ -128,7 +128,7 @@ public final class LogRepair {
           return log.isClosed()
               ? CLOSED
               : new RepairResult.Refused(
-                  Reason.NOT_POSSIBLE, "the segment changed during the repair; try again");
+                  BrokerError.NOT_POSSIBLE, "the segment changed during the repair; try again");
         }
         originals.add(sealed);
       }
@@ -236,7 +236,7 @@ public final class LogRepair {
   private RepairResult endAnew(Window window, RepairPlan plan) throws IOException {
     if (plan.way() != RepairPlan.Way.NEW_END) {
       return new RepairResult.Refused(
-          Reason.NOT_POSSIBLE, "the log changed during the repair; try again");
+          BrokerError.NOT_POSSIBLE, "the log changed during the repair; try again");
     }
     return withCopies(
         plan,
@@ -301,6 +301,6 @@ public final class LogRepair {
 
   private static RepairResult noRoom(IOException cause) {
     return new RepairResult.Refused(
-        Reason.NO_ROOM, "not enough disk space for the repair: " + cause.getMessage());
+        BrokerError.DISK_FULL, "not enough disk space for the repair: " + cause.getMessage());
   }
 }

@@ -15,7 +15,7 @@ import io.minikafka.log.state.LogState;
 import io.minikafka.log.state.OpenLog;
 import io.minikafka.partition.admin.RepairAction;
 import io.minikafka.partition.admin.RepairResult;
-import io.minikafka.partition.admin.RepairResult.Reason;
+import io.minikafka.result.BrokerError;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,24 +44,24 @@ final class RepairPlanner {
   Outcome plan(RepairAction action, long offset) throws IOException {
     LogState now = log.state();
     if (log.isClosed()) {
-      return refused(Reason.CLOSED, "the partition was closed");
+      return refused(BrokerError.UNKNOWN_TOPIC, "the partition was closed");
     }
     if (!now.readable() || log.context().committer().hasFailed()) {
       return refused(
-          Reason.NOT_POSSIBLE,
+          BrokerError.NOT_POSSIBLE,
           "the partition cannot be repaired while it cannot be read (%s); restart the broker first"
               .formatted(now.offline()));
     }
     if (now.isOffline() && !now.damage().endRefused()) {
       return refused(
-          Reason.NOT_POSSIBLE,
+          BrokerError.NOT_POSSIBLE,
           "the partition is offline for a reason other than corruption (%s); restart the broker first"
               .formatted(now.offline()));
     }
     Optional<DamageRange> known = now.damage().at(offset).or(() -> behindTheEnd(now, offset));
     if (known.isEmpty()) {
       return refused(
-          Reason.NOT_DAMAGED, "offset %d is not corrupt; %s".formatted(offset, named(now)));
+          BrokerError.NOT_DAMAGED, "offset %d is not corrupt; %s".formatted(offset, named(now)));
     }
     Outcome outcome = plan(action, offset, now, known.get());
     return outcome instanceof Outcome.Planned(RepairPlan plan) ? unlessNoRoom(plan) : outcome;
@@ -110,26 +110,26 @@ final class RepairPlanner {
     if (isRefusedEnd) {
       return known.to() - rewrittenBase(known, view) > Integer.MAX_VALUE
           ? refused(
-              Reason.NOT_POSSIBLE,
+              BrokerError.NOT_POSSIBLE,
               "the corrupt range is too large for one segment; truncate the log instead")
           : planned(action, now, known, Way.NEW_END);
     }
     if (view.isEmpty()) {
       return known.to() - known.from() > Integer.MAX_VALUE
           ? refused(
-              Reason.NOT_POSSIBLE,
+              BrokerError.NOT_POSSIBLE,
               "the corrupt range is too large for one segment; delete the records below"
                   + " offset %d instead".formatted(known.to()))
           : planned(action, now, known, Way.SWAP);
     }
     boolean active = view.get().segment() instanceof ActiveSegment;
     if (active && now.isOffline()) {
-      return refused(Reason.NOT_POSSIBLE, "the end of the log is corrupt; repair it first");
+      return refused(BrokerError.NOT_POSSIBLE, "the end of the log is corrupt; repair it first");
     }
     Optional<DamageRange> range = narrowed(known, offset, view.get());
     if (range.isEmpty()) {
       return refused(
-          Reason.NOT_DAMAGED,
+          BrokerError.NOT_DAMAGED,
           "offset %d is intact; run log verify to list the corrupt ranges".formatted(offset));
     }
     Way way = active ? Way.SEAL_AND_SWAP : Way.SWAP;
@@ -140,7 +140,7 @@ final class RepairPlanner {
     long start = Math.max(now.start(), log.startToCome());
     if (known.from() < start) {
       return refused(
-          Reason.NOT_POSSIBLE,
+          BrokerError.NOT_POSSIBLE,
           "the log begins at offset %d, inside the corrupt range; skip it instead"
               .formatted(start));
     }
@@ -148,13 +148,13 @@ final class RepairPlanner {
         now.damage().ranges().stream().filter(range -> range.to() == known.from()).findFirst();
     if (before.isPresent() && before.get().from() < start) {
       return refused(
-          Reason.NOT_POSSIBLE,
+          BrokerError.NOT_POSSIBLE,
           "the log begins at offset %d, and the preceding range is also corrupt; skip it instead"
               .formatted(start));
     }
     if (before.isPresent()) {
       return refused(
-          Reason.NOT_POSSIBLE,
+          BrokerError.NOT_POSSIBLE,
           "the range ending at offset %d is also corrupt; truncate there"
               .formatted(known.from() - 1));
     }
@@ -224,7 +224,7 @@ final class RepairPlanner {
     long room = context.quarantine().roomBytes();
     if (aside > room) {
       return refused(
-          Reason.NO_ROOM,
+          BrokerError.DISK_FULL,
           ("the repair must save %d bytes, but the quarantine has only %d bytes left"
                   + " (minikafka.storage.quarantine-bytes); empty it or raise the limit")
               .formatted(aside, room));
@@ -233,7 +233,7 @@ final class RepairPlanner {
     long free = log.disk().usableBytes(context.data());
     return free < written
         ? refused(
-            Reason.NO_ROOM,
+            BrokerError.DISK_FULL,
             "%d bytes of the disk are free, the repair needs %d".formatted(free, written))
         : new Outcome.Planned(plan);
   }
@@ -254,7 +254,7 @@ final class RepairPlanner {
     return view.map(v -> v.segment().baseOffset()).orElse(range.from());
   }
 
-  private static Outcome refused(Reason reason, String message) {
+  private static Outcome refused(BrokerError reason, String message) {
     return new Outcome.Refused(new RepairResult.Refused(reason, message));
   }
 }

@@ -1,28 +1,16 @@
 package io.minikafka.partition.admin;
 
+import io.minikafka.result.BrokerError;
+
 /** The answer to {@code PartitionStore.repair}. */
 public sealed interface RepairResult {
   /** It was done, or would be. */
   record Done(Repair repair) implements RepairResult {}
 
   /** Nothing was changed. */
-  record Refused(Reason reason, String message) implements RepairResult {}
-
-  /** Why not. */
-  enum Reason {
-    /** There is no damage at that offset. */
-    NOT_DAMAGED,
-    /** This damage cannot be repaired so, or not now; the message says how. */
-    NOT_POSSIBLE,
-    /** No room on the disk, or none for the copy. */
-    NO_ROOM,
-    /** The partition was closed, because its topic was deleted. */
-    CLOSED,
-    /** The partition was closed, because the broker stops. */
-    SHUTTING_DOWN
-  }
+  record Refused(BrokerError error, String message) implements RepairResult {}
 
   static RepairResult notDamaged(long offset) {
-    return new Refused(Reason.NOT_DAMAGED, "offset %d is not corrupt".formatted(offset));
+    return new Refused(BrokerError.NOT_DAMAGED, "offset %d is not corrupt".formatted(offset));
   }
 }

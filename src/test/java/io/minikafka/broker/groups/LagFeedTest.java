@@ -7,8 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.minikafka.HandTimers;
 import io.minikafka.TopicPartition;
 import io.minikafka.group.GroupSummary;
-import io.minikafka.topic.Refusal;
-import io.minikafka.topic.Result;
+import io.minikafka.result.BrokerError;
+import io.minikafka.result.Refusal;
+import io.minikafka.result.Result;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -157,7 +158,7 @@ class LagFeedTest {
 
   @Test
   void refusalAndFailureArePassedOn() {
-    Refusal refusal = Refusal.of(Refusal.Kind.UNAVAILABLE, "GROUPS_NOT_SERVED", "not now");
+    Refusal refusal = Refusal.of(BrokerError.COORDINATOR_LOADING, "not now");
     page = CompletableFuture.completedFuture(Result.refused(refusal));
     assertEquals(Result.refused(refusal), feed.next().join());
     page = CompletableFuture.failedFuture(new IllegalStateException("a bug"));

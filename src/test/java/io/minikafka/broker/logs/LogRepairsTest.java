@@ -17,7 +17,7 @@ import io.minikafka.partition.admin.Repair;
 import io.minikafka.partition.admin.RepairAction;
 import io.minikafka.protocol.ErrorCode;
 import io.minikafka.protocol.Fetch;
-import io.minikafka.topic.Result;
+import io.minikafka.result.Result;
 import io.minikafka.topic.Topic;
 import java.nio.file.Path;
 import java.time.Instant;

@@ -12,8 +12,9 @@ import io.minikafka.broker.TestBroker;
 import io.minikafka.broker.api.BrokerLimits;
 import io.minikafka.broker.data.Locator;
 import io.minikafka.partition.FlushPolicy;
-import io.minikafka.topic.Refusal;
-import io.minikafka.topic.Result;
+import io.minikafka.result.BrokerError;
+import io.minikafka.result.Refusal;
+import io.minikafka.result.Result;
 import io.minikafka.topic.Topic;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -50,7 +51,7 @@ class TailFeedTest {
       var second = feed.next();
       timers.advanceMs(1000);
       Refusal refusal = assertInstanceOf(Result.Refused.class, second.join()).refusal();
-      assertEquals("DAMAGED_RANGE", refusal.reason());
+      assertEquals(BrokerError.DAMAGED_RANGE, refusal.error());
       assertTrue(refusal.message().contains("offset 1: unknown entry kind 9"), refusal.message());
     }
   }

@@ -14,7 +14,7 @@ import io.minikafka.partition.PartitionSettings;
 import io.minikafka.partition.PartitionStore;
 import io.minikafka.partition.StoreSettings;
 import io.minikafka.partition.admin.LogCheck.Finding;
-import io.minikafka.topic.Result;
+import io.minikafka.result.Result;
 import io.minikafka.topic.Topic;
 import io.minikafka.topic.TopicEntry;
 import io.minikafka.topic.TopicSettings;

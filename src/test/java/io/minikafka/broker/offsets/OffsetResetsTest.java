@@ -12,7 +12,6 @@ import io.minikafka.broker.FileStore;
 import io.minikafka.broker.HeapPool;
 import io.minikafka.broker.TestBroker;
 import io.minikafka.broker.api.BrokerLimits;
-import io.minikafka.broker.groups.GroupRefusals;
 import io.minikafka.broker.groups.GroupTopics;
 import io.minikafka.codec.Bytes;
 import io.minikafka.coordinator.Coordinator;
@@ -22,9 +21,10 @@ import io.minikafka.group.GroupLimits;
 import io.minikafka.partition.FlushPolicy;
 import io.minikafka.partition.NoRoomException;
 import io.minikafka.record.BatchBuilder;
+import io.minikafka.result.BrokerError;
+import io.minikafka.result.Refusal;
+import io.minikafka.result.Result;
 import io.minikafka.security.Access;
-import io.minikafka.topic.Refusal;
-import io.minikafka.topic.Result;
 import io.minikafka.topic.Topic;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -167,14 +167,17 @@ class OffsetResetsTest {
     FileStore store = broker.store(log, 0);
     store.appendFailure = Optional.of(new NoRoomException("full", new IOException("full")));
     Refusal full = refusal(get(resets.apply(Caller.BROKER, plan.token(), false, false)));
-    assertEquals(Refusal.Kind.EXHAUSTED, full.kind());
-    assertEquals("DISK_FULL", full.reason());
+    assertEquals(BrokerError.DISK_FULL, full.error());
 
     store.appendFailure = Optional.empty();
     Result<AppliedReset> done = get(resets.apply(Caller.BROKER, plan.token(), false, false));
     while (done instanceof Result.Refused<AppliedReset>(Refusal refusal)) {
       assertTrue(
-          List.of("DISK_FULL", GroupRefusals.GROUPS_NOT_SERVED).contains(refusal.reason()),
+          List.of(
+                  BrokerError.DISK_FULL,
+                  BrokerError.COORDINATOR_LOADING,
+                  BrokerError.COORDINATOR_UNAVAILABLE)
+              .contains(refusal.error()),
           refusal::toString);
       timers.advanceMs(100);
       done = get(resets.apply(Caller.BROKER, plan.token(), false, false));
@@ -208,7 +211,8 @@ class OffsetResetsTest {
     assertEquals(OptionalLong.of(7), one.oldOffset());
     assertEquals(OptionalLong.of(3), one.newOffset());
     assertEquals(
-        "NOTHING_TO_UNDO", refusal(get(later.undo(Caller.BROKER, "g", false, false))).reason());
+        BrokerError.NOTHING_TO_UNDO,
+        refusal(get(later.undo(Caller.BROKER, "g", false, false))).error());
     next.stop().get(10, TimeUnit.SECONDS);
   }
 

@@ -15,10 +15,10 @@ import io.minikafka.codec.Bytes;
 import io.minikafka.partition.FlushPolicy;
 import io.minikafka.protocol.Call;
 import io.minikafka.protocol.Calls;
-import io.minikafka.protocol.ErrorCode;
 import io.minikafka.protocol.Hello;
 import io.minikafka.protocol.Metadata;
 import io.minikafka.protocol.Produce;
+import io.minikafka.result.BrokerError;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Path;
@@ -82,7 +82,8 @@ class DispatchTest {
       assertEquals(1, replies.size(), call.toString());
       assertNotNull(replies.getFirst());
       assertEquals(
-          "%s %d %d 0".formatted(call.api(), call.version(), replies.getFirst().error().code()),
+          "%s %d %d 0"
+              .formatted(call.api(), call.version(), NativeErrors.code(replies.getFirst().error())),
           observed.removeLast());
     }
   }
@@ -103,7 +104,7 @@ class DispatchTest {
     broker.dispatcher.handle(
         session, Produce.V0, new Produce.RequestV0("t", 0, 1, records), replies::add);
     assertEquals(
-        List.of(Reply.failure(ErrorCode.INTERNAL_ERROR, "Internal error; see the broker log")),
+        List.of(Reply.failure(BrokerError.INTERNAL_ERROR, "Internal error; see the broker log")),
         replies);
   }
 

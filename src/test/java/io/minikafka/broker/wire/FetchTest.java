@@ -17,6 +17,7 @@ import io.minikafka.partition.FlushPolicy;
 import io.minikafka.partition.ReadResult;
 import io.minikafka.protocol.ErrorCode;
 import io.minikafka.protocol.Fetch;
+import io.minikafka.result.BrokerError;
 import io.minikafka.topic.Topic;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -360,7 +361,7 @@ class FetchTest {
     broker.store(topic, 0).cold = true;
     workerStopped = true;
     send(0, 1, 5000, part(0, 0, 5000));
-    assertEquals(ErrorCode.SHUTTING_DOWN, replies.removeLast().error());
+    assertEquals(BrokerError.SHUTTING_DOWN, replies.removeLast().error());
   }
 
   @Test
@@ -433,10 +434,10 @@ class FetchTest {
     append(1, 10);
     broker.store(topic, 1).readBug = Optional.of(new IllegalStateException("a bug"));
     send(0, 1, 5000, part(0, 0, 5000), part(1, 0, 5000));
-    assertEquals(ErrorCode.INTERNAL_ERROR, replies.removeLast().error());
+    assertEquals(BrokerError.INTERNAL_ERROR, replies.removeLast().error());
     broker.store(topic, 1).cold = true;
     send(0, 1, 5000, part(0, 0, 5000), part(1, 0, 5000));
     peer.run();
-    assertEquals(ErrorCode.INTERNAL_ERROR, replies.removeLast().error());
+    assertEquals(BrokerError.INTERNAL_ERROR, replies.removeLast().error());
   }
 }

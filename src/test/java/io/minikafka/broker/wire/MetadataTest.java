@@ -11,8 +11,8 @@ import io.minikafka.broker.api.BrokerLimits;
 import io.minikafka.broker.api.Reply;
 import io.minikafka.broker.data.Session;
 import io.minikafka.partition.FlushPolicy;
-import io.minikafka.protocol.ErrorCode;
 import io.minikafka.protocol.Metadata;
+import io.minikafka.result.BrokerError;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -62,14 +62,14 @@ class MetadataTest {
   void requestMayNameAsManyTopicsAsTheLimitSays() throws Exception {
     broker.create("t", 1);
 
-    assertEquals(ErrorCode.NONE, ask(Collections.nCopies(MAX_TOPICS, "t")).error());
+    assertEquals(BrokerError.NONE, ask(Collections.nCopies(MAX_TOPICS, "t")).error());
   }
 
   @Test
   void requestThatNamesMoreTopicsIsRefusedWithTheLimit() {
     assertEquals(
         Reply.failure(
-            ErrorCode.LIMIT_REACHED,
+            BrokerError.LIMIT_REACHED,
             "101 topics in one request; the limit is 100 (minikafka.net.max-request-topics)"),
         ask(Collections.nCopies(MAX_TOPICS + 1, "t")));
   }
@@ -80,10 +80,10 @@ class MetadataTest {
 
     assertEquals(
         Reply.failure(
-            ErrorCode.LIMIT_REACHED,
+            BrokerError.LIMIT_REACHED,
             "the metadata of 50 topics takes 71400 bytes or more, the limit is 65536"
                 + " (minikafka.net.max-frame-bytes); request fewer topics"),
         ask(Collections.nCopies(50, "t")));
-    assertEquals(ErrorCode.NONE, ask(Collections.nCopies(45, "t")).error());
+    assertEquals(BrokerError.NONE, ask(Collections.nCopies(45, "t")).error());
   }
 }

@@ -22,7 +22,7 @@ import io.minikafka.partition.admin.RepairAction;
 import io.minikafka.record.Entry;
 import io.minikafka.record.Header;
 import io.minikafka.record.Partitioner;
-import io.minikafka.topic.Result;
+import io.minikafka.result.Result;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.net.InetAddress;

@@ -12,7 +12,7 @@ import io.minikafka.broker.topics.TopicDescription;
 import io.minikafka.log.file.LogFiles;
 import io.minikafka.partition.admin.Repair;
 import io.minikafka.partition.admin.RepairAction;
-import io.minikafka.topic.Result;
+import io.minikafka.result.Result;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;

@@ -17,7 +17,7 @@ import io.minikafka.partition.PartitionStore;
 import io.minikafka.partition.ReadResult;
 import io.minikafka.partition.admin.Repair;
 import io.minikafka.partition.admin.RepairAction;
-import io.minikafka.partition.admin.RepairResult.Reason;
+import io.minikafka.result.BrokerError;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -97,7 +97,7 @@ class RepairEndTest {
     Files.write(rig.bench.logFile(30), new byte[777], StandardOpenOption.APPEND);
     store = rig.open();
     assertTrue(store.snapshot().isOffline());
-    assertEquals(Reason.NOT_DAMAGED, refused(store, RepairAction.CUT, 39).reason());
+    assertEquals(BrokerError.NOT_DAMAGED, refused(store, RepairAction.CUT, 39).error());
     Repair done = repaired(store, RepairAction.CUT, 40);
     assertEquals(0, done.lostOffsets());
     assertEquals(777, done.bytesSetAside());
@@ -177,15 +177,15 @@ class RepairEndTest {
   void aClosedLogIsNotRepaired() throws IOException {
     PartitionStore store = withRefusedEnd();
     store.close();
-    assertEquals(Reason.CLOSED, refused(store, RepairAction.CUT, 37).reason());
-    assertEquals(Reason.CLOSED, refused(store, RepairAction.SKIP, 37).reason());
+    assertEquals(BrokerError.UNKNOWN_TOPIC, refused(store, RepairAction.CUT, 37).error());
+    assertEquals(BrokerError.UNKNOWN_TOPIC, refused(store, RepairAction.SKIP, 37).error());
   }
 
   @Test
   void theSecondOfTwoRepairsFindsNothingToDo() throws IOException {
     PartitionStore store = withRefusedEnd();
     repaired(store, RepairAction.SKIP, 37);
-    assertEquals(Reason.NOT_DAMAGED, refused(store, RepairAction.SKIP, 37).reason());
-    assertEquals(Reason.NOT_DAMAGED, refused(store, RepairAction.CUT, 37).reason());
+    assertEquals(BrokerError.NOT_DAMAGED, refused(store, RepairAction.SKIP, 37).error());
+    assertEquals(BrokerError.NOT_DAMAGED, refused(store, RepairAction.CUT, 37).error());
   }
 }

@@ -13,7 +13,7 @@ import io.minikafka.log.file.SegmentSwap;
 import io.minikafka.partition.PartitionStore;
 import io.minikafka.partition.admin.RepairAction;
 import io.minikafka.partition.admin.RepairResult;
-import io.minikafka.partition.admin.RepairResult.Reason;
+import io.minikafka.result.BrokerError;
 import io.minikafka.sim.SimDisk;
 import io.minikafka.storage.DirectorySettings;
 import java.io.IOException;
@@ -70,7 +70,7 @@ class RepairFaultTest {
   void aDiskThatIsFullChangesNothing() throws IOException {
     for (RepairAction action : RepairAction.values()) {
       disk.limitFreeBytes(500);
-      assertEquals(Reason.NO_ROOM, refused(action).reason());
+      assertEquals(BrokerError.DISK_FULL, refused(action).error());
       nothingHasChanged();
     }
     disk.limitFreeBytes(Long.MAX_VALUE);
@@ -87,7 +87,7 @@ class RepairFaultTest {
                 throw new io.minikafka.storage.DiskFullException("no room for " + path);
               }
             };
-        assertEquals(Reason.NO_ROOM, refused(action).reason());
+        assertEquals(BrokerError.DISK_FULL, refused(action).error());
         nothingHasChanged();
       }
     }
@@ -110,7 +110,7 @@ class RepairFaultTest {
         };
     RepairResult.Refused refused =
         assertInstanceOf(RepairResult.Refused.class, store.repair(RepairAction.SKIP, 30, false));
-    assertEquals(Reason.NO_ROOM, refused.reason());
+    assertEquals(BrokerError.DISK_FULL, refused.error());
     assertEquals(List.of(0L, 10L, 20L, 30L, 40L), bench.bases());
     assertEquals(2, store.damage().size());
     bench.disk.fault = (what, path) -> {};
@@ -133,7 +133,7 @@ class RepairFaultTest {
     bench.directory = bench.openDirectory();
     store = open();
     RepairResult.Refused full = refused(RepairAction.SKIP);
-    assertEquals(Reason.NO_ROOM, full.reason());
+    assertEquals(BrokerError.DISK_FULL, full.error());
     assertTrue(full.message().contains("minikafka.storage.quarantine-bytes"), full.message());
     nothingHasChanged();
   }
@@ -182,7 +182,7 @@ class RepairFaultTest {
     }
     check.close();
     assertEquals(List.of(), store.damage());
-    assertEquals(Reason.NOT_DAMAGED, refused(RepairAction.SKIP).reason());
+    assertEquals(BrokerError.NOT_DAMAGED, refused(RepairAction.SKIP).error());
   }
 
   @Test
@@ -220,7 +220,7 @@ class RepairFaultTest {
             store.close();
           }
         };
-    assertEquals(Reason.CLOSED, refused(RepairAction.SKIP).reason());
+    assertEquals(BrokerError.UNKNOWN_TOPIC, refused(RepairAction.SKIP).error());
     assertTrue(closed[0]);
   }
 

@@ -24,7 +24,7 @@ import io.minikafka.partition.admin.LogCheck.Finding;
 import io.minikafka.partition.admin.Repair;
 import io.minikafka.partition.admin.RepairAction;
 import io.minikafka.partition.admin.RepairResult;
-import io.minikafka.partition.admin.RepairResult.Reason;
+import io.minikafka.result.BrokerError;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -248,7 +248,7 @@ class RepairTest {
     verified(store);
     TreeMap<String, byte[]> image = image();
     RepairResult.Refused good = refused(store, RepairAction.SKIP, 20);
-    assertEquals(Reason.NOT_DAMAGED, good.reason());
+    assertEquals(BrokerError.NOT_DAMAGED, good.error());
     assertEquals("offset 20 is not corrupt; corrupt offsets: 15 to 19", good.message());
     rig.bench.disk.fault =
         (action, path) -> {
@@ -287,7 +287,7 @@ class RepairTest {
     verified(store);
     TreeMap<String, byte[]> image = image();
     Thread closing = closedAtTheFirst("create", LogFiles.CLEANED, store);
-    assertEquals(Reason.CLOSED, refused(store, RepairAction.SKIP, 15).reason());
+    assertEquals(BrokerError.UNKNOWN_TOPIC, refused(store, RepairAction.SKIP, 15).error());
     closing.join();
     image().forEach((name, bytes) -> assertArrayEquals(image.getOrDefault(name, bytes), bytes));
     assertTrue(Files.exists(rig.bench.logFile(10)));
@@ -316,8 +316,8 @@ class RepairTest {
           if (action.equals(deed) && path.toString().endsWith(nameEnd)) {
             closing.start();
             while (!(store.repair(RepairAction.SKIP, 15, true)
-                    instanceof RepairResult.Refused(Reason reason, String message)
-                && reason == Reason.CLOSED)) {
+                    instanceof RepairResult.Refused(BrokerError reason, String message)
+                && reason == BrokerError.UNKNOWN_TOPIC)) {
               Thread.onSpinWait();
             }
           }

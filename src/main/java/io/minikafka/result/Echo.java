@@ -1,6 +1,6 @@
-package io.minikafka.topic;
+package io.minikafka.result;
 
-/** What somebody sent, as an error may repeat it: printable and short. Stateless. */
+/** Makes a client's text short and printable, for use in an error message. */
 public final class Echo {
   private static final int MAX_CHARS = 60;
 

@@ -1,14 +1,9 @@
-package io.minikafka.topic;
+package io.minikafka.result;
 
-import io.minikafka.protocol.ErrorCode;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/**
- * The value of an administrative operation, or why it was refused.
- *
- * @param <T> what is given if it was done
- */
+/** The value of an operation, or why it was refused. */
 public sealed interface Result<T> {
   record Done<T>(T value) implements Result<T> {}
 
@@ -22,7 +17,7 @@ public sealed interface Result<T> {
     return new Refused<>(refusal);
   }
 
-  static <T> Result<T> refused(ErrorCode code, String message) {
+  static <T> Result<T> refused(BrokerError code, String message) {
     return refused(Refusal.of(code, message));
   }
 

@@ -1,0 +1,81 @@
+package io.minikafka.result;
+
+/**
+ * Why the broker did not carry out a request. The name is the gRPC reason unless the gRPC front end
+ * says otherwise, so it is public API. The order has no meaning.
+ */
+public enum BrokerError {
+  /** Success, in results that have one error for each partition. */
+  NONE,
+
+  // Any request.
+  INVALID_REQUEST,
+  LIMIT_REACHED,
+  THROTTLED,
+  SHUTTING_DOWN,
+  INTERNAL_ERROR,
+
+  // Topics and logs.
+  /** No such topic, or no such partition of it. */
+  UNKNOWN_TOPIC,
+  TOPIC_EXISTS,
+  /** The client's metadata is out of date. */
+  NOT_LEADER,
+  OFFSET_OUT_OF_RANGE,
+  LOG_TRUNCATED,
+  DAMAGED_RANGE,
+  /** Nothing was written. */
+  DISK_FULL,
+  /** A write that fails with this may or may not be in the log after a restart. */
+  STORAGE_FAILED,
+  /** The request needs the offsets of a partition that cannot be read. */
+  PARTITION_OFFLINE,
+
+  // Rejected batches.
+  CORRUPT_MESSAGE,
+  MESSAGE_TOO_LARGE,
+  /** A record for a compacted topic has no key. */
+  KEY_REQUIRED,
+  OUT_OF_ORDER_SEQUENCE,
+  FENCED_PRODUCER,
+  /** The batch does not belong to an ongoing transaction of its producer. */
+  INVALID_TRANSACTION,
+
+  // Groups and transactions.
+  /** The offsets log is being read, or the coordinator is overloaded. */
+  COORDINATOR_LOADING,
+  /** The offsets log has failed. The request may or may not have taken effect. */
+  COORDINATOR_UNAVAILABLE,
+  UNKNOWN_MEMBER,
+  ILLEGAL_GENERATION,
+  REBALANCE_IN_PROGRESS,
+  NOT_OWNER,
+  FENCED_INSTANCE,
+  UNKNOWN_GROUP,
+  GROUP_IN_USE,
+  UNKNOWN_TRANSACTIONAL_ID,
+  TRANSACTION_NOT_ONGOING,
+
+  // Offset resets.
+  UNKNOWN_PLAN,
+  /** The state has changed since the plan or the reset was made. */
+  STATE_MOVED,
+  NOTHING_TO_UNDO,
+  /** The caller cancelled the request for a plan. */
+  WITHDRAWN,
+
+  // Repairs, backups and connections.
+  NOT_DAMAGED,
+  /** The repair cannot be done in this way, or not now. */
+  NOT_POSSIBLE,
+  BACKUP_STALLED,
+  CANCELLED,
+  UNKNOWN_CONNECTION,
+
+  // Security.
+  UNAUTHENTICATED,
+  FORBIDDEN,
+  UNKNOWN_USER,
+  USER_EXISTS,
+  SECURITY_DISABLED
+}
