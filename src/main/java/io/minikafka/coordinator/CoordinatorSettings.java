@@ -11,12 +11,4 @@ import io.minikafka.transaction.TransactionLimits;
  *     new state, so that groups written under a higher limit still open
  */
 public record CoordinatorSettings(
-    GroupLimits limits, long sweepIntervalMs, long maxLoadBytes, TransactionLimits transactions) {
-  public CoordinatorSettings(GroupLimits limits, long sweepIntervalMs, long maxLoadBytes) {
-    this(limits, sweepIntervalMs, maxLoadBytes, TransactionLimits.DEFAULTS);
-  }
-
-  public CoordinatorSettings(GroupLimits limits, long sweepIntervalMs) {
-    this(limits, sweepIntervalMs, Long.MAX_VALUE);
-  }
-}
+    GroupLimits limits, long sweepIntervalMs, long maxLoadBytes, TransactionLimits transactions) {}

@@ -27,16 +27,6 @@ public record Surroundings(
     EngineObserver observer,
     FormatGate format) {
 
-  /** For storage that has no format version. */
-  public Surroundings(
-      InstantSource wallClock,
-      Timers timers,
-      Executor worker,
-      Topics topics,
-      EngineObserver observer) {
-    this(wallClock, timers, worker, topics, observer, _ -> {});
-  }
-
   /** Durably raises the format version of the data directory. May block. */
   @FunctionalInterface
   public interface FormatGate {

@@ -20,9 +20,7 @@ import io.minikafka.broker.offsets.GroupDeletion;
 import io.minikafka.broker.offsets.OffsetResets;
 import io.minikafka.broker.topics.TopicAdministration;
 import io.minikafka.coordinator.Coordinator;
-import io.minikafka.coordinator.CoordinatorSettings;
-import io.minikafka.coordinator.Surroundings;
-import io.minikafka.group.GroupLimits;
+import io.minikafka.coordinator.TestCoordinators;
 import io.minikafka.log.LogDirectory;
 import io.minikafka.partition.FlushPolicy;
 import io.minikafka.protocol.Metadata;
@@ -210,14 +208,12 @@ public class FakeBroker implements BrokerAccess {
   }
 
   private Coordinator coordinator() {
-    return new Coordinator(
-        new CoordinatorSettings(GroupLimits.DEFAULTS, 600_000),
-        new Surroundings(
-            InstantSource.system(),
-            timers,
-            worker,
-            new GroupTopics(topics, List.of()),
-            EngineObserver.NONE));
+    return TestCoordinators.create(
+        InstantSource.system(),
+        timers,
+        worker,
+        new GroupTopics(topics, List.of()),
+        EngineObserver.NONE);
   }
 
   /** Moves the clock of plans. */

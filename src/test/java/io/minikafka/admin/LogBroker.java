@@ -17,11 +17,9 @@ import io.minikafka.broker.offsets.GroupDeletion;
 import io.minikafka.broker.offsets.OffsetResets;
 import io.minikafka.broker.topics.TopicAdministration;
 import io.minikafka.coordinator.Coordinator;
-import io.minikafka.coordinator.CoordinatorSettings;
 import io.minikafka.coordinator.GroupReply;
-import io.minikafka.coordinator.Surroundings;
+import io.minikafka.coordinator.TestCoordinators;
 import io.minikafka.group.GroupEvent;
-import io.minikafka.group.GroupLimits;
 import io.minikafka.group.GroupResult;
 import io.minikafka.group.nativeprotocol.NativeRequest;
 import io.minikafka.group.nativeprotocol.NativeResult;
@@ -121,18 +119,16 @@ public class LogBroker implements BrokerAccess {
             new Changes(groups));
     topics.start().join();
     Coordinator coordinator =
-        new Coordinator(
-            new CoordinatorSettings(GroupLimits.DEFAULTS, 600_000),
-            new Surroundings(
-                () -> now,
-                timers,
-                worker,
-                new GroupTopics(
-                    topics,
-                    List.of(
-                        SettingChange.set("flush.policy", "commit"),
-                        SettingChange.set("cleanup.policy", "compact"))),
-                EngineObserver.NONE));
+        TestCoordinators.create(
+            () -> now,
+            timers,
+            worker,
+            new GroupTopics(
+                topics,
+                List.of(
+                    SettingChange.set("flush.policy", "commit"),
+                    SettingChange.set("cleanup.policy", "compact"))),
+            EngineObserver.NONE);
     coordinator.start().join();
     groups.complete(coordinator);
     GroupInspection inspection =

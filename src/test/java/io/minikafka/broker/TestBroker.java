@@ -15,9 +15,7 @@ import io.minikafka.broker.groups.GroupTopics;
 import io.minikafka.broker.topics.TopicAdministration;
 import io.minikafka.broker.wire.RequestDispatcher;
 import io.minikafka.coordinator.Coordinator;
-import io.minikafka.coordinator.CoordinatorSettings;
-import io.minikafka.coordinator.Surroundings;
-import io.minikafka.group.GroupLimits;
+import io.minikafka.coordinator.TestCoordinators;
 import io.minikafka.net.NativeProtocol;
 import io.minikafka.net.WireProtocol;
 import io.minikafka.partition.FlushPolicy;
@@ -106,14 +104,12 @@ public final class TestBroker implements AutoCloseable {
     topics.start().get(10, TimeUnit.SECONDS);
     administration = new TopicAdministration(topics, worker);
     coordinator =
-        new Coordinator(
-            new CoordinatorSettings(GroupLimits.DEFAULTS, 600_000),
-            new Surroundings(
-                InstantSource.fixed(Instant.ofEpochMilli(1_000)),
-                timers,
-                worker,
-                new GroupTopics(topics, List.of()),
-                observer));
+        TestCoordinators.create(
+            InstantSource.fixed(Instant.ofEpochMilli(1_000)),
+            timers,
+            worker,
+            new GroupTopics(topics, List.of()),
+            observer);
     groups = Optional.of(coordinator);
     data =
         new DataPlane(

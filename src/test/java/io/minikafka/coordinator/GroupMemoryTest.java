@@ -15,6 +15,7 @@ import io.minikafka.group.nativeprotocol.NativeRequest.CommitPart;
 import io.minikafka.group.nativeprotocol.NativeResult;
 import io.minikafka.partition.MemoryStore;
 import io.minikafka.result.BrokerError;
+import io.minikafka.transaction.TransactionLimits;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -136,7 +137,9 @@ class GroupMemoryTest {
   private Rig rig(long maxBytes, long maxLoadBytes) {
     var limits = new GroupLimits(1000, 1000, 10, 200, 4096, 100, 60_000, 50, 60_000, 20, maxBytes);
     return new Rig(
-        store, new Rig.FakeTopics(store), new CoordinatorSettings(limits, 600_000, maxLoadBytes));
+        store,
+        new Rig.FakeTopics(store),
+        new CoordinatorSettings(limits, 600_000, maxLoadBytes, TransactionLimits.DEFAULTS));
   }
 
   private void growTopic(int partitions) {

@@ -4,7 +4,6 @@ import io.minikafka.EngineObserver;
 import io.minikafka.PartitionId;
 import io.minikafka.broker.groups.GroupTopics;
 import io.minikafka.codec.Bytes;
-import io.minikafka.group.GroupLimits;
 import io.minikafka.log.LogDirectory;
 import io.minikafka.partition.Cleanup;
 import io.minikafka.partition.Durability;
@@ -84,10 +83,8 @@ final class Life {
             new Topics.Start(3, false),
             TopicListener.NONE);
     coordinator =
-        new Coordinator(
-            new CoordinatorSettings(GroupLimits.DEFAULTS, 600_000),
-            new Surroundings(
-                clock, clock, worker, new GroupTopics(topics, offsetsLog), EngineObserver.NONE));
+        TestCoordinators.create(
+            clock, clock, worker, new GroupTopics(topics, offsetsLog), EngineObserver.NONE);
   }
 
   /**

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.group.GroupEvent;
-import io.minikafka.group.GroupLimits;
 import io.minikafka.group.GroupResult;
 import io.minikafka.group.nativeprotocol.NativeRequest;
 import io.minikafka.group.nativeprotocol.NativeResult;
@@ -85,8 +84,7 @@ class MillionCommitsTest {
   private static String replayed(Life life) throws IOException {
     long began = System.nanoTime();
     Status.Loaded loaded =
-        Loader.load(life.offsetsLog(), new CoordinatorSettings(GroupLimits.DEFAULTS, 1), true)
-            .loaded();
+        Loader.load(life.offsetsLog(), TestCoordinators.settings(1), true).loaded();
     assertEquals(GROUPS, loaded.groups());
     return "%.2f MiB, %d records, read in %.3f s"
         .formatted(bytes(life) / 1048576.0, loaded.records(), (System.nanoTime() - began) / 1e9);

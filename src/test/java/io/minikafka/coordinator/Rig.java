@@ -4,7 +4,6 @@ import io.minikafka.EngineObserver;
 import io.minikafka.HandTimers;
 import io.minikafka.PartitionId;
 import io.minikafka.group.GroupEvent;
-import io.minikafka.group.GroupLimits;
 import io.minikafka.group.GroupResult;
 import io.minikafka.group.TopicsView;
 import io.minikafka.group.TopicsView.TopicView;
@@ -163,7 +162,7 @@ final class Rig {
   }
 
   Rig(MemoryStore store, FakeTopics topics) {
-    this(store, topics, new CoordinatorSettings(GroupLimits.DEFAULTS, 600_000));
+    this(store, topics, TestCoordinators.settings(600_000));
   }
 
   Rig(MemoryStore store, FakeTopics topics, CoordinatorSettings settings) {

@@ -4,9 +4,8 @@ import io.minikafka.EngineObserver;
 import io.minikafka.HandTimers;
 import io.minikafka.PartitionId;
 import io.minikafka.coordinator.Coordinator;
-import io.minikafka.coordinator.CoordinatorSettings;
 import io.minikafka.coordinator.Surroundings;
-import io.minikafka.group.GroupLimits;
+import io.minikafka.coordinator.TestCoordinators;
 import io.minikafka.group.TopicsView;
 import io.minikafka.partition.Partition;
 import java.time.InstantSource;
@@ -19,14 +18,8 @@ final class StillCoordinator {
   private StillCoordinator() {}
 
   static Coordinator make() {
-    return new Coordinator(
-        new CoordinatorSettings(GroupLimits.DEFAULTS, 1),
-        new Surroundings(
-            InstantSource.system(),
-            new HandTimers(),
-            work -> {},
-            new NoTopics(),
-            EngineObserver.NONE));
+    return TestCoordinators.create(
+        InstantSource.system(), new HandTimers(), work -> {}, new NoTopics(), EngineObserver.NONE);
   }
 
   private static final class NoTopics implements Surroundings.Topics {

@@ -5,9 +5,8 @@ import static io.minikafka.kafkabatch.TransactionalBatches.committed;
 import io.minikafka.EngineObserver;
 import io.minikafka.broker.groups.GroupTopics;
 import io.minikafka.coordinator.Coordinator;
-import io.minikafka.coordinator.CoordinatorSettings;
 import io.minikafka.coordinator.Surroundings;
-import io.minikafka.group.GroupLimits;
+import io.minikafka.coordinator.TestCoordinators;
 import io.minikafka.partition.Cleanup;
 import io.minikafka.partition.FlushPolicy;
 import io.minikafka.partition.Partition;
@@ -140,7 +139,7 @@ final class TransactionWorld {
             .toList();
     coordinator =
         new Coordinator(
-            new CoordinatorSettings(GroupLimits.DEFAULTS, 5_000),
+            TestCoordinators.settings(5_000),
             new Surroundings(
                 clock,
                 clock,

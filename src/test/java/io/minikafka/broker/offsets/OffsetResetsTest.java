@@ -15,9 +15,7 @@ import io.minikafka.broker.api.BrokerLimits;
 import io.minikafka.broker.groups.GroupTopics;
 import io.minikafka.codec.Bytes;
 import io.minikafka.coordinator.Coordinator;
-import io.minikafka.coordinator.CoordinatorSettings;
-import io.minikafka.coordinator.Surroundings;
-import io.minikafka.group.GroupLimits;
+import io.minikafka.coordinator.TestCoordinators;
 import io.minikafka.partition.FlushPolicy;
 import io.minikafka.partition.NoRoomException;
 import io.minikafka.record.BatchBuilder;
@@ -191,14 +189,12 @@ class OffsetResetsTest {
     get(resets.apply(Caller.BROKER, plan(new ResetTarget.Offset(3)).token(), false, false));
     get(resets.apply(Caller.BROKER, plan(new ResetTarget.Offset(7)).token(), false, false));
     Coordinator next =
-        new Coordinator(
-            new CoordinatorSettings(GroupLimits.DEFAULTS, 600_000),
-            new Surroundings(
-                () -> now,
-                timers,
-                worker,
-                new GroupTopics(broker.topics, List.of()),
-                EngineObserver.NONE));
+        TestCoordinators.create(
+            () -> now,
+            timers,
+            worker,
+            new GroupTopics(broker.topics, List.of()),
+            EngineObserver.NONE);
     broker.coordinator.stop().get(10, TimeUnit.SECONDS);
     next.start().get(10, TimeUnit.SECONDS);
     OffsetResets later =

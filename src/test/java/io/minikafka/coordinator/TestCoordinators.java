@@ -1,0 +1,28 @@
+package io.minikafka.coordinator;
+
+import io.minikafka.EngineObserver;
+import io.minikafka.Timers;
+import io.minikafka.group.GroupLimits;
+import io.minikafka.transaction.TransactionLimits;
+import java.time.InstantSource;
+import java.util.concurrent.Executor;
+
+/** Builds coordinators with default limits, for storage that has no format version. */
+public final class TestCoordinators {
+  private TestCoordinators() {}
+
+  public static CoordinatorSettings settings(long sweepIntervalMs) {
+    return new CoordinatorSettings(
+        GroupLimits.DEFAULTS, sweepIntervalMs, Long.MAX_VALUE, TransactionLimits.DEFAULTS);
+  }
+
+  public static Coordinator create(
+      InstantSource clock,
+      Timers timers,
+      Executor worker,
+      Surroundings.Topics topics,
+      EngineObserver observer) {
+    return new Coordinator(
+        settings(600_000), new Surroundings(clock, timers, worker, topics, observer, _ -> {}));
+  }
+}
