@@ -79,7 +79,7 @@ final class Loader implements Replay.Sink {
 
   /** What is found becomes known damage of the log, and is told by it. */
   private static void check(Partition offsetsLog, Replay.CorruptException why) throws IOException {
-    try (LogCheck check = offsetsLog.check()) {
+    try (LogCheck check = offsetsLog.maintenance().check()) {
       while (!check.isDone()) {
         check.step(CHECK_STEP_BYTES);
       }

@@ -36,6 +36,7 @@ import io.minikafka.partition.TransactionIndex;
 import io.minikafka.partition.admin.DamagedRange;
 import io.minikafka.partition.admin.DeletionOutlook;
 import io.minikafka.partition.admin.LogCheck;
+import io.minikafka.partition.admin.LogMaintenance;
 import io.minikafka.partition.admin.LogStats;
 import io.minikafka.partition.admin.RepairAction;
 import io.minikafka.partition.admin.RepairResult;
@@ -61,7 +62,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * <p><b>Errors.</b> A failed append leaves the log as it was, and in a new epoch if bytes had to be
  * cut. If they cannot be cut the log is offline; if a force fails the whole data directory is.
  */
-public final class PartitionLog implements PartitionStore {
+public final class PartitionLog implements PartitionStore, LogMaintenance {
   private final OpenLog log;
   private final KafkaBatchFlag kafkaBatches;
   private final LogWriter writer;
@@ -247,11 +248,6 @@ public final class PartitionLog implements PartitionStore {
   }
 
   @Override
-  public void flush() {
-    flush(1);
-  }
-
-  @Override
   public void flush(int appends) {
     flusher.request(appends);
   }
@@ -361,9 +357,16 @@ public final class PartitionLog implements PartitionStore {
   }
 
   @Override
+  public LogMaintenance maintenance() {
+    return this;
+  }
+
+  @Override
   public Optional<LogStats> stats() {
     LogState now = log.state();
-    return Optional.of(new LogStats(now.content().bytes(), now.content().segments()));
+    return now.snapshot().readable()
+        ? Optional.of(new LogStats(now.content().bytes(), now.content().segments()))
+        : Optional.empty();
   }
 
   @Override
@@ -372,8 +375,8 @@ public final class PartitionLog implements PartitionStore {
   }
 
   @Override
-  public List<SegmentDescription> segments(long from, int most) throws IOException {
-    return SegmentListing.of(log, from, most, compactor.cleanTo());
+  public List<SegmentDescription> segments(long from, int limit) throws IOException {
+    return SegmentListing.of(log, from, limit, compactor.cleanTo());
   }
 
   @Override

@@ -50,7 +50,10 @@ public record EngineGauges(
     meters.gauge(MeterNames.DISK_CAPACITY_BYTES, capacityBytes, directory);
     meters.gauge(
         MeterNames.CORRUPT_RANGES,
-        () -> partitions(topics.get()).mapToInt(partition -> partition.damage().size()).sum());
+        () ->
+            partitions(topics.get())
+                .mapToInt(partition -> partition.maintenance().damage().size())
+                .sum());
     meters.gauge(MeterNames.PINNED_BYTES, pinnedBytes);
     meters.gauge(MeterNames.PARKED_FETCHES, parkedFetches);
     meters.gauge(MeterNames.IN_FLIGHT_BYTES, inFlightBytes);
@@ -73,7 +76,7 @@ public record EngineGauges(
 
   private static long usedBytes(List<Topic> topics) {
     return partitions(topics)
-        .mapToLong(partition -> partition.stats().map(LogStats::bytes).orElse(0L))
+        .mapToLong(partition -> partition.maintenance().stats().map(LogStats::bytes).orElse(0L))
         .sum();
   }
 

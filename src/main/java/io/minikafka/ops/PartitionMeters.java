@@ -102,11 +102,11 @@ public final class PartitionMeters implements TopicListener {
   }
 
   private static double bytes(Partition partition) {
-    return partition.stats().map(LogStats::bytes).orElse(0L);
+    return partition.maintenance().stats().map(LogStats::bytes).orElse(0L);
   }
 
   private static double segments(Partition partition) {
-    return partition.stats().map(LogStats::segments).orElse(0);
+    return partition.maintenance().stats().map(LogStats::segments).orElse(0);
   }
 
   private synchronized double unmeasured() {

@@ -6,14 +6,10 @@ import io.minikafka.Pressure;
 import io.minikafka.codec.Bytes;
 import io.minikafka.kafkabatch.KafkaBatch;
 import io.minikafka.partition.AppendResult.Refused;
-import io.minikafka.partition.admin.DamagedRange;
-import io.minikafka.partition.admin.DeletionOutlook;
-import io.minikafka.partition.admin.LogCheck;
-import io.minikafka.partition.admin.LogStats;
+import io.minikafka.partition.admin.LogMaintenance;
 import io.minikafka.partition.admin.Repair;
 import io.minikafka.partition.admin.RepairAction;
 import io.minikafka.partition.admin.RepairResult;
-import io.minikafka.partition.admin.SegmentDescription;
 import io.minikafka.record.CheckedBatch;
 import io.minikafka.record.PartitionHash;
 import io.minikafka.result.BrokerError;
@@ -292,29 +288,8 @@ public final class Partition {
     return store.appendTime(offset, highWatermark.get());
   }
 
-  /** See {@link PartitionStore#deletionOutlook}. */
-  public DeletionOutlook deletionOutlook(long offset) throws IOException {
-    return store.deletionOutlook(offset);
-  }
-
-  /** See {@link PartitionStore#stats}. */
-  public Optional<LogStats> stats() {
-    return store.snapshot().readable() ? store.stats() : Optional.empty();
-  }
-
-  /** See {@link PartitionStore#damage}. */
-  public List<DamagedRange> damage() {
-    return store.damage();
-  }
-
-  /** See {@link PartitionStore#scrub}. */
-  public LogCheck scrub(long from) {
-    return store.scrub(from);
-  }
-
-  /** See {@link PartitionStore#check}. */
-  public LogCheck check() {
-    return store.check();
+  public LogMaintenance maintenance() {
+    return store.maintenance();
   }
 
   /**
@@ -362,11 +337,6 @@ public final class Partition {
         : result;
   }
 
-  /** See {@link PartitionStore#segments}. */
-  public List<SegmentDescription> segments(long from, int most) throws IOException {
-    return store.segments(from, most);
-  }
-
   /**
    * Makes everything that was offered before this durable.
    *
@@ -377,7 +347,7 @@ public final class Partition {
     queue.barrier(
         () -> {
           acknowledgements.whenDurable(store.snapshot().end(), () -> done.complete(null));
-          store.flush();
+          store.flush(1);
         });
     return done;
   }
@@ -417,7 +387,7 @@ public final class Partition {
     settings = changed;
     advance();
     if (changed.store().flushPolicy() == FlushPolicy.COMMIT) {
-      store.flush();
+      store.flush(1);
       acknowledgements.whenDurable(store.snapshot().end(), () -> done.complete(null));
     } else {
       done.complete(null);

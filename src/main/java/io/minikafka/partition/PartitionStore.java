@@ -1,226 +1,143 @@
 package io.minikafka.partition;
 
 import io.minikafka.Pressure;
-import io.minikafka.partition.admin.DamagedRange;
-import io.minikafka.partition.admin.DeletionOutlook;
-import io.minikafka.partition.admin.LogCheck;
-import io.minikafka.partition.admin.LogStats;
+import io.minikafka.partition.admin.LogMaintenance;
 import io.minikafka.partition.admin.RepairAction;
 import io.minikafka.partition.admin.RepairResult;
-import io.minikafka.partition.admin.SegmentDescription;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 
 /**
- * Where the batches of one partition are kept. The local log is one; a replicated store could be
- * another. Everything is in offsets.
+ * Stores the batches of one partition, addressed by offset. No method has a default: a wrapper that
+ * omitted one could silently lose idempotence or transactions.
  *
- * <p><b>Threads.</b> {@link #append} and {@link #appendMayBlock}: one thread at a time, with a
- * happens-before edge between one caller and the next ({@link Partition} sees to it). All else: any
- * thread, without waiting for an append.
+ * <p><b>Threads.</b> {@link #append} and {@link #appendMayBlock} are called by one thread at a
+ * time, with a happens-before edge between callers; {@link Partition} ensures this. Any thread may
+ * call the other methods, which do not wait for an append.
  *
- * <p><b>Failures.</b> An {@link IOException} of {@link #append} leaves the log as it was. When the
- * store can no longer keep its promises (a failed force, a failed repair after a failed write) it
- * goes offline: {@link Snapshot#offline} says why, every later append fails with {@link
- * StoreOfflineException}, and {@link Listener#onOffline} is called once.
+ * <p><b>Failures.</b> An {@link IOException} from {@link #append} leaves the log unchanged. After a
+ * failed fsync, or a failed write that cannot be undone, the store goes offline: {@link
+ * Snapshot#offline} gives the reason, later appends fail with {@link StoreOfflineException}, and
+ * {@link Listener#onOffline} is called once.
  */
 public interface PartitionStore extends Closeable {
 
-  /** The newest published state; one volatile read. */
+  /** The latest published state; one volatile read. */
   Snapshot snapshot();
 
   /**
-   * Whether an append of so many bytes could wait for more than a page-cache write, for example for
-   * a segment that has not been made ahead. If so, it must not run on an event loop.
+   * Whether an append of this size could wait for more than a page-cache write, for example to
+   * create a segment. If so, it must not run on an event loop.
    */
   boolean appendMayBlock(int bytes);
 
-  /** The producer state after all appended batches; empty if the store keeps none. */
-  default Optional<ProducerStates> producers() {
-    return Optional.empty();
-  }
-
-  default TransactionIndex transactions() {
-    return TransactionIndex.NONE;
-  }
-
   /** Whether a batch with a producer id may block although {@link #appendMayBlock} is false. */
-  default boolean idempotentAppendMayBlock() {
-    return false;
-  }
+  boolean idempotentAppendMayBlock();
 
-  /** Whether a Kafka batch was ever appended. Appending the first one may block. Any thread. */
-  default boolean hasKafkaBatches() {
-    return false;
-  }
+  /** Whether a Kafka batch was ever appended. Appending the first one may block. */
+  boolean hasKafkaBatches();
+
+  /** The producer state after all appended batches; empty if the store keeps none. */
+  Optional<ProducerStates> producers();
+
+  TransactionIndex transactions();
 
   /**
-   * Writes batches whose offsets follow {@code snapshot().end()} without a gap, all or none. When
-   * it returns they are written (a crash of the process keeps them), not yet durable.
+   * Writes all of the batches or none. Their offsets continue {@code snapshot().end()} without a
+   * gap. On return they survive a process crash, but are not yet durable.
    *
-   * @param batches at least one, stamped; the store only reads them and keeps none
-   * @throws NoRoomException no room: nothing was written
+   * @param batches at least one; the store neither changes nor retains them
+   * @throws NoRoomException if the disk is full; nothing was written
    */
   void append(List<StampedBatch> batches) throws IOException;
 
   /**
-   * Asks that everything below the present end becomes durable, soon and together with what others
-   * ask for. Returns at once; {@link Listener#onDurable} tells.
+   * Requests an fsync of everything written so far and returns at once. {@link Listener#onDurable}
+   * reports completion.
+   *
+   * @param appends how many appends wait for it; a hint for group commit
    */
-  void flush();
+  void flush(int appends);
 
   /**
-   * The same for several who will be waiting, which a store may use to tell how many more are worth
-   * waiting for.
+   * Reads whole entries, starting with the first record or gap that extends past {@code offset}. A
+   * batch header directly before it is included. The result never ends with a batch header and
+   * contains nothing at or above {@code limitOffset}.
    *
-   * @param appends how many
-   */
-  default void flush(int appends) {
-    flush();
-  }
-
-  /**
-   * Reads entries. The answer starts at the first entry of span &gt; 0 that reaches beyond {@code
-   * offset}, with its marker if that stands directly before it, ends at an entry boundary, never
-   * with a marker, and holds nothing at or above {@code limitOffset}.
-   *
-   * <p>Who asks for one byte at most, and for at least one entry, doubts it: its checksums are
-   * compared before it is given.
+   * <p>With {@code maxBytes} of at most 1 and {@code atLeastOne}, the store verifies the entry's
+   * checksums first.
    *
    * @param offset {@code start ≤ offset ≤ limitOffset}, else {@link ReadResult.OutOfRange}
-   * @param maxBytes bound of the answer
-   * @param atLeastOne whether the first entry (with its marker) is given even if it exceeds {@code
-   *     maxBytes}
-   * @param limitOffset usually the high watermark; a batch boundary
+   * @param atLeastOne whether to return the first entry even if it exceeds {@code maxBytes}
+   * @param limitOffset a batch boundary, usually the high watermark
    */
   ReadResult read(long offset, int maxBytes, boolean atLeastOne, long limitOffset)
       throws IOException;
 
-  /**
-   * Whether reading there may have to wait for the disk, because the bytes were neither written nor
-   * read lately. If so, it must not run on an event loop.
-   */
+  /** Whether this read may miss the page cache. If so, it must not run on an event loop. */
   boolean readMayBlock(long offset, int maxBytes);
 
   /**
-   * {@link #read} for an event loop, where {@link #readMayBlock} says that it need not wait.
+   * {@link #read} for an event loop, after {@link #readMayBlock} returned false.
    *
-   * @return empty if something there is not as it should be: what that is takes a look at the disk,
-   *     so {@link #read} is to be called where it may block
+   * @return empty if the data looks corrupt; call {@link #read} on a thread that may block
    */
-  default Optional<ReadResult> readHere(
-      long offset, int maxBytes, boolean atLeastOne, long limitOffset) throws IOException {
-    return Optional.of(read(offset, maxBytes, atLeastOne, limitOffset));
-  }
+  Optional<ReadResult> readHere(long offset, int maxBytes, boolean atLeastOne, long limitOffset)
+      throws IOException;
 
-  /**
-   * The first record whose timestamp is at least {@code timestamp}, below {@code limitOffset}; may
-   * block.
-   */
+  /** The first record below {@code limitOffset} with at least this timestamp. May block. */
   TimeLookup offsetForTime(long timestamp, long limitOffset) throws IOException;
 
-  /** The record of the largest timestamp below {@code limitOffset}; may block. */
+  /** The record with the largest timestamp below {@code limitOffset}. May block. */
   TimeLookup latestTimestamp(long limitOffset) throws IOException;
 
-  /**
-   * When the first record at or behind {@code offset} was appended, of those below {@code
-   * limitOffset}; may block.
-   */
-  default AppendTimeLookup appendTime(long offset, long limitOffset) throws IOException {
-    return new AppendTimeLookup.Unknown();
-  }
+  /** The append time of the first record in {@code [offset, limitOffset)}. May block. */
+  AppendTimeLookup appendTime(long offset, long limitOffset) throws IOException;
 
   /**
-   * When retention may delete the record at {@code offset}, which is in the log; may block. Not
-   * before the batches it shares a segment with, and only by the settings in force.
-   */
-  default DeletionOutlook deletionOutlook(long offset) throws IOException {
-    return DeletionOutlook.NONE;
-  }
-
-  /**
-   * Moves the log start up to {@code offset} (never down) and gives up what lies below, durably;
-   * may block.
+   * Durably raises the log start offset and deletes the records below it. May block.
    *
-   * @param offset at most the durable offset
+   * @param offset at most the durable offset; ignored if below the log start
    */
   void trimTo(long offset) throws IOException;
 
-  /** What the partition takes up, without waiting for the disk; empty if the store cannot tell. */
-  default Optional<LogStats> stats() {
-    return Optional.empty();
-  }
-
-  /** What is known to be damaged, in offset order; never waits. */
-  default List<DamagedRange> damage() {
-    return List.of();
-  }
-
   /**
-   * Some of the pieces the log is kept in, oldest first; may block.
+   * Discards the corrupt range that contains an offset, after copying its bytes to quarantine. It
+   * is atomic, also across a crash. It blocks, and trims wait for it. A truncation moves the log
+   * end, so no append may be in flight; {@link Partition} ensures this.
    *
-   * @param from only those whose base offset is not below it
-   * @param most how many at most
-   * @return empty if there are none, or the store has no such pieces
+   * @param validateOnly only report what would be done
+   * @throws IOException on an I/O failure; {@link #snapshot} shows the resulting state
    */
-  default List<SegmentDescription> segments(long from, int most) throws IOException {
-    return List.of();
-  }
+  RepairResult repair(RepairAction action, long offset, boolean validateOnly) throws IOException;
 
-  /**
-   * Like {@link #check}, for the currently sealed segments that end after {@code from}. Bypasses
-   * the page cache, so it verifies what is on the disk and evicts nothing.
-   */
-  default LogCheck scrub(long from) {
-    return LogCheck.NOTHING;
-  }
+  LogMaintenance maintenance();
 
-  /** Begins to compare every checksum; whoever asks steps and closes it. Does not block. */
-  default LogCheck check() {
-    return LogCheck.NOTHING;
-  }
-
-  /**
-   * Gives up what is damaged around an offset, so that all else is served; blocks, and trims wait
-   * meanwhile. A cut moves the end and is ordered with the appends by the caller: none is under way
-   * until it returns, or it would be of an end that is gone ({@link Partition} sees to it). All or
-   * nothing, also over a crash, and a copy of the bytes that go is put aside before.
-   *
-   * @param offset in a damaged range
-   * @param validateOnly to be told what would be done
-   * @throws IOException if the environment fails; what was done then is told by {@link #snapshot}
-   */
-  default RepairResult repair(RepairAction action, long offset, boolean validateOnly)
-      throws IOException {
-    return RepairResult.notDamaged(offset);
-  }
-
-  /** The bound on bytes written but not yet durable that this store shares with others. */
+  /** The limit on unflushed bytes, which this store shares with others. */
   Pressure pressure();
 
-  /** New settings, in force from the next append on. */
+  /** Applies new settings from the next append on. */
   void configure(StoreSettings settings);
 
-  /** Tells of progress. Set once, before the first append. */
+  /** Sets the listener. Called once, before the first append. */
   void listen(Listener listener);
 
-  /** Makes everything durable if it can, and ends; may block. */
+  /** Makes everything durable if possible, and closes the store. May block. */
   @Override
   void close() throws IOException;
 
   /**
    * One consistent state of a store: {@code start ≤ durable ≤ end}.
    *
-   * @param epoch the log epoch; rises whenever the log is opened or cut
-   * @param start log start offset: the first that can be read
-   * @param durable all below it is on stable storage
-   * @param end log end offset: the next to be assigned
-   * @param lastAppendTime of the newest batch, ms; {@code Long.MIN_VALUE} if the log is empty
-   * @param offline empty, or why nothing can be appended any more
-   * @param readable false if recovery failed: nothing can be read, and the epoch and the offsets
-   *     are only those of the last checkpoint
+   * @param epoch the log epoch; increases whenever the log is opened or truncated
+   * @param start the log start offset
+   * @param durable everything below it is on stable storage
+   * @param end the log end offset: the next to be assigned
+   * @param lastAppendTime of the newest batch, in ms; {@code Long.MIN_VALUE} if the log is empty
+   * @param offline why appends fail; empty if they do not
+   * @param readable false if recovery failed; the epoch and offsets are then the last checkpoint's
    */
   record Snapshot(
       int epoch,
@@ -239,27 +156,25 @@ public interface PartitionStore extends Closeable {
       return !offline.isEmpty();
     }
 
-    /** The same, of a partition that takes no more appends. */
     Snapshot withOffline(String reason) {
       return new Snapshot(epoch, start, durable, end, lastAppendTime, reason, readable);
     }
   }
 
-  /** Progress; called on whichever thread made it, never under a lock of the store. */
+  /** Called on the thread that made the change, never under a lock of the store. */
   interface Listener {
-    /** The durable offset rose to {@code durable}. Calls from two flush threads can overlap. */
+    /** The durable offset increased. Calls from two flush threads can overlap. */
     void onDurable(long durable);
 
-    /** The log start moved up to {@code start}. */
+    /** The log start offset increased. */
     void onStart(long start);
 
-    /** See {@link PartitionStore}. */
     void onOffline(String reason);
 
     /**
-     * A repair has changed the end of the log: it ends at {@code end}, which may be lower than
-     * before, and can be appended to (again). Called once the snapshot says so.
+     * A repair set the log end, possibly lower than before, and the log accepts appends again. The
+     * snapshot already shows this.
      */
-    default void onRepaired(long end) {}
+    void onRepaired(long end);
   }
 }

@@ -1,16 +1,10 @@
 /**
- * The seam between what a broker does with a partition and where its bytes are kept.
+ * The behavior of a partition that does not depend on how its log is stored.
  *
- * <p>Below it is {@link io.minikafka.partition.PartitionStore}: offsets, batches and blobs, no file
- * and no position. Above it, in {@link io.minikafka.partition.Partition}, is what every store
- * shares: the order of appends, offsets, marker stamping, what an acknowledgement waits for, and
- * the high watermark.
- *
- * <p>Doors: {@link io.minikafka.partition.Partition}, {@link
- * io.minikafka.partition.PartitionStore}, {@link io.minikafka.partition.ReadResult}, {@link
- * io.minikafka.partition.AppendTimeLookup}, {@link io.minikafka.partition.admin.DeletionOutlook},
- * {@link io.minikafka.partition.MetaStore}. Called by broker, coordinator and topic; appends come
- * from event loops, forces complete on the store's threads.
+ * <p>{@link io.minikafka.partition.Partition} orders appends, assigns offsets, acknowledges batches
+ * and tracks the high watermark. It stores batches through {@link
+ * io.minikafka.partition.PartitionStore}, which exposes offsets but no files. Appends arrive on
+ * event loops; acknowledgements that wait for an fsync complete on the store's flush threads.
  */
 @NullMarked
 package io.minikafka.partition;

@@ -19,7 +19,7 @@ import io.minikafka.group.GroupPositions;
 import io.minikafka.group.GroupResult;
 import io.minikafka.group.nativeprotocol.NativeRequest;
 import io.minikafka.group.nativeprotocol.NativeResult;
-import io.minikafka.topic.FakeStores.FakeStore;
+import io.minikafka.partition.FakeStore;
 import io.minikafka.topic.Fixtures;
 import io.quarkus.test.common.http.TestHTTPResource;
 import jakarta.inject.Inject;

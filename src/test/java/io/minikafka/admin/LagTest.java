@@ -282,7 +282,8 @@ class LagTest {
     broker.create("orders", 1, Map.of("segment.bytes", "1024", "retention.bytes", "20000"));
     appendEverySecond(10, 900);
     broker.commit(GROUP, "orders", 0, 2);
-    long batchBytes = broker.partition("orders", 0).stats().orElseThrow().bytes() / 10;
+    long batchBytes =
+        broker.partition("orders", 0).maintenance().stats().orElseThrow().bytes() / 10;
     assertEquals(20_000 - 7 * batchBytes, only().getBytesUntilDeletion());
     broker.commit(GROUP, "orders", 0, 10);
     assertFalse(only().hasBytesUntilDeletion());

@@ -288,7 +288,7 @@ class OffsetResetApplyTest extends GroupChangesBench {
   @Test
   void logThatStartsAboveTheNewOffsetByNowIsNamed() throws IOException {
     String token = plan(reset("g", "a")).getToken();
-    store("a", 1).flush();
+    store("a", 1).force();
     store("a", 1).trimTo(1);
     Refusal refusal = refused(() -> apply(token));
     assertEquals("STATE_MOVED", refusal.reason());

@@ -45,7 +45,7 @@ class OffsetResetPlanTest extends GroupChangesBench {
   void earliestAndLatestAreTheEndsOfTheLog() throws IOException {
     commit("g", "a", 0, 40);
     commit("g", "a", 1, 100);
-    store("a", 1).flush();
+    store("a", 1).force();
     store("a", 1).trimTo(20);
     assertEquals(
         List.of(
@@ -96,7 +96,7 @@ class OffsetResetPlanTest extends GroupChangesBench {
   @Test
   void offsetIsClampedToTheLogAndThatIsSaid() throws IOException {
     commit("g", "a", 0, 40);
-    store("a", 0).flush();
+    store("a", 0).force();
     store("a", 0).trimTo(20);
     assertEquals(
         List.of(
@@ -115,7 +115,7 @@ class OffsetResetPlanTest extends GroupChangesBench {
   @Test
   void whatWasDeletedUnreadIsNotCounted() throws IOException {
     commit("g", "a", 0, 5);
-    store("a", 0).flush();
+    store("a", 0).force();
     store("a", 0).trimTo(20);
     assertEquals(List.of("a-0 5 > 30, 0 replayed, 10 skipped"), planned(reset("g").setOffset(30)));
   }
@@ -123,10 +123,10 @@ class OffsetResetPlanTest extends GroupChangesBench {
   @Test
   void timeIsTheFirstRecordOfThenOrLaterAndBeyondTheLastTheEnd() {
     commit("g", "a", 0, 40);
-    store("a", 0).found = new TimeLookup(17, 2_000);
+    store("a", 0).lookupResult = Optional.of(new TimeLookup(17, 2_000));
     assertEquals(
         List.of("a-0 40 > 17, 23 replayed, 0 skipped"), planned(reset("g").setTimestamp(at(1, 5))));
-    store("a", 0).found = TimeLookup.NONE;
+    store("a", 0).lookupResult = Optional.of(TimeLookup.NONE);
     assertEquals(
         List.of(
             "a-0 40 > 100, 0 replayed, 60 skipped"
@@ -203,7 +203,7 @@ class OffsetResetPlanTest extends GroupChangesBench {
   @Test
   void damageThatLiesAheadOfTheNewOffsetIsNamed() {
     commit("g", "a", 0, 40);
-    store("a", 0).damage = List.of(damaged(10, 15), damaged(50, 51));
+    store("a", 0).maintenance().damage = List.of(damaged(10, 15), damaged(50, 51));
     assertEquals(
         List.of(
             "a-0 40 > 14, 26 replayed, 0 skipped"
@@ -237,7 +237,7 @@ class OffsetResetPlanTest extends GroupChangesBench {
 
   @Test
   void lookupThatFailsIsNamed() {
-    store("a", 2).failLookup = Optional.of(new IOException("no luck"));
+    store("a", 2).readFailure = Optional.of(new IOException("no luck"));
     Refusal refusal = refused(() -> plan(reset("g", "a").setTimestamp(at(1, 0))));
     assertEquals("STORAGE_FAILED", refusal.reason());
     assertEquals("Timestamp lookup in a-2 failed: no luck", refusal.message());

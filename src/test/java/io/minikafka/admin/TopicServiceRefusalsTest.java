@@ -10,7 +10,7 @@ import io.minikafka.admin.v1.TopicServiceAddPartitionsRequest;
 import io.minikafka.admin.v1.TopicServiceCreateRequest;
 import io.minikafka.admin.v1.TopicServiceDeleteRequest;
 import io.minikafka.admin.v1.TopicServiceUpdateConfigRequest;
-import io.minikafka.topic.FakeStores.FakeMeta.Fault;
+import io.minikafka.partition.FakeStores.FakeMeta.Fault;
 import io.quarkus.test.junit.QuarkusTest;
 import io.quarkus.test.junit.TestProfile;
 import java.util.Map;

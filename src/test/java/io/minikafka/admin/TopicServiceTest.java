@@ -198,7 +198,8 @@ class TopicServiceTest extends TopicServiceBench {
             .getSettingsList();
     assertEquals(Map.of("segment.bytes", "2048"), own(settings));
     UUID id = broker.topic("t").orElseThrow().id();
-    assertEquals(2048, broker.stores().store(new PartitionId(id, 0)).settings.segmentBytes());
+    assertEquals(
+        2048, broker.stores().store(new PartitionId(id, 0)).configured.getLast().segmentBytes());
   }
 
   @Test

@@ -18,6 +18,8 @@ import io.minikafka.coordinator.Coordinator;
 import io.minikafka.coordinator.TestCoordinators;
 import io.minikafka.net.NativeProtocol;
 import io.minikafka.net.WireProtocol;
+import io.minikafka.partition.FakeStore;
+import io.minikafka.partition.FakeStores;
 import io.minikafka.partition.FlushPolicy;
 import io.minikafka.partition.Partition;
 import io.minikafka.partition.PartitionSettings;
@@ -37,13 +39,13 @@ import java.util.UUID;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
-/** The broker's own part, over {@link FileStores}, with what surrounds it in the test's hands. */
+/** The broker's own part, over {@link FakeStores}, with what surrounds it in the test's hands. */
 public final class TestBroker implements AutoCloseable {
   public static final int NODE = 7;
   public static final int FETCH_SESSION_BYTES = 64 << 10;
   public static final String CLUSTER = "cluster";
 
-  public final FileStores stores;
+  public final FakeStores stores;
   public final ParkedFetches parkedFetches;
   public final Topics topics;
   public final TopicAdministration administration;
@@ -66,7 +68,7 @@ public final class TestBroker implements AutoCloseable {
       BufferPool pool,
       EngineObserver observer)
       throws Exception {
-    stores = new FileStores(directory);
+    stores = new FakeStores(directory);
     parkedFetches = new ParkedFetches(limits.maxParkedFetches(), FETCH_SESSION_BYTES);
     StoreSettings store = new StoreSettings(1 << 20, Long.MAX_VALUE, 4096, -1, -1, policy, 1000);
     Partition.Surroundings around =
@@ -157,8 +159,8 @@ public final class TestBroker implements AutoCloseable {
     topics.delete(name, false).get(10, TimeUnit.SECONDS);
   }
 
-  public FileStore store(Topic topic, int partition) {
-    FileStore store = stores.open.get(new PartitionId(topic.id(), partition));
+  public FakeStore store(Topic topic, int partition) {
+    FakeStore store = stores.open.get(new PartitionId(topic.id(), partition));
     if (store == null) {
       throw new AssertionError("no store of " + topic.name() + "-" + partition);
     }

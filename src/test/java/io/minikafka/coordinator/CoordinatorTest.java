@@ -80,11 +80,11 @@ class CoordinatorTest {
     rig.commit("g", 0, 2);
     rig.commit("g", 1, 3);
     rig.commit("h", 1, 4);
-    int before = rig.store.kept.size();
+    int before = rig.store.batches.size();
     rig.store.forceOnFlush = true;
     rig.store.force();
     rig.worker.runAll();
-    assertEquals(before + 1, rig.store.kept.size());
+    assertEquals(before + 1, rig.store.batches.size());
     assertEquals(2, rig.committed("g", 0));
     assertEquals(4, rig.committed("h", 1));
   }
@@ -105,12 +105,12 @@ class CoordinatorTest {
   void aFailedAppendFailsThoseWhoWaitAndTheGroupsAreThoseOfTheLog() {
     Rig rig = Rig.serving();
     rig.commit("g", 0, 5);
-    rig.store.trouble = Optional.of(CoordinatorTest::noRoom);
+    rig.store.appendFault = Optional.of(CoordinatorTest::noRoom);
     Reply refused = rig.commit("g", 0, 6);
     assertEquals(BrokerError.DISK_FULL, refused.failed().error());
     assertTrue(refused.failed().message().contains("disk is full"), refused.failed().message());
     assertTrue(rig.observed.told.contains("failed"));
-    rig.store.trouble = Optional.empty();
+    rig.store.appendFault = Optional.empty();
     rig.advanceMs(Runner.RETRY_MS);
     assertEquals(5, rig.committed("g", 0));
   }
@@ -121,7 +121,7 @@ class CoordinatorTest {
     NativeResult.Joined joined = rig.join("g", "a").as(NativeResult.Joined.class);
     Reply parked = rig.heartbeat(1, "g", "a", joined);
     assertFalse(parked.isThere());
-    rig.store.trouble =
+    rig.store.appendFault =
         Optional.of(
             () -> {
               throw new IOException("no luck");
@@ -149,7 +149,7 @@ class CoordinatorTest {
     Rig rig = Rig.serving();
     NativeResult.Joined joined = rig.join("g", "a").as(NativeResult.Joined.class);
     Reply parked = rig.heartbeat(1, "g", "a", joined);
-    int before = rig.store.kept.size();
+    int before = rig.store.batches.size();
     CompletableFuture<Void> stopped = rig.coordinator.stop();
     rig.worker.runAll();
     assertTrue(stopped.isDone());
@@ -157,7 +157,7 @@ class CoordinatorTest {
     rig.coordinator.disconnected(1);
     assertEquals(BrokerError.SHUTTING_DOWN, rig.join("g", "b").failed().error());
     rig.advanceMs(2 * Rig.SESSION_MS);
-    assertEquals(before, rig.store.kept.size());
+    assertEquals(before, rig.store.batches.size());
     assertEquals(0, rig.timers.waiting());
     assertEquals(1, members(rig.restarted(), "g"));
   }

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 /** A disk without room refuses what must be written, and nothing else. */
 class FullDiskTest {
   private static void fill(Rig rig) {
-    rig.store.trouble =
+    rig.store.appendFault =
         Optional.of(
             () -> {
               throw new NoRoomException("full", new IOException("full"));
@@ -33,7 +33,7 @@ class FullDiskTest {
   }
 
   private static void makeRoom(Rig rig) {
-    rig.store.trouble = Optional.empty();
+    rig.store.appendFault = Optional.empty();
   }
 
   private static int members(Rig rig, String group) {

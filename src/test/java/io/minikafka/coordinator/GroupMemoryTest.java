@@ -13,7 +13,7 @@ import io.minikafka.group.GroupResult;
 import io.minikafka.group.nativeprotocol.NativeRequest;
 import io.minikafka.group.nativeprotocol.NativeRequest.CommitPart;
 import io.minikafka.group.nativeprotocol.NativeResult;
-import io.minikafka.partition.MemoryStore;
+import io.minikafka.partition.FakeStore;
 import io.minikafka.result.BrokerError;
 import io.minikafka.transaction.TransactionLimits;
 import java.util.ArrayList;
@@ -28,7 +28,7 @@ class GroupMemoryTest {
   private static final int LIMIT = 64 << 10;
   private static final PartitionId FIRST = new PartitionId(Rig.ORDERS, 0);
 
-  private final MemoryStore store = new MemoryStore();
+  private final FakeStore store = new FakeStore();
   private final Rig rig = rig(LIMIT, Long.MAX_VALUE).started();
 
   @Test

@@ -136,6 +136,6 @@ class MillionCommitsTest {
   }
 
   private static long bytes(Life life) {
-    return life.offsetsLog().stats().map(LogStats::bytes).orElseThrow();
+    return life.offsetsLog().maintenance().stats().map(LogStats::bytes).orElseThrow();
   }
 }

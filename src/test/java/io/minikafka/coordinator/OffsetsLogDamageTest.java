@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.minikafka.group.GroupEvent;
 import io.minikafka.group.GroupResult;
 import io.minikafka.group.nativeprotocol.NativeRequest;
-import io.minikafka.partition.MemoryStore;
+import io.minikafka.partition.FakeStore;
 import io.minikafka.partition.admin.DamagedRange;
 import io.minikafka.record.BatchMarker;
 import io.minikafka.sim.SimClock;
@@ -127,7 +127,7 @@ class OffsetsLogDamageTest {
       assertEquals(COMMITS, committed(life, "whole"));
       assertEquals(1, missing(life).size());
       assertTrue(missing(life).getFirst().groups().containsAll(List.of("hit", "whole")));
-      DamagedRange known = life.offsetsLog().damage().getFirst();
+      DamagedRange known = life.offsetsLog().maintenance().damage().getFirst();
       assertEquals(missing(life).getFirst().from(), known.from());
       assertEquals(missing(life).getFirst().to(), known.to());
       assertEquals(1, known.to() - known.from());
@@ -149,10 +149,10 @@ class OffsetsLogDamageTest {
 
   @Test
   void corruptBytesThatACheckDoesNotFindLeaveGroupsUnservedAndItIsSaid() {
-    MemoryStore store = new MemoryStore();
+    FakeStore store = new FakeStore();
     Rig rig = new Rig(store).started();
     rig.commit("g", 0, 7);
-    ByteBuffer bytes = store.kept.getLast().bytes();
+    ByteBuffer bytes = store.batches.getLast().bytes();
     bytes.put(BatchMarker.BYTES - 1, (byte) (bytes.get(BatchMarker.BYTES - 1) ^ 1));
     Rig next = new Rig(store, rig.topics.again(store));
     next.start();

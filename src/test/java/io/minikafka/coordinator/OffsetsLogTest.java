@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.minikafka.codec.Bytes;
 import io.minikafka.codec.MalformedException;
 import io.minikafka.coordinator.OffsetsLog.Outcome;
-import io.minikafka.partition.MemoryStore;
+import io.minikafka.partition.FakeStore;
 import io.minikafka.partition.NoRoomException;
 import io.minikafka.partition.ReadResult;
 import io.minikafka.record.BatchMarker;
@@ -68,7 +68,7 @@ class OffsetsLogTest {
     TestLog log = new TestLog();
     append(log, "a=1", "b=2", "a");
     log.store.force();
-    assertEquals(1, log.store.kept.size());
+    assertEquals(1, log.store.batches.size());
     assertEquals(List.of("a=1", "b=2", "a"), replay(log));
   }
 
@@ -84,14 +84,14 @@ class OffsetsLogTest {
     log.log.append(outcomes::add);
     for (int batches = 1; batches <= 3; batches++) {
       assertEquals(List.of(), outcomes);
-      assertEquals(batches, log.store.kept.size());
+      assertEquals(batches, log.store.batches.size());
       log.store.force();
     }
     assertEquals(List.of(new OffsetsLog.Durable()), outcomes);
     assertEquals(21, replay(log).size());
     append(log, "a=1");
     log.store.force();
-    assertEquals(4, log.store.kept.size());
+    assertEquals(4, log.store.batches.size());
   }
 
   @Test
@@ -127,13 +127,13 @@ class OffsetsLogTest {
   void aRefusedAppendSaysWhyAndLeavesNothing() throws IOException {
     TestLog log = new TestLog();
     log.store.forceOnFlush = true;
-    log.store.trouble =
+    log.store.appendFault =
         Optional.of(
             () -> {
               throw new NoRoomException("full", new IOException("full"));
             });
     append(log, "a=1");
-    log.store.trouble = Optional.empty();
+    log.store.appendFault = Optional.empty();
     append(log, "b=2");
     assertTrue(
         outcomes.getFirst() instanceof OffsetsLog.NotDurable refused
@@ -153,13 +153,14 @@ class OffsetsLogTest {
 
   @Test
   void damageIsNamedWithTheTimeBeforeItAndPassedOver() throws IOException {
-    MemoryStore store =
-        new MemoryStore() {
+    FakeStore store =
+        new FakeStore() {
           @Override
-          public ReadResult read(long offset, int maxBytes, boolean atLeastOne, long limit) {
+          public ReadResult read(long offset, int maxBytes, boolean atLeastOne, long limit)
+              throws IOException {
             return offset >= 1 && offset < 3
                 ? new ReadResult.Damaged(1, 3)
-                : super.read(offset, maxBytes, atLeastOne, limit);
+                : super.read(offset, maxBytes, atLeastOne, offset < 1 ? 1 : limit);
           }
         };
     store.forceOnFlush = true;
@@ -193,7 +194,7 @@ class OffsetsLogTest {
     append(log, "a=1");
     append(log, "b=2", "c=3");
     append(log, "d=4");
-    flip(log.store.kept.get(1).bytes(), -1);
+    flip(log.store.batches.get(1).bytes(), -1);
     assertEquals(List.of("a=1", "b=2", "missing 2 to 3", "d=4"), replay(log));
   }
 
@@ -203,7 +204,7 @@ class OffsetsLogTest {
     log.store.forceOnFlush = true;
     append(log, "a=1");
     append(log, "b=2", "c=3");
-    flip(log.store.kept.get(1).bytes(), BatchMarker.BYTES - 1);
+    flip(log.store.batches.get(1).bytes(), BatchMarker.BYTES - 1);
     IOException refused = assertThrows(IOException.class, () -> replay(log));
     assertTrue(String.valueOf(refused.getMessage()).contains("offset 1"), refused::toString);
   }

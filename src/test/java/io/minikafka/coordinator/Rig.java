@@ -9,8 +9,8 @@ import io.minikafka.group.TopicsView;
 import io.minikafka.group.TopicsView.TopicView;
 import io.minikafka.group.nativeprotocol.NativeRequest;
 import io.minikafka.group.nativeprotocol.NativeResult;
+import io.minikafka.partition.FakeStore;
 import io.minikafka.partition.HandExecutor;
-import io.minikafka.partition.MemoryStore;
 import io.minikafka.partition.Partition;
 import io.minikafka.partition.PartitionStore;
 import java.util.ArrayList;
@@ -34,7 +34,7 @@ final class Rig {
 
   final HandTimers timers = new HandTimers();
   final HandExecutor worker = new HandExecutor();
-  final MemoryStore store;
+  final FakeStore store;
   final FakeTopics topics;
   final Observed observed = new Observed();
   final Coordinator coordinator;
@@ -65,7 +65,7 @@ final class Rig {
     List<TopicView> views = List.of();
     CompletableFuture<Partition> offsetsLog;
 
-    FakeTopics(MemoryStore offsets) {
+    FakeTopics(FakeStore offsets) {
       offsetsLog = CompletableFuture.completedFuture(TestLog.partition(offsets));
       add("orders", ORDERS, PARTITIONS, 1000);
     }
@@ -80,7 +80,7 @@ final class Rig {
     }
 
     void log(PartitionId id, PartitionStore.Snapshot snapshot) {
-      partitions.put(id, TestLog.partition(id, new MemoryStore(snapshot)));
+      partitions.put(id, TestLog.partition(id, new FakeStore(snapshot)));
     }
 
     void delete(UUID id) {
@@ -89,7 +89,7 @@ final class Rig {
     }
 
     /** The same topics, after the next start. */
-    FakeTopics again(MemoryStore offsets) {
+    FakeTopics again(FakeStore offsets) {
       FakeTopics next = new FakeTopics(offsets);
       next.views = views;
       next.partitions.clear();
@@ -154,18 +154,18 @@ final class Rig {
   Surroundings.FormatGate format = _ -> {};
 
   Rig() {
-    this(new MemoryStore());
+    this(new FakeStore());
   }
 
-  Rig(MemoryStore store) {
+  Rig(FakeStore store) {
     this(store, new FakeTopics(store));
   }
 
-  Rig(MemoryStore store, FakeTopics topics) {
+  Rig(FakeStore store, FakeTopics topics) {
     this(store, topics, TestCoordinators.settings(600_000));
   }
 
-  Rig(MemoryStore store, FakeTopics topics, CoordinatorSettings settings) {
+  Rig(FakeStore store, FakeTopics topics, CoordinatorSettings settings) {
     this.store = store;
     this.topics = topics;
     this.coordinator =

@@ -3,8 +3,8 @@ package io.minikafka.coordinator;
 import io.minikafka.EngineObserver;
 import io.minikafka.PartitionId;
 import io.minikafka.partition.Cleanup;
+import io.minikafka.partition.FakeStore;
 import io.minikafka.partition.FlushPolicy;
-import io.minikafka.partition.MemoryStore;
 import io.minikafka.partition.Partition;
 import io.minikafka.partition.PartitionSettings;
 import io.minikafka.partition.PartitionStore;
@@ -20,15 +20,15 @@ final class TestLog {
   static final PartitionId ID = new PartitionId(new UUID(3, 4), 0);
   static final InstantSource CLOCK = InstantSource.fixed(Instant.ofEpochMilli(1_700_000_000_000L));
 
-  final MemoryStore store;
+  final FakeStore store;
   final Partition partition;
   final OffsetsLog log;
 
   TestLog() {
-    this(new MemoryStore());
+    this(new FakeStore());
   }
 
-  TestLog(MemoryStore store) {
+  TestLog(FakeStore store) {
     this.store = store;
     this.partition = partition(store);
     this.log = new OffsetsLog(partition, CLOCK);

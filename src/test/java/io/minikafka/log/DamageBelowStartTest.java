@@ -30,7 +30,7 @@ class DamageBelowStartTest {
       bench.millis++;
       bench.append(store, 5, 100);
     }
-    store.flush();
+    store.flush(1);
   }
 
   @Test
@@ -39,7 +39,7 @@ class DamageBelowStartTest {
     RepairRig.flip(bench.logFile(0), 6);
     verified(store);
     store.trimTo(5);
-    assertEquals(List.of(), store.damage());
+    assertEquals(List.of(), store.maintenance().damage());
     assertEquals(5, store.offsetForTime(0, 30).offset());
     assertEquals(offsets(5, 30), served(store));
   }

@@ -202,7 +202,7 @@ class DamagedLogTest {
     store = bench.open(LogBench.segments(8000));
     assertEquals(new ReadResult.Damaged(10, next), store.read(20, 1 << 20, true, end(store)));
     List<LogCheck.Finding> found = new ArrayList<>();
-    try (LogCheck check = store.check()) {
+    try (LogCheck check = store.maintenance().check()) {
       while (!check.isDone()) {
         found.addAll(check.step(1 << 20));
       }

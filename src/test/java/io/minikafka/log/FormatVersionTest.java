@@ -66,7 +66,7 @@ class FormatVersionTest {
         now.durable(),
         PartitionHash.of(LogBench.ID));
     store.append(List.of(new StampedBatch(batch, 0, batch.limit(), now.end(), 1, 5, bench.millis)));
-    store.flush();
+    store.flush(1);
   }
 
   private Set<Integer> versions() throws IOException {

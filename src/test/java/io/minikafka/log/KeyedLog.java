@@ -108,7 +108,7 @@ public final class KeyedLog {
 
   /** Batches of one record each over some keys, until so many segments are there. */
   public KeyedLog fill(int segments, int keys) throws IOException {
-    for (int i = 0; store.stats().orElseThrow().segments() < segments; i++) {
+    for (int i = 0; store.maintenance().stats().orElseThrow().segments() < segments; i++) {
       append("key" + i % keys + "=" + "v".repeat(60) + written.size());
     }
     return this;
@@ -125,7 +125,7 @@ public final class KeyedLog {
   public KeyedLog seal() throws IOException {
     append("seal=" + "s".repeat(settings.segmentBytes()));
     append("seal=" + "t".repeat(settings.segmentBytes()));
-    store.flush();
+    store.flush(1);
     return this;
   }
 

@@ -75,7 +75,7 @@ class LogDirectoryTest {
     bench.restart(store);
     PartitionStore again = bench.open();
     bench.append(again, 10, 100);
-    again.flush();
+    again.flush(1);
     // The process dies: no close, only the lock is gone.
     bench.directory.close();
     bench.directory = bench.openDirectory();
@@ -155,7 +155,7 @@ class LogDirectoryTest {
   void aCheckpointWhoseNameCannotBeForcedForWantOfRoomIsAFailedForce() throws IOException {
     PartitionStore store = bench.open();
     bench.append(store, "a");
-    store.flush();
+    store.flush(1);
     bench.disk.fault =
         (action, path) -> {
           if (action.equals("force") && path.equals(data)) {
@@ -220,7 +220,7 @@ class LogDirectoryTest {
   void aCheckpointFollowsWithinASecondAndThenThereIsRest() throws IOException {
     PartitionStore store = bench.open();
     bench.append(store, "a", "b");
-    store.flush();
+    store.flush(1);
 
     bench.advanceMs(1000);
 
@@ -281,13 +281,13 @@ class LogDirectoryTest {
   void aLogThatIsNotOpenKeepsItsEntry() throws IOException {
     PartitionStore store = bench.open();
     bench.append(store, "a");
-    store.flush();
+    store.flush(1);
     bench.restart(store);
 
     PartitionStore other =
         bench.directory.open(new PartitionId(new UUID(1, 1), 0), LogBench.storeSettings());
     bench.append(other, "x");
-    other.flush();
+    other.flush(1);
     bench.advanceMs(1000);
 
     assertEquals(2, checkpoint().entries().size());
@@ -299,7 +299,7 @@ class LogDirectoryTest {
     for (int i = 0; i < 30; i++) {
       bench.append(store, 5, 100);
     }
-    store.flush();
+    store.flush(1);
     assertTrue(Files.size(LogFiles.reserve(data)) >= 65_536);
     bench.disk.fault =
         (action, path) -> {
@@ -314,7 +314,7 @@ class LogDirectoryTest {
     assertFalse(Files.exists(LogFiles.reserve(data)));
     bench.disk.fault = (action, path) -> {};
     bench.append(store, "a");
-    store.flush();
+    store.flush(1);
     bench.advanceMs(1000);
     assertTrue(Files.exists(LogFiles.reserve(data)));
   }
@@ -332,7 +332,7 @@ class LogDirectoryTest {
       PartitionStore store =
           bench.directory.open(new PartitionId(new UUID(1, 1), i), LogBench.segments(4096));
       bench.append(store, 20, 100);
-      store.flush();
+      store.flush(1);
     }
 
     assertEquals(10 + 1, bench.disk.openFiles.get(), "besides the reserve");
@@ -342,7 +342,7 @@ class LogDirectoryTest {
   void aDeletedTopicIsGoneAndAReaderKeepsItsBytes() throws IOException {
     PartitionStore store = bench.open();
     bench.append(store, "a", "b");
-    store.flush();
+    store.flush(1);
     Entries slow = (Entries) store.read(0, 1000, true, 2);
     store.close();
 

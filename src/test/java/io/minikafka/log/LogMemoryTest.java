@@ -93,7 +93,7 @@ class LogMemoryTest {
 
     bench.restart(store);
     store = bench.open(denseIndex(16 << 10, 1_000_000));
-    assertTrue(store.deletionOutlook(1800).atMs().isPresent());
+    assertTrue(store.maintenance().deletionOutlook(1800).atMs().isPresent());
     assertIndexesFit(List.of(store), INDEX_BYTES);
     assertEquals(2000, LogBench.readAll(store, 0, MIB).size());
     assertIndexesFit(List.of(store), INDEX_BYTES);
@@ -121,7 +121,7 @@ class LogMemoryTest {
       log.append(batch);
     }
     log.bench.worker.hold();
-    log.store.flush();
+    log.store.flush(1);
     ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
 
     long before = threads.getCurrentThreadAllocatedBytes();
@@ -164,8 +164,8 @@ class LogMemoryTest {
     bench.append(small, 1, 1000);
 
     bench.worker.hold();
-    large.store.flush();
-    small.flush();
+    large.store.flush(1);
+    small.flush(1);
     bench.worker.release();
 
     assertEquals(List.of(1, 0), finished);

@@ -66,6 +66,9 @@ class LogRacesTest {
     store.listen(
         new PartitionStore.Listener() {
           @Override
+          public void onRepaired(long end) {}
+
+          @Override
           public void onDurable(long durable) {
             fell.compareAndSet(false, lastDurable.getAndSet(durable) > durable);
             if (durable == BATCHES * 3L) {
@@ -102,7 +105,7 @@ class LogRacesTest {
     for (int i = 0; i < BATCHES; i++) {
       StampedBatch batch = bench.batch(store, store.snapshot().end(), 3, 100);
       store.append(List.of(batch));
-      store.flush();
+      store.flush(1);
     }
 
     assertTrue(allDurable.await(60, TimeUnit.SECONDS));

@@ -49,7 +49,7 @@ class PartitionLogTest {
     PartitionStore store = bench.open();
     bench.append(store, "a");
 
-    store.flush();
+    store.flush(1);
 
     assertEquals(1, store.snapshot().durable());
   }

@@ -39,7 +39,7 @@ public final class RepairRig {
     for (int i = 0; i < SEGMENTS * BATCHES; i++) {
       bench.append(store, RECORDS, 100);
     }
-    store.flush();
+    store.flush(1);
     return store;
   }
 
@@ -68,7 +68,7 @@ public final class RepairRig {
 
   public static List<Finding> verified(PartitionStore store) throws IOException {
     List<Finding> found = new ArrayList<>();
-    try (var check = store.check()) {
+    try (var check = store.maintenance().check()) {
       while (!check.isDone()) {
         found.addAll(check.step(1));
       }
@@ -128,7 +128,7 @@ public final class RepairRig {
 
   public void servesAllBut(long from, long to, PartitionStore store) throws IOException {
     assertEquals("", store.snapshot().offline());
-    assertEquals(List.of(), store.damage());
+    assertEquals(List.of(), store.maintenance().damage());
     assertEquals(without(from, to, 40), served(store));
   }
 }

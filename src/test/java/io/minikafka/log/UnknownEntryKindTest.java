@@ -49,7 +49,7 @@ class UnknownEntryKindTest {
     assertEquals(List.of("position 96: unknown entry kind 99"), failures);
     IOException lookup = assertThrows(IOException.class, () -> log.store.offsetForTime(0, 3));
     assertTrue(lookup.toString().contains("unknown entry kind 99"));
-    assertEquals(List.of(), log.store.damage());
+    assertEquals(List.of(), log.store.maintenance().damage());
     assertEquals(batch.bytes(), Files.size(log.bench.logFile(0)));
   }
 }

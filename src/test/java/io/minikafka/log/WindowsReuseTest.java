@@ -43,7 +43,7 @@ class WindowsReuseTest {
   void checks() throws IOException {
     assertTakesNoMore(
         () -> {
-          try (LogCheck check = log.store.check()) {
+          try (LogCheck check = log.store.maintenance().check()) {
             while (!check.isDone()) {
               check.step(1 << 20);
             }

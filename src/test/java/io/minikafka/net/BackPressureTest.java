@@ -89,7 +89,7 @@ class BackPressureTest extends DataPortHarness {
   @Test
   void producerIsNotReadFromWhileItsAnswersAreNotTaken() throws Exception {
     Topic topic = create("t", 1);
-    broker.store(topic, 0).holdForces = true;
+    broker.store(topic, 0).forceOnFlush = false;
     var commit = List.of(io.minikafka.topic.SettingChange.set("flush.policy", "commit"));
     broker.topics.alter("t", commit, false).get();
     WireClient client = connect();
@@ -110,7 +110,7 @@ class BackPressureTest extends DataPortHarness {
     await("as many as the bound allows", () -> broker.store(topic, 0).snapshot().end() >= bound);
     assertTrue(broker.store(topic, 0).snapshot().end() <= bound + 1);
     assertTrue(memory.usedBytes() <= CONNECTION_BYTES + 2 * RECORD.length);
-    broker.store(topic, 0).holdForces = false;
+    broker.store(topic, 0).forceOnFlush = true;
     broker.store(topic, 0).force();
     for (int i = 0; i < count; i++) {
       assertEquals(i, client.read().correlationId());

@@ -108,9 +108,9 @@ class BadInputTest extends DataPortHarness {
 
   @Test
   void offsetBelowTheStart() throws Exception {
-    broker.store(topic, 0).trimTo(1);
+    broker.store(topic, 0).setLogStart(1);
     assertOffsetRefused(0);
-    broker.store(topic, 0).trimTo(0);
+    broker.store(topic, 0).setLogStart(0);
   }
 
   private void assertOffsetRefused(long offset) throws Exception {

@@ -121,7 +121,7 @@ class LimitsTest extends DataPortHarness {
     Topic topic = create("t", 1);
     var commit = List.of(io.minikafka.topic.SettingChange.set("flush.policy", "commit"));
     broker.topics.alter("t", commit, false).get();
-    broker.store(topic, 0).holdForces = true;
+    broker.store(topic, 0).forceOnFlush = false;
     WireClient waiting = connect().send(Requests.fetch1(1, 50_000, 1, topic.id(), 0, 0));
     await("parked", () -> broker.parkedFetches.count() == 1);
     WireClient producer = connect().send(Requests.produce0(2, "t", 0, RECORD));
@@ -147,7 +147,7 @@ class LimitsTest extends DataPortHarness {
     Topic topic = create("t", 1);
     var commit = List.of(io.minikafka.topic.SettingChange.set("flush.policy", "commit"));
     broker.topics.alter("t", commit, false).get();
-    broker.store(topic, 0).holdForces = true;
+    broker.store(topic, 0).forceOnFlush = false;
     WireClient producer = connect().send(Requests.produce0(2, "t", 0, RECORD));
     await("written", () -> broker.store(topic, 0).snapshot().end() == 1);
     var stopped = server.stop(10_000);

@@ -188,7 +188,7 @@ class LongPollTest extends DataPortHarness {
     var settings =
         java.util.List.of(io.minikafka.topic.SettingChange.set("flush.policy", "commit"));
     broker.topics.alter("t", settings, false).get();
-    broker.store(topic, 0).holdForces = true;
+    broker.store(topic, 0).forceOnFlush = false;
     WireClient client = connect().send(Requests.fetch1(1, 700, 1, topic.id(), 0, 0));
     awaitParked(1);
     WireClient producer = connect().send(Requests.produce0(3, "t", 0, RECORD));

@@ -72,7 +72,9 @@ class PipeliningTest extends DataPortHarness {
     }
     // The kernel may have cut the bytes in two, but hardly into eight.
     assertEquals(
-        true, broker.store(topic, 0).bursts.size() < 8, broker.store(topic, 0).bursts.toString());
+        true,
+        broker.store(topic, 0).batchesPerAppend.size() < 8,
+        broker.store(topic, 0).batchesPerAppend.toString());
   }
 
   @Test

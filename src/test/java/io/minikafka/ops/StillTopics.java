@@ -2,6 +2,7 @@ package io.minikafka.ops;
 
 import io.minikafka.EngineObserver;
 import io.minikafka.PartitionId;
+import io.minikafka.partition.FakeStore;
 import io.minikafka.partition.FlushPolicy;
 import io.minikafka.partition.Partition;
 import io.minikafka.partition.PartitionSettings;
@@ -12,6 +13,7 @@ import io.minikafka.topic.Topic;
 import io.minikafka.topic.TopicEntry;
 import io.minikafka.topic.TopicSettings;
 import java.time.Instant;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.IntStream;
 
@@ -46,9 +48,11 @@ final class StillTopics {
   }
 
   private static Partition partition(PartitionId id, Snapshot snapshot) {
+    FakeStore store = new FakeStore(snapshot);
+    store.maintenance().stats = Optional.of(STATS);
     return new Partition(
         id,
-        new StillStore(snapshot, STATS),
+        store,
         SETTINGS,
         new Partition.Surroundings(
             () -> Instant.EPOCH, () -> 0, Runnable::run, EngineObserver.NONE),

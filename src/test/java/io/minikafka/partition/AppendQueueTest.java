@@ -31,7 +31,7 @@ class AppendQueueTest {
     assertFalse(bench.offer("c", Bench.batch(3), Durability.TOPIC));
     bench.partition.drain();
     assertEquals("a@0 WRITTEN, b@1 WRITTEN, c@3 WRITTEN", bench.answers());
-    assertEquals(List.of(3), bench.store.bursts);
+    assertEquals(List.of(3), bench.store.batchesPerAppend);
   }
 
   @Test
@@ -41,7 +41,7 @@ class AppendQueueTest {
     assertEquals(8, bench.answers.size());
     bench.worker.runNext();
     assertEquals(inOrder(20), bench.answers());
-    assertEquals(List.of(8, 8, 4), bench.store.bursts);
+    assertEquals(List.of(8, 8, 4), bench.store.batchesPerAppend);
   }
 
   @Test
@@ -94,7 +94,7 @@ class AppendQueueTest {
     bench.store.mayBlock = asked -> asked > 2 * bytes;
     offerAll(3, bytes);
     bench.partition.drain();
-    assertEquals(List.of(2, 1), bench.store.bursts);
+    assertEquals(List.of(2, 1), bench.store.batchesPerAppend);
     assertEquals(0, bench.worker.waiting());
   }
 
@@ -145,7 +145,7 @@ class AppendQueueTest {
             stalls.add(nanos);
           }
         };
-    Bench watched = new Bench(FlushPolicy.NONE, new MemoryStore(), observer);
+    Bench watched = new Bench(FlushPolicy.NONE, new FakeStore(), observer);
     watched.store.duringAppend = () -> watched.nanos += AppendQueue.SLOW_WRITE_NANOS + 1;
     watched.append("on the event loop", 1, Durability.TOPIC);
     watched.append("on the worker", 1, Durability.TOPIC);
@@ -254,7 +254,7 @@ class AppendQueueTest {
 
   @Test
   void aCallbackThatThrowsOnARefusalHurtsNobody() {
-    bench.store.trouble =
+    bench.store.appendFault =
         Optional.of(
             () -> {
               throw new NoRoomException("full", new java.io.IOException("full"));
@@ -274,10 +274,10 @@ class AppendQueueTest {
   /** A flush that throws is a bug; the batches behind it must still get an answer. */
   @Test
   void aBugBehindTheWriteEndsThePartitionAndEveryBatchIsAnsweredOnce() {
-    MemoryStore store =
-        new MemoryStore() {
+    FakeStore store =
+        new FakeStore() {
           @Override
-          public void flush() {
+          public void flush(int appends) {
             throw new IllegalStateException("a bug");
           }
         };
@@ -348,7 +348,7 @@ class AppendQueueTest {
             heard.add(full + " " + reason);
           }
         };
-    Bench watched = new Bench(FlushPolicy.COMMIT, new MemoryStore(), observer);
+    Bench watched = new Bench(FlushPolicy.COMMIT, new FakeStore(), observer);
     watched.store.duringAppend = () -> watched.nanos += 40;
     watched.offer("a", Bench.batch(2), Durability.TOPIC);
     watched.nanos = 100;

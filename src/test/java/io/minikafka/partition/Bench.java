@@ -16,7 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 
-/** A partition over a {@link MemoryStore} with a clock, a worker and a producer moved by hand. */
+/** A partition over a {@link FakeStore} with a clock, a worker and a producer moved by hand. */
 final class Bench {
   static final PartitionId ID = new PartitionId(new UUID(1, 2), 3);
 
@@ -39,7 +39,7 @@ final class Bench {
     }
   }
 
-  final MemoryStore store;
+  final FakeStore store;
   final HandExecutor worker = new HandExecutor();
   final List<Answer> answers = new ArrayList<>();
   final List<Long> risen = new ArrayList<>();
@@ -51,14 +51,14 @@ final class Bench {
   Runnable onClock = () -> {};
 
   Bench(FlushPolicy policy) {
-    this(policy, new MemoryStore());
+    this(policy, new FakeStore());
   }
 
-  Bench(FlushPolicy policy, MemoryStore store) {
+  Bench(FlushPolicy policy, FakeStore store) {
     this(policy, store, EngineObserver.NONE);
   }
 
-  Bench(FlushPolicy policy, MemoryStore store, EngineObserver observer) {
+  Bench(FlushPolicy policy, FakeStore store, EngineObserver observer) {
     this.store = store;
     partition =
         new Partition(

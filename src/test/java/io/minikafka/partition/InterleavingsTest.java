@@ -86,7 +86,7 @@ class InterleavingsTest {
         case 8, 9, 10 -> bench.worker.runNext();
         case 11, 12 -> bench.store.forceTo(somewhere());
         case 13 -> bench.store.forceSilently(somewhere());
-        case 14 -> bench.store.tell();
+        case 14 -> bench.store.notifyDurable();
         case 15 -> bench.store.force();
         case 16 -> roomOrNot();
         case 17 -> change();
@@ -129,7 +129,7 @@ class InterleavingsTest {
 
     private void roomOrNot() {
       if (!offline) {
-        bench.store.trouble =
+        bench.store.appendFault =
             random.nextInt(3) > 0
                 ? Optional.empty()
                 : Optional.of(
@@ -181,7 +181,7 @@ class InterleavingsTest {
         drain();
         bench.worker.runAll();
         if (!offline && !bench.store.closed) {
-          bench.store.trouble = Optional.empty();
+          bench.store.appendFault = Optional.empty();
           bench.store.force();
         }
       }

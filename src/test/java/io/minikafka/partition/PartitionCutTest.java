@@ -86,7 +86,7 @@ class PartitionCutTest {
             heard.add(reason);
           }
         };
-    Bench bench = new Bench(FlushPolicy.NONE, new MemoryStore(), observer);
+    Bench bench = new Bench(FlushPolicy.NONE, new FakeStore(), observer);
     bench.store.mayBlock =
         bytes -> {
           throw new IllegalStateException("a bug");

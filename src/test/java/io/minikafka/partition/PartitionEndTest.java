@@ -67,8 +67,8 @@ class PartitionEndTest {
 
   @Test
   void aStoreThatThrowsOnCloseStillEndsTheClose() {
-    MemoryStore store =
-        new MemoryStore() {
+    FakeStore store =
+        new FakeStore() {
           @Override
           public void close() {
             throw new IllegalStateException("a bug");

@@ -20,7 +20,7 @@ class PartitionRefusalsTest {
     assertEquals(
         new Refused(BrokerError.MESSAGE_TOO_LARGE, "batch of 172 bytes; max.message.bytes is 171"),
         bench.answers.getFirst().result());
-    assertEquals(List.of(), bench.store.kept);
+    assertEquals(List.of(), bench.store.batches);
   }
 
   @Test
@@ -37,22 +37,22 @@ class PartitionRefusalsTest {
             BrokerError.KEY_REQUIRED,
             "record 0 of the batch has no key; cleanup.policy is compact,delete, which requires keys"),
         bench.answers.getFirst().result());
-    assertEquals(List.of(), bench.store.kept);
+    assertEquals(List.of(), bench.store.batches);
     var _ = bench.partition.configure(plain);
     bench.append("b", 2, Durability.TOPIC);
-    assertEquals(1, bench.store.kept.size());
+    assertEquals(1, bench.store.batches.size());
   }
 
   @Test
   void withoutRoomNothingIsAssignedAndLaterAppendsTakeTheOffset() {
     Bench bench = new Bench(FlushPolicy.COMMIT);
-    bench.store.trouble =
+    bench.store.appendFault =
         Optional.of(
             () -> {
               throw new NoRoomException("full", new IOException("full"));
             });
     bench.append("a", 3, Durability.TOPIC);
-    bench.store.trouble = Optional.empty();
+    bench.store.appendFault = Optional.empty();
     bench.append("b", 3, Durability.WRITTEN);
     assertEquals("a DISK_FULL, b@0 WRITTEN", bench.answers());
     assertEquals(1, bench.store.flushes.get());
@@ -62,7 +62,7 @@ class PartitionRefusalsTest {
   void withoutRoomNothingIsSaidOfTheBatchesBefore() {
     Bench bench = new Bench(FlushPolicy.COMMIT);
     bench.append("a", 3, Durability.WRITTEN);
-    bench.store.trouble =
+    bench.store.appendFault =
         Optional.of(
             () -> {
               throw new NoRoomException("full", new IOException("full"));
@@ -80,7 +80,7 @@ class PartitionRefusalsTest {
   @Test
   void aFailedAppendIsStorageFailedAndTellsTheCause() {
     Bench bench = new Bench(FlushPolicy.COMMIT);
-    bench.store.trouble =
+    bench.store.appendFault =
         Optional.of(
             () -> {
               throw new IOException("Input/output error");
@@ -94,13 +94,13 @@ class PartitionRefusalsTest {
   @Test
   void aBugInTheStoreEndsThePartitionAndEveryBatchIsAnswered() {
     Bench bench = new Bench(FlushPolicy.NONE);
-    bench.store.trouble =
+    bench.store.appendFault =
         Optional.of(
             () -> {
               throw new AssertionError("a bug");
             });
     bench.append("a", 1, Durability.TOPIC);
-    bench.store.trouble = Optional.empty();
+    bench.store.appendFault = Optional.empty();
     bench.append("b", 1, Durability.TOPIC);
     assertEquals("a STORAGE_FAILED, b STORAGE_FAILED", bench.answers());
   }
@@ -134,7 +134,7 @@ class PartitionRefusalsTest {
   /** Nobody will tell of it again: the listener was not there yet. */
   @Test
   void aStoreThatWentOfflineBeforeThePartitionWasMadeLeavesNothingWaiting() {
-    MemoryStore store = new MemoryStore(opened(1, 0, 0, 5, 0));
+    FakeStore store = new FakeStore(opened(1, 0, 0, 5, 0));
     store.goOffline("damage");
     Bench bench = new Bench(FlushPolicy.NONE, store);
     assertTrue(bench.partition.configure(Bench.settings(FlushPolicy.COMMIT)).isDone());
@@ -143,7 +143,7 @@ class PartitionRefusalsTest {
   @Test
   void offsetsEndBeforeTheyOverflow() {
     long last = Long.MAX_VALUE - 2;
-    Bench bench = new Bench(FlushPolicy.NONE, new MemoryStore(opened(1, last, last, last, 0)));
+    Bench bench = new Bench(FlushPolicy.NONE, new FakeStore(opened(1, last, last, last, 0)));
     bench.append("a", 3, Durability.TOPIC);
     bench.append("b", 2, Durability.TOPIC);
     bench.append("c", 1, Durability.TOPIC);

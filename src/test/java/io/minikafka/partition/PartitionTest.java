@@ -24,11 +24,11 @@ class PartitionTest {
 
   @Test
   void recordsGetDenseOffsetsAndTheMarkerWhatTheBrokerAssigns() {
-    Bench bench = new Bench(FlushPolicy.NONE, new MemoryStore(opened(7, 3, 40, 40, 5000)));
+    Bench bench = new Bench(FlushPolicy.NONE, new FakeStore(opened(7, 3, 40, 40, 5000)));
     bench.millis = 6000;
     bench.append("a", 3, Durability.TOPIC);
     bench.append("b", 2, Durability.TOPIC);
-    BatchMarker second = marker(bench.store.kept.get(1).bytes());
+    BatchMarker second = marker(bench.store.batches.get(1).bytes());
     assertEquals(
         new BatchMarker(
             43,
@@ -46,21 +46,21 @@ class PartitionTest {
             40,
             PartitionHash.of(Bench.ID)),
         second);
-    assertEquals(List.of(40L, 41L, 42L), offsets(bench.store.kept.get(0).bytes()));
-    assertEquals(List.of(43L, 44L), offsets(bench.store.kept.get(1).bytes()));
+    assertEquals(List.of(40L, 41L, 42L), offsets(bench.store.batches.get(0).bytes()));
+    assertEquals(List.of(43L, 44L), offsets(bench.store.batches.get(1).bytes()));
   }
 
   @Test
   void appendTimesNeverFallEvenIfTheClockDoes() {
-    Bench bench = new Bench(FlushPolicy.NONE, new MemoryStore(opened(1, 0, 9, 9, 5000)));
+    Bench bench = new Bench(FlushPolicy.NONE, new FakeStore(opened(1, 0, 9, 9, 5000)));
     bench.millis = 4000;
     bench.append("a", 1, Durability.TOPIC);
-    assertEquals(5000, bench.store.kept.getFirst().batch().appendTime());
+    assertEquals(5000, bench.store.batches.getFirst().batch().appendTime());
   }
 
   @Test
   void theAnswerTellsBaseEpochTimeStartAndDurableOffset() {
-    Bench bench = new Bench(FlushPolicy.NONE, new MemoryStore(opened(7, 3, 40, 40, 0)));
+    Bench bench = new Bench(FlushPolicy.NONE, new FakeStore(opened(7, 3, 40, 40, 0)));
     bench.append("a", 3, Durability.TOPIC);
     assertEquals(
         new Appended(40, 40, 3, 1000, 7, Durability.WRITTEN, false),
@@ -162,10 +162,10 @@ class PartitionTest {
   /** The store has published its new durable offset and is about to tell of it. */
   @Test
   void aWriterThatSeesAForceBeforeTheListenerMakesItVisibleFirst() {
-    MemoryStore store =
-        new MemoryStore() {
+    FakeStore store =
+        new FakeStore() {
           @Override
-          public void flush() {
+          public void flush(int appends) {
             forceSilently(snapshot().end());
           }
         };
@@ -188,15 +188,15 @@ class PartitionTest {
 
   @Test
   void whatWasDurableAtTheOpeningIsVisibleAtOnce() {
-    Bench bench = new Bench(FlushPolicy.COMMIT, new MemoryStore(opened(1, 2, 8, 8, 0)));
+    Bench bench = new Bench(FlushPolicy.COMMIT, new FakeStore(opened(1, 2, 8, 8, 0)));
     assertEquals(8, bench.partition.highWatermark());
   }
 
   /** Between the opening of a store and the making of its partition a force may have ended. */
   @Test
   void whatBecameDurableWhileThePartitionWasMadeIsVisible() {
-    MemoryStore store =
-        new MemoryStore(opened(1, 0, 5, 8, 0)) {
+    FakeStore store =
+        new FakeStore(opened(1, 0, 5, 8, 0)) {
           @Override
           public void listen(Listener listener) {
             forceSilently(8);
@@ -208,7 +208,7 @@ class PartitionTest {
 
   @Test
   void anExceptionOfTheOneWhoWaitsForRecordsHurtsNobody() {
-    MemoryStore store = new MemoryStore();
+    FakeStore store = new FakeStore();
     List<AppendResult> answers = new ArrayList<>();
     Partition partition =
         new Partition(
@@ -251,8 +251,8 @@ class PartitionTest {
     assertEquals(TimeLookup.NONE, bench.partition.offsetForTime(0));
     assertEquals(TimeLookup.NONE, bench.partition.latestTimestamp());
     bench.store.force();
-    assertEquals(new TimeLookup(0, 1), bench.partition.offsetForTime(0));
-    assertEquals(new TimeLookup(0, 1), bench.partition.latestTimestamp());
+    assertEquals(new TimeLookup(0, 0), bench.partition.offsetForTime(0));
+    assertEquals(new TimeLookup(1, 1), bench.partition.latestTimestamp());
   }
 
   @Test

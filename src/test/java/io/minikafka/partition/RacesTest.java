@@ -70,8 +70,8 @@ class RacesTest {
     int offers = 150_000;
     AtomicInteger inside = new AtomicInteger();
     AtomicLong written = new AtomicLong();
-    MemoryStore store =
-        new MemoryStore() {
+    FakeStore store =
+        new FakeStore() {
           @Override
           public void append(List<StampedBatch> batches) {
             assertEquals(1, inside.incrementAndGet(), "writers");
@@ -100,7 +100,7 @@ class RacesTest {
     assertEquals(3L * offers, written.get());
   }
 
-  private static Partition partition(MemoryStore store, FlushPolicy policy, Executor worker) {
+  private static Partition partition(FakeStore store, FlushPolicy policy, Executor worker) {
     return new Partition(
         Bench.ID,
         store,
@@ -115,7 +115,7 @@ class RacesTest {
     FlushPolicy policy = FlushPolicy.values()[random.nextInt(3)];
     boolean closesEarly = random.nextInt(4) == 0;
     boolean changes = random.nextInt(4) == 0;
-    MemoryStore store = new MemoryStore();
+    FakeStore store = new FakeStore();
     // Tells of the future on purpose: appends move between caller and worker all the time.
     int odds = random.nextInt(1, 8);
     AtomicInteger asked = new AtomicInteger();
@@ -214,7 +214,7 @@ class RacesTest {
 
   private static void check(
       Partition partition,
-      MemoryStore store,
+      FakeStore store,
       Durability wanted,
       FlushPolicy policy,
       boolean changes,
@@ -233,7 +233,7 @@ class RacesTest {
   }
 
   private static void everybodysOrderIsKept(
-      MemoryStore store, List<Sent> sent, Queue<Sent> durable, boolean closesEarly) {
+      FakeStore store, List<Sent> sent, Queue<Sent> durable, boolean closesEarly) {
     long[] last = new long[PRODUCERS];
     boolean[] refused = new boolean[PRODUCERS];
     Arrays.fill(last, -1);

@@ -8,7 +8,7 @@ import io.minikafka.Caller;
 import io.minikafka.EngineObserver;
 import io.minikafka.HandTimers;
 import io.minikafka.LogLines;
-import io.minikafka.topic.FakeStores;
+import io.minikafka.partition.FakeStores;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -2,8 +2,8 @@ package io.minikafka.security;
 
 import io.minikafka.EngineObserver;
 import io.minikafka.Timers;
+import io.minikafka.partition.FakeStores;
 import io.minikafka.partition.MetaStore;
-import io.minikafka.topic.FakeStores;
 
 /** Security for test brokers. Changes and hashing run on the calling thread. */
 public final class TestSecurity {

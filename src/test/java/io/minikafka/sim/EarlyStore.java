@@ -4,7 +4,7 @@ import io.minikafka.partition.PartitionStore;
 
 /** Broken on purpose: says that all is durable as soon as it is written. */
 final class EarlyStore extends ForwardingStore {
-  private Listener listener = new Deaf();
+  private Listener listener;
 
   EarlyStore(PartitionStore to) {
     super(to);
@@ -18,8 +18,8 @@ final class EarlyStore extends ForwardingStore {
   }
 
   @Override
-  public void flush() {
-    to.flush();
+  public void flush(int appends) {
+    to.flush(appends);
     listener.onDurable(snapshot().durable());
   }
 
@@ -27,17 +27,5 @@ final class EarlyStore extends ForwardingStore {
   public void listen(Listener progress) {
     listener = progress;
     to.listen(progress);
-  }
-
-  /** Nobody listens. */
-  private static final class Deaf implements Listener {
-    @Override
-    public void onDurable(long durable) {}
-
-    @Override
-    public void onStart(long start) {}
-
-    @Override
-    public void onOffline(String reason) {}
   }
 }

@@ -3,17 +3,20 @@ package io.minikafka.sim;
 import io.minikafka.Pressure;
 import io.minikafka.partition.AppendTimeLookup;
 import io.minikafka.partition.PartitionStore;
+import io.minikafka.partition.ProducerStates;
 import io.minikafka.partition.ReadResult;
 import io.minikafka.partition.StampedBatch;
 import io.minikafka.partition.StoreSettings;
 import io.minikafka.partition.TimeLookup;
 import io.minikafka.partition.TransactionIndex;
-import io.minikafka.partition.admin.DeletionOutlook;
+import io.minikafka.partition.admin.LogMaintenance;
+import io.minikafka.partition.admin.RepairAction;
+import io.minikafka.partition.admin.RepairResult;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 
-/** A store that is another one, for those that do one thing differently. */
+/** Delegates to another store, so that a subclass can change one method. */
 abstract class ForwardingStore implements PartitionStore {
   final PartitionStore to;
 
@@ -37,8 +40,8 @@ abstract class ForwardingStore implements PartitionStore {
   }
 
   @Override
-  public void flush() {
-    to.flush();
+  public void flush(int appends) {
+    to.flush(appends);
   }
 
   @Override
@@ -74,8 +77,24 @@ abstract class ForwardingStore implements PartitionStore {
   }
 
   @Override
-  public DeletionOutlook deletionOutlook(long offset) throws IOException {
-    return to.deletionOutlook(offset);
+  public LogMaintenance maintenance() {
+    return to.maintenance();
+  }
+
+  @Override
+  public RepairResult repair(RepairAction action, long offset, boolean validateOnly)
+      throws IOException {
+    return to.repair(action, offset, validateOnly);
+  }
+
+  @Override
+  public Optional<ProducerStates> producers() {
+    return to.producers();
+  }
+
+  @Override
+  public boolean idempotentAppendMayBlock() {
+    return to.idempotentAppendMayBlock();
   }
 
   @Override

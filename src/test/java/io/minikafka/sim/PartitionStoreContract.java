@@ -91,7 +91,7 @@ abstract class PartitionStoreContract {
   void flushMakesDurableWhatWasWrittenBeforeItAndTells() throws IOException {
     PartitionStore store = bench.open();
     bench.append(store, 3);
-    store.flush();
+    store.flush(1);
     bench.settle();
     assertEquals(3, store.snapshot().durable());
     assertEquals(List.of("durable 3"), bench.told);
@@ -102,7 +102,7 @@ abstract class PartitionStoreContract {
     PartitionStore store = bench.open();
     for (int i = 0; i < 30; i++) {
       bench.append(store, 1);
-      store.flush();
+      store.flush(1);
       bench.process.step();
     }
     bench.settle();
@@ -115,7 +115,7 @@ abstract class PartitionStoreContract {
     PartitionStore store = bench.open();
     for (int i = 0; i < 30; i++) {
       bench.append(store, 2);
-      store.flush();
+      store.flush(1);
       bench.settle();
     }
     bench.powerLoss();
@@ -134,7 +134,7 @@ abstract class PartitionStoreContract {
   void appendOfManyBatchesIsAllOrNone() throws IOException {
     PartitionStore store = bench.open();
     bench.append(store, 1);
-    store.flush();
+    store.flush(1);
     bench.settle();
     bench.disk.limitFreeBytes(2000);
     assertThrows(
@@ -154,13 +154,13 @@ abstract class PartitionStoreContract {
     PartitionStore store = bench.open();
     bench.append(store, 1);
     bench.disk.failNextForce("log");
-    store.flush();
+    store.flush(1);
     bench.settle();
     assertEquals(List.of("offline"), bench.told);
     assertTrue(store.snapshot().isOffline());
     assertEquals(0, store.snapshot().durable());
     assertThrows(StoreOfflineException.class, () -> bench.append(store, 1));
-    store.flush();
+    store.flush(1);
     bench.settle();
     assertEquals(List.of("offline"), bench.told);
   }
@@ -223,7 +223,7 @@ abstract class PartitionStoreContract {
   void offsetsBelowTheStartAndAboveTheLimitAreOutOfRange() throws IOException {
     PartitionStore store = bench.open();
     bench.append(store, 5);
-    store.flush();
+    store.flush(1);
     bench.settle();
     store.trimTo(2);
     assertEquals(new OutOfRange(2, 5), store.read(1, ALL, true, 5));
@@ -238,7 +238,7 @@ abstract class PartitionStoreContract {
     for (int i = 0; i < 20; i++) {
       bench.append(store, 2);
     }
-    store.flush();
+    store.flush(1);
     bench.settle();
     ReadResult held = store.read(0, ALL, true, 40);
     store.trimTo(40);
@@ -254,7 +254,7 @@ abstract class PartitionStoreContract {
     for (int i = 0; i < 10; i++) {
       bench.append(store, 3);
     }
-    store.flush();
+    store.flush(1);
     bench.settle();
     assertEquals(new TimeLookup(0, 0), store.offsetForTime(-5, 30));
     assertEquals(new TimeLookup(7, 70), store.offsetForTime(61, 30));
@@ -277,7 +277,7 @@ abstract class PartitionStoreContract {
       bench.clock.advance(1000);
       bench.append(store, 3);
     }
-    store.flush();
+    store.flush(1);
     bench.settle();
     long firstMs = appended(store, 0, 30, 0);
     for (int offset = 0; offset < 30; offset++) {
@@ -306,7 +306,7 @@ abstract class PartitionStoreContract {
   void startMovesUpOnlyAndStaysThere() throws IOException {
     PartitionStore store = bench.open();
     bench.append(store, 20);
-    store.flush();
+    store.flush(1);
     bench.settle();
     bench.told.clear();
     store.trimTo(13);
@@ -331,7 +331,7 @@ abstract class PartitionStoreContract {
   void offsetsGoOnAfterAllWasTrimmed() throws IOException {
     PartitionStore store = bench.open();
     bench.append(store, 20);
-    store.flush();
+    store.flush(1);
     bench.settle();
     store.trimTo(20);
     bench.powerLoss();

@@ -4,14 +4,20 @@ import io.minikafka.PartitionId;
 import io.minikafka.Pressure;
 import io.minikafka.codec.Bytes;
 import io.minikafka.partition.AppendTimeLookup;
+import io.minikafka.partition.FakeMaintenance;
 import io.minikafka.partition.FlushPolicy;
 import io.minikafka.partition.NoRoomException;
 import io.minikafka.partition.PartitionStore;
+import io.minikafka.partition.ProducerStates;
 import io.minikafka.partition.ReadResult;
 import io.minikafka.partition.StampedBatch;
 import io.minikafka.partition.StoreOfflineException;
 import io.minikafka.partition.StoreSettings;
 import io.minikafka.partition.TimeLookup;
+import io.minikafka.partition.TransactionIndex;
+import io.minikafka.partition.admin.LogMaintenance;
+import io.minikafka.partition.admin.RepairAction;
+import io.minikafka.partition.admin.RepairResult;
 import io.minikafka.record.BatchMarker;
 import io.minikafka.record.Entry;
 import io.minikafka.storage.AtomicFile;
@@ -164,7 +170,7 @@ final class PlainStore implements PartitionStore {
             last.appendTime(),
             "");
     if (settings.flushPolicy() == FlushPolicy.INTERVAL) {
-      stores.timers.after(settings.flushIntervalMs() * INTERVAL_NANOS_PER_MS, this::flush);
+      stores.timers.after(settings.flushIntervalMs() * INTERVAL_NANOS_PER_MS, () -> flush(1));
     }
   }
 
@@ -227,7 +233,7 @@ final class PlainStore implements PartitionStore {
   }
 
   @Override
-  public void flush() {
+  public void flush(int appends) {
     if (!flushing) {
       flushing = true;
       if (stores.delayNanos == 0) {
@@ -367,6 +373,42 @@ final class PlainStore implements PartitionStore {
         listener.onStart(offset);
       }
     }
+  }
+
+  @Override
+  public Optional<ReadResult> readHere(
+      long offset, int maxBytes, boolean atLeastOne, long limitOffset) throws IOException {
+    return Optional.of(read(offset, maxBytes, atLeastOne, limitOffset));
+  }
+
+  @Override
+  public boolean idempotentAppendMayBlock() {
+    return false;
+  }
+
+  @Override
+  public boolean hasKafkaBatches() {
+    return false;
+  }
+
+  @Override
+  public Optional<ProducerStates> producers() {
+    return Optional.empty();
+  }
+
+  @Override
+  public TransactionIndex transactions() {
+    return TransactionIndex.NONE;
+  }
+
+  @Override
+  public RepairResult repair(RepairAction action, long offset, boolean validateOnly) {
+    throw new UnsupportedOperationException("the model has no repair");
+  }
+
+  @Override
+  public LogMaintenance maintenance() {
+    return new FakeMaintenance();
   }
 
   @Override

@@ -99,7 +99,9 @@ class ProducerStateTest {
     send(7, 0, 0);
     send(8, 0, IntStream.range(0, 200).toArray());
     pass(3_000);
-    assertTrue(log.partition.stats().orElseThrow().bytes() < 5_000, "old headers are removed");
+    assertTrue(
+        log.partition.maintenance().stats().orElseThrow().bytes() < 5_000,
+        "old headers are removed");
     log.stop();
     log.disk.damage(ProducerFixture.SNAPSHOT, 9, new byte[] {9});
     restart();

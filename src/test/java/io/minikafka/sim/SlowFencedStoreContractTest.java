@@ -28,10 +28,10 @@ class SlowFencedStoreContractTest extends PartitionStoreContract {
     StoreBench bench = new StoreBench(stack());
     PartitionStore old = bench.open();
     bench.append(old, 2);
-    old.flush();
+    old.flush(1);
     bench.settle();
     bench.append(old, 2);
-    old.flush();
+    old.flush(1);
     PartitionStores others = stack().open(bench.process);
     PartitionStore successor =
         others.open(StoreBench.ID, StoreBench.settings(io.minikafka.partition.FlushPolicy.COMMIT));

@@ -68,6 +68,9 @@ final class StoreBench {
     store.listen(
         new PartitionStore.Listener() {
           @Override
+          public void onRepaired(long end) {}
+
+          @Override
           public void onDurable(long durable) {
             told.add("durable " + durable);
           }

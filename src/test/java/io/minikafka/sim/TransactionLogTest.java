@@ -143,7 +143,7 @@ class TransactionLogTest {
     transactions(5, 1, "k=aborted", false);
     housekeep();
     assertEquals(List.of("k=committed"), committed(log.partition));
-    long bytes = log.partition.stats().orElseThrow().bytes();
+    long bytes = log.partition.maintenance().stats().orElseThrow().bytes();
     assertTrue(bytes < 6000, bytes + " bytes");
     log.stop();
     delete("transactions");
@@ -228,7 +228,7 @@ class TransactionLogTest {
     startWithAborts(40);
     log.disk.damage(log.disk.filesEnding(".log").get(1), BatchMarker.PRODUCER_ID, new byte[] {9});
     housekeep();
-    long corrupt = log.partition.damage().getFirst().from();
+    long corrupt = log.partition.maintenance().damage().getFirst().from();
     assertInstanceOf(
         RepairResult.Done.class, await(log.partition.repair(RepairAction.SKIP, corrupt, false)));
     assertOnlyCommittedRecords();

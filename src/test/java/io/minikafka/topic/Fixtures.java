@@ -6,6 +6,7 @@ import io.minikafka.EngineObserver;
 import io.minikafka.codec.Bytes;
 import io.minikafka.partition.AppendResult;
 import io.minikafka.partition.Durability;
+import io.minikafka.partition.FakeStores;
 import io.minikafka.partition.FlushPolicy;
 import io.minikafka.partition.Partition;
 import io.minikafka.partition.PartitionSettings;

@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.TopicPartition;
+import io.minikafka.partition.FakeStores;
 import io.minikafka.sim.SimDisk;
 import java.io.IOException;
 import java.nio.file.Path;

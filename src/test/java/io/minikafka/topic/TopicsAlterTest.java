@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertSame;
 
 import io.minikafka.PartitionId;
+import io.minikafka.partition.FakeStores;
 import io.minikafka.partition.FlushPolicy;
 import io.minikafka.partition.Partition;
 import io.minikafka.result.BrokerError;
@@ -44,12 +45,13 @@ class TopicsAlterTest {
             false));
     for (int i = 0; i < 2; i++) {
       PartitionId id = new PartitionId(entry.id(), i);
-      assertEquals(5, stores.store(id).settings.retentionMs());
-      assertEquals(FlushPolicy.COMMIT, stores.store(id).settings.flushPolicy());
+      assertEquals(5, stores.store(id).configured.getLast().retentionMs());
+      assertEquals(FlushPolicy.COMMIT, stores.store(id).configured.getLast().flushPolicy());
       assertEquals(1024, topics.partition(id).orElseThrow().settings().maxMessageBytes());
     }
     restart();
-    assertEquals(5, stores.store(new PartitionId(entry.id(), 0)).settings.retentionMs());
+    assertEquals(
+        5, stores.store(new PartitionId(entry.id(), 0)).configured.getLast().retentionMs());
   }
 
   @Test

@@ -10,9 +10,11 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import io.minikafka.PartitionId;
 import io.minikafka.TopicPartition;
 import io.minikafka.partition.AppendResult;
+import io.minikafka.partition.FakeStores;
 import io.minikafka.partition.Partition;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Refusal;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -103,7 +105,8 @@ class TopicsDeletionTest {
   @Test
   void partitionThatFailsToCloseDoesNotKeepATopicFromBeingDeleted() {
     TopicEntry entry = create("t", 2);
-    stores.store(new PartitionId(entry.id(), 0)).failClose = true;
+    stores.store(new PartitionId(entry.id(), 0)).closeFailure =
+        Optional.of(new IOException("no luck"));
     done(topics.delete("t", false));
     assertEquals(List.of(entry.id()), stores.deleted);
   }

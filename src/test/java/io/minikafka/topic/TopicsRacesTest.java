@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.partition.AppendResult;
 import io.minikafka.partition.Durability;
+import io.minikafka.partition.FakeStores;
 import io.minikafka.partition.Partition;
 import io.minikafka.result.Result;
 import java.util.ArrayList;

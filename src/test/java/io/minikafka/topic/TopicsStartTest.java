@@ -11,12 +11,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.minikafka.PartitionId;
 import io.minikafka.TopicPartition;
 import io.minikafka.partition.AppendResult;
+import io.minikafka.partition.FakeStores;
+import io.minikafka.partition.FakeStores.FakeMeta.Fault;
 import io.minikafka.partition.HandExecutor;
 import io.minikafka.partition.Partition;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
-import io.minikafka.topic.FakeStores.FakeMeta.Fault;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -146,7 +147,8 @@ class TopicsStartTest {
   void partitionThatFailsToCloseIsToldButTheOthersAreClosed() {
     make("t", 3);
     Topics topics = started(stores);
-    stores.store(new PartitionId(new UUID(7, 1), 1)).failClose = true;
+    stores.store(new PartitionId(new UUID(7, 1), 1)).closeFailure =
+        Optional.of(new IOException("no luck"));
     assertThrows(CompletionException.class, () -> topics.close().join());
     assertEquals(Set.of(), stores.open.keySet());
   }

@@ -13,6 +13,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.minikafka.PartitionId;
 import io.minikafka.TopicPartition;
 import io.minikafka.partition.AppendResult;
+import io.minikafka.partition.FakeStores;
 import io.minikafka.partition.FlushPolicy;
 import io.minikafka.partition.HandExecutor;
 import io.minikafka.partition.Partition;

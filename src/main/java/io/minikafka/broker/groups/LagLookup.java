@@ -190,7 +190,7 @@ final class LagLookup {
 
   private static DeletionOutlook outlook(Partition partition, long offset) {
     try {
-      return partition.deletionOutlook(offset);
+      return partition.maintenance().deletionOutlook(offset);
     } catch (IOException e) {
       return DeletionOutlook.NONE;
     }

@@ -195,7 +195,7 @@ public final class LogAdministration {
 
   private static Result<SegmentPage> page(Target target, int size, long from) {
     try {
-      List<SegmentDescription> found = target.partition().segments(from, size + 1);
+      List<SegmentDescription> found = target.partition().maintenance().segments(from, size + 1);
       return Result.done(
           found.size() <= size
               ? new SegmentPage(found, OptionalLong.empty())

@@ -137,7 +137,11 @@ public final class Scrubber {
     LogCheck current = check;
     if (current == null) {
       long from = id.equals(progress.partition()) ? progress.offset() : 0;
-      current = topics.partition(id).map(found -> found.scrub(from)).orElse(LogCheck.NOTHING);
+      current =
+          topics
+              .partition(id)
+              .map(found -> found.maintenance().scrub(from))
+              .orElse(LogCheck.NOTHING);
       check = current;
     }
     long before = current.checkedBytes();

@@ -240,7 +240,7 @@ final class TailFeed implements Feed<TailItem> {
 
   private Optional<Refusal> damage(ReadResult.Damaged damaged) {
     String cause =
-        target.partition().damage().stream()
+        target.partition().maintenance().damage().stream()
             .filter(range -> range.from() == damaged.from())
             .map(DamagedRange::what)
             .findFirst()

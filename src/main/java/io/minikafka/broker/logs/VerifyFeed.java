@@ -64,7 +64,7 @@ final class VerifyFeed implements Feed<VerifyReport> {
   }
 
   private static long bytes(Target target) {
-    return target.partition().stats().map(LogStats::bytes).orElse(0L);
+    return target.partition().maintenance().stats().map(LogStats::bytes).orElse(0L);
   }
 
   @Override
@@ -168,7 +168,7 @@ final class VerifyFeed implements Feed<VerifyReport> {
       return Optional.empty();
     }
     if (check.isEmpty()) {
-      check = Optional.of(targets.get(at).partition().check());
+      check = Optional.of(targets.get(at).partition().maintenance().check());
     }
     return check;
   }

@@ -265,7 +265,7 @@ final class ResetPlanner {
   /** Damage that who reads on from an offset comes to. */
   private static Optional<String> inTheWay(Partition partition, long from, long end) {
     List<DamagedRange> ahead =
-        partition.damage().stream()
+        partition.maintenance().damage().stream()
             .filter(range -> range.to() > from && range.from() < end)
             .toList();
     return ahead.isEmpty()

@@ -42,8 +42,8 @@ public record PartitionDescription(
         Math.clamp(highWatermark, now.start(), now.end()),
         now.durable(),
         now.end(),
-        partition.stats(),
-        partition.damage(),
+        partition.maintenance().stats(),
+        partition.maintenance().damage(),
         now.offline());
   }
 }

@@ -53,7 +53,8 @@ record DescribeLogDirsHandler(KafkaBroker broker)
                   partition ->
                       new DescribeLogDirsPartition()
                           .setPartitionIndex(partition.id().partition())
-                          .setPartitionSize(partition.stats().map(LogStats::bytes).orElse(0L)))
+                          .setPartitionSize(
+                              partition.maintenance().stats().map(LogStats::bytes).orElse(0L)))
               .toList();
       if (!sizes.isEmpty() && access.seesTopic(topic.name())) {
         result.topics().add(new DescribeLogDirsTopic().setName(topic.name()).setPartitions(sizes));

@@ -50,6 +50,9 @@ public final class OpenLog {
 
         @Override
         public void onOffline(String reason) {}
+
+        @Override
+        public void onRepaired(long end) {}
       };
 
   // Constant after construction.

@@ -9,8 +9,4 @@ public sealed interface RepairResult {
 
   /** Nothing was changed. */
   record Refused(BrokerError error, String message) implements RepairResult {}
-
-  static RepairResult notDamaged(long offset) {
-    return new Refused(BrokerError.NOT_DAMAGED, "offset %d is not corrupt".formatted(offset));
-  }
 }

@@ -1,6 +1,6 @@
 /**
- * What operators inspect and repair in a partition's store: segments, statistics, checks and repair
- * results. A {@link LogCheck} is used by one thread at a time; the other types are immutable.
+ * {@link LogMaintenance} and the results of inspecting, verifying and repairing a log. A {@link
+ * LogCheck} is used by one thread at a time; the results are immutable.
  */
 @NullMarked
 package io.minikafka.partition.admin;

@@ -130,6 +130,7 @@ class FetchSessionTest {
     append(1);
     assertEquals(List.of("1"), fetch(at(1, 1)));
     assertEquals(List.of(), fetch());
+    topic.partitions().get(1).flush().join();
     topic.partitions().get(1).trimTo(1);
     assertEquals(List.of(), fetch());
     timers.advanceMs(1_000);

@@ -3,7 +3,7 @@ package io.minikafka.broker.data;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.minikafka.PartitionId;
-import io.minikafka.topic.FakeStores;
+import io.minikafka.partition.FakeStores;
 import io.minikafka.topic.Fixtures;
 import io.minikafka.topic.Topics;
 import java.io.IOException;

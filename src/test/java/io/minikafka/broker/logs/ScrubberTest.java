@@ -99,8 +99,8 @@ class ScrubberTest {
     corrupt(1, 2);
     Scrubber scrubber = run(DAY, HOUR);
     assertEquals(2, scrubber.unreadableSegments());
-    assertEquals(List.of(), partitions.get(0).damage());
-    assertEquals(2, partitions.get(1).damage().getFirst().from());
+    assertEquals(List.of(), partitions.get(0).maintenance().damage());
+    assertEquals(2, partitions.get(1).maintenance().damage().getFirst().from());
   }
 
   @Test
@@ -119,7 +119,7 @@ class ScrubberTest {
     for (int restart = 0; restart < 8; restart++) {
       run(DAY, 7 * MINUTE).stop();
     }
-    assertEquals(1, partitions.get(1).damage().size());
+    assertEquals(1, partitions.get(1).maintenance().damage().size());
     Scrubber next = run(DAY, HOUR);
     assertTrue(next.completedMs() > 0);
     assertEquals(0, next.checkedBytes());

@@ -7,8 +7,8 @@ import io.minikafka.HandTimers;
 import io.minikafka.PartitionId;
 import io.minikafka.broker.data.Locator;
 import io.minikafka.partition.Cleanup;
+import io.minikafka.partition.FakeStore;
 import io.minikafka.partition.FlushPolicy;
-import io.minikafka.partition.MemoryStore;
 import io.minikafka.partition.Partition;
 import io.minikafka.partition.PartitionSettings;
 import io.minikafka.partition.PartitionStore;
@@ -39,7 +39,7 @@ class VerifyFeedTest {
   private static Partition partition(int number, String offline) {
     return new Partition(
         new PartitionId(TOPIC, number),
-        new MemoryStore(new PartitionStore.Snapshot(1, 0, 5, 5, 0, offline)),
+        new FakeStore(new PartitionStore.Snapshot(1, 0, 5, 5, 0, offline)),
         SETTINGS,
         new Partition.Surroundings(
             InstantSource.fixed(Instant.EPOCH), () -> 0, Runnable::run, EngineObserver.NONE),

@@ -8,7 +8,6 @@ import io.minikafka.Caller;
 import io.minikafka.EngineObserver;
 import io.minikafka.HandTimers;
 import io.minikafka.broker.Entries;
-import io.minikafka.broker.FileStore;
 import io.minikafka.broker.HeapPool;
 import io.minikafka.broker.TestBroker;
 import io.minikafka.broker.api.BrokerLimits;
@@ -16,6 +15,7 @@ import io.minikafka.broker.groups.GroupTopics;
 import io.minikafka.codec.Bytes;
 import io.minikafka.coordinator.Coordinator;
 import io.minikafka.coordinator.TestCoordinators;
+import io.minikafka.partition.FakeStore;
 import io.minikafka.partition.FlushPolicy;
 import io.minikafka.partition.NoRoomException;
 import io.minikafka.record.BatchBuilder;
@@ -162,12 +162,16 @@ class OffsetResetsTest {
   void planThatFoundNoRoomOnTheDiskCanBeAppliedWhenThereIsSome() throws Exception {
     OffsetPlan plan = plan(new ResetTarget.Offset(3));
     Topic log = broker.topics.topic(GroupTopics.OFFSETS_LOG.topic()).orElseThrow();
-    FileStore store = broker.store(log, 0);
-    store.appendFailure = Optional.of(new NoRoomException("full", new IOException("full")));
+    FakeStore store = broker.store(log, 0);
+    store.appendFault =
+        Optional.of(
+            () -> {
+              throw new NoRoomException("full", new IOException("full"));
+            });
     Refusal full = refusal(get(resets.apply(Caller.BROKER, plan.token(), false, false)));
     assertEquals(BrokerError.DISK_FULL, full.error());
 
-    store.appendFailure = Optional.empty();
+    store.appendFault = Optional.empty();
     Result<AppliedReset> done = get(resets.apply(Caller.BROKER, plan.token(), false, false));
     while (done instanceof Result.Refused<AppliedReset>(Refusal refusal)) {
       assertTrue(

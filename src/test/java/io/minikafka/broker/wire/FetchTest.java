@@ -180,7 +180,7 @@ class FetchTest {
   void offsetBetweenHighWatermarkAndLogEndIsEmpty() throws Exception {
     var commit = List.of(io.minikafka.topic.SettingChange.set("flush.policy", "commit"));
     broker.topics.alter("t", commit, false).get();
-    broker.store(topic, 0).holdForces = true;
+    broker.store(topic, 0).forceOnFlush = false;
     append(0, 10);
     append(0, 10);
     Fetch.Answer answer = fetch(5000, part(0, 2, 5000)).getFirst();
@@ -195,6 +195,7 @@ class FetchTest {
   void offsetOutOfRangeTellsBothEnds() {
     append(0, 10);
     append(0, 10);
+    broker.store(topic, 0).force();
     broker.store(topic, 0).trimTo(1);
     for (long offset : new long[] {0, 3, -1, Long.MIN_VALUE}) {
       Fetch.Answer answer = fetch(5000, part(0, offset, 5000)).getFirst();
@@ -207,7 +208,7 @@ class FetchTest {
   @Test
   void damagedRangeIsNamed() {
     append(0, 10);
-    broker.store(topic, 0).insteadOfReading = Optional.of(new ReadResult.Damaged(0, 7));
+    broker.store(topic, 0).readResult = Optional.of(new ReadResult.Damaged(0, 7));
     Fetch.Answer answer = fetch(5000, part(0, 0, 5000)).getFirst();
     assertEquals(ErrorCode.DAMAGED_RANGE, error(answer));
     assertEquals(0, answer.from());
@@ -218,7 +219,7 @@ class FetchTest {
   void offlinePartitionFailsAlone() {
     append(0, 10);
     append(1, 10);
-    broker.store(topic, 0).insteadOfReading = Optional.of(new ReadResult.Offline("broken"));
+    broker.store(topic, 0).readResult = Optional.of(new ReadResult.Offline("broken"));
     List<Fetch.Answer> answers = fetch(5000, part(0, 0, 5000), part(1, 0, 5000));
     assertEquals(ErrorCode.STORAGE_FAILED, error(answers.get(0)));
     assertEquals(ErrorCode.NONE, error(answers.get(1)));

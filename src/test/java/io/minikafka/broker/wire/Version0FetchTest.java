@@ -283,7 +283,7 @@ class Version0FetchTest {
   @Test
   void damageIsCorruptionToVersion0() {
     Entries.append(topic.partitions().getFirst(), Entries.batch("a"));
-    broker.store(topic, 0).insteadOfReading = Optional.of(new ReadResult.Damaged(0, 7));
+    broker.store(topic, 0).readResult = Optional.of(new ReadResult.Damaged(0, 7));
     send(0, 0, 100);
     assertEquals(ErrorCode.CORRUPT_MESSAGE.code(), answer().error());
   }
@@ -291,7 +291,7 @@ class Version0FetchTest {
   @Test
   void entriesThatCannotBeWalkedAreCorruptionOfTheirPartition() {
     Entries.append(topic.partitions().getFirst(), Entries.batch("a"));
-    broker.store(topic, 0).insteadOfReading =
+    broker.store(topic, 0).readResult =
         Optional.of(new ReadResult.Entries(Bytes.of(new byte[40]), 1));
     send(0, 0, 100);
     assertEquals(ErrorCode.CORRUPT_MESSAGE.code(), answer().error());
@@ -342,7 +342,7 @@ class Version0FetchTest {
   private void waitAboveTheHighWatermark() throws Exception {
     var commit = List.of(SettingChange.set("flush.policy", "commit"));
     broker.topics.alter("t", commit, false).get();
-    broker.store(topic, 0).holdForces = true;
+    broker.store(topic, 0).forceOnFlush = false;
     for (int i = 0; i < 5; i++) {
       Entries.append(topic.partitions().getFirst(), Entries.batch("v" + i));
     }

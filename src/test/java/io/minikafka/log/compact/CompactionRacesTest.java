@@ -93,7 +93,7 @@ class CompactionRacesTest {
     for (int i = 0; i < BATCHES || (compactions.get() < 3 && i < 100 * BATCHES); i++) {
       batches++;
       log.append("k" + i % 7 + "=" + i, "k" + i % 11, "k" + i % 13 + "=" + "v".repeat(i % 90));
-      log.store.flush();
+      log.store.flush(1);
       if (i % 500 == 499) {
         log.store.trimTo(log.store.snapshot().durable() / 2);
       }

@@ -124,7 +124,7 @@ class CompactionTest {
     assertTrue(durable < log.activeBase());
     assertEquals(log.written.tailMap(durable), log.read().tailMap(durable));
     log.bench.forcers.release();
-    log.store.flush();
+    log.store.flush(1);
     log.bench.advanceMs(30_000);
     assertEquals(log.newestBelow(log.activeBase()), log.read());
   }
@@ -239,7 +239,7 @@ class CompactionTest {
     log.configure(
         LogBench.segments(1 << 20)
             .withCleanup(new Cleanup(CleanupPolicy.COMPACT, 1000, 0.99, 0, 100_000)));
-    log.append("a=2").store.flush();
+    log.append("a=2").store.flush(1);
     log.bench.advanceMs(30_000);
     assertEquals("a=1", log.read().get(0L));
 

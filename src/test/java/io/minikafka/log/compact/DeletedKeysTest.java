@@ -89,7 +89,7 @@ class DeletedKeysTest {
     RepairRig.flip(log.bench.logFile(0), 96 + 28 + 1);
     log.append("a").compact();
     log.store.trimTo(1);
-    assertEquals(List.of(), log.store.damage(), "nobody can read there");
+    assertEquals(List.of(), log.store.maintenance().damage(), "nobody can read there");
     compactForLong(log);
     staysDeleted(log);
   }
@@ -112,7 +112,7 @@ class DeletedKeysTest {
     }
     KeyedLog again = new KeyedLog(copy);
     again.bench.millis = log.bench.millis;
-    assertEquals(List.of(), again.store.damage());
+    assertEquals(List.of(), again.store.maintenance().damage());
     compactForLong(again);
     staysDeleted(again);
   }

@@ -96,16 +96,16 @@ final class JournalFixture {
         bench.millis, new byte[] {'k'}, value.getBytes(StandardCharsets.UTF_8), List.of());
     bench.writeAs = id(index);
     log.append(List.of(bench.stamped(log, log.snapshot().end(), builder)));
-    log.flush();
+    log.flush(1);
   }
 
   List<DamagedRange> verify(int log) throws IOException {
-    try (LogCheck check = logs.get(log).check()) {
+    try (LogCheck check = logs.get(log).maintenance().check()) {
       while (!check.isDone()) {
         check.step(1 << 20);
       }
     }
-    return logs.get(log).damage();
+    return logs.get(log).maintenance().damage();
   }
 
   void assertHolds(int log, long from, long end) throws IOException {

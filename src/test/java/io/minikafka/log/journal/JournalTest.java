@@ -148,7 +148,7 @@ class JournalTest {
         OfflineLog.checkJournal(f.disk, DATA));
     f.open();
     assertTrue(f.warnings.getFirst().startsWith("journal frames 1 to 1"));
-    assertEquals(1, f.logs.getFirst().damage().getFirst().from());
+    assertEquals(1, f.logs.getFirst().maintenance().damage().getFirst().from());
     assertEquals(List.of("value 2", "value 3"), LogBench.readAll(f.logs.getFirst(), 2, 4096));
   }
 

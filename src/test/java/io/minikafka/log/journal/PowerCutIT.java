@@ -126,7 +126,7 @@ class PowerCutIT {
           if (now.end() - now.durable() < 2) {
             batches.writeAs = id(i);
             batches.append(log, i + ":" + now.end());
-            log.flush();
+            log.flush(1);
           }
         }
         timers.advanceMs(10);
@@ -146,8 +146,9 @@ class PowerCutIT {
       for (int i = 0; i < PARTITIONS; i++) {
         PartitionStore log = logs.get(i);
         lost += Math.max(0, acknowledged[i] - log.snapshot().end());
-        lost += log.damage().stream().mapToLong(range -> range.to() - range.from()).sum();
-        if (log.damage().isEmpty()) {
+        lost +=
+            log.maintenance().damage().stream().mapToLong(range -> range.to() - range.from()).sum();
+        if (log.maintenance().damage().isEmpty()) {
           long offset = 0;
           for (String value : LogBench.readAll(log, 0, 1 << 20)) {
             assertEquals(i + ":" + offset++, value);

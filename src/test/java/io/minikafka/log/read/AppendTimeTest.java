@@ -49,7 +49,7 @@ class AppendTimeTest {
           store = bench.open(settings);
         }
         if (random.nextInt(20) == 0) {
-          store.flush();
+          store.flush(1);
           store.trimTo(random.nextLong(store.snapshot().start(), times.size() + 1));
         }
         check(store, times, random.nextInt(times.size() + 1), times.size());
@@ -78,7 +78,7 @@ class AppendTimeTest {
     long firstMs = log.bench.millis - 39_000;
     assertEquals(new Found(10, firstMs + 5000), log.store.appendTime(10, 80));
 
-    log.store.flush();
+    log.store.flush(1);
     log.compact();
 
     assertEquals(new Found(11, firstMs + 5000), log.store.appendTime(10, 80));

@@ -56,7 +56,7 @@ class FetchFuzzTest {
       for (int i = 0; i < 120; i++) {
         appendBurst(random, bench, store, model, boundaries);
         if (random.nextInt(20) == 0) {
-          store.flush();
+          store.flush(1);
         }
         if (random.nextInt(40) == 0) {
           bench.restart(store);

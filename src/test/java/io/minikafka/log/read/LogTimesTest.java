@@ -59,7 +59,7 @@ class LogTimesTest {
     PartitionStore store = bench.open();
     append(bench, store, 90, 30, 40);
     append(bench, store, 20);
-    store.flush();
+    store.flush(1);
 
     store.trimTo(1);
 
@@ -94,7 +94,7 @@ class LogTimesTest {
           store = bench.open(settings);
         }
         if (random.nextInt(20) == 0) {
-          store.flush();
+          store.flush(1);
           store.trimTo(random.nextLong(store.snapshot().start(), model.size() + 1));
         }
         long limit = boundaries.get(random.nextInt(boundaries.size()));
@@ -134,7 +134,7 @@ class LogTimesTest {
       bench.millis = i == 3 ? 2_000_000 : 1_000_000 + i;
       bench.append(store, 5, 100);
     }
-    store.flush();
+    store.flush(1);
     assertEquals(2_000_000, store.latestTimestamp(40).timestamp());
     RepairRig.flip(bench.logFile(10), (int) Files.size(bench.logFile(10)) - 50);
     RepairRig.verified(store);

@@ -186,7 +186,7 @@ class ReadTest {
     for (int i = 0; i < 20; i++) {
       bench.append(store, 2, 100);
     }
-    store.flush();
+    store.flush(1);
     int segments = bench.bases().size();
 
     for (int i = 0; i < 10_000; i++) {
@@ -209,7 +209,7 @@ class ReadTest {
     for (int i = 0; i < 200; i++) {
       bench.append(store, 2, 100);
     }
-    store.flush();
+    store.flush(1);
 
     LogBench.readAll(store, 0, 300);
 

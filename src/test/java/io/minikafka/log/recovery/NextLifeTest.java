@@ -59,12 +59,12 @@ class NextLifeTest {
           for (int i = 0; i < 3; i++) {
             first.append(store, 4, 100);
           }
-          store.flush();
+          store.flush(1);
           for (int i = 0; i < 6; i++) {
             first.append(store, 4, 100);
           }
           disk.failNextForce("12.log");
-          store.flush();
+          store.flush(1);
           assertEquals(1, first.fatal.size());
           List<String> written = LogBench.readAll(store, 0, 1000);
           disk.processKill();
@@ -165,7 +165,7 @@ class NextLifeTest {
           PartitionStore store = first.open(LogBench.segments(2000));
           for (int i = 0; i < 12; i++) {
             first.append(store, 4, 100);
-            store.flush();
+            store.flush(1);
           }
           first.append(store, 4, 100);
           assertEquals(List.of(0L, 12L, 24L, 36L, 48L), first.bases());
@@ -176,7 +176,7 @@ class NextLifeTest {
                   throw new OpenFileLimitException("Too many open files", new IOException());
                 }
               };
-          store.flush();
+          store.flush(1);
           first.disk.fault = (action, path) -> {};
           store.trimTo(48);
           assertEquals(List.of(48L), first.bases());

@@ -49,7 +49,7 @@ class InterruptedCutTest {
     PartitionStore again = new LogBench(DATA, sim).open(settings);
     assertEquals("", again.snapshot().offline());
     assertEquals(end, again.snapshot().end());
-    assertEquals(List.of(), again.damage());
+    assertEquals(List.of(), again.maintenance().damage());
   }
 
   @Test
@@ -60,7 +60,7 @@ class InterruptedCutTest {
     for (int i = 0; i < 8; i++) {
       bench.append(store, 5, 100);
     }
-    store.flush();
+    store.flush(1);
     flip(bench.logFile(20));
     verified(store);
     repaired(store, RepairAction.SKIP, 20);

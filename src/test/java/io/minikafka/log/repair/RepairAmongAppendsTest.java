@@ -103,7 +103,7 @@ class RepairAmongAppendsTest {
     PartitionStore again = bench.open(LogBench.segments(1600));
     assertEquals(17, again.snapshot().end());
     assertEquals(List.of("behind", "later"), LogBench.readAll(again, 15, 1 << 20));
-    assertEquals(List.of(), again.damage());
+    assertEquals(List.of(), again.maintenance().damage());
     again.close();
     bench.close();
   }

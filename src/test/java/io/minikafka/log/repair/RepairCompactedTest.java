@@ -54,7 +54,8 @@ class RepairCompactedTest {
     bytes[end - 1] ^= 4;
     disk.replace(log.bench.logFile(0), bytes);
     assertEquals(1, verified(log.store).size());
-    assertEquals(List.of(3L), log.store.damage().stream().map(range -> range.from()).toList());
+    assertEquals(
+        List.of(3L), log.store.maintenance().damage().stream().map(range -> range.from()).toList());
     return log;
   }
 
@@ -76,7 +77,7 @@ class RepairCompactedTest {
     repaired(log.store, RepairAction.CUT, 3);
     everyReaderReachesTheEnd(log);
     everyReaderReachesTheEnd(log.restart());
-    log.append("e=1").store.flush();
+    log.append("e=1").store.flush(1);
     assertEquals(Map.of(0L, "a=1", 3L, "e=1"), log.restart().read());
   }
 

@@ -137,13 +137,14 @@ class RepairCrashTest {
       for (int i = 0; i < 8; i++) {
         bench.append(written, 5, 100);
       }
-      written.flush();
+      written.flush(1);
       written.close();
       bench.directory.close();
       what.harm(sim, bench);
       start(between);
       RepairRig.verified(store);
-      assertEquals(List.of(what.from), store.damage().stream().map(r -> r.from()).toList());
+      assertEquals(
+          List.of(what.from), store.maintenance().damage().stream().map(r -> r.from()).toList());
       for (long base : bench.bases()) {
         harmed.put(base, sim.bytes(bench.logFile(base)));
       }
@@ -211,7 +212,8 @@ class RepairCrashTest {
   private static void looksRight(Case what, Life life, boolean whole, String where)
       throws IOException {
     RepairRig.verified(life.store);
-    boolean isNew = life.store.damage().isEmpty() && !life.store.snapshot().isOffline();
+    boolean isNew =
+        life.store.maintenance().damage().isEmpty() && !life.store.snapshot().isOffline();
     if (whole) {
       assertTrue(isNew, () -> "done, and undone by a crash: " + where);
     }
@@ -263,11 +265,11 @@ class RepairCrashTest {
     assertEquals("", life.store.snapshot().offline(), where);
     assertEquals(what.end, life.store.snapshot().end(), where);
     life.bench.append(life.store, 5, 100);
-    life.store.flush();
+    life.store.flush(1);
     life.store.close();
     life.bench.directory.close();
     life.start(disk -> disk);
-    assertEquals(List.of(), life.store.damage(), where);
+    assertEquals(List.of(), life.store.maintenance().damage(), where);
     assertEquals("", life.store.snapshot().offline(), where);
     List<Long> served = RepairRig.served(life.store);
     assertTrue(served.contains(what.end) && served.contains(what.end + 4), where);

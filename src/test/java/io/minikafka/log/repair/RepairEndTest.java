@@ -69,11 +69,11 @@ class RepairEndTest {
     assertTrue(store.snapshot().epoch() > epoch);
     assertEquals(offsets(0, 35), served(store));
     rig.bench.append(store, RECORDS, 100);
-    store.flush();
+    store.flush(1);
     assertEquals(offsets(0, 40), served(store));
     store = rig.reopened(store);
     assertEquals("", store.snapshot().offline());
-    assertEquals(List.of(), store.damage());
+    assertEquals(List.of(), store.maintenance().damage());
     assertEquals(offsets(0, 40), served(store));
   }
 
@@ -84,7 +84,7 @@ class RepairEndTest {
     assertEquals(40, done.end());
     assertEquals(without(35, 40, 40), served(store));
     rig.bench.append(store, RECORDS, 100);
-    store.flush();
+    store.flush(1);
     store = rig.reopened(store);
     assertEquals("", store.snapshot().offline());
     assertEquals(without(35, 40, 45), served(store));
@@ -120,7 +120,7 @@ class RepairEndTest {
       long end = action == RepairAction.CUT ? 0 : 40;
       assertEquals(end, store.snapshot().end());
       rig.bench.append(store, RECORDS, 100);
-      store.flush();
+      store.flush(1);
       store = rig.reopened(store);
       assertEquals(offsets(end, end + 5), served(store));
       store.close();
@@ -141,7 +141,7 @@ class RepairEndTest {
     assertEquals(3, done.copies().size());
     assertEquals(offsets(0, 15), served(store));
     rig.bench.append(store, RECORDS, 100);
-    store.flush();
+    store.flush(1);
     assertEquals(offsets(0, 20), served(rig.reopened(store)));
   }
 

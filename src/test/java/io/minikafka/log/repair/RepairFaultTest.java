@@ -39,12 +39,12 @@ class RepairFaultTest {
     for (int i = 0; i < 8; i++) {
       bench.append(store, 5, 100);
     }
-    store.flush();
+    store.flush(1);
     byte[] bytes = disk.bytes(bench.logFile(10));
     bytes[bytes.length / 2 + 300] ^= 4;
     disk.replace(bench.logFile(10), bytes);
     RepairRig.verified(store);
-    assertEquals(1, store.damage().size());
+    assertEquals(1, store.maintenance().damage().size());
   }
 
   private PartitionStore open() throws IOException {
@@ -56,7 +56,7 @@ class RepairFaultTest {
   }
 
   private void nothingHasChanged() throws IOException {
-    assertEquals(1, store.damage().size());
+    assertEquals(1, store.maintenance().damage().size());
     assertEquals("", store.snapshot().offline());
     assertEquals(40, store.snapshot().end());
     assertEquals(35, RepairRig.served(store).size());
@@ -112,16 +112,17 @@ class RepairFaultTest {
         assertInstanceOf(RepairResult.Refused.class, store.repair(RepairAction.SKIP, 30, false));
     assertEquals(BrokerError.DISK_FULL, refused.error());
     assertEquals(List.of(0L, 10L, 20L, 30L, 40L), bench.bases());
-    assertEquals(2, store.damage().size());
+    assertEquals(2, store.maintenance().damage().size());
     bench.disk.fault = (what, path) -> {};
     bench.append(store, 5, 100);
-    store.flush();
+    store.flush(1);
     assertEquals(45, store.snapshot().durable());
     bench.restart(store);
     store = open();
     assertEquals(35, RepairRig.served(store).size());
     assertInstanceOf(RepairResult.Done.class, store.repair(RepairAction.SKIP, 30, false));
-    assertEquals(List.of(15L), store.damage().stream().map(range -> range.from()).toList());
+    assertEquals(
+        List.of(15L), store.maintenance().damage().stream().map(range -> range.from()).toList());
   }
 
   @Test
@@ -174,21 +175,21 @@ class RepairFaultTest {
 
   @Test
   void aSegmentThatRetentionTookIsNoDamageAnyMore() throws IOException {
-    var check = store.check();
+    var check = store.maintenance().check();
     check.step(1);
     store.trimTo(20);
     while (!check.isDone()) {
       check.step(1 << 20);
     }
     check.close();
-    assertEquals(List.of(), store.damage());
+    assertEquals(List.of(), store.maintenance().damage());
     assertEquals(BrokerError.NOT_DAMAGED, refused(RepairAction.SKIP).error());
   }
 
   @Test
   void aCheckThatIsClosedReadsNoMoreAndHoldsNothing() throws IOException {
     int before = bench.disk.openFiles.get();
-    var check = store.check();
+    var check = store.maintenance().check();
     check.step(1);
     check.close();
     long read = bench.disk.bytesRead.get();

@@ -71,8 +71,8 @@ class RepairRacesTest {
       each.get();
     }
     RepairRig.verified(store);
-    while (!store.damage().isEmpty()) {
-      store.repair(RepairAction.SKIP, store.damage().getFirst().from(), false);
+    while (!store.maintenance().damage().isEmpty()) {
+      store.repair(RepairAction.SKIP, store.maintenance().damage().getFirst().from(), false);
     }
     assertEquals("", store.snapshot().offline());
     long end = store.snapshot().end();
@@ -82,7 +82,7 @@ class RepairRacesTest {
     LogDirectory again = open(disk, worker, forcers, fatal);
     PartitionStore reopened = again.open(LogBench.ID, settings);
     assertEquals(end, reopened.snapshot().end());
-    assertEquals(List.of(), reopened.damage());
+    assertEquals(List.of(), reopened.maintenance().damage());
     assertTrue(
         RepairRig.verified(reopened).stream()
             .allMatch(io.minikafka.partition.admin.LogCheck.Finding.Skipped.class::isInstance));
@@ -133,7 +133,7 @@ class RepairRacesTest {
   private void append(LogBench bench, PartitionStore store) throws IOException {
     if (store.snapshot().end() < 500 + 100L * repairs.get()) {
       bench.append(store, 3, 150);
-      store.flush();
+      store.flush(1);
     } else {
       Thread.onSpinWait();
     }
@@ -172,8 +172,8 @@ class RepairRacesTest {
 
   /** One at a time: what is harmed is to be found first. */
   private void harm(PartitionStore store, Random random) throws IOException {
-    var segments = store.segments(0, 1000);
-    if (segments.size() < 4 || !store.damage().isEmpty()) {
+    var segments = store.maintenance().segments(0, 1000);
+    if (segments.size() < 4 || !store.maintenance().damage().isEmpty()) {
       Thread.onSpinWait();
       return;
     }
@@ -194,12 +194,12 @@ class RepairRacesTest {
   }
 
   private void verifyAndRepair(PartitionStore store) throws IOException {
-    try (var check = store.check()) {
+    try (var check = store.maintenance().check()) {
       while (!check.isDone()) {
         check.step(1 << 20);
       }
     }
-    for (var range : store.damage()) {
+    for (var range : store.maintenance().damage()) {
       if (store.repair(RepairAction.SKIP, range.from(), false) instanceof RepairResult.Done) {
         if (repairs.incrementAndGet() >= REPAIRS) {
           over.set(true);

@@ -67,10 +67,10 @@ class RepairTest {
     assertEquals(10, damaged.range().segmentBase());
     assertEquals(new ReadResult.Damaged(15, 20), store.read(17, 1000, true, 40));
     assertFalse(((Finding.Damaged) verified(store).getFirst()).isNew());
-    assertEquals(rig.bench.millis, store.damage().getFirst().foundMs());
+    assertEquals(rig.bench.millis, store.maintenance().damage().getFirst().foundMs());
     store = rig.reopened(store);
     assertEquals(new ReadResult.Damaged(15, 20), store.read(17, 1000, true, 40));
-    assertEquals(rig.bench.millis, store.damage().getFirst().foundMs());
+    assertEquals(rig.bench.millis, store.maintenance().damage().getFirst().foundMs());
   }
 
   @Test
@@ -79,8 +79,8 @@ class RepairTest {
     rig.bench.restart(store);
     Files.write(rig.bench.logFile(10), new byte[0]);
     store = rig.open();
-    assertEquals(1, store.damage().size());
-    Finding known = new Finding.Damaged(store.damage().getFirst(), false);
+    assertEquals(1, store.maintenance().damage().size());
+    Finding known = new Finding.Damaged(store.maintenance().damage().getFirst(), false);
     assertEquals(List.of(known), verified(store));
     assertEquals(List.of(known), verified(rig.reopened(store)));
   }
@@ -95,7 +95,7 @@ class RepairTest {
     store = rig.open();
     assertTrue(store.snapshot().isOffline());
     List<Finding> all = new ArrayList<>();
-    store.damage().forEach(range -> all.add(new Finding.Damaged(range, false)));
+    store.maintenance().damage().forEach(range -> all.add(new Finding.Damaged(range, false)));
     assertFalse(all.isEmpty());
     assertEquals(all, verified(store));
   }
@@ -119,9 +119,9 @@ class RepairTest {
     assertEquals(List.of(new Finding.Skipped(15, 20)), verified(store));
     rig.bench.append(store, RECORDS, 100);
     rig.bench.append(store, RECORDS, 100);
-    store.flush();
+    store.flush(1);
     store = rig.reopened(store);
-    assertEquals(List.of(), store.damage());
+    assertEquals(List.of(), store.maintenance().damage());
     assertFalse(Files.exists(LogFiles.damage(rig.bench.partition())));
     assertEquals(without(15, 20, 50), served(store));
     assertEquals(List.of(new Finding.Skipped(15, 20)), verified(store));
@@ -135,7 +135,7 @@ class RepairTest {
     repaired(store, RepairAction.SKIP, 30);
     rig.servesAllBut(30, 35, store);
     rig.bench.append(store, RECORDS, 100);
-    store.flush();
+    store.flush(1);
     assertEquals(without(30, 35, 45), served(rig.reopened(store)));
   }
 
@@ -145,12 +145,12 @@ class RepairTest {
     flip(rig.bench.logFile(10), 300);
     rig.flip(10);
     verified(store);
-    assertEquals(2, store.damage().size());
+    assertEquals(2, store.maintenance().damage().size());
     repaired(store, RepairAction.SKIP, 10);
-    assertEquals(List.of(15L), store.damage().stream().map(r -> r.from()).toList());
+    assertEquals(List.of(15L), store.maintenance().damage().stream().map(r -> r.from()).toList());
     assertEquals(without(10, 20, 40), served(store));
     store = rig.reopened(store);
-    assertEquals(List.of(15L), store.damage().stream().map(r -> r.from()).toList());
+    assertEquals(List.of(15L), store.maintenance().damage().stream().map(r -> r.from()).toList());
     repaired(store, RepairAction.SKIP, 15);
     rig.servesAllBut(10, 20, store);
   }
@@ -163,15 +163,16 @@ class RepairTest {
       for (int i = 0; i < 10; i++) {
         rig.bench.append(store, 1, 100);
       }
-      store.flush();
+      store.flush(1);
       for (int position : hits) {
         flip(rig.bench.logFile(0), position);
       }
       verified(store);
-      assertEquals(List.of(1L, 2L), store.damage().stream().map(r -> r.from()).toList());
+      assertEquals(
+          List.of(1L, 2L), store.maintenance().damage().stream().map(r -> r.from()).toList());
       repaired(store, RepairAction.SKIP, 2);
-      assertEquals(List.of(1L), store.damage().stream().map(r -> r.from()).toList());
-      assertEquals(List.of(2L), store.damage().stream().map(r -> r.to()).toList());
+      assertEquals(List.of(1L), store.maintenance().damage().stream().map(r -> r.from()).toList());
+      assertEquals(List.of(2L), store.maintenance().damage().stream().map(r -> r.to()).toList());
       assertEquals(2, verified(store).size());
       store = rig.reopened(store);
       repaired(store, RepairAction.SKIP, 1);
@@ -190,7 +191,7 @@ class RepairTest {
         for (int i = 0; i < 6; i++) {
           rig.bench.append(store, 1, 100);
         }
-        store.flush();
+        store.flush(1);
         flip(rig.bench.logFile(0), 4 * 224 + inBatch);
         flip(rig.bench.logFile(0), 5 * 224 + inBatch);
         verified(store);
@@ -205,7 +206,8 @@ class RepairTest {
         rig.bench.directory = rig.bench.openDirectory();
         store = rig.open();
         assertEquals("", store.snapshot().offline());
-        assertEquals(List.of(4L), store.damage().stream().map(r -> r.from()).toList());
+        assertEquals(
+            List.of(4L), store.maintenance().damage().stream().map(r -> r.from()).toList());
         rig.bench.append(store, 1, 100);
         repaired(store, RepairAction.SKIP, 4);
         assertEquals(without(4, 6, 7), served(store));
@@ -260,7 +262,7 @@ class RepairTest {
     store.repair(RepairAction.CUT, 15, true);
     rig.bench.disk.fault = (action, path) -> {};
     same(image, image());
-    assertEquals(1, store.damage().size());
+    assertEquals(1, store.maintenance().damage().size());
   }
 
   private TreeMap<String, byte[]> image() throws IOException {
@@ -329,7 +331,7 @@ class RepairTest {
   void damageThatIsFoundInALogThatIsGoneIsNotWrittenDown() throws IOException {
     PartitionStore store = rig.reopened(rig.written());
     rig.flip(10);
-    try (var check = store.check()) {
+    try (var check = store.maintenance().check()) {
       rig.bench.disk.readFault =
           (action, path) -> {
             if (path.equals(rig.bench.logFile(10))) {

@@ -35,6 +35,9 @@ class GroupCommitTest {
     store.listen(
         new PartitionStore.Listener() {
           @Override
+          public void onRepaired(long end) {}
+
+          @Override
           public void onDurable(long durable) {
             told.add("durable " + durable);
           }
@@ -56,14 +59,14 @@ class GroupCommitTest {
   void appendsThatWaitTogetherShareAForce() throws IOException {
     PartitionStore store = bench.open();
     bench.append(store, "a");
-    store.flush();
+    store.flush(1);
     List<String> told = listenTo(store);
     bench.disk.events.clear();
     bench.forcers.hold();
 
     for (int i = 0; i < 10; i++) {
       bench.append(store, "b");
-      store.flush();
+      store.flush(1);
     }
     assertEquals(1, bench.forcers.waiting(), "started at once, and once");
     bench.forcers.release();
@@ -76,7 +79,7 @@ class GroupCommitTest {
   void whatIsWrittenDuringAForceIsNotCoveredByIt() throws IOException {
     PartitionStore store = bench.open();
     bench.append(store, "a");
-    store.flush();
+    store.flush(1);
     bench.append(store, "b");
     List<String> told = listenTo(store);
     bench.disk.fault =
@@ -84,11 +87,11 @@ class GroupCommitTest {
           if (action.equals("force") && path.toString().endsWith(".log")) {
             bench.disk.fault = (a, p) -> {};
             bench.append(store, "during");
-            store.flush();
+            store.flush(1);
           }
         };
 
-    store.flush();
+    store.flush(1);
 
     assertEquals(List.of("durable 2", "durable 3"), told);
   }
@@ -99,7 +102,7 @@ class GroupCommitTest {
     bench.append(store, "a");
     bench.disk.events.clear();
 
-    store.flush();
+    store.flush(1);
 
     assertEquals(List.of("force 0", "force 00000000000000000000.log"), bench.disk.events);
   }
@@ -108,7 +111,7 @@ class GroupCommitTest {
   void afterARollTheOldSegmentComesFirstThenTheDirectoryThenTheNewSegment() throws IOException {
     PartitionStore store = bench.open(LogBench.segments(1024));
     bench.append(store, 5, 100);
-    store.flush();
+    store.flush(1);
     bench.append(store, 1, 100);
     bench.append(store, 5, 100);
     bench.disk.events.clear();
@@ -120,7 +123,7 @@ class GroupCommitTest {
           }
         };
 
-    store.flush();
+    store.flush(1);
 
     assertEquals(
         List.of("force 00000000000000000000.log", "force 0", "force 00000000000000000006.log"),
@@ -141,8 +144,8 @@ class GroupCommitTest {
     bench.forcers.hold();
 
     for (PartitionStore store : stores) {
-      store.flush();
-      store.flush();
+      store.flush(1);
+      store.flush(1);
     }
 
     assertEquals(4, bench.forcers.waiting(), "as many as there are forcers");
@@ -168,7 +171,7 @@ class GroupCommitTest {
           }
         };
 
-    store.flush();
+    store.flush(1);
 
     assertEquals(List.of("offline"), told);
     assertEquals(List.of("offline"), toldOther);
@@ -177,8 +180,8 @@ class GroupCommitTest {
     assertEquals(0, store.snapshot().durable());
     bench.disk.fault = (action, path) -> {};
     bench.disk.events.clear();
-    store.flush();
-    other.flush();
+    store.flush(1);
+    other.flush(1);
     bench.advanceMs(120_000);
     assertEquals(List.of(), bench.disk.events, "nothing is forced or written any more");
     assertThrows(StoreOfflineException.class, () -> bench.append(store, "b"));
@@ -200,7 +203,7 @@ class GroupCommitTest {
           }
         };
 
-    store.flush();
+    store.flush(1);
 
     assertEquals(1, bench.fatal.size());
     assertTrue(store.snapshot().isOffline());
@@ -217,7 +220,7 @@ class GroupCommitTest {
             throw new IOException("injected");
           }
         };
-    store.flush();
+    store.flush(1);
     bench.disk.fault = (action, path) -> {};
     PartitionId other = new PartitionId(LogBench.ID.topicId(), 9);
 
@@ -236,7 +239,7 @@ class GroupCommitTest {
           }
         };
 
-    store.flush();
+    store.flush(1);
 
     assertEquals(1, store.snapshot().durable());
     assertEquals(open, bench.disk.openFiles.get(), "and is held again");
@@ -252,7 +255,7 @@ class GroupCommitTest {
             throw new OpenFileLimitException("none left", new IOException());
           }
         };
-    store.flush();
+    store.flush(1);
     assertEquals(0, store.snapshot().durable());
     bench.disk.fault = (action, path) -> {};
 

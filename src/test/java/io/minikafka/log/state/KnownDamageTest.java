@@ -31,7 +31,7 @@ class KnownDamageTest {
     PartitionStore store = bench.open();
     bench.append(store, 5, 100);
     bench.append(store, 5, 100);
-    store.flush();
+    store.flush(1);
     byte[] bytes = sim.bytes(bench.logFile(0));
     bytes[300] ^= 4;
     sim.replace(bench.logFile(0), bytes);
@@ -41,7 +41,8 @@ class KnownDamageTest {
     PartitionStore again = new LogBench(DATA, sim).open();
 
     assertEquals(10, again.snapshot().end());
-    assertEquals(List.of(0L), again.damage().stream().map(range -> range.from()).toList());
+    assertEquals(
+        List.of(0L), again.maintenance().damage().stream().map(range -> range.from()).toList());
     assertEquals(RepairRig.offsets(5, 10), RepairRig.served(again));
   }
 }

@@ -34,7 +34,7 @@ class DeletionOutlookTest {
     for (int i = 0; i < batches; i++) {
       bench.millis += 1000;
       bench.append(store, 5, 100);
-      store.flush();
+      store.flush(1);
     }
   }
 
@@ -51,7 +51,7 @@ class DeletionOutlookTest {
     PartitionStore store = bench.open(LogBench.retention(SEGMENT, -1, RETENTION_MS));
     fill(store, 30);
     long offset = 42;
-    DeletionOutlook outlook = store.deletionOutlook(offset);
+    DeletionOutlook outlook = store.maintenance().deletionOutlook(offset);
     assertEquals(OptionalLong.empty(), outlook.afterBytes());
 
     lookAt(outlook.atMs().orElseThrow() - 1);
@@ -64,7 +64,7 @@ class DeletionOutlookTest {
   void activeSegmentExpiresWithoutWaitingForSegmentMs() throws IOException {
     PartitionStore store = bench.open(LogBench.segmentMs(5 * RETENTION_MS, RETENTION_MS));
     fill(store, 3);
-    DeletionOutlook outlook = store.deletionOutlook(0);
+    DeletionOutlook outlook = store.maintenance().deletionOutlook(0);
     assertEquals(OptionalLong.of(bench.millis + RETENTION_MS + 1), outlook.atMs());
 
     lookAt(outlook.atMs().orElseThrow() - 1);
@@ -77,7 +77,7 @@ class DeletionOutlookTest {
   void activeSegmentThatIsRolledSoonerGoesWhenItsNewestBatchHasExpired() throws IOException {
     PartitionStore store = bench.open(LogBench.segmentMs(10_000, RETENTION_MS));
     fill(store, 3);
-    DeletionOutlook outlook = store.deletionOutlook(0);
+    DeletionOutlook outlook = store.maintenance().deletionOutlook(0);
 
     lookAt(outlook.atMs().orElseThrow() - 1);
     assertEquals(0, store.snapshot().start());
@@ -89,7 +89,7 @@ class DeletionOutlookTest {
   void activeSegmentExpiresWithoutSegmentMs() throws IOException {
     PartitionStore store = bench.open(LogBench.retention(SEGMENT, -1, RETENTION_MS));
     fill(store, 3);
-    lookAt(store.deletionOutlook(0).atMs().orElseThrow());
+    lookAt(store.maintenance().deletionOutlook(0).atMs().orElseThrow());
     assertEquals(15, store.snapshot().start());
   }
 
@@ -98,7 +98,7 @@ class DeletionOutlookTest {
     PartitionStore store = bench.open(LogBench.retention(SEGMENT, 20_000, -1));
     fill(store, 20);
     long offset = 42;
-    DeletionOutlook outlook = store.deletionOutlook(offset);
+    DeletionOutlook outlook = store.maintenance().deletionOutlook(offset);
     assertEquals(OptionalLong.empty(), outlook.atMs());
     long bytesLeft = outlook.afterBytes().orElseThrow();
     assertTrue(bytesLeft > 0);
@@ -116,15 +116,15 @@ class DeletionOutlookTest {
     PartitionStore store =
         bench.open(bounded.withCleanup(new Cleanup(CleanupPolicy.COMPACT, 60_000, 0.5, 0)));
     fill(store, 20);
-    assertEquals(DeletionOutlook.NONE, store.deletionOutlook(3));
+    assertEquals(DeletionOutlook.NONE, store.maintenance().deletionOutlook(3));
     store.configure(LogBench.retention(SEGMENT, -1, -1));
-    assertEquals(DeletionOutlook.NONE, store.deletionOutlook(3));
+    assertEquals(DeletionOutlook.NONE, store.maintenance().deletionOutlook(3));
   }
 
   @Test
   void retentionWithoutEndDoesNotWrapAround() throws IOException {
     PartitionStore store = bench.open(LogBench.retention(SEGMENT, -1, Long.MAX_VALUE));
     fill(store, 20);
-    assertEquals(OptionalLong.of(Long.MAX_VALUE), store.deletionOutlook(3).atMs());
+    assertEquals(OptionalLong.of(Long.MAX_VALUE), store.maintenance().deletionOutlook(3).atMs());
   }
 }

@@ -80,7 +80,7 @@ class FailedAppendTest {
   void whatAFailedWriteLeftIsCutAndForcedAndTheEpochRises() throws IOException {
     PartitionStore store = bench.open();
     bench.append(store, "a");
-    store.flush();
+    store.flush(1);
     long size = Files.size(bench.logFile(0));
     int epoch = store.snapshot().epoch();
     writePartly(bench.logFile(0), 77);

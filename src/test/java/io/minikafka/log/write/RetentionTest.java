@@ -41,7 +41,7 @@ class RetentionTest {
   private void fill(PartitionStore store, int batches) throws IOException {
     for (int i = 0; i < batches; i++) {
       bench.append(store, 5, 100);
-      store.flush();
+      store.flush(1);
     }
   }
 
@@ -62,8 +62,8 @@ class RetentionTest {
     }
 
     assertEquals((long) bench.bases().getFirst(), store.snapshot().start());
-    assertEquals(bench.bytesOnDisk(), store.stats().orElseThrow().bytes());
-    assertEquals(bench.bases().size(), store.stats().orElseThrow().segments());
+    assertEquals(bench.bytesOnDisk(), store.maintenance().stats().orElseThrow().bytes());
+    assertEquals(bench.bases().size(), store.maintenance().stats().orElseThrow().segments());
   }
 
   @Test
@@ -110,7 +110,7 @@ class RetentionTest {
 
     assertEquals(0, bench.bytesOnDisk());
     assertEquals(List.of(end), bench.bases());
-    assertEquals(0, store.stats().orElseThrow().bytes());
+    assertEquals(0, store.maintenance().stats().orElseThrow().bytes());
     fill(store, 3);
     assertEquals(15, LogBench.readAll(store, end, 1000).size());
     bench.restart(store);
@@ -205,7 +205,7 @@ class RetentionTest {
 
     assertEquals(0, store.snapshot().start());
     bench.forcers.release();
-    store.flush();
+    store.flush(1);
     bench.advanceMs(30_000);
     assertTrue(store.snapshot().start() > 0);
   }
@@ -334,7 +334,7 @@ class RetentionTest {
     bench.advanceMs(90_000);
     bench.append(store, 5, 100);
     bench.append(store, 5, 100);
-    store.flush();
+    store.flush(1);
     bench.restart(store);
     Files.delete(LogFiles.offsetIndex(bench.partition(), 0));
     RepairRig.flip(bench.logFile(0), (int) Files.size(bench.logFile(0)) / 2 + 20);

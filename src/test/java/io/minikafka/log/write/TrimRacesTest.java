@@ -44,7 +44,7 @@ class TrimRacesTest {
     for (int i = 0; i < 10; i++) {
       bench.append(store, 2, 300);
     }
-    store.flush();
+    store.flush(1);
     RepairRig.flip(bench.logFile(8), 200);
     RepairRig.verified(store);
     bench.millis += 20_000;
@@ -72,7 +72,7 @@ class TrimRacesTest {
     assertInstanceOf(RepairResult.Done.class, store.repair(RepairAction.CUT, 8, false));
     beside.join().join();
     bench.append(store, 1, 100);
-    store.flush();
+    store.flush(1);
     return store;
   }
 
@@ -103,10 +103,10 @@ class TrimRacesTest {
     LogBench bench = new LogBench(data);
     PartitionStore store = bench.open(LogBench.segments(500));
     bench.append(store, 1, 300);
-    store.flush();
+    store.flush(1);
     bench.forcers.hold();
     bench.append(store, 1, 300);
-    store.flush();
+    store.flush(1);
     SealedSegment first = ((PartitionLog) store).openLog().state().content().sealed().getFirst();
     Thread forcer = new Thread(() -> bench.forcers.runNext());
     // As if it had lost the processor right there.

@@ -40,12 +40,12 @@ class UnforcedBytesTest {
         (action, path) -> {
           boolean behindTheWrite = action.equals("create") && path.endsWith("spare.log");
           if (behindTheWrite && forced.compareAndSet(false, true)) {
-            store.flush();
+            store.flush(1);
           }
         };
     bench.append(store, 12, 100_000);
     assertTrue(forced.get());
-    store.flush();
+    store.flush(1);
     assertEquals(12, store.snapshot().durable());
     assertEquals(0, bench.directory.directoryStats().unflushedBytes());
     assertFalse(store.pressure().exceeded());

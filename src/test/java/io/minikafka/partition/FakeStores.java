@@ -1,22 +1,15 @@
-package io.minikafka.topic;
+package io.minikafka.partition;
 
 import io.minikafka.PartitionId;
-import io.minikafka.Pressure;
-import io.minikafka.codec.Bytes;
-import io.minikafka.partition.FormatVersion;
-import io.minikafka.partition.MetaStore;
-import io.minikafka.partition.NoRoomException;
-import io.minikafka.partition.PartitionStore;
-import io.minikafka.partition.PartitionStores;
-import io.minikafka.partition.ReadResult;
-import io.minikafka.partition.StampedBatch;
-import io.minikafka.partition.StoreOfflineException;
-import io.minikafka.partition.StoreSettings;
-import io.minikafka.partition.TimeLookup;
-import io.minikafka.partition.admin.DamagedRange;
+import io.minikafka.codec.Blob;
+import io.minikafka.storage.Disk;
+import io.minikafka.storage.DiskFile;
 import io.minikafka.storage.DiskFullException;
+import io.minikafka.storage.FileSlice;
+import io.minikafka.storage.LocalDisk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -29,22 +22,25 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Stores in memory that remember what was asked of them and fail on demand. What they hold survives
- * as long as the object: another broker is another {@link Topics} over the same one. Any thread.
+ * Opens {@link FakeStore}s that complete each flush at once, and keeps metadata in memory. Log end
+ * offsets and metadata outlive a broker, so a test can restart one on the same object. Any thread.
  */
 public final class FakeStores implements PartitionStores {
   public final FakeMeta meta = new FakeMeta();
 
-  /** Stores that are open, with their settings. */
   public final Map<PartitionId, FakeStore> open = new ConcurrentHashMap<>();
 
-  /** Every id of which a partition ever got a batch, with the ends of its partitions. */
+  /** The log end offset of every partition that has received a batch. */
   public final Map<PartitionId, Long> written = new ConcurrentHashMap<>();
 
-  /** The newest id that was given away. */
+  /** The last topic id that was assigned. */
   public final AtomicLong lastId = new AtomicLong();
+
+  /** File slices that readers have not released. */
+  public final AtomicInteger leases = new AtomicInteger();
 
   public final List<UUID> deleted = Collections.synchronizedList(new ArrayList<>());
   public final List<Set<UUID>> known = new ArrayList<>();
@@ -52,15 +48,25 @@ public final class FakeStores implements PartitionStores {
   public volatile Optional<PartitionId> failOpenOf = Optional.empty();
   public volatile boolean failDelete;
 
-  /** Nothing can be written for want of room. */
+  /** Whether every write fails because the disk is full. */
   public volatile boolean full;
 
-  /** What looking for the limit throws. */
+  /** Thrown by {@link #limitError}. */
   public volatile Optional<RuntimeException> bug = Optional.empty();
 
   public volatile long limit = Long.MAX_VALUE;
 
-  /** One that is open. */
+  private final @Nullable Path directory;
+
+  public FakeStores() {
+    this(null);
+  }
+
+  /** With a directory, records are kept in files and reads return file slices. */
+  public FakeStores(@Nullable Path directory) {
+    this.directory = directory;
+  }
+
   public FakeStore store(PartitionId id) {
     return Objects.requireNonNull(open.get(id));
   }
@@ -75,7 +81,7 @@ public final class FakeStores implements PartitionStores {
     if (failOpenOf.equals(Optional.of(id))) {
       throw new IOException("no luck with " + id);
     }
-    FakeStore store = new FakeStore(id, settings);
+    FakeStore store = new OpenStore(id, written.getOrDefault(id, 0L));
     if (open.putIfAbsent(id, store) != null) {
       throw new AssertionError(id + " is open already");
     }
@@ -123,25 +129,23 @@ public final class FakeStores implements PartitionStores {
     }
   }
 
-  /** The catalog's place. */
   public final class FakeMeta implements MetaStore {
     private volatile int format = FormatVersion.INITIAL;
     private final Map<String, Versioned> values = new HashMap<>();
 
     public int replacements;
 
-    /** What the next replacement does instead of working. */
+    /** How the next replacement fails. */
     public Optional<Fault> fault = Optional.empty();
 
     public boolean failReads;
 
-    /** Ways to fail. */
     public enum Fault {
       /** Fails before anything changed. */
       BEFORE,
       /** Fails although the new value is in place. */
       AFTER,
-      /** Somebody else was there first. */
+      /** Another writer replaced the value first. */
       LOST_RACE
     }
 
@@ -201,132 +205,61 @@ public final class FakeStores implements PartitionStores {
     }
   }
 
-  /** Counts offsets; everything written is durable when it is flushed. */
-  public final class FakeStore implements PartitionStore {
+  private final class OpenStore extends FakeStore {
     private final PartitionId id;
-    private Optional<Listener> listener = Optional.empty();
 
-    public volatile StoreSettings settings;
-    public volatile boolean failClose;
+    /** Created by the first write. Guarded by this. */
+    private @Nullable DiskFile file;
 
-    /** What looking for any time finds, or how it fails. */
-    public volatile TimeLookup found = TimeLookup.NONE;
-
-    public volatile Optional<IOException> failLookup = Optional.empty();
-
-    /** How often a time was looked for. */
-    public final AtomicInteger lookups = new AtomicInteger();
-
-    public volatile List<DamagedRange> damage = List.of();
-    private volatile Snapshot snapshot;
-
-    FakeStore(PartitionId id, StoreSettings settings) {
+    OpenStore(PartitionId id, long end) {
+      super(new Snapshot(1, 0, end, end, Long.MIN_VALUE, ""));
       this.id = id;
-      this.settings = settings;
-      long end = written.getOrDefault(id, 0L);
-      this.snapshot = new Snapshot(1, 0, end, end, Long.MIN_VALUE, "");
+      forceOnFlush = true;
     }
 
     @Override
-    public Snapshot snapshot() {
-      return snapshot;
-    }
-
-    /** Nothing can be appended any more, and nobody is told. */
-    public void goOffline(String reason) {
-      Snapshot was = snapshot;
-      snapshot =
-          new Snapshot(1, was.start(), was.durable(), was.end(), was.lastAppendTime(), reason);
-    }
-
-    @Override
-    public boolean appendMayBlock(int bytes) {
-      return false;
-    }
-
-    @Override
-    public void append(List<StampedBatch> batches) throws IOException {
-      if (open.get(id) != this) {
-        throw new StoreOfflineException("closed");
-      }
+    void writeBytes(StampedBatch batch, ByteBuffer bytes, long position) throws IOException {
       if (full) {
         throw new NoRoomException("the disk is full", new DiskFullException("no room"));
       }
-      StampedBatch last = batches.getLast();
-      Snapshot was = snapshot;
-      snapshot =
-          new Snapshot(1, was.start(), was.durable(), last.nextOffset(), last.appendTime(), "");
-      written.put(id, last.nextOffset());
-    }
-
-    @Override
-    public void flush() {
-      Snapshot was = snapshot;
-      snapshot = new Snapshot(1, was.start(), was.end(), was.end(), was.lastAppendTime(), "");
-      listener.ifPresent(told -> told.onDurable(was.end()));
-    }
-
-    @Override
-    public ReadResult read(long offset, int maxBytes, boolean atLeastOne, long limitOffset) {
-      return new ReadResult.Entries(Bytes.EMPTY, offset);
-    }
-
-    @Override
-    public boolean readMayBlock(long offset, int maxBytes) {
-      return false;
-    }
-
-    @Override
-    public TimeLookup offsetForTime(long timestamp, long limitOffset) throws IOException {
-      lookups.incrementAndGet();
-      if (failLookup.isPresent()) {
-        throw failLookup.get();
+      written.put(id, batch.nextOffset());
+      if (directory == null) {
+        super.writeBytes(batch, bytes, position);
+        return;
       }
-      return found;
-    }
-
-    @Override
-    public TimeLookup latestTimestamp(long limitOffset) {
-      return TimeLookup.NONE;
-    }
-
-    @Override
-    public List<DamagedRange> damage() {
-      return damage;
-    }
-
-    @Override
-    public void trimTo(long offset) throws IOException {
-      Snapshot was = snapshot;
-      if (offset > was.durable()) {
-        throw new IOException("only %d is durable".formatted(was.durable()));
+      if (file == null) {
+        file =
+            new LocalDisk()
+                .open(directory.resolve(id.toString().replace('/', '-')), Disk.Mode.CREATE);
       }
-      long start = Math.max(was.start(), offset);
-      snapshot = new Snapshot(1, start, was.durable(), was.end(), was.lastAppendTime(), "");
-      listener.ifPresent(told -> told.onStart(start));
+      file.write(bytes, position);
     }
 
     @Override
-    public Pressure pressure() {
-      return Pressure.NONE;
+    Blob readBytes(long position, int length) throws IOException {
+      if (file == null) {
+        return super.readBytes(position, length);
+      }
+      leases.incrementAndGet();
+      return new FileSlice(file, position, length, leases::decrementAndGet);
     }
 
     @Override
-    public void configure(StoreSettings settings) {
-      this.settings = settings;
-    }
-
-    @Override
-    public void listen(Listener listener) {
-      this.listener = Optional.of(listener);
+    public void trimTo(long offset) {
+      if (offset > snapshot().durable()) {
+        throw new IllegalArgumentException("only %d is durable".formatted(snapshot().durable()));
+      }
+      super.trimTo(offset);
     }
 
     @Override
     public void close() throws IOException {
-      flush();
       open.remove(id, this);
-      if (failClose) {
-        throw new IOException("no luck with closing " + id);
+      super.close();
+      synchronized (this) {
+        if (file != null) {
+          file.close();
+        }
       }
     }
   }

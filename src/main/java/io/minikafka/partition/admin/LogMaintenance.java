@@ -1,0 +1,34 @@
+package io.minikafka.partition.admin;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Inspects and verifies the stored log of a partition. Any thread may call it, also during appends.
+ * Repairs go through {@code Partition.repair}, which orders them with the appends.
+ */
+public interface LogMaintenance {
+  /** The disk usage; empty if recovery failed. Never blocks. */
+  Optional<LogStats> stats();
+
+  /** The ranges known to be corrupt, in offset order. Never blocks. */
+  List<DamagedRange> damage();
+
+  /**
+   * Up to {@code limit} segments whose base offset is at least {@code from}, in order. May block.
+   */
+  List<SegmentDescription> segments(long from, int limit) throws IOException;
+
+  /** When retention may delete the segment that contains {@code offset}. May block. */
+  DeletionOutlook deletionOutlook(long offset) throws IOException;
+
+  /** Starts to verify every checksum. Never blocks; the caller steps and closes the check. */
+  LogCheck check();
+
+  /**
+   * Like {@link #check}, for the currently sealed segments that end after {@code from}. Bypasses
+   * the page cache, so it verifies what is on the disk and evicts nothing.
+   */
+  LogCheck scrub(long from);
+}
