@@ -21,12 +21,12 @@ import io.minikafka.broker.offsets.OffsetResets;
 import io.minikafka.broker.topics.TopicAdministration;
 import io.minikafka.coordinator.Coordinator;
 import io.minikafka.coordinator.TestCoordinators;
+import io.minikafka.log.DirectorySettingsBuilder;
 import io.minikafka.log.LogDirectory;
 import io.minikafka.partition.FakeStores;
 import io.minikafka.partition.FlushPolicy;
 import io.minikafka.protocol.Metadata;
 import io.minikafka.security.TestSecurity;
-import io.minikafka.storage.DirectorySettings;
 import io.minikafka.storage.Disk;
 import io.minikafka.topic.Fixtures;
 import io.minikafka.topic.TopicListener;
@@ -124,8 +124,11 @@ public class FakeBroker implements BrokerAccess {
     LogDirectory logs =
         LogDirectory.open(
             data,
-            new DirectorySettings(
-                1 << 20, 1, 30_000, 30_000, 1_000, 16, 1 << 20, 0, 1_000, 100, 1 << 20, 1 << 20, 0),
+            new DirectorySettingsBuilder()
+                .forcers(1)
+                .retentionCheckIntervalMs(1_000)
+                .hotBytes(0)
+                .build(),
             new LogDirectory.Surroundings(
                 disk,
                 () -> Instant.ofEpochMilli(1_000),

@@ -23,6 +23,7 @@ import io.minikafka.group.GroupEvent;
 import io.minikafka.group.GroupResult;
 import io.minikafka.group.nativeprotocol.NativeRequest;
 import io.minikafka.group.nativeprotocol.NativeResult;
+import io.minikafka.log.DirectorySettingsBuilder;
 import io.minikafka.log.LogDirectory;
 import io.minikafka.partition.AppendResult;
 import io.minikafka.partition.Durability;
@@ -32,7 +33,6 @@ import io.minikafka.partition.PartitionSettings;
 import io.minikafka.partition.StoreSettings;
 import io.minikafka.result.Result;
 import io.minikafka.security.TestSecurity;
-import io.minikafka.storage.DirectorySettings;
 import io.minikafka.storage.LocalDisk;
 import io.minikafka.topic.Fixtures;
 import io.minikafka.topic.SettingChange;
@@ -93,9 +93,7 @@ public class LogBroker implements BrokerAccess {
     LogDirectory logs =
         LogDirectory.open(
             data,
-            new DirectorySettings(
-                256 << 20, 1, 30_000, CHECK_MS, 1_000, 16, 16 << 20, 64 << 20, 1_000, 100, 1 << 20,
-                1 << 20, 0),
+            new DirectorySettingsBuilder().forcers(1).retentionCheckIntervalMs(CHECK_MS).build(),
             new LogDirectory.Surroundings(
                 new LocalDisk(),
                 () -> now,

@@ -4,6 +4,7 @@ import io.minikafka.EngineObserver;
 import io.minikafka.PartitionId;
 import io.minikafka.broker.groups.GroupTopics;
 import io.minikafka.codec.Bytes;
+import io.minikafka.log.DirectorySettingsBuilder;
 import io.minikafka.log.LogDirectory;
 import io.minikafka.partition.Cleanup;
 import io.minikafka.partition.Durability;
@@ -17,7 +18,6 @@ import io.minikafka.record.CheckedBatch;
 import io.minikafka.sim.PowerOff;
 import io.minikafka.sim.SimClock;
 import io.minikafka.sim.SimExecutor;
-import io.minikafka.storage.DirectorySettings;
 import io.minikafka.storage.Disk;
 import io.minikafka.topic.SettingChange;
 import io.minikafka.topic.TopicListener;
@@ -66,9 +66,15 @@ final class Life {
     logs =
         LogDirectory.open(
             directory,
-            new DirectorySettings(
-                1 << 28, 2, 30_000, 500, 1_000, 64, 1 << 20, 1 << 20, 10_000, 100, 1 << 20, 1 << 20,
-                0),
+            new DirectorySettingsBuilder()
+                .forcers(2)
+                .openSealedSegments(64)
+                .indexCacheBytes(1 << 20)
+                .hotBytes(1 << 20)
+                .quarantineBytes(1 << 20)
+                .retentionCheckIntervalMs(500)
+                .descriptorLimit(10_000)
+                .build(),
             new LogDirectory.Surroundings(
                 disk, clock, clock, worker, forcer, EngineObserver.NONE, reason -> {}));
     StoreSettings store =

@@ -45,7 +45,7 @@ public final class LogBench implements AutoCloseable {
   public final HandExecutor forcers = new HandExecutor();
   public final List<String> fatal = new ArrayList<>();
   public EngineObserver observer = EngineObserver.NONE;
-  public DirectorySettings settings = directorySettings();
+  public DirectorySettings settings = new DirectorySettingsBuilder().build();
   public long millis = 1_000_000;
 
   /** Whose marks batches carry. */
@@ -61,27 +61,6 @@ public final class LogBench implements AutoCloseable {
     this.data = data;
     this.disk = new WatchedDisk(below);
     this.directory = openDirectory();
-  }
-
-  public static DirectorySettings directorySettings() {
-    return directorySettings(256L * MIB, 64L * MIB);
-  }
-
-  public static DirectorySettings directorySettings(long unflushedBytes, long hotBytes) {
-    return new DirectorySettings(
-        unflushedBytes,
-        4,
-        30_000,
-        30_000,
-        1000,
-        16,
-        16L * MIB,
-        hotBytes,
-        1000,
-        100,
-        16L * MIB,
-        MIB,
-        0);
   }
 
   public static StoreSettings storeSettings() {
@@ -171,24 +150,11 @@ public final class LogBench implements AutoCloseable {
       throws IOException {
     directory.close();
     settings =
-        new DirectorySettings(
-            256L * MIB,
-            4,
-            30_000,
-            30_000,
-            1000,
-            16,
-            indexBytes,
-            64L * MIB,
-            1000,
-            100,
-            16L * MIB,
-            compactionBytes,
-            0,
-            reservedDiskBytes,
-            MIB,
-            86_400_000,
-            0);
+        new DirectorySettingsBuilder()
+            .indexCacheBytes(indexBytes)
+            .compactionMemoryBytes(compactionBytes)
+            .reservedDiskBytes(reservedDiskBytes)
+            .build();
     directory = openDirectory();
     return this;
   }

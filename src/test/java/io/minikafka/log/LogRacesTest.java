@@ -46,7 +46,7 @@ class LogRacesTest {
     LogDirectory directory =
         LogDirectory.open(
             data.resolve("data"),
-            LogBench.directorySettings(),
+            new DirectorySettingsBuilder().build(),
             new LogDirectory.Surroundings(
                 disk,
                 InstantSource.system(),
@@ -112,7 +112,7 @@ class LogRacesTest {
     // Where forces came late no roll found anything to remove; then it is the clock that does.
     for (int i = 0; !retained.await(1, TimeUnit.SECONDS); i++) {
       assertTrue(i < 60, "retention goes its own way, on the worker");
-      timers.advanceMs(LogBench.directorySettings().retentionCheckIntervalMs());
+      timers.advanceMs(new DirectorySettingsBuilder().build().retentionCheckIntervalMs());
     }
     stop.set(true);
     for (Thread reader : readers) {

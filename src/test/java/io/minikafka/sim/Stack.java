@@ -1,5 +1,6 @@
 package io.minikafka.sim;
 
+import io.minikafka.log.DirectorySettingsBuilder;
 import io.minikafka.log.LogDirectory;
 import io.minikafka.partition.PartitionStores;
 import io.minikafka.storage.DirectorySettings;
@@ -31,21 +32,20 @@ interface Stack {
   /** The same on a disk that does something differently. */
   static Stack local(UnaryOperator<Disk> change) {
     DirectorySettings settings =
-        new DirectorySettings(
-                20_000,
-                2,
-                5_000,
-                3_000,
-                500,
-                4,
-                2_000,
-                64 << 10,
-                Integer.MAX_VALUE,
-                100,
-                10_000,
-                300,
-                0)
-            .withJournalBytes(16 << 10);
+        new DirectorySettingsBuilder()
+            .unflushedBytes(20_000)
+            .forcers(2)
+            .dirtyForceIntervalMs(5_000)
+            .retentionCheckIntervalMs(3_000)
+            .checkpointIntervalMs(500)
+            .openSealedSegments(4)
+            .indexCacheBytes(2_000)
+            .hotBytes(64 << 10)
+            .descriptorLimit(Integer.MAX_VALUE)
+            .quarantineBytes(10_000)
+            .compactionMemoryBytes(300)
+            .journalBytes(16 << 10)
+            .build();
     return process ->
         LogDirectory.open(
             process.directory,

@@ -2,6 +2,7 @@ package io.minikafka.topic;
 
 import io.minikafka.EngineObserver;
 import io.minikafka.TopicPartition;
+import io.minikafka.log.DirectorySettingsBuilder;
 import io.minikafka.log.LogDirectory;
 import io.minikafka.partition.AppendResult;
 import io.minikafka.partition.Durability;
@@ -10,7 +11,6 @@ import io.minikafka.sim.PowerOff;
 import io.minikafka.sim.SimClock;
 import io.minikafka.sim.SimDisk;
 import io.minikafka.sim.SimExecutor;
-import io.minikafka.storage.DirectorySettings;
 import io.minikafka.storage.Disk;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -43,20 +43,14 @@ final class SimBroker {
     this.logs =
         LogDirectory.open(
             DATA,
-            new DirectorySettings(
-                1 << 28,
-                2,
-                30_000,
-                30_000,
-                1_000,
-                64,
-                1 << 20,
-                1 << 20,
-                descriptorLimit,
-                100,
-                1 << 20,
-                1 << 20,
-                0),
+            new DirectorySettingsBuilder()
+                .forcers(2)
+                .openSealedSegments(64)
+                .indexCacheBytes(1 << 20)
+                .hotBytes(1 << 20)
+                .quarantineBytes(1 << 20)
+                .descriptorLimit(descriptorLimit)
+                .build(),
             new LogDirectory.Surroundings(
                 disk, clock, clock, worker, forcer, EngineObserver.NONE, reason -> {}));
     this.topics =

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.minikafka.EngineObserver;
 import io.minikafka.HandTimers;
 import io.minikafka.broker.Entries;
+import io.minikafka.log.DirectorySettingsBuilder;
 import io.minikafka.log.LogBench;
 import io.minikafka.log.LogDirectory;
 import io.minikafka.log.file.LogFiles;
@@ -59,7 +60,7 @@ class ScrubberTest {
     logs =
         LogDirectory.open(
             dir,
-            LogBench.directorySettings(),
+            new DirectorySettingsBuilder().build(),
             new LogDirectory.Surroundings(
                 new LocalDisk(),
                 clock,

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.minikafka.EngineObserver;
 import io.minikafka.HandTimers;
 import io.minikafka.PartitionId;
+import io.minikafka.log.DirectorySettingsBuilder;
 import io.minikafka.log.KeyedLog;
 import io.minikafka.log.LogBench;
 import io.minikafka.log.LogDirectory;
@@ -59,7 +60,7 @@ class CompactionRacesTest {
     LogDirectory directory =
         LogDirectory.open(
             data.resolve("data"),
-            LogBench.directorySettings(),
+            new DirectorySettingsBuilder().build(),
             new LogDirectory.Surroundings(
                 disk,
                 InstantSource.system(),

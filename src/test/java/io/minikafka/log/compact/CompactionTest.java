@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.EngineObserver;
 import io.minikafka.PartitionId;
+import io.minikafka.log.DirectorySettingsBuilder;
 import io.minikafka.log.KeyedLog;
 import io.minikafka.log.LogBench;
 import io.minikafka.log.file.LogFiles;
@@ -204,21 +205,9 @@ class CompactionTest {
   }
 
   private static DirectorySettings smallMemory(int keys) {
-    DirectorySettings d = LogBench.directorySettings();
-    return new DirectorySettings(
-        d.unflushedBytes(),
-        d.forcers(),
-        d.dirtyForceIntervalMs(),
-        d.retentionCheckIntervalMs(),
-        d.checkpointIntervalMs(),
-        d.openSealedSegments(),
-        d.indexCacheBytes(),
-        d.hotBytes(),
-        d.descriptorLimit(),
-        d.reservedDescriptors(),
-        d.quarantineBytes(),
-        OffsetMap.SLOT_BYTES * 4L * keys / 3,
-        0);
+    return new DirectorySettingsBuilder()
+        .compactionMemoryBytes(OffsetMap.SLOT_BYTES * 4L * keys / 3)
+        .build();
   }
 
   @Test

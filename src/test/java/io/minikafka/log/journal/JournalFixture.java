@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.EngineObserver;
 import io.minikafka.PartitionId;
+import io.minikafka.log.DirectorySettingsBuilder;
 import io.minikafka.log.LogBench;
 import io.minikafka.log.file.LogFiles;
 import io.minikafka.partition.PartitionStore;
@@ -37,7 +38,7 @@ final class JournalFixture {
     disk = new SimDisk(seed);
     bench = new LogBench(DATA, fault.apply(disk));
     bench.directory.close();
-    bench.settings = bench.settings.withJournalBytes(JOURNAL_BYTES);
+    bench.settings = new DirectorySettingsBuilder().journalBytes(JOURNAL_BYTES).build();
     bench.observer =
         new EngineObserver() {
           @Override

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.PartitionId;
+import io.minikafka.log.DirectorySettingsBuilder;
 import io.minikafka.log.LogBench;
 import io.minikafka.log.OfflineLog;
 import io.minikafka.log.file.LogFiles;
@@ -68,7 +69,7 @@ class JournalTest {
   @Test
   void aBusySegmentIsFsyncedInTheBackgroundAsItGrows() throws IOException {
     f.close();
-    f.bench.settings = f.bench.settings.withJournalBytes(16 << 20);
+    f.bench.settings = new DirectorySettingsBuilder().journalBytes(16 << 20).build();
     f.open();
     f.logs.getFirst().close();
     f.logs.set(0, f.bench.directory.open(JournalFixture.id(0), LogBench.segments(8 << 20)));

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.minikafka.EngineObserver;
 import io.minikafka.HandTimers;
 import io.minikafka.PartitionId;
+import io.minikafka.log.DirectorySettingsBuilder;
 import io.minikafka.log.LogBench;
 import io.minikafka.log.LogDirectory;
 import io.minikafka.partition.PartitionStore;
@@ -104,7 +105,7 @@ class PowerCutIT {
       data =
           LogDirectory.open(
               path,
-              LogBench.directorySettings().withJournalBytes(256 << 10),
+              new DirectorySettingsBuilder().journalBytes(256 << 10).build(),
               new LogDirectory.Surroundings(
                   disk,
                   InstantSource.system(),

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.codec.Chain;
+import io.minikafka.log.DirectorySettingsBuilder;
 import io.minikafka.log.LogBench;
 import io.minikafka.partition.PartitionStore;
 import io.minikafka.partition.ReadResult;
@@ -235,7 +236,8 @@ class ReadTest {
   @Test
   void bytesWrittenLongAgoMayWait() throws IOException {
     bench.directory.close();
-    bench.settings = LogBench.directorySettings(LogBench.MIB, LogBench.MIB);
+    bench.settings =
+        new DirectorySettingsBuilder().unflushedBytes(LogBench.MIB).hotBytes(LogBench.MIB).build();
     bench.directory = bench.openDirectory();
     PartitionStore store = bench.open(LogBench.segments(64 << 20));
     for (int i = 0; i < 30; i++) {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.minikafka.log.DirectorySettingsBuilder;
 import io.minikafka.log.LogBench;
 import io.minikafka.log.PartitionLog;
 import io.minikafka.log.RepairRig;
@@ -15,7 +16,6 @@ import io.minikafka.partition.admin.RepairAction;
 import io.minikafka.partition.admin.RepairResult;
 import io.minikafka.result.BrokerError;
 import io.minikafka.sim.SimDisk;
-import io.minikafka.storage.DirectorySettings;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -129,35 +129,13 @@ class RepairFaultTest {
   void aCopyThatQuarantineDoesNotTakeIsNotDoneWithout() throws IOException {
     store.close();
     bench.directory.close();
-    DirectorySettingsOf little = new DirectorySettingsOf(100);
-    bench.settings = little.settings();
+    bench.settings = new DirectorySettingsBuilder().quarantineBytes(100).build();
     bench.directory = bench.openDirectory();
     store = open();
     RepairResult.Refused full = refused(RepairAction.SKIP);
     assertEquals(BrokerError.DISK_FULL, full.error());
     assertTrue(full.message().contains("minikafka.storage.quarantine-bytes"), full.message());
     nothingHasChanged();
-  }
-
-  /** The usual ones with another bound on quarantine. */
-  private record DirectorySettingsOf(long quarantineBytes) {
-    DirectorySettings settings() {
-      DirectorySettings d = LogBench.directorySettings();
-      return new DirectorySettings(
-          d.unflushedBytes(),
-          d.forcers(),
-          d.dirtyForceIntervalMs(),
-          d.retentionCheckIntervalMs(),
-          d.checkpointIntervalMs(),
-          d.openSealedSegments(),
-          d.indexCacheBytes(),
-          d.hotBytes(),
-          d.descriptorLimit(),
-          d.reservedDescriptors(),
-          quarantineBytes,
-          d.compactionMemoryBytes(),
-          d.compactionBytesPerSecond());
-    }
   }
 
   @Test

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.EngineObserver;
 import io.minikafka.HandTimers;
+import io.minikafka.log.DirectorySettingsBuilder;
 import io.minikafka.log.LogBench;
 import io.minikafka.log.LogDirectory;
 import io.minikafka.log.RepairRig;
@@ -101,7 +102,7 @@ class RepairRacesTest {
       throws IOException {
     return LogDirectory.open(
         data.resolve("data"),
-        LogBench.directorySettings(),
+        new DirectorySettingsBuilder().build(),
         new LogDirectory.Surroundings(
             disk,
             InstantSource.system(),

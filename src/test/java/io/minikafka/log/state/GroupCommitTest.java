@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.PartitionId;
+import io.minikafka.log.DirectorySettingsBuilder;
 import io.minikafka.log.LogBench;
 import io.minikafka.partition.FlushPolicy;
 import io.minikafka.partition.PartitionStore;
@@ -309,7 +310,8 @@ class GroupCommitTest {
   @Test
   void unflushedBytesAreBoundedAndReliefIsTold() throws IOException {
     bench.directory.close();
-    bench.settings = LogBench.directorySettings(10_000, LogBench.MIB);
+    bench.settings =
+        new DirectorySettingsBuilder().unflushedBytes(10_000).hotBytes(LogBench.MIB).build();
     bench.directory = bench.openDirectory();
     PartitionStore store = bench.open(LogBench.flush(FlushPolicy.INTERVAL, 86_400_000));
     bench.forcers.hold();

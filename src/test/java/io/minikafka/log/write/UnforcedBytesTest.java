@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.minikafka.log.DirectorySettingsBuilder;
 import io.minikafka.log.LogBench;
 import io.minikafka.partition.FlushPolicy;
 import io.minikafka.partition.PartitionStore;
@@ -32,7 +33,8 @@ class UnforcedBytesTest {
   void whatAForceCoveredBeforeItWasCountedDoesNotCountForEver() throws IOException {
     LogBench bench = new LogBench(data);
     bench.directory.close();
-    bench.settings = LogBench.directorySettings(1 << 20, 64L << 20);
+    bench.settings =
+        new DirectorySettingsBuilder().unflushedBytes(1 << 20).hotBytes(64L << 20).build();
     bench.directory = bench.openDirectory();
     PartitionStore store = bench.open(LogBench.segments(2 << 20));
     AtomicBoolean forced = new AtomicBoolean();
