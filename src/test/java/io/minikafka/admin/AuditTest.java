@@ -219,7 +219,7 @@ class AuditTest extends GroupChangesBench {
 
               change.ask().accept(false);
 
-              LogBroker.await("the line of " + name, () -> !lines.isEmpty());
+              FakeBroker.await("the line of " + name, () -> !lines.isEmpty());
               assertEquals(1, lines.size(), () -> name + lines);
               String line = lines.getFirst();
               assertTrue(line.contains(" by anonymous at 127.0.0.1"), line);

@@ -20,15 +20,21 @@ import io.minikafka.broker.offsets.GroupDeletion;
 import io.minikafka.broker.offsets.OffsetResets;
 import io.minikafka.broker.topics.TopicAdministration;
 import io.minikafka.coordinator.Coordinator;
+import io.minikafka.coordinator.GroupReply;
 import io.minikafka.coordinator.TestCoordinators;
+import io.minikafka.group.GroupEvent;
+import io.minikafka.group.GroupResult;
 import io.minikafka.log.DirectorySettingsBuilder;
 import io.minikafka.log.LogDirectory;
 import io.minikafka.partition.FakeStores;
 import io.minikafka.partition.FlushPolicy;
+import io.minikafka.partition.Partition;
 import io.minikafka.protocol.Metadata;
 import io.minikafka.security.TestSecurity;
 import io.minikafka.storage.Disk;
 import io.minikafka.topic.Fixtures;
+import io.minikafka.topic.SettingChange;
+import io.minikafka.topic.Topic;
 import io.minikafka.topic.TopicListener;
 import io.minikafka.topic.Topics;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -43,21 +49,26 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongFunction;
 
 /**
- * A broker whose stores are in memory and fail on demand, or are logs on a disk that the test has a
- * hand on; made anew for each test.
+ * The broker behind the gRPC services in tests, restarted for each test. It runs over fake stores
+ * or over real logs, and the test controls its clocks.
  */
 @Alternative
 @ApplicationScoped
 public class FakeBroker implements BrokerAccess {
+  static final long CONNECTION = 7;
   private static final int WORKERS = 2;
 
-  /** Of a broker that found some damage when it started. */
+  /** The facts of a broker that found corruption at startup. */
   static final BrokerFacts FACTS =
       new BrokerFacts(
           new BrokerIdentity(
@@ -84,7 +95,9 @@ public class FakeBroker implements BrokerAccess {
   private FakeConnections connections = new FakeConnections();
 
   private HandTimers timers = new HandTimers();
-  private Coordinator coordinator = coordinator();
+  private Coordinator coordinator;
+  private GroupInspection inspection;
+  private volatile boolean groupsStarted;
 
   private Closeable closing = () -> {};
 
@@ -105,20 +118,23 @@ public class FakeBroker implements BrokerAccess {
     return state;
   }
 
+  /** Starts over empty fake stores, with the wall clock at zero. */
   void restart() {
     renew();
+    now = Instant.EPOCH;
     stores = new FakeStores();
     topics = Fixtures.topics(stores, worker);
-    serve(timers);
+    serve(timers, InstantSource.system(), () -> Instant.ofEpochMilli(1_000), List.of());
   }
 
   private void renew() {
     worker.shutdownNow();
     worker = Executors.newFixedThreadPool(WORKERS);
     timers = new HandTimers();
+    groupsStarted = false;
   }
 
-  /** The same over logs; who reads them to look at them need not wait for any clock. */
+  /** Starts over the logs in a directory. Verification is not throttled. */
   void restart(Path data, Disk disk) throws IOException {
     renew();
     LogDirectory logs =
@@ -131,7 +147,7 @@ public class FakeBroker implements BrokerAccess {
                 .build(),
             new LogDirectory.Surroundings(
                 disk,
-                () -> Instant.ofEpochMilli(1_000),
+                () -> now,
                 timers,
                 worker,
                 worker,
@@ -143,13 +159,22 @@ public class FakeBroker implements BrokerAccess {
         new Topics(
             logs,
             Fixtures.DEFAULTS,
-            Fixtures.surroundings(worker),
+            new Partition.Surroundings(() -> now, timers::nanoTime, worker, EngineObserver.NONE),
             UUID::randomUUID,
             Fixtures.START,
-            TopicListener.NONE);
-    serve(new Hasty());
+            new NotifyCoordinator());
+    serve(
+        new ImmediateTimers(),
+        () -> now,
+        () -> now,
+        List.of(
+            SettingChange.set("flush.policy", "commit"),
+            SettingChange.set("cleanup.policy", "compact")));
     closing =
         () -> {
+          if (groupsStarted) {
+            coordinator.stop().join();
+          }
           topics.close().join();
           logs.close();
         };
@@ -162,17 +187,25 @@ public class FakeBroker implements BrokerAccess {
     open.close();
   }
 
-  private void serve(Timers logTimers) {
+  private void serve(
+      Timers logTimers,
+      InstantSource groupClock,
+      InstantSource logClock,
+      List<SettingChange> offsetsTopic) {
     topics.start().join();
     connections = new FakeConnections();
-    coordinator = coordinator();
+    coordinator =
+        TestCoordinators.create(
+            groupClock, timers, worker, new GroupTopics(topics, offsetsTopic), EngineObserver.NONE);
+    inspection =
+        new GroupInspection(
+            coordinator, topics, new GroupClients(), timers, () -> now, worker, 20_000_000);
     stopping = new StopSignal();
     state =
         new State.Serving(
             new ControlPlane(
                 new TopicAdministration(topics, worker),
-                new GroupInspection(
-                    coordinator, topics, new GroupClients(), timers, () -> now, worker, 20_000_000),
+                inspection,
                 new GroupDeletion(topics, coordinator),
                 new TransactionAdministration(topics, coordinator, () -> now),
                 new OffsetResets(
@@ -180,12 +213,7 @@ public class FakeBroker implements BrokerAccess {
                 new LogAdministration(
                     topics,
                     new LogAdministration.Surroundings(
-                        worker,
-                        logTimers,
-                        () -> Instant.ofEpochMilli(1_000),
-                        0,
-                        new ParkedFetches(10, 0),
-                        coordinator)),
+                        worker, logTimers, logClock, 0, new ParkedFetches(10, 0), coordinator)),
                 new BrokerAdministration(
                     FACTS,
                     topics,
@@ -196,8 +224,8 @@ public class FakeBroker implements BrokerAccess {
                 stopping));
   }
 
-  /** The same clock, on which everything is due at once. */
-  private final class Hasty implements Timers {
+  /** Runs each task without its delay. */
+  private final class ImmediateTimers implements Timers {
     @Override
     public long nanoTime() {
       return timers.nanoTime();
@@ -210,30 +238,45 @@ public class FakeBroker implements BrokerAccess {
     }
   }
 
-  private Coordinator coordinator() {
-    return TestCoordinators.create(
-        InstantSource.system(),
-        timers,
-        worker,
-        new GroupTopics(topics, List.of()),
-        EngineObserver.NONE);
+  private final class NotifyCoordinator implements TopicListener {
+    @Override
+    public void onCreated(Topic topic) {
+      changed();
+    }
+
+    @Override
+    public void onChanged(Topic before, Topic after) {
+      changed();
+    }
+
+    @Override
+    public void onDeleted(Topic topic) {
+      changed();
+    }
+
+    private void changed() {
+      if (groupsStarted) {
+        coordinator.topicsChanged();
+      }
+    }
   }
 
-  /** Moves the clock of plans. */
+  /** Sets the wall clock. */
   void setTime(Instant time) {
     now = time;
   }
 
-  /** Serves groups from now on; makes the topic they are kept in. */
+  /** Starts the coordinator, which creates the offsets topic. */
   void startGroups() {
     coordinator.start().join();
+    groupsStarted = true;
   }
 
   void unavailable(Why why, String message) {
     state = new State.Unavailable(why, message);
   }
 
-  /** As the real one does when it begins to. */
+  /** Begins a shutdown. */
   void stop() {
     unavailable(Why.SHUTTING_DOWN, "the broker is stopping");
     stopping.stop();
@@ -243,7 +286,7 @@ public class FakeBroker implements BrokerAccess {
     state = other;
   }
 
-  /** Whatever is asked of it fails by a bug. */
+  /** Makes every request fail with an unexpected exception. */
   void broken() throws ReflectiveOperationException {
     Constructor<?> constructor = ControlPlane.class.getDeclaredConstructors()[0];
     Object nothing = constructor.newInstance(new Object[constructor.getParameterCount()]);
@@ -259,13 +302,16 @@ public class FakeBroker implements BrokerAccess {
     return connections;
   }
 
-  /** The clock of the groups. */
   HandTimers timers() {
     return timers;
   }
 
   Coordinator groups() {
     return coordinator;
+  }
+
+  GroupInspection inspection() {
+    return inspection;
   }
 
   FakeStores stores() {
@@ -276,7 +322,7 @@ public class FakeBroker implements BrokerAccess {
     return topics;
   }
 
-  /** Keeps the worker from doing anything until the answer is opened. */
+  /** Blocks all worker threads until the returned latch is released. */
   CountDownLatch occupyWorker() {
     CountDownLatch gate = new CountDownLatch(1);
     for (int i = 0; i < WORKERS; i++) {
@@ -292,7 +338,7 @@ public class FakeBroker implements BrokerAccess {
     return gate;
   }
 
-  /** Waits until all that was given to the worker before is done. */
+  /** Waits for the tasks already submitted to the worker. */
   void awaitIdleWorker() throws Exception {
     CyclicBarrier all = new CyclicBarrier(WORKERS + 1);
     for (int i = 0; i < WORKERS; i++) {
@@ -301,7 +347,26 @@ public class FakeBroker implements BrokerAccess {
     all.await();
   }
 
-  Optional<io.minikafka.topic.Topic> topic(String name) {
+  Optional<Topic> topic(String name) {
     return topics.topic(name);
+  }
+
+  GroupResult ask(LongFunction<GroupEvent> event) {
+    CompletableFuture<GroupReply> reply = new CompletableFuture<>();
+    coordinator.ask(CONNECTION, event, reply::complete);
+    if (reply.join() instanceof GroupReply.Answered(GroupResult result)) {
+      return result;
+    }
+    throw new AssertionError(reply.join());
+  }
+
+  static void await(String what, BooleanSupplier condition) {
+    long deadline = System.nanoTime() + 20_000_000_000L;
+    while (!condition.getAsBoolean()) {
+      if (System.nanoTime() > deadline) {
+        throw new AssertionError("never: " + what);
+      }
+      LockSupport.parkNanos(1_000_000);
+    }
   }
 }

@@ -12,7 +12,6 @@ import io.minikafka.admin.v1.GroupServiceUndoOffsetResetRequest;
 import io.minikafka.admin.v1.GroupServiceUndoOffsetResetResponse;
 import io.minikafka.admin.v1.PartitionReset;
 import io.minikafka.admin.v1.TopicPartitions;
-import io.minikafka.coordinator.GroupReply;
 import io.minikafka.group.CommittedOffset;
 import io.minikafka.group.GroupEvent;
 import io.minikafka.group.GroupPositions;
@@ -27,7 +26,6 @@ import java.net.URI;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.LongFunction;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -37,7 +35,7 @@ import org.junit.jupiter.api.BeforeEach;
  * with topic {@code a} of three partitions of 100 records and topic {@code b} of one without any.
  */
 abstract class GroupChangesBench {
-  private static final long CONNECTION = 7;
+  private static final long CONNECTION = FakeBroker.CONNECTION;
   private static final int SESSION_MS = 10_000;
 
   @Inject FakeBroker broker;
@@ -81,12 +79,7 @@ abstract class GroupChangesBench {
   }
 
   GroupResult ask(LongFunction<GroupEvent> event) {
-    CompletableFuture<GroupReply> answer = new CompletableFuture<>();
-    broker.groups().ask(CONNECTION, event, answer::complete);
-    if (answer.join() instanceof GroupReply.Answered(GroupResult result)) {
-      return result;
-    }
-    throw new AssertionError(answer.join());
+    return broker.ask(event);
   }
 
   /** By nobody, as a tool does. */

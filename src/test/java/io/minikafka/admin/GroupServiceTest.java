@@ -106,7 +106,7 @@ class GroupServiceTest extends GroupChangesBench {
     long began = broker.timers().nanoTime();
     broker.timers().advanceMs(1_450);
     CompletableFuture<?> second = CompletableFuture.runAsync(() -> join("g", "m2", "a"));
-    LogBroker.await("it has joined", () -> joined(second));
+    FakeBroker.await("it has joined", () -> joined(second));
     broker.timers().advanceMs(500);
     long ageMs = (broker.timers().nanoTime() - began) / 1_000_000;
     GroupServiceDescribeResponse told = describe("g");

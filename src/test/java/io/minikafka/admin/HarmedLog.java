@@ -17,6 +17,7 @@ import java.io.RandomAccessFile;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
@@ -41,6 +42,7 @@ final class HarmedLog implements AutoCloseable {
   HarmedLog(FakeBroker broker, URI http, Path data) throws IOException {
     this.broker = broker;
     this.data = data;
+    broker.setTime(Instant.ofEpochMilli(1_000));
     broker.restart(data, disk);
     this.client = new ControlPlane(http);
     String id =

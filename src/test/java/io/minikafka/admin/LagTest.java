@@ -14,8 +14,15 @@ import io.minikafka.admin.v1.GroupServiceListRequest;
 import io.minikafka.admin.v1.GroupServiceWatchLagRequest;
 import io.minikafka.admin.v1.PartitionLag;
 import io.minikafka.cli.Commands;
+import io.minikafka.group.GroupResult;
+import io.minikafka.group.nativeprotocol.NativeRequest;
+import io.minikafka.group.nativeprotocol.NativeResult;
 import io.minikafka.ops.GroupGauges;
+import io.minikafka.partition.AppendResult;
 import io.minikafka.partition.Durability;
+import io.minikafka.partition.Partition;
+import io.minikafka.storage.LocalDisk;
+import io.minikafka.topic.Fixtures;
 import io.quarkus.test.common.http.TestHTTPResource;
 import io.quarkus.test.junit.QuarkusTest;
 import io.quarkus.test.junit.TestProfile;
@@ -27,12 +34,14 @@ import java.io.StringWriter;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -48,15 +57,16 @@ import picocli.CommandLine;
  */
 @QuarkusTest
 @Timeout(60)
-@TestProfile(LogBrokerProfile.class)
+@TestProfile(FakeBrokerProfile.class)
 class LagTest {
   private static final String GROUP = "billing";
+  private static final long SESSION_MS = 600_000;
 
   /** One record fills a segment, so that retention has something to take. */
   private static final Map<String, String> SMALL_SEGMENTS =
       Map.of("segment.bytes", "1024", "retention.ms", "20000");
 
-  @Inject LogBroker broker;
+  @Inject FakeBroker broker;
 
   @TestHTTPResource URI http;
 
@@ -67,8 +77,8 @@ class LagTest {
 
   @BeforeEach
   void start() throws IOException {
-    broker.at(0);
-    broker.start(directory.resolve("data"));
+    at(0);
+    start(directory.resolve("data"));
     client = new ControlPlane(http);
     groups = GroupServiceGrpc.newBlockingStub(client.channel);
   }
@@ -76,7 +86,68 @@ class LagTest {
   @AfterEach
   void end() throws IOException {
     client.close();
-    broker.end();
+    broker.close();
+  }
+
+  private void start(Path data) throws IOException {
+    broker.restart(data, new LocalDisk());
+    broker.startGroups();
+  }
+
+  private void at(long seconds) {
+    broker.setTime(Instant.ofEpochSecond(seconds));
+  }
+
+  private void create(String topic, int partitions, Map<String, String> settings) {
+    client.topics.create(client.request(topic, partitions).putAllSettings(settings).build());
+  }
+
+  private Partition partition(String topic, int partition) {
+    return broker.topic(topic).orElseThrow().partition(partition).orElseThrow();
+  }
+
+  private void append(String topic, int partition, int valueBytes) {
+    append(topic, partition, valueBytes, Durability.FLUSHED);
+  }
+
+  private void append(String topic, int partition, int valueBytes, Durability durability) {
+    CompletableFuture<AppendResult> result = new CompletableFuture<>();
+    partition(topic, partition).append(Fixtures.batch(1, valueBytes), durability, result::complete);
+    assertTrue(result.join() instanceof AppendResult.Appended, result::toString);
+  }
+
+  /** Commits without being a member, as a tool does. */
+  private void commit(String group, String topic, int partition, long offset) {
+    var part = new NativeRequest.CommitPart(partition(topic, partition).id(), 0, offset, 0, "");
+    GroupResult result =
+        broker.ask(
+            ticket ->
+                new NativeRequest.Commit(
+                    ticket,
+                    FakeBroker.CONNECTION,
+                    group,
+                    "",
+                    List.of(part),
+                    broker.groups().logEnds()));
+    assertTrue(
+        result instanceof NativeResult.Committed committed && committed.written(),
+        result::toString);
+  }
+
+  private void join(String group, String member, String topic) {
+    broker.ask(
+        ticket ->
+            new NativeRequest.Join(
+                ticket,
+                FakeBroker.CONNECTION,
+                1,
+                group,
+                member,
+                "",
+                SESSION_MS,
+                SESSION_MS,
+                "",
+                List.of(topic)));
   }
 
   private GroupServiceDescribeResponse describe() {
@@ -92,8 +163,8 @@ class LagTest {
   /** One record a second, the first at 0 s. */
   private void appendEverySecond(int records, int valueBytes) {
     for (int i = 0; i < records; i++) {
-      broker.at(i);
-      broker.append("orders", 0, valueBytes);
+      at(i);
+      append("orders", 0, valueBytes);
     }
   }
 
@@ -178,7 +249,7 @@ class LagTest {
 
   private Map<String, String> measured() {
     SimpleMeterRegistry registry = new SimpleMeterRegistry();
-    new GroupGauges(registry, broker.coordinator(), 100).look(broker.inspection()).join();
+    new GroupGauges(registry, broker.groups(), 100).look(broker.inspection()).join();
     Map<String, String> measured = new TreeMap<>();
     registry
         .find("minikafka.group.lag.records")
@@ -201,68 +272,68 @@ class LagTest {
 
   private double uncommitted() {
     SimpleMeterRegistry registry = new SimpleMeterRegistry();
-    new GroupGauges(registry, broker.coordinator(), 100).look(broker.inspection()).join();
+    new GroupGauges(registry, broker.groups(), 100).look(broker.inspection()).join();
     return registry.get("minikafka.group.uncommitted.partitions").gauge().value();
   }
 
   @Test
   void consumerThatStoppedAfterFiveOfTenSecondsIsFiveSecondsBehind() {
-    broker.create("orders", 1, Map.of());
+    create("orders", 1, Map.of());
     appendEverySecond(10, 10);
-    broker.commit(GROUP, "orders", 0, 5);
-    broker.at(10);
+    commit(GROUP, "orders", 0, 5);
+    at(10);
     assertLag("orders-0 5 5.000");
-    broker.at(12);
+    at(12);
     assertLag("orders-0 5 7.000");
   }
 
   @Test
   void nothingIsLeftWhenAllIsConsumed() {
-    broker.create("orders", 2, Map.of());
+    create("orders", 2, Map.of());
     appendEverySecond(10, 10);
-    broker.commit(GROUP, "orders", 0, 10);
-    broker.commit(GROUP, "orders", 1, 0);
-    broker.at(100);
+    commit(GROUP, "orders", 0, 10);
+    commit(GROUP, "orders", 1, 0);
+    at(100);
     assertLag("orders-0 0 0.000", "orders-1 0 0.000");
   }
 
   @Test
   void retentionPastTheCommitLeavesTheLagOfWhatCanStillBeRead() {
-    broker.create("orders", 1, SMALL_SEGMENTS);
+    create("orders", 1, SMALL_SEGMENTS);
     appendEverySecond(10, 900);
-    broker.commit(GROUP, "orders", 0, 2);
-    broker.at(10);
+    commit(GROUP, "orders", 0, 2);
+    at(10);
     assertLag("orders-0 8 8.000");
     assertEquals(0, only().getDeletedUnreadRecords());
     assertEquals(
         "12.001", seconds(only().getTimeUntilDeletion()), "20 s and 1 ms after it was appended");
 
-    broker.at(25);
+    at(25);
     awaitRetention(5);
     assertLag("orders-0 5 20.000");
     assertEquals(5, only().getLogStartOffset());
     assertEquals(3, only().getDeletedUnreadRecords());
     assertEquals("0.001", seconds(only().getTimeUntilDeletion()));
-    broker.at(26);
+    at(26);
     assertEquals("0.000", seconds(only().getTimeUntilDeletion()), "it is due");
     awaitRetention(6);
     assertLag("orders-0 4 20.000");
   }
 
   private void awaitRetention(long start) {
-    LogBroker.await(
+    FakeBroker.await(
         "the log starts at " + start,
         () -> {
-          broker.housekeep();
-          return broker.partition("orders", 0).snapshot().start() == start;
+          broker.timers().advanceMs(3_000);
+          return partition("orders", 0).snapshot().start() == start;
         });
   }
 
   @Test
   void retentionOfAllThatWasUnreadLeavesNone() {
-    broker.create("orders", 1, Map.of());
+    create("orders", 1, Map.of());
     appendEverySecond(10, 10);
-    broker.commit(GROUP, "orders", 0, 2);
+    commit(GROUP, "orders", 0, 2);
     trim(10);
     assertLag("orders-0 0 0.000");
     assertEquals(8, only().getDeletedUnreadRecords());
@@ -271,7 +342,7 @@ class LagTest {
 
   private void trim(long offset) {
     try {
-      broker.partition("orders", 0).trimTo(offset);
+      partition("orders", 0).trimTo(offset);
     } catch (IOException e) {
       throw new AssertionError(e);
     }
@@ -279,28 +350,27 @@ class LagTest {
 
   @Test
   void bytesUntilDeletionAreToldWhereSizeBoundsTheLog() {
-    broker.create("orders", 1, Map.of("segment.bytes", "1024", "retention.bytes", "20000"));
+    create("orders", 1, Map.of("segment.bytes", "1024", "retention.bytes", "20000"));
     appendEverySecond(10, 900);
-    broker.commit(GROUP, "orders", 0, 2);
-    long batchBytes =
-        broker.partition("orders", 0).maintenance().stats().orElseThrow().bytes() / 10;
+    commit(GROUP, "orders", 0, 2);
+    long batchBytes = partition("orders", 0).maintenance().stats().orElseThrow().bytes() / 10;
     assertEquals(20_000 - 7 * batchBytes, only().getBytesUntilDeletion());
-    broker.commit(GROUP, "orders", 0, 10);
+    commit(GROUP, "orders", 0, 10);
     assertFalse(only().hasBytesUntilDeletion());
   }
 
   /** What a power loss leaves of a topic whose records are not forced. */
   @Test
   void tailThatWasCutBelowTheCommitLeavesNoLag() throws IOException {
-    broker.create("orders", 1, Map.of());
+    create("orders", 1, Map.of());
     for (int i = 0; i < 10; i++) {
-      broker.append("orders", 0, 10, Durability.WRITTEN);
+      append("orders", 0, 10, Durability.WRITTEN);
     }
-    broker.commit(GROUP, "orders", 0, 10);
-    String id = broker.partition("orders", 0).id().topicId().toString();
+    commit(GROUP, "orders", 0, 10);
+    String id = partition("orders", 0).id().topicId().toString();
     Path left = directory.resolve("left");
     copy(directory.resolve("data"), left);
-    broker.end();
+    broker.close();
     Path log;
     try (Stream<Path> files = Files.walk(left)) {
       log =
@@ -312,13 +382,13 @@ class LagTest {
     try (RandomAccessFile file = new RandomAccessFile(log.toFile(), "rw")) {
       file.setLength(file.length() / 2);
     }
-    broker.start(left);
-    assertEquals(5, broker.partition("orders", 0).highWatermark());
+    start(left);
+    assertEquals(5, partition("orders", 0).highWatermark());
     assertLag("orders-0 0 0.000");
     assertEquals(5, only().getCommittedOffset());
-    broker.at(60);
-    broker.append("orders", 0, 10);
-    broker.at(63);
+    at(60);
+    append("orders", 0, 10);
+    at(63);
     assertLag("orders-0 1 3.000");
   }
 
@@ -334,38 +404,38 @@ class LagTest {
 
   @Test
   void topicThatIsMadeAnewHasNothingOfTheOldOne() {
-    broker.create("orders", 1, Map.of());
+    create("orders", 1, Map.of());
     appendEverySecond(10, 10);
-    broker.commit(GROUP, "orders", 0, 8);
-    broker.delete("orders");
-    broker.create("orders", 1, Map.of());
-    broker.join(GROUP, "m1", "orders");
+    commit(GROUP, "orders", 0, 8);
+    Fixtures.done(broker.topics().delete("orders", false).join());
+    create("orders", 1, Map.of());
+    join(GROUP, "m1", "orders");
     assertLag("orders-0 - -");
-    broker.at(20);
-    broker.append("orders", 0, 10);
+    at(20);
+    append("orders", 0, 10);
     assertLag("orders-0 - -");
   }
 
   @Test
   void commitInTopicThatIsMadeAnewCountsFromItsOwnBeginning() {
-    broker.create("orders", 1, Map.of());
+    create("orders", 1, Map.of());
     appendEverySecond(10, 10);
-    broker.commit(GROUP, "orders", 0, 8);
+    commit(GROUP, "orders", 0, 8);
     assertLag("orders-0 2 1.000");
-    broker.delete("orders");
-    broker.create("orders", 1, Map.of());
-    broker.at(20);
-    broker.append("orders", 0, 10);
-    broker.commit(GROUP, "orders", 0, 0);
-    broker.at(24);
+    Fixtures.done(broker.topics().delete("orders", false).join());
+    create("orders", 1, Map.of());
+    at(20);
+    append("orders", 0, 10);
+    commit(GROUP, "orders", 0, 0);
+    at(24);
     assertLag("orders-0 1 4.000");
   }
 
   @Test
   void withoutACommitNothingIsKnownAndThePartitionIsCounted() {
-    broker.create("orders", 2, Map.of());
+    create("orders", 2, Map.of());
     appendEverySecond(10, 10);
-    broker.join(GROUP, "m1", "orders");
+    join(GROUP, "m1", "orders");
     assertLag("orders-0 - -", "orders-1 - -");
     assertFalse(only0().hasCommittedOffset());
     assertEquals("m1", only0().getOwner());
@@ -380,11 +450,11 @@ class LagTest {
 
   @Test
   void damagedRecordHasALagInRecordsAndNoAge() throws IOException {
-    broker.create("orders", 1, SMALL_SEGMENTS);
+    create("orders", 1, SMALL_SEGMENTS);
     appendEverySecond(4, 900);
-    broker.commit(GROUP, "orders", 0, 1);
-    String id = broker.partition("orders", 0).id().topicId().toString();
-    broker.end();
+    commit(GROUP, "orders", 0, 1);
+    String id = partition("orders", 0).id().topicId().toString();
+    broker.close();
     List<Path> segments = new ArrayList<>();
     try (Stream<Path> files = Files.walk(directory.resolve("data"))) {
       files
@@ -395,8 +465,8 @@ class LagTest {
     try (RandomAccessFile file = new RandomAccessFile(segments.get(1).toFile(), "rw")) {
       file.setLength(300);
     }
-    broker.start(directory.resolve("data"));
-    broker.at(10);
+    start(directory.resolve("data"));
+    at(10);
     assertLag("orders-0 3 -");
   }
 }

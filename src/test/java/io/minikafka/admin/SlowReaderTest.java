@@ -130,7 +130,7 @@ class SlowReaderTest {
       throws Exception {
     slow.awaitFirst();
     CancelledCalls.Sent sent = slow.sent;
-    LogBroker.await("the client's turn", () -> !sent.isReady());
+    FakeBroker.await("the client's turn", () -> !sent.isReady());
     while (other.hasNext()) {
       other.next();
     }
@@ -150,7 +150,7 @@ class SlowReaderTest {
       call.request(1);
       call.sendMessage(request);
       call.halfClose();
-      LogBroker.await("the call", () -> calls.last().isPresent());
+      FakeBroker.await("the call", () -> calls.last().isPresent());
       sent = calls.last().orElseThrow();
     }
 
@@ -165,7 +165,7 @@ class SlowReaderTest {
     }
 
     void awaitFirst() {
-      LogBroker.await("the first part", () -> !taken.isEmpty());
+      FakeBroker.await("the first part", () -> !taken.isEmpty());
     }
 
     List<A> takeAll() throws Exception {

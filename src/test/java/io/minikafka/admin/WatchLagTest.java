@@ -35,7 +35,7 @@ class WatchLagTest extends GroupChangesBench {
   @BeforeEach
   void countTimers() {
     commit("g", "a", 0, 40);
-    LogBroker.await("the groups are at rest", () -> broker.groups().mailboxDepth() == 0);
+    FakeBroker.await("the groups are at rest", () -> broker.groups().mailboxDepth() == 0);
     idleTimers = broker.timers().waiting();
   }
 
@@ -48,11 +48,11 @@ class WatchLagTest extends GroupChangesBench {
   }
 
   private void awaitWaiting() {
-    LogBroker.await("the watch waits", () -> broker.timers().waiting() == idleTimers + 1);
+    FakeBroker.await("the watch waits", () -> broker.timers().waiting() == idleTimers + 1);
   }
 
   private void awaitNoTimer() {
-    LogBroker.await("no timer is left", () -> broker.timers().waiting() == idleTimers);
+    FakeBroker.await("no timer is left", () -> broker.timers().waiting() == idleTimers);
   }
 
   private static List<String> lags(GroupServiceWatchLagResponse look) {
