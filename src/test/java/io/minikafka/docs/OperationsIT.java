@@ -4,18 +4,9 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.common.base.CaseFormat;
-import com.google.protobuf.Descriptors.FileDescriptor;
-import grpc.health.v1.HealthOuterClass;
-import io.minikafka.admin.v1.BrokerServiceProto;
-import io.minikafka.admin.v1.GroupServiceProto;
-import io.minikafka.admin.v1.LogServiceProto;
-import io.minikafka.admin.v1.QuotaServiceProto;
-import io.minikafka.admin.v1.TopicServiceProto;
-import io.minikafka.admin.v1.TransactionServiceProto;
-import io.minikafka.admin.v1.UserServiceProto;
-import io.minikafka.docs.Grpcurl.Request;
 import io.minikafka.docs.Transcript.Step;
 import io.minikafka.it.BrokerProcess;
 import java.io.IOException;
@@ -24,7 +15,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
@@ -38,7 +28,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Runs the {@code console} blocks of each manual page against a new broker and compares the output.
- * {@link Grpcurl} stands in for grpcurl if that is not on the path.
+ * A page that calls grpcurl is skipped if grpcurl is not on the path.
  *
  * <p>{@code -Dtranscripts=write} replaces outdated output in the pages.
  */
@@ -46,18 +36,6 @@ class OperationsIT {
   private static final boolean HAS_GRPCURL =
       Stream.of(System.getenv("PATH").split(":", -1))
           .anyMatch(directory -> Files.isExecutable(Path.of(directory, "grpcurl")));
-
-  /** All that a grpcurl line may ask for. */
-  private static final List<FileDescriptor> FILES =
-      List.of(
-          HealthOuterClass.getDescriptor(),
-          BrokerServiceProto.getDescriptor(),
-          TopicServiceProto.getDescriptor(),
-          GroupServiceProto.getDescriptor(),
-          LogServiceProto.getDescriptor(),
-          QuotaServiceProto.getDescriptor(),
-          TransactionServiceProto.getDescriptor(),
-          UserServiceProto.getDescriptor());
 
   /** What only looks is asked again until it sees what others bring about. */
   private static final long PATIENCE_S = 30;
@@ -100,6 +78,10 @@ class OperationsIT {
   @MethodSource("pages")
   void commandsPrintWhatThePageShows(Path page) throws IOException, InterruptedException {
     Transcript transcript = new Transcript(Files.readString(page));
+    assumeTrue(
+        HAS_GRPCURL
+            || transcript.steps().stream().noneMatch(step -> step.line().startsWith("grpcurl ")),
+        "grpcurl is not on the PATH; .ci/run installs it");
     List<String> answers = new ArrayList<>();
     List<String> different = new ArrayList<>();
     for (Step step : transcript.steps()) {
@@ -123,7 +105,7 @@ class OperationsIT {
     String line = likeness.typed(step.line());
     long endNanos = System.nanoTime() + SECONDS.toNanos(PATIENCE_S);
     while (true) {
-      String answer = line.startsWith("grpcurl ") ? snakeCase(grpcurl(step, line)) : shell(line);
+      String answer = line.startsWith("grpcurl ") ? snakeCase(grpcurl(line)) : shell(line);
       boolean known = !step.answer().isEmpty() && !step.answer().equals("?");
       boolean again = known && looksOnly(line) && System.nanoTime() < endNanos;
       if (!again || new Likeness().alike(step.answer(), answer)) {
@@ -145,19 +127,10 @@ class OperationsIT {
         "(?s)grpcurl .*/(Describe|List\\w*|WatchLag)|minikafka (\\w+ )?(describe|list|lag|info|offsets).*");
   }
 
-  private String grpcurl(Step step, String line) throws IOException, InterruptedException {
-    Optional<Request> request = Grpcurl.request(line);
-    if (HAS_GRPCURL) {
-      String command = line.replace("localhost:8080", "127.0.0.1:" + broker.httpPort());
-      // A stream that -max-time ends reports its deadline on standard error.
-      return shell(
-          request.filter(Request::isEndless).isPresent() ? command + " 2>/dev/null" : command);
-    }
-    if (request.isPresent()) {
-      return new Grpcurl(FILES, broker.httpPort()).answer(request.get());
-    }
-    System.out.println("skipped without grpcurl: " + line);
-    return step.answer();
+  private String grpcurl(String line) throws IOException, InterruptedException {
+    String command = line.replace("localhost:8080", "127.0.0.1:" + broker.httpPort());
+    // A stream that -max-time ends reports its deadline on standard error.
+    return shell(line.contains(" -max-time ") ? command + " 2>/dev/null" : command);
   }
 
   private String shell(String line) throws IOException, InterruptedException {
