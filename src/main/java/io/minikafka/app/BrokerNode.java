@@ -85,7 +85,8 @@ public class BrokerNode implements NodeStatus, BrokerAccess {
   }
 
   void start(@Observes StartupEvent event) {
-    List<String> violations = SettingBounds.violations(settings);
+    SmallRyeConfig config = ConfigProvider.getConfig().unwrap(SmallRyeConfig.class);
+    List<String> violations = SettingBounds.violations(config);
     if (!violations.isEmpty()) {
       throw new StartRefused(String.join("; ", violations));
     }
@@ -96,7 +97,6 @@ public class BrokerNode implements NodeStatus, BrokerAccess {
             });
     UnreadVariables.warnings(System.getenv()).forEach(line -> LOG.log(Level.WARNING, line));
     SettingsFile.warnings().forEach(line -> LOG.log(Level.WARNING, line));
-    SmallRyeConfig config = ConfigProvider.getConfig().unwrap(SmallRyeConfig.class);
     TextSettings.warnings(config).forEach(line -> LOG.log(Level.WARNING, line));
     NearbyData.of(settings.dataDir(), config)
         .warning()

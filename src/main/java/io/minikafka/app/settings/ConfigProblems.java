@@ -4,6 +4,7 @@ import io.minikafka.topic.SettingKey;
 import io.smallrye.config.ConfigValidationException;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -58,15 +59,16 @@ public final class ConfigProblems {
   }
 
   private static String unconverted(String name, String value, String reason) {
-    Matcher number = NUMBER.matcher(reason);
-    boolean isNumber = number.find();
+    boolean isNumber = NUMBER.matcher(reason).find();
+    var range = Optional.ofNullable(Setting.ALL.get(name)).flatMap(Setting::range);
     if (isNumber && DIGITS.matcher(value).matches()) {
       return "%s is %s, must be %s"
           .formatted(
               name,
               value,
-              SettingBounds.bounds(name)
-                  .orElseGet(() -> boundsOfType(number.group(1).equals("long"))));
+              range
+                  .map(Setting.ValidRange::text)
+                  .orElseGet(() -> boundsOfType(reason.contains("a long value"))));
     }
     String quoted = "%s is \"%s\"".formatted(name, value);
     if (isNumber) {

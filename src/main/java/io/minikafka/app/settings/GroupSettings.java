@@ -1,81 +1,82 @@
 package io.minikafka.app.settings;
 
+import static io.minikafka.app.settings.Range.DAY_MS;
+import static io.minikafka.app.settings.Range.KIB;
+
+import io.minikafka.topic.SettingKey;
 import io.smallrye.config.WithConverter;
 import io.smallrye.config.WithDefault;
 
-/** Bounds of consumer groups, {@code minikafka.group.}; at each the client gets an error. */
+/** Consumer group limits and timers, {@code minikafka.group.*}. */
 public interface GroupSettings {
-  /**
-   * Groups that have members or commits. More: more memory, and a longer start. Less: a client that
-   * makes up names is stopped earlier.
-   */
+  /** Groups with members or committed offsets. */
   @WithDefault("10000")
+  @Range(min = 1, max = 10_000_000)
   int maxGroups();
 
-  /** Members of one group. More: longer rebalances. Less: less memory a group. */
+  /** Members per group. */
   @WithDefault("1000")
+  @Range(min = 1, max = 1_000_000)
   int maxMembers();
 
-  /** Topics one member may subscribe to. More: larger records of members. */
+  /** Subscribed topics per member. */
   @WithDefault("1000")
+  @Range(min = 1, max = 1_000_000)
   int maxTopics();
 
   /**
-   * Bytes of memory that commits and members of all groups may take. New groups stop at three
-   * quarters of it. 0: the maximum, which is the share of groups in the memory budget.
+   * Heap for all group state. New groups [stop at three quarters](GROUPS.md#limits). 0 uses the
+   * groups' whole share of the heap. Capped by memory.
    */
   @WithDefault("0")
+  @Range(min = 64 * KIB, or = 0)
   long maxBytes();
 
-  /** Bytes of the metadata of a commit. More: more memory, and a longer start. */
+  /** Metadata per committed offset. */
   @WithDefault("4096")
+  @Range(min = 0, max = 64 * KIB)
   int maxMetadataBytes();
 
-  /**
-   * Milliseconds of the shortest session, and of the shortest time to let go of a partition. More:
-   * fewer heartbeats. Less: a member that is gone is noticed sooner, and one that only paused is
-   * given up.
-   */
+  /** Shortest session or rebalance timeout. Must not exceed the maximum. */
   @WithDefault("100")
+  @Range(min = 10, max = DAY_MS)
   int minSessionMs();
 
-  /**
-   * Milliseconds of the longest of both. More: a member that is gone may hold partitions longer.
-   */
+  /** Longest session or rebalance timeout. */
   @WithDefault("1800000")
+  @Range(min = 10, max = DAY_MS)
   int maxSessionMs();
 
-  /**
-   * Milliseconds during which joins are gathered into one rebalance; 0 makes one of each. More:
-   * fewer rebalances when many members start. Less: a new member gets its partitions sooner.
-   */
+  /** Joins within this window share one rebalance. 0 rebalances on every join. */
   @WithDefault("50")
+  @Range(min = 0, max = 60_000)
   int joinWindowMs();
 
-  /**
-   * Milliseconds that a group without members keeps its offsets at least. After that they expire
-   * when their records are deleted or their memory is needed.
-   */
+  /** Time an empty group keeps its offsets at least. */
   @WithDefault("604800000")
+  @Range(min = 0)
   long offsetsRetentionMs();
 
-  /** Whether offsets past their retention always expire, as in Kafka. */
+  /** Whether offsets always [expire](GROUPS.md#committed-offsets) after that time, as in Kafka. */
   @WithDefault("false")
   @WithConverter(TrueOrFalse.class)
   boolean strictOffsetsRetention();
 
-  /** Milliseconds between two checks for expired offsets. */
+  /** Interval between checks for expired offsets. */
   @WithDefault("600000")
+  @Range(min = 10, max = DAY_MS)
   long offsetsCheckIntervalMs();
 
   /**
-   * Bytes of a segment of the offsets log; the active one is never compacted. More: fewer files,
-   * more to read at a start. Less: the reverse.
+   * Segment size of {@code __consumer_offsets}. Larger segments leave more uncompacted data to read
+   * at startup.
    */
   @WithDefault("4194304")
+  @RangeOf(SettingKey.SEGMENT_BYTES)
   int offsetsSegmentBytes();
 
-  /** Past rebalances that are remembered of each group. More: more memory. */
+  /** Rebalances kept in each group's history. */
   @WithDefault("20")
+  @Range(min = 0, max = 10_000)
   int rebalancesKept();
 }

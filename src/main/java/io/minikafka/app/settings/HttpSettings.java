@@ -1,37 +1,37 @@
 package io.minikafka.app.settings;
 
+import static io.minikafka.app.settings.Range.DAY_MS;
+
 import io.smallrye.config.WithDefault;
 
-/** Bounds of the HTTP port, {@code minikafka.http.}. */
+/** Limits of the HTTP port, {@code minikafka.http.*}. */
 public interface HttpSettings {
   /**
-   * Connections open at once; for one more the oldest that waits for no answer is closed. More:
-   * more descriptors. Less: fewer open streams and scrapers.
+   * Open connections, capped at 1/16 of the open-file limit. At the limit, a new connection
+   * replaces an idle one. Streams may use three quarters.
    */
   @WithDefault("256")
+  @Range(min = 4, max = 1_000_000)
   int maxConnections();
 
   /**
-   * Milliseconds a client may take for a whole request, from connecting or from the request's first
-   * byte, and over HTTP/1 the broker for the first byte of its answer. More: half requests hold
-   * their connections longer. Less: slow ones are cut off.
+   * Time allowed to send a request, from connecting or from its first byte. On HTTP/1 it includes
+   * the first response byte.
    */
   @WithDefault("10000")
+  @Range(min = 1, max = DAY_MS)
   long requestTimeoutMs();
 
   /**
-   * Milliseconds a connection may be without any request before it is closed; 0 never closes it. An
-   * open stream is a request under way. More: dead clients hold a connection longer. Less: quiet
-   * ones reconnect more.
+   * Closes a connection without requests. Open streams count as requests; pings do not. 0 disables
+   * it.
    */
   @WithDefault("600000")
+  @Range(min = 1, max = DAY_MS, or = 0)
   long idleTimeoutMs();
 
-  /**
-   * Milliseconds in which a client may take nothing of an answer that is there before its
-   * connection is closed. More: clients that stand still hold a connection longer. Less: slow ones
-   * are cut off.
-   */
+  /** Closes a client that stops reading a response. */
   @WithDefault("30000")
+  @Range(min = 1, max = DAY_MS)
   long sendTimeoutMs();
 }

@@ -1,9 +1,10 @@
 package io.minikafka.app.settings;
 
+import io.minikafka.Names;
 import io.smallrye.config.WithConverter;
 import io.smallrye.config.WithDefault;
 
-/** The Kafka protocol, {@code minikafka.kafka.}. */
+/** The Kafka protocol, {@code minikafka.kafka.*}. */
 public interface KafkaSettings {
   /** Whether the data port accepts Kafka clients. */
   @WithDefault("true")
@@ -17,30 +18,53 @@ public interface KafkaSettings {
 
   /** Partitions of a topic that a Kafka client creates without giving a count. */
   @WithDefault("1")
+  @Range(min = 1, max = Names.MAX_PARTITIONS)
   int defaultPartitions();
 
-  /** Session timeout of consumers with group.protocol=consumer, which cannot set their own. */
+  /**
+   * Session timeout of consumers with {@code group.protocol=consumer}. They send a heartbeat every
+   * 5 s, or every third of this if that is shorter.
+   */
   @WithDefault("45000")
+  @Range(min = 100, max = 1_800_000)
   int consumerSessionMs();
 
-  /** Highest replication factor accepted; one copy is stored. Kafka Connect requests 3. */
+  /**
+   * Highest replication factor accepted for a new topic. One copy is stored and reported in any
+   * case, and a factor above 1 logs a warning. Kafka Connect requests 3 by default. Set 1 to behave
+   * like a single Kafka broker.
+   */
   @WithDefault("3")
+  @Range(min = 1, max = Short.MAX_VALUE)
   int maxReplicationFactor();
 
-  /** Whether loopback connections are given the loopback address instead of advertised-host. */
+  /**
+   * Transactional ids that the broker keeps. [Memory](TRANSACTIONS.md#limits) can limit them
+   * earlier.
+   */
+  @WithDefault("100000")
+  @Range(min = 1, max = 10_000_000)
+  int maxTransactionalIds();
+
+  /** Highest {@code transaction.timeout.ms} that a producer may request. */
+  @WithDefault("900000")
+  @Range(min = 1, max = Integer.MAX_VALUE)
+  int maxTransactionTimeoutMs();
+
+  /**
+   * Time an id is kept after its last transaction. Checked every {@code
+   * minikafka.group.offsets-check-interval-ms}.
+   */
+  @WithDefault("604800000")
+  @Range(min = 1)
+  long transactionalIdExpirationMs();
+
+  /**
+   * Whether loopback connections, such as those of {@code kubectl port-forward}, are given the
+   * loopback address and the data port when {@code advertised-host} names another host. Disable it
+   * behind a proxy on the same host.
+   */
   @WithDefault("true")
   @WithConverter(TrueOrFalse.class)
   boolean advertiseLoopback();
-
-  /** Transactional ids that the broker keeps. Each has at most one open transaction. */
-  @WithDefault("100000")
-  int maxTransactionalIds();
-
-  /** Highest transaction.timeout.ms that a producer may request. */
-  @WithDefault("900000")
-  int maxTransactionTimeoutMs();
-
-  /** How long a transactional id is kept after its last transaction. */
-  @WithDefault("604800000")
-  long transactionalIdExpirationMs();
 }

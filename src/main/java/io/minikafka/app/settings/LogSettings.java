@@ -1,62 +1,49 @@
 package io.minikafka.app.settings;
 
 import io.minikafka.partition.FlushPolicy;
+import io.minikafka.topic.SettingKey;
 import io.smallrye.config.WithDefault;
 
-/** Defaults of every topic, {@code minikafka.log.}; a topic's own setting wins. */
+/** Defaults of topic settings, {@code minikafka.log.*}. */
 public interface LogSettings {
-  /**
-   * Size, in bytes, beyond which the active segment is sealed. More: fewer files, coarser
-   * retention. Less: retention and recovery in smaller steps, more descriptors.
-   */
+  /** Default {@code segment.bytes}. Smaller segments give finer retention but more files. */
   @WithDefault("67108864")
+  @RangeOf(SettingKey.SEGMENT_BYTES)
   int segmentBytes();
 
-  /**
-   * Age, in milliseconds, beyond which the active segment is sealed even when small, so that time
-   * retention reaches it. More: old records may outlive their retention by as much. Less: more and
-   * smaller files on quiet partitions.
-   */
+  /** Default {@code segment.ms}. Records can outlive their retention by this much. */
   @WithDefault("604800000")
+  @RangeOf(SettingKey.SEGMENT_MS)
   long segmentMs();
 
-  /**
-   * Bytes of log between two entries of the sparse index. More: smaller indexes, longer walks to an
-   * offset. Less: the reverse.
-   */
+  /** Default {@code index.interval.bytes}. */
   @WithDefault("4096")
+  @RangeOf(SettingKey.INDEX_INTERVAL_BYTES)
   int indexIntervalBytes();
 
-  /**
-   * Bytes a partition keeps; the oldest sealed segments go beyond it. -1 keeps everything. What
-   * remains is between this and this plus one segment.
-   */
+  /** Default {@code retention.bytes}. -1 is unlimited. */
   @WithDefault("-1")
+  @RangeOf(SettingKey.RETENTION_BYTES)
   long retentionBytes();
 
-  /** Milliseconds a record is kept at least before its segment may go; -1 keeps it for ever. */
+  /** Default {@code retention.ms}. -1 is unlimited. */
   @WithDefault("-1")
+  @RangeOf(SettingKey.RETENTION_MS)
   long retentionMs();
 
-  /**
-   * When an append is acknowledged: {@code commit} once it is on stable storage, {@code interval}
-   * at once and forced each {@code flush-interval-ms}, {@code none} at once and forced when the
-   * system likes (but see {@code storage.dirty-force-interval-ms}).
-   */
+  /** Default {@code flush.policy}. Only {@code commit} fsyncs before it acknowledges. */
   @WithDefault("commit")
   FlushPolicy flushPolicy();
 
-  /**
-   * Milliseconds between two forces under {@code interval}. More: fewer forces, more to lose at a
-   * power failure. Less: the reverse.
-   */
+  /** Default {@code flush.interval.ms}. */
   @WithDefault("1000")
+  @RangeOf(SettingKey.FLUSH_INTERVAL_MS)
   long flushIntervalMs();
 
   /**
-   * Bytes of the largest batch a producer may send, marker included. More: larger requests are held
-   * in memory. Less: producers with larger records are refused.
+   * Default {@code max.message.bytes}, the batch size limit. A single record is limited to 16 MiB.
    */
   @WithDefault("33554432")
+  @RangeOf(SettingKey.MAX_MESSAGE_BYTES)
   int maxMessageBytes();
 }

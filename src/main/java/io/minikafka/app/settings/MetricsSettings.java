@@ -2,24 +2,23 @@ package io.minikafka.app.settings;
 
 import io.smallrye.config.WithDefault;
 
-/** What is measured, {@code minikafka.metrics.}. */
+/** Limits on the number of metric series, {@code minikafka.metrics.*}. */
 public interface MetricsSettings {
-  /** Topics with their own traffic series; the rest share one label. */
+  /** Topics with their own traffic series (four each). Capped by memory. */
   @WithDefault("500")
+  @Range(min = 0, max = 1_000_000)
   int maxTopics();
 
-  /**
-   * Partitions that have metrics of their own, six series each; one more has none until another
-   * goes. More: every partition is seen. Less: less for Prometheus to keep.
-   */
+  /** Partitions with their own series (six each). Capped by memory. */
   @WithDefault("1000")
+  @Range(min = 0, max = 1_000_000)
   int maxPartitions();
 
   /**
-   * Partitions of groups whose lag has metrics, two series each, and groups that have one; what
-   * comes later has none until another goes. More: every group is seen. Less: less for Prometheus
-   * to keep.
+   * Group-partition pairs with lag series; also limits the groups with their own series. Capped by
+   * memory.
    */
   @WithDefault("1000")
+  @Range(min = 0, max = 1_000_000)
   int maxGroupPartitions();
 }

@@ -1,109 +1,100 @@
 package io.minikafka.app.settings;
 
+import static io.minikafka.app.settings.Range.DAY_MS;
+import static io.minikafka.app.settings.Range.GIB;
+import static io.minikafka.app.settings.Range.KIB;
+
 import io.smallrye.config.WithDefault;
 
-/** Bounds of the data port, {@code minikafka.net.}; at each the client gets an error or waits. */
+/** Limits of the data port, {@code minikafka.net.*}. */
 public interface NetSettings {
-  /**
-   * Event loops that connections are spread over; 0 for as many as there are processors. More:
-   * connections disturb each other less. Less: fewer threads compete for the processors.
-   */
+  /** Network threads. 0 uses one per processor. */
   @WithDefault("0")
+  @Range(min = 1, max = 1024, or = 0)
   int eventLoops();
 
-  /**
-   * Bytes of the largest frame; a longer one closes its connection before anything is allocated.
-   * More: one client can hold more memory. Less: large batches do not fit.
-   */
+  /** Largest frame. A larger one closes the connection. Capped by memory. */
   @WithDefault("67108864")
+  @Range(min = 64 * KIB, max = GIB)
   int maxFrameBytes();
 
-  /** Connections served at once; one more is closed at once. More: more descriptors. */
+  /**
+   * Open connections; additional ones are closed. Also limited by the next setting. Capped by
+   * memory.
+   */
   @WithDefault("10000")
+  @Range(min = 1, max = 1_000_000)
   int maxConnections();
 
-  /**
-   * Percent of the descriptors the process may have that connections take at most. More: more of
-   * them with a low limit. Less: more is left for partitions.
-   */
+  /** Share of the open-file limit ({@code ulimit -n}) available to connections. */
   @WithDefault("25")
+  @Range(min = 1, max = 90)
   int connectionDescriptorsPercent();
 
-  /**
-   * Milliseconds a connection may be silent, with no request under way, before it is closed; 0
-   * never closes it. More: dead clients hold a connection longer. Less: quiet ones reconnect more.
-   */
+  /** Closes a silent connection that has no request in flight. 0 disables it. */
   @WithDefault("600000")
+  @Range(min = 1, max = DAY_MS, or = 0)
   long idleTimeoutMs();
 
-  /**
-   * Milliseconds a client may take between the first and the last byte of a frame. More: a stuck
-   * client holds its buffer longer. Less: large frames on slow links are cut off.
-   */
+  /** Time allowed to send one frame. Slow senders are closed sooner under memory pressure. */
   @WithDefault("30000")
+  @Range(min = 1, max = DAY_MS)
   long frameTimeoutMs();
 
   /**
-   * Milliseconds a client may leave an answer without taking any byte of it before it is closed.
-   * More: a stuck reader pins segments longer. Less: slow readers are cut off.
+   * Closes a client that stops reading a response. Slow readers are closed sooner under memory
+   * pressure.
    */
   @WithDefault("30000")
+  @Range(min = 1, max = DAY_MS)
   long sendTimeoutMs();
 
   /**
-   * Bytes of requests and answers under way on one connection beyond which it is not read from; a
-   * single larger frame is still served. More: deeper pipelines. Less: less memory a client.
+   * Buffered request and response bytes at which the broker stops reading a connection. One larger
+   * frame is still served. Must not exceed the total.
    */
   @WithDefault("33554432")
+  @Range(min = 64 * KIB)
   long connectionInFlightBytes();
 
-  /**
-   * The same over all connections; never more than a quarter of the memory outside the heap that
-   * the process may take beyond 32 MiB (a line at start says so).
-   */
+  /** The same limit for all connections together. Capped by memory. */
   @WithDefault("268435456")
+  @Range(min = 64 * KIB)
   long totalInFlightBytes();
 
   /**
-   * Fetches that may wait for records at once; one more is refused. One counts twice for 32
-   * partitions, three times for 64, and so on. A connection may have a hundredth of them, or 16.
-   * More: more memory.
+   * Fetches waiting for records. Outside a fetch session, every 32 partitions count as one more
+   * fetch. One connection may use 1% of the limit, or 16 if that is more.
    */
   @WithDefault("10000")
+  @Range(min = 1, max = 10_000_000)
   int maxParkedFetches();
 
-  /**
-   * Milliseconds a fetch may wait at most, whatever it asks. More: fewer empty answers. Less: a
-   * dead client is noticed sooner.
-   */
+  /** Cap on the wait time of a fetch. */
   @WithDefault("60000")
+  @Range(min = 1, max = DAY_MS)
   long maxFetchWaitMs();
 
-  /**
-   * Bytes of records in one fetch answer at most, whatever it asks; a single larger batch still
-   * comes whole. More: fewer round trips. Less: fairer sharing between readers.
-   */
+  /** Cap on the record bytes in a fetch response. A larger first entry is still returned. */
   @WithDefault("16777216")
+  @Range(min = KIB, max = GIB)
   int maxFetchBytes();
 
-  /**
-   * Topics that one request for metadata may name; one with more is refused. More: one request
-   * holds up its event loop longer. Less: clients of many topics ask more often.
-   */
+  /** Topics in one Metadata request. Large requests delay their event loop. */
   @WithDefault("100000")
+  @Range(min = 1, max = 1_000_000)
   int maxRequestTopics();
 
-  /**
-   * Bytes from which a slice is sent by sendfile instead of being copied. More: more copies. Less:
-   * more system calls for little data.
-   */
+  /** File ranges of at least this size use sendfile; smaller ones are copied. */
   @WithDefault("16384")
+  @Range(min = 0, max = GIB)
   int sendfileMinBytes();
 
   /**
-   * Socket send buffer (SO_SNDBUF) of each connection. With 0 the kernel sizes it automatically.
-   * Any other value turns autotuning off, and Linux caps it at net.core.wmem_max.
+   * Socket send buffer (SO_SNDBUF). 0 keeps kernel autotuning. Linux caps other values at {@code
+   * net.core.wmem_max}.
    */
   @WithDefault("0")
+  @Range(min = 64 * KIB, max = GIB, or = 0)
   int sendBufferBytes();
 }

@@ -1,7 +1,6 @@
 package io.minikafka.app.settings;
 
 import io.minikafka.text.TextInput;
-import io.smallrye.config.ConfigMappings.ConfigClass;
 import io.smallrye.config.PropertiesConfigSource;
 import java.io.IOException;
 import java.io.StringReader;
@@ -85,9 +84,8 @@ public final class SettingsFile extends PropertiesConfigSource {
                 .replaceAll("^(sasl|authorizer)\\..*", "security.enabled")
                 .replaceAll("^ssl\\.keystore\\..*", "tls.cert.file")
                 .replaceAll("\\.(hours|minutes)$", ".ms");
-    return ConfigClass.configClass(BrokerSettings.class).getProperties().keySet().stream()
+    return Setting.ALL.keySet().stream()
         .filter(known -> ("." + known.replace('-', '.')).endsWith(suffix))
-        .sorted()
         .findFirst();
   }
 }

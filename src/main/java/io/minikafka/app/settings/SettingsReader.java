@@ -46,7 +46,7 @@ public final class SettingsReader {
       return new Outcome.Refused(List.of(ConfigProblems.inOneLine(String.valueOf(e.getMessage()))));
     }
     BrokerSettings settings = config.getConfigMapping(BrokerSettings.class);
-    List<String> violations = new ArrayList<>(SettingBounds.violations(settings));
+    List<String> violations = new ArrayList<>(SettingBounds.violations(config));
     violations.addAll(TextSettings.errors(config));
     return violations.isEmpty()
         ? new Outcome.Valid(settings, config)

@@ -1,27 +1,25 @@
 package io.minikafka.app.settings;
 
+import static io.minikafka.app.settings.Range.DAY_MS;
+
 import io.smallrye.config.WithDefault;
 
-/** How long stopping may take, {@code minikafka.shutdown.}; what is left after it is abandoned. */
+/** Shutdown timeouts, {@code minikafka.shutdown.*}. */
 public interface ShutdownSettings {
-  /**
-   * Milliseconds between "not ready" and the first thing that stops, during which everything is
-   * served as before. More: load balancers have turned away by then. Less: a faster stop.
-   */
+  /** Time to keep serving after readiness fails, so that load balancers can react. */
   @WithDefault("0")
+  @Range(min = 0, max = DAY_MS)
   long delayMs();
 
-  /**
-   * Milliseconds for requests under way: parked fetches are answered, queued produces finished.
-   * More: fewer clients see a broken connection. Less: a faster stop.
-   */
+  /** Time allowed for in-flight requests. */
   @WithDefault("10000")
+  @Range(min = 0, max = DAY_MS)
   long drainTimeoutMs();
 
   /**
-   * Milliseconds for the last group commit, the checkpoint and the clean mark. More: a slow disk
-   * still stops clean. Less: the next start may have to recover.
+   * Time allowed for the final fsync and checkpoint. If it expires, the next start runs recovery.
    */
   @WithDefault("20000")
+  @Range(min = 0, max = DAY_MS)
   long flushTimeoutMs();
 }

@@ -1,139 +1,139 @@
 package io.minikafka.app.settings;
 
+import static io.minikafka.app.settings.Range.DAY_MS;
+import static io.minikafka.app.settings.Range.GIB;
+import static io.minikafka.app.settings.Range.KIB;
+import static io.minikafka.app.settings.Range.MIB;
+
 import io.smallrye.config.WithConverter;
 import io.smallrye.config.WithDefault;
 
-/** How the data directory is written and looked after, {@code minikafka.storage.}. */
+/** Flushing, caching and maintenance of the data directory, {@code minikafka.storage.*}. */
 public interface StorageSettings {
   /**
-   * Bytes written and not yet forced, over the data directory, beyond which producing sockets are
-   * not read from; policy {@code none} is exempt. More: higher bursts, longer forces. Less: an even
-   * pace.
+   * Bytes awaiting fsync at which the broker stops reading from producers. Flush policy {@code
+   * none} is exempt.
    */
   @WithDefault("268435456")
+  @Range(min = MIB)
   long unflushedBytes();
 
-  /** Size limit of the shared journal, capped at a sixteenth of the volume. 0 disables it. */
+  /**
+   * Size limit of the [shared journal](DESIGN.md#shared-journal), capped at a sixteenth of the
+   * volume. A smaller one needs more background fsyncs. 0 disables it.
+   */
   @WithDefault("268435456")
+  @Range(min = 0)
   long journalBytes();
 
-  /**
-   * Threads that force files. More: more logs are forced side by side, on devices that can. Less:
-   * fewer, larger forces.
-   */
+  /** Flush threads. Each fsyncs the journal or one log at a time. */
   @WithDefault("4")
+  @Range(min = 1, max = 64)
   int forcers();
 
-  /**
-   * Milliseconds after which a file with unforced bytes is forced under any policy. More: more to
-   * lose, longer recovery. Less: more forces.
-   */
+  /** Time after which written data is fsynced under any flush policy. */
   @WithDefault("30000")
+  @Range(min = 10, max = DAY_MS)
   long dirtyForceIntervalMs();
 
-  /**
-   * Milliseconds between two looks for segments to roll by age or to delete. More: they stay
-   * longer. Less: more looking.
-   */
+  /** Interval between checks for segments to roll, delete or compact. */
   @WithDefault("30000")
+  @Range(min = 10, max = DAY_MS)
   long retentionCheckIntervalMs();
 
-  /** Idle time after which a partition forgets an idempotent producer. */
+  /**
+   * Idle time after which a partition forgets an idempotent producer. The producer can continue,
+   * but retries of its earlier batches are no longer recognized.
+   */
   @WithDefault("86400000")
+  @Range(min = 10, max = 30 * DAY_MS)
   long producerIdExpirationMs();
 
-  /**
-   * Milliseconds after a partition went idle within which its checkpoint is written. More: fewer
-   * small writes. Less: shorter recovery.
-   */
+  /** Delay before an idle partition is checkpointed. Lower values shorten recovery. */
   @WithDefault("1000")
+  @Range(min = 10, max = DAY_MS)
   long checkpointIntervalMs();
 
-  /**
-   * Sealed segments held open for reading at once. More: more descriptors. Less: old data is opened
-   * anew more often.
-   */
+  /** Sealed segments kept open for reading. */
   @WithDefault("512")
+  @Range(min = 8, max = 1_000_000)
   int openSealedSegments();
 
   /**
-   * Bytes of torn tails that recovery keeps copies of before it cuts them, over the data directory;
-   * of what is beyond it no copy is made. More: more to look at after a crash. Less: more room.
+   * Size limit of {@code quarantine/}. Beyond it, torn tails are truncated without a copy and
+   * repairs are rejected.
    */
   @WithDefault("1073741824")
+  @Range(min = 0, max = 1L << 50)
   long quarantineBytes();
 
   /**
-   * Free disk space below which produce requests fail with DISK_FULL, so that offset commits, group
-   * joins, admin calls and restarts keep working. -1 reserves an eighth of the volume, up to 256
-   * MiB; 0 reserves nothing.
+   * Free space below which produce requests fail with DISK_FULL, so that commits, admin calls and
+   * restarts keep working. -1 reserves an eighth of the volume, up to 256 MiB; 0 reserves nothing.
    */
   @WithDefault("-1")
+  @Range(min = 0, or = -1)
   long reservedDiskBytes();
 
   /**
-   * Memory, in bytes, for the keys that a compaction knows at a time, 32 for each; one log is
-   * compacted at a time. More: a log with many keys is read and written fewer times. Less: more
-   * heap for everything else.
+   * Size limit of compaction's key map, at 32 bytes per key. Logs with more keys need several
+   * passes. Capped by memory.
    */
   @WithDefault("67108864")
+  @Range(min = KIB, max = 16 * GIB)
   long compactionMemoryBytes();
 
-  /**
-   * Bytes that compaction reads and writes in a second; 0 for as many as it can. More: room is made
-   * sooner. Less: it disturbs those who produce and fetch less.
-   */
+  /** I/O rate limit of compaction. 0 is unlimited. */
   @WithDefault("0")
+  @Range(min = 64 * KIB, or = 0)
   long compactionBytesPerSecond();
 
   /**
-   * Bytes that one verification of logs reads in a second; 0 for as many as it can. More: it is
-   * done sooner. Less: it disturbs those who produce and fetch less.
+   * Pause between passes of the [background scrub](MONITORING.md#background-scrub). 0 disables it.
    */
-  @WithDefault("67108864")
-  long verifyBytesPerSecond();
-
-  /** Pause between passes of the background scrub; 0 disables it. */
   @WithDefault("604800000")
+  @Range(min = 300_000, or = 0)
   long scrubIntervalMs();
 
   /** Read rate limit of the background scrub. */
   @WithDefault("4194304")
+  @Range(min = 64 * KIB)
   long scrubBytesPerSecond();
 
+  /** Read rate limit of each {@code log verify}; two may run at once. 0 is unlimited. */
+  @WithDefault("67108864")
+  @Range(min = 64 * KIB, or = 0)
+  long verifyBytesPerSecond();
+
   /**
-   * Memory for the indexes of active and sealed segments, in bytes. More: old data is found without
-   * reading its index again. Less: more heap for everything else.
+   * Heap for indexes, half for active and half for sealed segments (at least 1 KiB per written
+   * partition). At the limit, indexes become sparser. Capped by memory.
    */
   @WithDefault("67108864")
+  @Range(min = MIB)
   long indexCacheBytes();
 
   /**
-   * Bytes touched last that are taken to be in the page cache, so that reading them does not wait
-   * for the disk; 0 takes half of the memory that the heap leaves. More: a read may hold up an
-   * event loop after all. Less: reads go to a worker, and are copied, without need.
+   * Recently used bytes assumed to be in the page cache and read on event loops; workers read the
+   * rest. Too high a value can block event loops. 0 uses half of the non-heap memory.
    */
   @WithDefault("0")
+  @Range(min = MIB, or = 0)
   long hotBytes();
 
-  /**
-   * Threads for everything else that may wait for the disk: cold reads, segments, deletion. More:
-   * slow reads wait less for each other. Less: fewer threads.
-   */
+  /** Threads for other blocking I/O, such as cold reads and deletion. */
   @WithDefault("16")
+  @Range(min = 1, max = 1024)
   int workers();
 
-  /**
-   * Partitions that are recovered at the same time at start. More: a faster start, on devices that
-   * can. Less: a start that leaves the machine alone.
-   */
+  /** Partitions recovered in parallel at startup. */
   @WithDefault("4")
+  @Range(min = 1, max = 1024)
   int parallelRecoveries();
 
   /**
-   * Whether to start although the catalog of topics is missing while there are records of some: all
-   * topics are then forgotten and their directories set aside. For one start, after the file is
-   * known to be lost.
+   * Starts without topics if the catalog is missing, and moves their directories to {@code
+   * set-aside/}. Use it for one start only.
    */
   @WithDefault("false")
   @WithConverter(TrueOrFalse.class)

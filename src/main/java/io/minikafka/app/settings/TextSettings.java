@@ -1,6 +1,5 @@
 package io.minikafka.app.settings;
 
-import io.smallrye.config.ConfigMappings.ConfigClass;
 import io.smallrye.config.SmallRyeConfig;
 import java.io.File;
 import java.net.Inet6Address;
@@ -10,7 +9,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -39,7 +37,7 @@ public final class TextSettings {
         errors.add(line(prefix + "host", host, hostHint(host, prefix + "port")));
       }
     }
-    for (String name : names()) {
+    for (String name : Setting.ALL.keySet()) {
       String path = isPath(name) ? value(config, name) : "";
       pathHint(path)
           .filter(_ -> !new File(path).exists())
@@ -51,7 +49,7 @@ public final class TextSettings {
   /** One line for each value that is used as written but looks like a mistake. */
   public static List<String> warnings(SmallRyeConfig config) {
     List<String> warnings = new ArrayList<>();
-    for (String name : names()) {
+    for (String name : Setting.ALL.keySet()) {
       String value = value(config, name);
       if (isPath(name) && pathHint(value).isPresent()) {
         String hint =
@@ -105,10 +103,6 @@ public final class TextSettings {
       }
     }
     return "use one host name or IP address";
-  }
-
-  private static Set<String> names() {
-    return new TreeSet<>(ConfigClass.configClass(BrokerSettings.class).getProperties().keySet());
   }
 
   private static String value(SmallRyeConfig config, String name) {

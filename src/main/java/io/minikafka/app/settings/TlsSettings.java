@@ -3,19 +3,23 @@ package io.minikafka.app.settings;
 import io.smallrye.config.WithDefault;
 import java.util.Optional;
 
-/**
- * TLS on both ports, {@code minikafka.tls.}. The files are PEM and are reloaded when they change.
- */
+/** TLS on both ports, {@code minikafka.tls.*}. */
 public interface TlsSettings {
-  /** The broker's certificate, followed by any intermediate certificates. Enables TLS. */
+  /**
+   * PEM certificate, followed by any intermediates. Both ports then speak only TLS. Reloaded when
+   * it changes.
+   */
   @WithDefault("")
   Optional<String> certFile();
 
-  /** The certificate's unencrypted private key. */
+  /** The certificate's unencrypted PEM key. */
   @WithDefault("")
   Optional<String> keyFile();
 
-  /** The CAs whose client certificates authenticate a client. */
+  /**
+   * PEM file with the CAs whose client certificates authenticate a client. Needs {@code
+   * security.enabled}.
+   */
   @WithDefault("")
   Optional<String> clientCaFile();
 }

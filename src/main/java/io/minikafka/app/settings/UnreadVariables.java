@@ -1,7 +1,6 @@
 package io.minikafka.app.settings;
 
 import io.minikafka.Spelling;
-import io.smallrye.config.ConfigMappings.ConfigClass;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -63,7 +62,7 @@ public final class UnreadVariables {
       return List.of();
     }
     Set<String> known = new TreeSet<>();
-    for (String setting : ConfigClass.configClass(BrokerSettings.class).getProperties().keySet()) {
+    for (String setting : Setting.ALL.keySet()) {
       known.add(variable(setting));
     }
     List<String> warnings = new ArrayList<>();

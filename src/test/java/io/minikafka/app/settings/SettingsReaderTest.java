@@ -118,12 +118,15 @@ class SettingsReaderTest {
 
   @Test
   void everyNumberBeyondItsTypeIsToldItsBound() {
-    for (SettingBounds.Row row : SettingBounds.ROWS) {
-      for (String value : List.of("99999999999999999999", "-99999999999999999999")) {
-        assertEquals(
-            List.of("%s is %s, must be %s".formatted(row.name(), value, row.bounds())),
-            refused(row.name(), value));
-        System.clearProperty(row.name());
+    for (Setting setting : Setting.ALL.values()) {
+      if (setting.range().isPresent()) {
+        String range = setting.range().get().text();
+        for (String value : List.of("99999999999999999999", "-99999999999999999999")) {
+          assertEquals(
+              List.of("%s is %s, must be %s".formatted(setting.name(), value, range)),
+              refused(setting.name(), value));
+          System.clearProperty(setting.name());
+        }
       }
     }
   }

@@ -1,116 +1,100 @@
 package io.minikafka.app.settings;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertIterableEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.smallrye.config.WithConverter;
-import io.smallrye.config.WithDefault;
 import java.io.IOException;
-import java.lang.reflect.Method;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** docs/SETTINGS.md says what the code says. */
+/** docs/SETTINGS.md matches the declarations. {@code -Dsettings=write} updates its rows. */
 class SettingsTableTest {
-  @Test
-  void everySettingStandsInTheDocumentWithItsDefaultAndBounds() throws IOException {
-    assertEquals(inLines(ofTheCode()), inLines(ofTheDocument()));
-  }
+  private static final Path PAGE = Path.of("docs/SETTINGS.md");
+  private static final Pattern ROW = Pattern.compile("\\| `(minikafka\\.(?:\\w+\\.)?)");
 
   @Test
-  void everyNumberHasBounds() {
-    Map<String, Method> settings = settings(BrokerSettings.class, "minikafka.");
-    settings.forEach(
-        (name, method) ->
-            assertTrue(
-                !isNumber(method.getReturnType()) || bounds(name).isPresent(),
-                () -> name + " has no row in SettingBounds"));
-  }
-
-  /** The configuration library's own takes every word it does not know for false. */
-  @Test
-  void everyBooleanTakesTrueAndFalseOnly() {
-    settings(BrokerSettings.class, "minikafka.")
-        .forEach(
-            (name, method) ->
-                assertTrue(
-                    method.getReturnType() != boolean.class
-                        || (method.isAnnotationPresent(WithConverter.class)
-                            && method.getAnnotation(WithConverter.class).value()
-                                == TrueOrFalse.class),
-                    () -> name + " is converted loosely"));
-  }
-
-  private static boolean isNumber(Class<?> type) {
-    return type.isPrimitive() && type != boolean.class;
-  }
-
-  private static Map<String, String> ofTheCode() {
-    Map<String, String> rows = new TreeMap<>();
-    settings(BrokerSettings.class, "minikafka.")
-        .forEach(
-            (name, method) ->
-                rows.put(
-                    name,
-                    method.getAnnotation(WithDefault.class).value()
-                        + " | "
-                        + bounds(name).orElse(allowed(method.getReturnType()))));
-    return rows;
-  }
-
-  private static Map<String, String> ofTheDocument() throws IOException {
-    Map<String, String> rows = new TreeMap<>();
-    for (String line : Files.readAllLines(Path.of("docs/SETTINGS.md"))) {
-      if (line.startsWith("| `minikafka.")) {
-        String[] cells = line.split("\\|", -1);
-        rows.put(cells[1].strip().replace("`", ""), cells[2].strip() + " | " + cells[3].strip());
+  void pageListsEverySettingAsDeclared() throws IOException {
+    Map<String, SortedMap<Integer, String>> groups = rowsByPrefix();
+    List<String> expected = new ArrayList<>();
+    for (String line : Files.readAllLines(PAGE)) {
+      Matcher row = ROW.matcher(line);
+      if (!row.lookingAt()) {
+        expected.add(line);
+      } else if (groups.containsKey(row.group(1))) {
+        expected.addAll(groups.remove(row.group(1)).values());
       }
     }
-    return rows;
+    assertEquals(Set.of(), groups.keySet(), "add a table with a first row for each new group");
+    if ("write".equals(System.getProperty("settings"))) {
+      Files.write(PAGE, expected);
+    }
+    assertIterableEquals(expected, Files.readAllLines(PAGE), "run with -Dsettings=write");
   }
 
-  private static Map<String, Method> settings(Class<?> group, String prefix) {
-    Map<String, Method> found = new TreeMap<>();
-    for (Method method : group.getDeclaredMethods()) {
-      String name = prefix + method.getName().replaceAll("([A-Z])", "-$1").toLowerCase(Locale.ROOT);
-      if (method.isAnnotationPresent(WithDefault.class)) {
-        found.put(name, method);
-      } else {
-        found.putAll(settings(method.getReturnType(), name + "."));
+  @Test
+  void everyNumberHasARangeAndEveryBooleanIsStrict() {
+    for (Setting setting : Setting.ALL.values()) {
+      Class<?> type = setting.method().getReturnType();
+      if (type == boolean.class) {
+        WithConverter converter = setting.method().getAnnotation(WithConverter.class);
+        assertTrue(
+            converter != null && converter.value() == TrueOrFalse.class,
+            setting.name() + " needs @WithConverter(TrueOrFalse.class)");
+      } else if (type.isPrimitive()) {
+        assertTrue(setting.range().isPresent(), setting.name() + " needs @Range");
       }
     }
-    return found;
   }
 
-  private static Optional<String> bounds(String name) {
-    return SettingBounds.ROWS.stream()
-        .filter(row -> row.name().equals(name))
-        .map(SettingBounds.Row::bounds)
-        .findFirst();
+  /** The rows of each group, by their position in its source file. */
+  private static Map<String, SortedMap<Integer, String>> rowsByPrefix() throws IOException {
+    Map<String, SortedMap<Integer, String>> groups = new HashMap<>();
+    for (Setting setting : Setting.ALL.values()) {
+      String name = setting.name();
+      String file = setting.method().getDeclaringClass().getName().replace('.', '/') + ".java";
+      Matcher comment =
+          Pattern.compile(
+                  "/\\*\\*((?:[^*]++|\\*(?!/))*+)\\*/\\s+(?:@.*\\s+)+\\S+ %s\\(\\);"
+                      .formatted(setting.method().getName()))
+              .matcher(Files.readString(Path.of("src/main/java", file)));
+      assertTrue(comment.find(), name + " needs a comment and @WithDefault");
+      String description =
+          comment.group(1).replaceAll("\\n +\\* ", " ").replaceAll("\\{@code (.*?)}", "`$1`");
+      String row =
+          "| `%s` | %s | %s | %s |"
+              .formatted(name, setting.defaultValue(), validValues(setting), description.strip());
+      groups
+          .computeIfAbsent(name.substring(0, name.lastIndexOf('.') + 1), _ -> new TreeMap<>())
+          .put(comment.start(), row.replace("|  |", "| |"));
+    }
+    return groups;
   }
 
-  private static String allowed(Class<?> type) {
+  private static String validValues(Setting setting) {
+    Class<?> type = setting.method().getReturnType();
     if (type.isEnum()) {
       return Arrays.stream(type.getEnumConstants())
           .map(constant -> constant.toString().toLowerCase(Locale.ROOT))
           .collect(Collectors.joining(", "));
     }
-    if (type == boolean.class) {
-      return "true, false";
-    }
-    return type == Path.class ? "a path" : "text";
-  }
-
-  private static String inLines(Map<String, String> rows) {
-    return rows.entrySet().stream()
-        .map(row -> row.getKey() + " | " + row.getValue())
-        .collect(Collectors.joining("\n"));
+    return setting
+        .range()
+        .map(Setting.ValidRange::text)
+        .orElse(type == boolean.class ? "true, false" : type == Path.class ? "a path" : "text");
   }
 }

@@ -47,13 +47,9 @@ class UnreadVariablesTest {
   @Test
   void variableOfEachSettingIsKnown() {
     Map<String, String> all = new TreeMap<>();
-    for (SettingBounds.Row row : SettingBounds.ROWS) {
-      all.put(row.name().replaceAll("[.-]", "_").toUpperCase(java.util.Locale.ROOT), "1");
+    for (String name : Setting.ALL.keySet()) {
+      all.put(name.replaceAll("[.-]", "_").toUpperCase(java.util.Locale.ROOT), "1");
     }
-    all.put("MINIKAFKA_DATA_DIR", "d");
-    all.put("MINIKAFKA_ADVERTISED_HOST", "h");
-    all.put("MINIKAFKA_LOG_FLUSH_POLICY", "none");
-    all.put("MINIKAFKA_STORAGE_ACCEPT_MISSING_CATALOG", "true");
     all.put("MINIKAFKA_BROKER", "localhost:9092");
     all.put("MINIKAFKA_TRACE", "1");
     all.put("MINIKAFKA_DEFAULT_DATA_DIR", "d");
