@@ -23,8 +23,8 @@ public final class Main {
       System.exit(2);
     }
     System.exit(
-        ServeWords.plainly(args)
-            .map(words -> serve(words, err))
+        ServeArguments.parseSimple(args)
+            .map(arguments -> serve(arguments, err))
             .orElseGet(() -> command(args, err)));
   }
 
@@ -34,9 +34,9 @@ public final class Main {
     return CommandTree.execute(args, out, err, Terminal.ansi());
   }
 
-  private static int serve(ServeWords words, PrintWriter err) {
+  private static int serve(ServeArguments arguments, PrintWriter err) {
     try {
-      return words.run(problem -> CommandTree.sayOfServe(problem, err, Terminal.ansi()));
+      return arguments.run(problem -> CommandTree.sayOfServe(problem, err, Terminal.ansi()));
     } catch (RuntimeException e) {
       return CommandTree.failedToServe(e, err, Terminal.ansi());
     }

@@ -1,18 +1,19 @@
 package io.minikafka.main;
 
+import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.Callable;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /**
- * {@code minikafka serve} as picocli knows it: it tells what the flags are, and what is wrong with
- * words that are none. {@link ServeWords} does what they say.
+ * The picocli model of {@code minikafka serve}. It prints help and reports usage errors; {@link
+ * ServeArguments} runs the broker.
  */
 @Command(
     name = "serve",
@@ -31,83 +32,41 @@ import picocli.CommandLine.Spec;
     })
 final class ServeCommand implements Callable<Integer> {
   @Option(
-      names = "--data-dir",
-      paramLabel = "DIR",
-      description = "Data directory. Default: ./minikafka-data.")
-  @Nullable String dataDir;
-
-  @Option(
-      names = "--host",
-      paramLabel = "ADDRESS",
-      description =
-          "Listen address for both ports. Default: 0.0.0.0, which is all IPv4 and IPv6 addresses.")
-  @Nullable String host;
-
-  @Option(
-      names = "--port",
-      paramLabel = "N",
-      description = "Data port; 0 picks a free port. Default: 9092.")
-  @Nullable String port;
-
-  @Option(
-      names = "--http-port",
-      paramLabel = "N",
-      description = "Port for gRPC, metrics and health; 0 picks a free port. Default: 8080.")
-  @Nullable Integer httpPort;
-
-  @Option(
-      names = "--segment-bytes",
-      paramLabel = "BYTES",
-      description = "Size at which a segment rolls. Default: 67108864.")
-  @Nullable String segmentBytes;
-
-  @Option(
-      names = "--index-interval",
-      paramLabel = "BYTES",
-      description = "Log bytes between index entries. Default: 4096.")
-  @Nullable String indexInterval;
-
-  @Option(
-      names = "--retention-bytes",
-      paramLabel = "BYTES",
-      description = "Size limit per partition. Default: -1 (no limit).")
-  @Nullable String retentionBytes;
-
-  @Option(
-      names = "--retention-ms",
-      paramLabel = "MS",
-      description = "Minimum time to keep a record. Default: -1 (no limit).")
-  @Nullable String retentionMs;
-
-  @Option(
-      names = "--flush",
-      paramLabel = "POLICY",
-      description =
-          "Flush policy: none, interval, or commit (acknowledge after fsync). Default: commit.")
-  @Nullable String flush;
-
-  @Option(
       names = {"-D", "-P"},
       paramLabel = "NAME=VALUE",
       description = "Any other setting or Quarkus property; may be repeated.")
   Map<String, String> properties = new LinkedHashMap<>();
 
-  @Spec CommandSpec spec;
+  private CommandSpec spec = CommandSpec.create();
+
+  @Spec
+  void addFlags(CommandSpec spec) {
+    this.spec = spec;
+    for (ServeFlag flag : ServeFlag.values()) {
+      spec.addOption(
+          OptionSpec.builder(flag.option)
+              .paramLabel(flag.label)
+              .description(flag.help)
+              .type(flag == ServeFlag.HTTP_PORT ? Integer.class : String.class)
+              .order(-2) // Before the annotated options, which have -1.
+              .build());
+    }
+  }
 
   @Override
   public Integer call() {
-    return words().run(problem -> say(spec.commandLine(), problem));
+    return arguments().run(problem -> say(spec.commandLine(), problem));
   }
 
-  ServeWords words() {
-    Map<String, String> flags = new LinkedHashMap<>();
-    for (String flag : ServeWords.SETTING_OF_FLAG.keySet()) {
-      Object value = spec.findOption(flag).getValue();
+  ServeArguments arguments() {
+    Map<ServeFlag, String> flags = new EnumMap<>(ServeFlag.class);
+    for (ServeFlag flag : ServeFlag.values()) {
+      Object value = spec.findOption(flag.option).getValue();
       if (value != null) {
         flags.put(flag, value.toString());
       }
     }
-    return new ServeWords(flags, properties);
+    return new ServeArguments(flags, properties);
   }
 
   static void say(CommandLine command, String problem) {

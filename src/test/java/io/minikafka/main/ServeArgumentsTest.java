@@ -3,33 +3,35 @@ package io.minikafka.main;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.minikafka.app.settings.BrokerSettings;
+import io.smallrye.config.ConfigMappings.ConfigClass;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
-import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Help.Ansi;
 
-class ServeWordsTest {
+class ServeArgumentsTest {
   @Test
   void flagsAreReadWithTheirValues() {
     assertEquals(
         Optional.of(
-            new ServeWords(
-                Map.of("--port", "0", "--data-dir", "d", "--http-port", "8081"),
+            new ServeArguments(
+                Map.of(ServeFlag.PORT, "0", ServeFlag.DATA_DIR, "d", ServeFlag.HTTP_PORT, "8081"),
                 Map.of("a.b", "1", "c", "x=y", "e", "2"))),
-        plainly("serve --port 0 -Da.b=1 --data-dir=d -D c=x=y -De=2 --http-port 8081"));
+        parseSimple("serve --port 0 -Da.b=1 --data-dir=d -D c=x=y -De=2 --http-port 8081"));
   }
 
   @Test
   void serveAloneIsServe() {
-    assertEquals(Optional.of(new ServeWords(Map.of(), Map.of())), plainly("serve"));
+    assertEquals(Optional.of(new ServeArguments(Map.of(), Map.of())), parseSimple("serve"));
   }
 
-  /** Right or wrong, picocli knows: so nobody gets another answer than before. */
   @ParameterizedTest
   @ValueSource(
       strings = {
@@ -58,27 +60,25 @@ class ServeWordsTest {
         "serve -- --port 1",
         "-Da=b serve"
       })
-  void wordsThatAreAnythingElseAreLeftToTheCommandLine(String line) {
-    assertEquals(Optional.empty(), plainly(line));
+  void leavesEverythingElseToPicocli(String line) {
+    assertEquals(Optional.empty(), parseSimple(line));
   }
 
   @Test
-  void flagsAreThoseThatHelpTells() {
-    CommandSpec spec = new CommandLine(new ServeCommand()).getCommandSpec();
-    assertEquals(
-        List.copyOf(ServeWords.SETTING_OF_FLAG.keySet()),
-        spec.options().stream()
-            .map(CommandLine.Model.OptionSpec::longestName)
-            .filter(name -> name.startsWith("--") && !List.of("--help", "--version").contains(name))
-            .toList());
-    assertTrue(
-        spec.options().stream()
-            .flatMap(option -> List.of(option.names()).stream())
-            .collect(Collectors.toSet())
-            .contains("-D"));
+  void helpListsTheFlagsInOrderWithTheirDeclaredDefaults() {
+    var defaults = new HashMap<>(ConfigClass.configClass(BrokerSettings.class).getProperties());
+    defaults.put("quarkus.http.port", "8080");
+    String usage = new CommandLine(new ServeCommand()).getUsageMessage(Ansi.OFF);
+    int position = usage.indexOf("Run the broker");
+    for (ServeFlag flag : ServeFlag.values()) {
+      String value = Pattern.quote(String.valueOf(defaults.get(flag.setting)));
+      assertTrue(flag.help.matches(".*Default: (\\./)?" + value + "[., ].*"), flag.option);
+      position = usage.indexOf(flag.option + "=", position);
+      assertTrue(position > 0, flag.option);
+    }
+    assertTrue(usage.indexOf("-D, ") > position, usage);
   }
 
-  /** What both read, both read alike. */
   @ParameterizedTest
   @ValueSource(
       strings = {
@@ -91,10 +91,10 @@ class ServeWordsTest {
     String[] words = line.split(" ");
     new CommandLine(command)
         .parseArgs(List.of(words).subList(1, words.length).toArray(String[]::new));
-    assertEquals(Optional.of(command.words()), plainly(line));
+    assertEquals(Optional.of(command.arguments()), parseSimple(line));
   }
 
-  private static Optional<ServeWords> plainly(String line) {
-    return ServeWords.plainly(line.split(" "));
+  private static Optional<ServeArguments> parseSimple(String line) {
+    return ServeArguments.parseSimple(line.split(" "));
   }
 }
