@@ -13,7 +13,10 @@ public interface NetSettings {
   @Range(min = 1, max = 1024, or = 0)
   int eventLoops();
 
-  /** Largest frame. A larger one closes the connection. Capped by memory. */
+  /**
+   * Largest request. A larger Produce gets MESSAGE_TOO_LARGE; others close the connection. Capped
+   * by memory.
+   */
   @WithDefault("67108864")
   @Range(min = 64 * KIB, max = GIB)
   int maxFrameBytes();
