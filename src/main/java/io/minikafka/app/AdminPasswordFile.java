@@ -5,13 +5,13 @@ import io.minikafka.security.Security;
 import io.minikafka.security.User;
 import io.minikafka.security.Users;
 import io.minikafka.text.PasswordFile;
+import io.minikafka.time.PeriodicTask;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Loads the admin's password and follows its file. Polls, because Kubernetes swaps symlinks to
@@ -19,7 +19,7 @@ import java.util.concurrent.TimeUnit;
  */
 final class AdminPasswordFile {
   private static final System.Logger LOG = System.getLogger(AdminPasswordFile.class.getName());
-  private static final long POLL_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final long POLL_MS = 1_000;
 
   private final Path file;
   private final Users users;
@@ -44,12 +44,9 @@ final class AdminPasswordFile {
     }
     // A pipe can be read only once.
     if (Files.isRegularFile(file)) {
-      schedule();
+      PeriodicTask.blocking(surroundings.timers(), POLL_MS, surroundings.worker(), this::poll)
+          .start();
     }
-  }
-
-  private void schedule() {
-    surroundings.timers().after(POLL_NANOS, () -> surroundings.worker().execute(this::poll));
   }
 
   private void poll() {
@@ -63,8 +60,6 @@ final class AdminPasswordFile {
         LOG.log(Level.WARNING, "Keeping the current password of user 'admin': " + e.getMessage());
       }
       failing = true;
-    } finally {
-      schedule();
     }
   }
 

@@ -50,6 +50,7 @@ import io.minikafka.storage.AlreadyLockedException;
 import io.minikafka.storage.Disk;
 import io.minikafka.storage.NewerVersionException;
 import io.minikafka.storage.SpillFiles;
+import io.minikafka.time.PeriodicTask;
 import io.minikafka.topic.Topic;
 import io.minikafka.topic.Topics;
 import io.vertx.core.Vertx;
@@ -337,30 +338,17 @@ final class Assembly {
             InstantSource.system(),
             threads.worker(),
             budget.adminPartBytes());
-    lookLater(
-        made,
-        new TransactionGauges(around.registry, coordinator, InstantSource.system()),
+    var transactions = new TransactionGauges(around.registry, coordinator, InstantSource.system());
+    var groups =
         new GroupGauges(
             around.registry,
             coordinator,
-            metered("metrics.max-group-partitions", settings.metrics().maxGroupPartitions())));
-    return made;
-  }
-
-  /** Looks at the groups now and then, for those who measure. */
-  private void lookLater(
-      GroupInspection inspection, TransactionGauges transactions, GroupGauges gauges) {
+            metered("metrics.max-group-partitions", settings.metrics().maxGroupPartitions()));
     transactions.sample();
-    threads
-        .timers()
-        .after(
-            TimeUnit.MILLISECONDS.toNanos(GROUP_LOOK_MS),
-            () -> {
-              var _ =
-                  gauges
-                      .look(inspection)
-                      .thenRun(() -> lookLater(inspection, transactions, gauges));
-            });
+    PeriodicTask.async(
+            threads.timers(), GROUP_LOOK_MS, () -> groups.look(made).thenRun(transactions::sample))
+        .start();
+    return made;
   }
 
   TopicAdministration makeAdministration(Topics topics) {

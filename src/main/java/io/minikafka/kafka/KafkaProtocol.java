@@ -4,12 +4,13 @@ import io.minikafka.broker.data.Session;
 import io.minikafka.net.FrameFilter;
 import io.minikafka.net.Request;
 import io.minikafka.net.WireProtocol;
+import io.minikafka.time.LogRateLimiter;
 import java.lang.System.Logger.Level;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.nio.ByteOrder;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -24,13 +25,11 @@ public final class KafkaProtocol implements WireProtocol {
   /** The shortest frame is a PLAIN token with a one-byte name and password. */
   private static final Framing FRAMING = new Framing(ByteOrder.BIG_ENDIAN, 4, true);
 
-  private static final long LOG_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
-
+  private final LogRateLimiter warnings = new LogRateLimiter(Duration.ofSeconds(10));
   private final Supplier<CompletableFuture<ApiTable>> loader;
 
   // Guarded by this.
   private @Nullable CompletableFuture<ApiTable> table;
-  private @Nullable Long warnedAtNanos;
 
   /** The loader is called once, on an event loop, and builds the table on another thread. */
   public KafkaProtocol(Supplier<CompletableFuture<ApiTable>> loader) {
@@ -79,11 +78,7 @@ public final class KafkaProtocol implements WireProtocol {
   }
 
   /** Limits the rate of warnings, because a rejected client reconnects forever. */
-  synchronized void warn(long nowNanos, String message) {
-    boolean due = warnedAtNanos == null || nowNanos - warnedAtNanos >= LOG_INTERVAL_NANOS;
-    if (due) {
-      warnedAtNanos = nowNanos;
-    }
-    LOG.log(due ? Level.WARNING : Level.DEBUG, message);
+  void warn(long nowNanos, String message) {
+    LOG.log(warnings.tryAcquire(nowNanos) ? Level.WARNING : Level.DEBUG, message);
   }
 }

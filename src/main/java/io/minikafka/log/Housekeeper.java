@@ -1,8 +1,8 @@
 package io.minikafka.log;
 
 import io.minikafka.Counted;
-import io.minikafka.Timers;
 import io.minikafka.log.state.LogContext;
+import io.minikafka.time.PeriodicTask;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -21,29 +21,21 @@ final class Housekeeper {
   private final LogContext context;
   private final Supplier<Collection<PartitionLog>> logs;
   private final AtomicBoolean soon = new AtomicBoolean();
-
-  // Guarded by this.
-  private boolean ended;
-  private Timers.Timer timer = () -> {};
+  private final PeriodicTask task;
 
   Housekeeper(LogContext context, Supplier<Collection<PartitionLog>> logs) {
     this.context = context;
     this.logs = logs;
+    task =
+        PeriodicTask.blocking(
+            context.timers(),
+            context.settings().retentionCheckIntervalMs(),
+            context.worker(),
+            this::round);
   }
 
-  synchronized void start() {
-    if (!ended) {
-      timer = context.schedule(context.settings().retentionCheckIntervalMs(), this::roundAndRepeat);
-    }
-  }
-
-  private void roundAndRepeat() {
-    try {
-      round();
-    } finally {
-      // Also after a bug: nothing else would ever look again.
-      start();
-    }
+  void start() {
+    task.start();
   }
 
   /** A round after logs were opened: what was due while the broker was down. */
@@ -58,20 +50,15 @@ final class Housekeeper {
     }
   }
 
-  synchronized void end() {
-    ended = true;
-    timer.cancel();
-  }
-
-  private synchronized boolean hasEnded() {
-    return ended;
+  void end() {
+    task.stop();
   }
 
   private void round() {
     context.producers().expire(context.wallClock().millis());
     List<PartitionLog> due = new ArrayList<>();
     for (PartitionLog log : logs.get()) {
-      if (hasEnded()) {
+      if (task.isStopped()) {
         return;
       }
       try {

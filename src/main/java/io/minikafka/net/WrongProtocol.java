@@ -2,15 +2,14 @@ package io.minikafka.net;
 
 import io.minikafka.Timers;
 import io.minikafka.protocol.Api;
+import io.minikafka.time.LogRateLimiter;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.lang.System.Logger.Level;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.util.EnumMap;
-import java.util.Map;
+import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
 
 /** Recognizes HTTP, gRPC and TLS clients on the data port and explains the mistake. Any thread. */
@@ -20,7 +19,7 @@ final class WrongProtocol {
   private final IntSupplier httpPort;
   private final int maxFrameBytes;
   private final Timers timers;
-  private final Map<CloseReason, Long> loggedAtNanos = new EnumMap<>(CloseReason.class);
+  private final LogRateLimiter warnings = new LogRateLimiter(Duration.ofMinutes(1));
 
   WrongProtocol(IntSupplier httpPort, int maxFrameBytes, Timers timers) {
     this.httpPort = httpPort;
@@ -63,12 +62,8 @@ final class WrongProtocol {
             .formatted(frameBytes, peer, maxFrameBytes));
   }
 
-  /** Logs at most once a minute per reason: misconfigured clients and probes retry forever. */
-  private synchronized void warn(CloseReason reason, String message) {
-    long now = timers.nanoTime();
-    Long last = loggedAtNanos.get(reason);
-    if (last == null || now - last >= TimeUnit.MINUTES.toNanos(1)) {
-      loggedAtNanos.put(reason, now);
+  private void warn(CloseReason reason, String message) {
+    if (warnings.tryAcquire(reason.name(), timers.nanoTime())) {
       LOG.log(Level.WARNING, message + " Logged at most once a minute.");
     }
   }

@@ -6,8 +6,10 @@ import io.minikafka.protocol.Scram;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
+import io.minikafka.time.LogRateLimiter;
 import java.lang.System.Logger.Level;
 import java.security.MessageDigest;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -29,7 +31,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Authenticator {
   private static final System.Logger LOG = System.getLogger(Authenticator.class.getName());
-  private static final long LOG_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final Users users;
   private final boolean useCommonName;
@@ -39,9 +40,7 @@ public final class Authenticator {
   private final FailureDelays delays = new FailureDelays();
   private final byte[] fingerprintKey = Scram.random();
   private final byte[] decoyKey = Scram.random();
-
-  // Guarded by this.
-  private long nextLogNanos;
+  private final LogRateLimiter warnings = new LogRateLimiter(Duration.ofSeconds(1));
 
   /**
    * Where an attempt comes from.
@@ -56,7 +55,6 @@ public final class Authenticator {
     timers = surroundings.timers();
     observer = surroundings.observer();
     hashing = new HashQueue(surroundings.hasher());
-    nextLogNanos = timers.nanoTime();
   }
 
   /** The identity in the client certificate that the TLS handshake has verified, if any. */
@@ -191,18 +189,8 @@ public final class Authenticator {
   private void report(Source source, String message) {
     observer.onAuthenticationFailed(source.protocol());
     LOG.log(
-        logLevel(),
+        warnings.tryAcquire(timers.nanoTime()) ? Level.WARNING : Level.DEBUG,
         () ->
             "Refused a %s client from %s. %s".formatted(source.protocol(), source.host(), message));
-  }
-
-  /** Limits the rate of warnings, because a misconfigured client retries forever. */
-  private synchronized Level logLevel() {
-    long now = timers.nanoTime();
-    if (now - nextLogNanos < 0) {
-      return Level.DEBUG;
-    }
-    nextLogNanos = now + LOG_INTERVAL_NANOS;
-    return Level.WARNING;
   }
 }

@@ -44,6 +44,7 @@ final class Ladder {
           rung(ROOT),
           rung("codec"),
           rung("text"),
+          rung("time").on(ROOT),
           rung("record").on(WORDS),
           rung("protocol").on(WORDS).using("javax.crypto.", "javax.net.ssl."),
           rung("storage").on(WORDS),
@@ -69,7 +70,7 @@ final class Ladder {
               .on("log.file", "log.segment", "log.state", "log.write", "log.compact"),
           rung("log.backup").on(BELOW_LOG).on("log.file", "log.segment", "log.state"),
           rung("log")
-              .on("log.backup", "log.journal")
+              .on("time", "log.backup", "log.journal")
               .on(BELOW_LOG)
               .on("log.file", "log.segment", "log.recovery", "log.state")
               .on("log.read", "log.write", "log.compact", "log.repair"),
@@ -86,7 +87,7 @@ final class Ladder {
           rung("topic").on(STORE).on("partition"),
           rung("security")
               .on(FORMATS)
-              .on("text", "result", "partition", "topic")
+              .on("text", "time", "result", "partition", "topic")
               .using("javax.net.ssl.", "javax.naming."),
           // These two know partitions by offset only: no file, path or position, no local store.
           rung("coordinator").on(FORMATS).on("result", "partition", "group", "transaction"),
@@ -100,12 +101,12 @@ final class Ladder {
           broker("broker").on("broker"),
           rung("net.http")
               .on(ROOT)
-              .on("text")
+              .on("text", "time")
               .using("javax.net.ssl.", "io.vertx.core.", "io.netty."),
           rung("net.memory").on("codec", "broker.api").using("io.netty."),
           rung("net")
               .on(STORE)
-              .on("partition", "security", "broker", "net")
+              .on("time", "partition", "security", "broker", "net")
               .using("javax.net.ssl.")
               .using("io.vertx.core.", "io.netty."),
           kafka("kafka"),
@@ -144,7 +145,7 @@ final class Ladder {
               .using(CDI)
               .using("io.smallrye.config."),
           rung("app")
-              .on("app.settings", "security")
+              .on("time", "app.settings", "security")
               .on(STORE)
               .on(
                   "partition",
@@ -213,6 +214,7 @@ final class Ladder {
       List.of(
           ROOT,
           "codec",
+          "time",
           "record",
           "kafkabatch",
           "protocol",
@@ -338,7 +340,7 @@ final class Ladder {
   }
 
   private static Rung kafka(String name) {
-    return broker(name).on("text", "broker", "net").using("org.apache.kafka.common.");
+    return broker(name).on("text", "time", "broker", "net").using("org.apache.kafka.common.");
   }
 
   private static Rung rung(String name) {

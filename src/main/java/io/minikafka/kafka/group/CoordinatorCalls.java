@@ -12,12 +12,13 @@ import io.minikafka.kafka.KafkaCall;
 import io.minikafka.kafka.KafkaErrors;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Echo;
+import io.minikafka.time.LogRateLimiter;
 import java.lang.System.Logger.Level;
+import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -27,14 +28,12 @@ import org.jspecify.annotations.Nullable;
 /** Sends classic requests to the coordinator and translates its failures. */
 final class CoordinatorCalls {
   private static final System.Logger LOG = System.getLogger(CoordinatorCalls.class.getName());
-  private static final long LOG_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   private final KafkaBroker broker;
-  private long nextWarningNanos;
+  private final LogRateLimiter warnings = new LogRateLimiter(Duration.ofSeconds(10));
 
   CoordinatorCalls(KafkaBroker broker) {
     this.broker = broker;
-    this.nextWarningNanos = broker.data().timers().nanoTime();
   }
 
   /**
@@ -70,10 +69,8 @@ final class CoordinatorCalls {
   }
 
   /** These responses carry no message, so only the log can name the limit. */
-  private synchronized Errors limitError(String group, KafkaRequest request, String message) {
-    long now = broker.data().timers().nanoTime();
-    if (now - nextWarningNanos >= 0) {
-      nextWarningNanos = now + LOG_INTERVAL_NANOS;
+  private Errors limitError(String group, KafkaRequest request, String message) {
+    if (warnings.tryAcquire(broker.data().timers().nanoTime())) {
       LOG.log(
           Level.WARNING,
           "Rejected a Kafka request for group '%s': %s".formatted(Echo.of(group), message));

@@ -2,17 +2,16 @@ package io.minikafka.net.http;
 
 import io.minikafka.EngineObserver;
 import io.minikafka.Timers;
+import io.minikafka.time.LogRateLimiter;
 import io.netty.channel.Channel;
 import io.netty.handler.ssl.SslHandshakeTimeoutException;
 import java.net.SocketAddress;
-import java.util.HashMap;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
-import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedSet;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
@@ -39,6 +38,7 @@ public final class HttpConnections {
   private final HttpSettings settings;
   private final Timers timers;
   private final EngineObserver observer;
+  private final LogRateLimiter warnings = new LogRateLimiter(Duration.ofMinutes(1));
 
   // Guarded by this; each in the order in which they came to be so.
   private final SequencedSet<HttpConnection> strangers = new LinkedHashSet<>();
@@ -46,7 +46,6 @@ public final class HttpConnections {
   private final SequencedSet<HttpConnection> busy = new LinkedHashSet<>();
   private final Set<HttpConnection> unsettled = new HashSet<>();
   private final Set<Channel> pausedListeners = new HashSet<>();
-  private final Map<String, Long> warnedAtNanos = new HashMap<>();
 
   /** What a connection is at the moment. */
   enum Standing {
@@ -178,12 +177,8 @@ public final class HttpConnections {
     }
   }
 
-  /** Limits the rate of each kind, because misconfigured clients retry forever. */
-  synchronized void warn(String kind, String message) {
-    long now = timers.nanoTime();
-    Long last = warnedAtNanos.get(kind);
-    if (last == null || now - last >= TimeUnit.MINUTES.toNanos(1)) {
-      warnedAtNanos.put(kind, now);
+  void warn(String kind, String message) {
+    if (warnings.tryAcquire(kind, timers.nanoTime())) {
       LOG.log(System.Logger.Level.WARNING, message + " Logged at most once a minute.");
     }
   }
