@@ -1,7 +1,6 @@
 package io.minikafka.app;
 
 import io.micrometer.core.instrument.MeterRegistry;
-import io.minikafka.app.Tally.Recovery;
 import io.minikafka.app.settings.BrokerSettings;
 import io.minikafka.app.settings.TopicDefaults;
 import io.minikafka.broker.BrokerAdministration;
@@ -23,33 +22,35 @@ import io.minikafka.broker.logs.Scrubber;
 import io.minikafka.broker.offsets.GroupDeletion;
 import io.minikafka.broker.offsets.OffsetResets;
 import io.minikafka.broker.topics.TopicAdministration;
-import io.minikafka.broker.wire.RequestDispatcher;
 import io.minikafka.coordinator.Coordinator;
 import io.minikafka.coordinator.Surroundings;
-import io.minikafka.kafka.ApiTable;
-import io.minikafka.kafka.KafkaBroker;
-import io.minikafka.kafka.KafkaOptions;
-import io.minikafka.kafka.KafkaProtocol;
+import io.minikafka.disk.AlreadyLockedException;
+import io.minikafka.disk.Disk;
+import io.minikafka.disk.NewerVersionException;
+import io.minikafka.disk.SpillFiles;
+import io.minikafka.frontend.kafka.ApiTable;
+import io.minikafka.frontend.kafka.KafkaBroker;
+import io.minikafka.frontend.kafka.KafkaOptions;
+import io.minikafka.frontend.kafka.KafkaProtocol;
+import io.minikafka.frontend.nativeprotocol.NativeProtocol;
+import io.minikafka.frontend.nativeprotocol.RequestDispatcher;
 import io.minikafka.log.LogDirectory;
+import io.minikafka.monitoring.BrokerObserver;
+import io.minikafka.monitoring.EngineGauges;
+import io.minikafka.monitoring.EventLog;
+import io.minikafka.monitoring.GroupGauges;
+import io.minikafka.monitoring.PartitionMeters;
+import io.minikafka.monitoring.RecoveryStats.Recovery;
+import io.minikafka.monitoring.ScrubMeters;
+import io.minikafka.monitoring.TopicMeters;
+import io.minikafka.monitoring.TransactionGauges;
 import io.minikafka.net.DataServer;
-import io.minikafka.net.NativeProtocol;
 import io.minikafka.net.WireProtocol;
 import io.minikafka.net.http.HttpConnections;
 import io.minikafka.net.memory.NetMemory;
-import io.minikafka.ops.EngineGauges;
-import io.minikafka.ops.EventLog;
-import io.minikafka.ops.GroupGauges;
-import io.minikafka.ops.PartitionMeters;
-import io.minikafka.ops.ScrubMeters;
-import io.minikafka.ops.TopicMeters;
-import io.minikafka.ops.TransactionGauges;
 import io.minikafka.partition.Partition;
 import io.minikafka.protocol.Metadata;
 import io.minikafka.security.Security;
-import io.minikafka.storage.AlreadyLockedException;
-import io.minikafka.storage.Disk;
-import io.minikafka.storage.NewerVersionException;
-import io.minikafka.storage.SpillFiles;
 import io.minikafka.time.PeriodicTask;
 import io.minikafka.topic.Topic;
 import io.minikafka.topic.Topics;
@@ -91,7 +92,7 @@ final class Assembly {
   private final Around around;
   private final MemoryBudget budget = MemoryBudget.ofThisProcess();
   private final NodeThreads threads;
-  private final Observers observers;
+  private final BrokerObserver observers;
   private final PartitionMeters partitionMeters;
   private final TopicMeters topicMeters;
   private final ParkedFetches parkedFetches;
@@ -131,8 +132,11 @@ final class Assembly {
         new TopicMeters(
             around.registry, metered("metrics.max-topics", settings.metrics().maxTopics()));
     this.observers =
-        new Observers(
-            around.registry, new EventLog(threads.timers(), this::topicName), topicMeters);
+        new BrokerObserver(
+            around.registry,
+            new EventLog(threads.timers(), this::topicName),
+            topicMeters,
+            Ending::outOfMemory);
     this.partitionMeters =
         new PartitionMeters(
             around.registry, metered("metrics.max-partitions", settings.metrics().maxPartitions()));

@@ -1,8 +1,6 @@
 package io.minikafka.app;
 
 import io.micrometer.core.instrument.MeterRegistry;
-import io.minikafka.admin.BrokerAccess;
-import io.minikafka.admin.ResponseMemory;
 import io.minikafka.app.settings.BrokerSettings;
 import io.minikafka.app.settings.ChangedSettings;
 import io.minikafka.app.settings.SettingBounds;
@@ -11,10 +9,12 @@ import io.minikafka.app.settings.TextSettings;
 import io.minikafka.app.settings.UnreadVariables;
 import io.minikafka.broker.HttpUse;
 import io.minikafka.coordinator.Status;
+import io.minikafka.disk.LocalDisk;
+import io.minikafka.frontend.grpc.BrokerAccess;
+import io.minikafka.frontend.grpc.ResponseMemory;
+import io.minikafka.monitoring.NodeState;
+import io.minikafka.monitoring.NodeStatus;
 import io.minikafka.net.http.HttpBounds;
-import io.minikafka.ops.NodeState;
-import io.minikafka.ops.NodeStatus;
-import io.minikafka.storage.LocalDisk;
 import io.quarkus.runtime.ShutdownDelayInitiatedEvent;
 import io.quarkus.runtime.ShutdownEvent;
 import io.quarkus.runtime.StartupEvent;

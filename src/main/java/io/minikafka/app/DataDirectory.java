@@ -1,7 +1,7 @@
 package io.minikafka.app;
 
+import io.minikafka.disk.Disk;
 import io.minikafka.log.DirectoryInUse;
-import io.minikafka.storage.Disk;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;

@@ -1,7 +1,7 @@
 package io.minikafka.app;
 
 import io.minikafka.app.settings.BrokerSettings;
-import io.minikafka.storage.LocalDisk;
+import io.minikafka.disk.LocalDisk;
 import io.smallrye.config.SmallRyeConfig;
 import java.io.IOException;
 import java.net.BindException;

@@ -1,15 +1,15 @@
 package io.minikafka.app;
 
 import io.minikafka.app.settings.BrokerSettings;
-import io.minikafka.kafka.ApiTable;
-import io.minikafka.kafka.KafkaBroker;
-import io.minikafka.kafka.admin.AdminApis;
-import io.minikafka.kafka.data.DataApis;
-import io.minikafka.kafka.group.GroupApis;
-import io.minikafka.kafka.security.AclHandler;
-import io.minikafka.kafka.security.ClientQuotasHandler;
-import io.minikafka.kafka.security.ScramCredentialsHandler;
-import io.minikafka.kafka.transaction.TransactionApis;
+import io.minikafka.frontend.kafka.ApiTable;
+import io.minikafka.frontend.kafka.KafkaBroker;
+import io.minikafka.frontend.kafka.admin.AdminApis;
+import io.minikafka.frontend.kafka.data.DataApis;
+import io.minikafka.frontend.kafka.group.GroupApis;
+import io.minikafka.frontend.kafka.security.AclHandler;
+import io.minikafka.frontend.kafka.security.ClientQuotasHandler;
+import io.minikafka.frontend.kafka.security.ScramCredentialsHandler;
+import io.minikafka.frontend.kafka.transaction.TransactionApis;
 
 /** Collects the handlers of the Kafka protocol. Loaded when the first Kafka client connects. */
 final class KafkaApis {

@@ -1,10 +1,10 @@
 package io.minikafka.app;
 
 import io.minikafka.app.settings.BrokerSettings;
+import io.minikafka.frontend.kafka.KafkaRelease;
+import io.minikafka.frontend.kafka.admin.AdminOptions;
+import io.minikafka.frontend.kafka.admin.AdminOptions.ReadOnly;
 import io.minikafka.group.consumer.Subscription;
-import io.minikafka.kafka.KafkaRelease;
-import io.minikafka.kafka.admin.AdminOptions;
-import io.minikafka.kafka.admin.AdminOptions.ReadOnly;
 import io.minikafka.protocol.Authenticate;
 import io.minikafka.security.Authorizer;
 import io.minikafka.topic.SettingKey;

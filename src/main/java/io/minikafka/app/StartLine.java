@@ -1,8 +1,8 @@
 package io.minikafka.app;
 
 import io.minikafka.Counted;
-import io.minikafka.app.Tally.Recovery;
 import io.minikafka.coordinator.Status;
+import io.minikafka.monitoring.RecoveryStats.Recovery;
 import java.nio.file.Path;
 import java.util.Locale;
 

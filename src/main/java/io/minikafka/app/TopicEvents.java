@@ -1,8 +1,8 @@
 package io.minikafka.app;
 
 import io.minikafka.broker.data.ParkedFetches;
-import io.minikafka.ops.PartitionMeters;
-import io.minikafka.ops.TopicMeters;
+import io.minikafka.monitoring.PartitionMeters;
+import io.minikafka.monitoring.TopicMeters;
 import io.minikafka.partition.Partition;
 import io.minikafka.topic.Topic;
 import io.minikafka.topic.TopicListener;

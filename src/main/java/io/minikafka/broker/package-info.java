@@ -1,8 +1,7 @@
 /**
- * The broker's operations, independent of the transport. {@link io.minikafka.broker.ControlPlane}
- * gathers the administrative ones; produce and fetch are in {@code data}, the native protocol's
- * handlers in {@code wire}. Event loops may call in: disk work goes to the worker, and results
- * arrive on any thread.
+ * The broker's operations, independent of the protocol. {@link io.minikafka.broker.ControlPlane}
+ * gathers the administrative ones; produce and fetch are in {@code data}. Event loops may call in:
+ * disk work goes to a worker, and results arrive on any thread.
  */
 @NullMarked
 package io.minikafka.broker;

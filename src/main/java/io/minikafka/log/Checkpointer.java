@@ -2,13 +2,13 @@ package io.minikafka.log;
 
 import io.minikafka.PartitionId;
 import io.minikafka.Timers;
+import io.minikafka.disk.DiskFullException;
+import io.minikafka.disk.OpenFileLimitException;
 import io.minikafka.log.file.CheckpointEntry;
 import io.minikafka.log.file.CheckpointFile;
 import io.minikafka.log.file.Reserve;
 import io.minikafka.log.state.LogContext;
 import io.minikafka.log.state.OpenLog;
-import io.minikafka.storage.DiskFullException;
-import io.minikafka.storage.OpenFileLimitException;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.HashMap;

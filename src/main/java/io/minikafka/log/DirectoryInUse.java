@@ -1,8 +1,8 @@
 package io.minikafka.log;
 
+import io.minikafka.disk.AlreadyLockedException;
+import io.minikafka.disk.Disk;
 import io.minikafka.log.file.LogFiles;
-import io.minikafka.storage.AlreadyLockedException;
-import io.minikafka.storage.Disk;
 import java.io.IOException;
 import java.nio.file.Path;
 

@@ -3,12 +3,15 @@ package io.minikafka.log;
 import io.minikafka.EngineObserver;
 import io.minikafka.PartitionId;
 import io.minikafka.Timers;
+import io.minikafka.disk.Disk;
+import io.minikafka.disk.NewerVersionException;
 import io.minikafka.log.backup.DirectorySnapshot;
 import io.minikafka.log.backup.Restore;
 import io.minikafka.log.compact.LogCleaner;
 import io.minikafka.log.file.CheckpointEntry;
 import io.minikafka.log.file.CheckpointFile;
 import io.minikafka.log.file.CleanEnd;
+import io.minikafka.log.file.DirectorySettings;
 import io.minikafka.log.file.FreeSpace;
 import io.minikafka.log.file.LocalMeta;
 import io.minikafka.log.file.LogFiles;
@@ -39,9 +42,6 @@ import io.minikafka.partition.MetaStore;
 import io.minikafka.partition.PartitionStore;
 import io.minikafka.partition.PartitionStores;
 import io.minikafka.partition.StoreSettings;
-import io.minikafka.storage.DirectorySettings;
-import io.minikafka.storage.Disk;
-import io.minikafka.storage.NewerVersionException;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
@@ -122,7 +122,7 @@ public final class LogDirectory implements PartitionStores {
   /**
    * Opens a data directory and creates it if need be.
    *
-   * @throws io.minikafka.storage.AlreadyLockedException if another broker has it
+   * @throws io.minikafka.disk.AlreadyLockedException if another broker has it
    * @throws NewerVersionException if a newer broker wrote it; but for the lock nothing was touched
    * @throws IOException if it cannot be read or written
    */

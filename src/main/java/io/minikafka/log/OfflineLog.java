@@ -2,6 +2,8 @@ package io.minikafka.log;
 
 import io.minikafka.EngineObserver;
 import io.minikafka.PartitionId;
+import io.minikafka.disk.Disk;
+import io.minikafka.disk.DiskFile;
 import io.minikafka.kafkabatch.Compression;
 import io.minikafka.kafkabatch.KafkaRecords;
 import io.minikafka.log.file.DamageRange;
@@ -18,8 +20,6 @@ import io.minikafka.log.segment.LogRules;
 import io.minikafka.log.segment.SegmentScan;
 import io.minikafka.log.segment.Window;
 import io.minikafka.record.BatchMarker;
-import io.minikafka.storage.Disk;
-import io.minikafka.storage.DiskFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

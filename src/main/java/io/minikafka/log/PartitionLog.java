@@ -1,6 +1,8 @@
 package io.minikafka.log;
 
 import io.minikafka.Pressure;
+import io.minikafka.disk.DiskFullException;
+import io.minikafka.disk.OpenFileLimitException;
 import io.minikafka.kafkabatch.TransactionFlags;
 import io.minikafka.log.compact.LogCleaner;
 import io.minikafka.log.compact.LogCompactor;
@@ -42,8 +44,6 @@ import io.minikafka.partition.admin.RepairAction;
 import io.minikafka.partition.admin.RepairResult;
 import io.minikafka.partition.admin.SegmentDescription;
 import io.minikafka.record.BatchMarker;
-import io.minikafka.storage.DiskFullException;
-import io.minikafka.storage.OpenFileLimitException;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;

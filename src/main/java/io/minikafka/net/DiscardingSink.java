@@ -5,13 +5,13 @@ import io.minikafka.codec.Sink;
 import java.nio.ByteBuffer;
 
 /** Where a response goes that nobody will get: releases its blobs. One use. */
-final class DiscardingSink implements Sink {
+public final class DiscardingSink implements Sink {
   private int blobsToSkip;
 
   /**
    * @param blobsToSkip the first so many have an owner already
    */
-  DiscardingSink(int blobsToSkip) {
+  public DiscardingSink(int blobsToSkip) {
     this.blobsToSkip = blobsToSkip;
   }
 

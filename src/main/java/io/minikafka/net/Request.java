@@ -103,7 +103,7 @@ public final class Request {
   /**
    * Counts the heap of many batches like a larger frame, so that producers wait instead of failing.
    */
-  void countBatches(long batches) {
+  public void countBatches(long batches) {
     batchBytes = batches * OVERHEAD_BYTES;
     connection.memory.addToFrames(batchBytes);
   }

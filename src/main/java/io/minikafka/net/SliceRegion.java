@@ -1,7 +1,7 @@
 package io.minikafka.net;
 
-import io.minikafka.storage.FileSlice;
-import io.minikafka.storage.LocalFile;
+import io.minikafka.disk.FileSlice;
+import io.minikafka.disk.LocalFile;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.DefaultFileRegion;
 import java.io.IOException;

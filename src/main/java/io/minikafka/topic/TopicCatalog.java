@@ -1,11 +1,11 @@
 package io.minikafka.topic;
 
 import io.minikafka.codec.MalformedException;
+import io.minikafka.disk.DiskFullException;
 import io.minikafka.partition.MetaStore;
 import io.minikafka.partition.NoRoomException;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Refusal;
-import io.minikafka.storage.DiskFullException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;

@@ -1,14 +1,14 @@
 package io.minikafka.topic;
 
 import io.minikafka.PartitionId;
+import io.minikafka.disk.DiskFullException;
+import io.minikafka.disk.OpenFileLimitException;
 import io.minikafka.partition.Partition;
 import io.minikafka.partition.PartitionSettings;
 import io.minikafka.partition.PartitionStores;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
-import io.minikafka.storage.DiskFullException;
-import io.minikafka.storage.OpenFileLimitException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -2,8 +2,8 @@ package io.minikafka.app;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.minikafka.app.Tally.Recovery;
 import io.minikafka.coordinator.Status;
+import io.minikafka.monitoring.RecoveryStats.Recovery;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;

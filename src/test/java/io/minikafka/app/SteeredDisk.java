@@ -1,8 +1,8 @@
 package io.minikafka.app;
 
-import io.minikafka.storage.DiskFile;
-import io.minikafka.storage.ForwardingDisk;
-import io.minikafka.storage.LocalDisk;
+import io.minikafka.disk.DiskFile;
+import io.minikafka.disk.ForwardingDisk;
+import io.minikafka.disk.LocalDisk;
 import java.io.IOException;
 import java.nio.file.Path;
 

@@ -3,13 +3,13 @@ package io.minikafka.coordinator;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.minikafka.disk.LocalDisk;
 import io.minikafka.group.GroupEvent;
 import io.minikafka.group.GroupResult;
 import io.minikafka.group.nativeprotocol.NativeRequest;
 import io.minikafka.group.nativeprotocol.NativeResult;
 import io.minikafka.partition.admin.LogStats;
 import io.minikafka.sim.SimClock;
-import io.minikafka.storage.LocalDisk;
 import io.minikafka.topic.SettingChange;
 import java.io.IOException;
 import java.nio.file.Path;

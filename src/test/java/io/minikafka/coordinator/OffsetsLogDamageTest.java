@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.minikafka.disk.LocalDisk;
 import io.minikafka.group.GroupEvent;
 import io.minikafka.group.GroupResult;
 import io.minikafka.group.nativeprotocol.NativeRequest;
@@ -11,7 +12,6 @@ import io.minikafka.partition.FakeStore;
 import io.minikafka.partition.admin.DamagedRange;
 import io.minikafka.record.BatchMarker;
 import io.minikafka.sim.SimClock;
-import io.minikafka.storage.LocalDisk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;

@@ -4,7 +4,7 @@ import static java.util.stream.Collectors.joining;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.minikafka.app.EmbeddedBroker;
-import io.minikafka.kafka.KafkaWire;
+import io.minikafka.frontend.kafka.KafkaWire;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

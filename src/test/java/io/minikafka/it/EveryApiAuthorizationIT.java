@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import io.grpc.reflection.v1.ServerReflectionProto;
 import io.minikafka.Caller;
-import io.minikafka.admin.AdminDescriptors;
 import io.minikafka.admin.v1.AclServiceCreateRequest;
 import io.minikafka.admin.v1.AclServiceGrpc;
 import io.minikafka.admin.v1.GroupServiceApplyOffsetResetRequest;
@@ -19,7 +18,8 @@ import io.minikafka.admin.v1.TopicServiceCreateRequest;
 import io.minikafka.admin.v1.TopicServiceDeleteRequest;
 import io.minikafka.admin.v1.TopicServiceGrpc;
 import io.minikafka.admin.v1.TopicServiceListRequest;
-import io.minikafka.kafka.KafkaWire;
+import io.minikafka.frontend.grpc.AdminDescriptors;
+import io.minikafka.frontend.kafka.KafkaWire;
 import io.minikafka.protocol.Calls;
 import io.minikafka.security.ResourceType;
 import io.minikafka.security.TestAcls;

@@ -3,8 +3,8 @@ package io.minikafka.it;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.minikafka.kafka.DataRequests;
-import io.minikafka.kafka.KafkaWire;
+import io.minikafka.frontend.kafka.DataRequests;
+import io.minikafka.frontend.kafka.KafkaWire;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

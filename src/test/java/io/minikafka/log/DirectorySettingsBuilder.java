@@ -1,6 +1,6 @@
 package io.minikafka.log;
 
-import io.minikafka.storage.DirectorySettings;
+import io.minikafka.log.file.DirectorySettings;
 
 /** Settings for a test's data directory. By default it has no journal and no disk reserve. */
 public final class DirectorySettingsBuilder {

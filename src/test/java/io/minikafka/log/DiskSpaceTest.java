@@ -5,14 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.minikafka.disk.Disk;
+import io.minikafka.disk.ForwardingDisk;
+import io.minikafka.disk.LocalDisk;
 import io.minikafka.partition.Cleanup;
 import io.minikafka.partition.FlushPolicy;
 import io.minikafka.partition.NoRoomException;
 import io.minikafka.partition.PartitionStore;
 import io.minikafka.partition.StoreSettings;
-import io.minikafka.storage.Disk;
-import io.minikafka.storage.ForwardingDisk;
-import io.minikafka.storage.LocalDisk;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.PartitionId;
+import io.minikafka.disk.NewerVersionException;
 import io.minikafka.kafkabatch.Compression;
 import io.minikafka.kafkabatch.KafkaBatches;
 import io.minikafka.log.file.LogFiles;
@@ -16,7 +17,6 @@ import io.minikafka.record.BatchMarker;
 import io.minikafka.record.PartitionHash;
 import io.minikafka.sim.PowerOff;
 import io.minikafka.sim.SimDisk;
-import io.minikafka.storage.NewerVersionException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

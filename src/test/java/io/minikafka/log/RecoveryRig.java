@@ -5,13 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.EngineObserver;
 import io.minikafka.PartitionId;
+import io.minikafka.disk.Disk;
 import io.minikafka.log.file.CheckpointEntry;
 import io.minikafka.log.file.LogFiles;
 import io.minikafka.log.file.Quarantine;
 import io.minikafka.log.file.UnrecognizedFiles;
 import io.minikafka.log.recovery.LogRecovery;
 import io.minikafka.log.recovery.RecoveredLog;
-import io.minikafka.storage.Disk;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;

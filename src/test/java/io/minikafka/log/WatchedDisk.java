@@ -1,9 +1,9 @@
 package io.minikafka.log;
 
-import io.minikafka.storage.Disk;
-import io.minikafka.storage.DiskFile;
-import io.minikafka.storage.ForwardingDisk;
-import io.minikafka.storage.LocalDisk;
+import io.minikafka.disk.Disk;
+import io.minikafka.disk.DiskFile;
+import io.minikafka.disk.ForwardingDisk;
+import io.minikafka.disk.LocalDisk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

@@ -2,11 +2,11 @@ package io.minikafka.partition;
 
 import io.minikafka.PartitionId;
 import io.minikafka.codec.Blob;
-import io.minikafka.storage.Disk;
-import io.minikafka.storage.DiskFile;
-import io.minikafka.storage.DiskFullException;
-import io.minikafka.storage.FileSlice;
-import io.minikafka.storage.LocalDisk;
+import io.minikafka.disk.Disk;
+import io.minikafka.disk.DiskFile;
+import io.minikafka.disk.DiskFullException;
+import io.minikafka.disk.FileSlice;
+import io.minikafka.disk.LocalDisk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

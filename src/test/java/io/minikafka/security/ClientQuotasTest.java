@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.app.EmbeddedBroker;
-import io.minikafka.kafka.DataRequests;
-import io.minikafka.kafka.KafkaWire;
+import io.minikafka.frontend.kafka.DataRequests;
+import io.minikafka.frontend.kafka.KafkaWire;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;

@@ -22,7 +22,7 @@ import io.minikafka.client.ProducerSettings;
 import io.minikafka.client.SaslClient;
 import io.minikafka.client.ServerAddress;
 import io.minikafka.codec.Bytes;
-import io.minikafka.kafka.KafkaWire;
+import io.minikafka.frontend.kafka.KafkaWire;
 import io.minikafka.protocol.Api;
 import io.minikafka.protocol.Authenticate;
 import io.minikafka.protocol.Call;

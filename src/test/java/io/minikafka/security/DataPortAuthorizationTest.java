@@ -1,6 +1,6 @@
 package io.minikafka.security;
 
-import static io.minikafka.kafka.DataRequests.error;
+import static io.minikafka.frontend.kafka.DataRequests.error;
 import static io.minikafka.security.TestAcls.kafkaLogin;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -16,9 +16,9 @@ import io.minikafka.client.Credentials;
 import io.minikafka.client.ServerAddress;
 import io.minikafka.client.ServerException;
 import io.minikafka.client.TopicDescription;
-import io.minikafka.kafka.DataRequests;
-import io.minikafka.kafka.KafkaWire;
-import io.minikafka.kafka.SampleRequests;
+import io.minikafka.frontend.kafka.DataRequests;
+import io.minikafka.frontend.kafka.KafkaWire;
+import io.minikafka.frontend.kafka.SampleRequests;
 import io.minikafka.protocol.ErrorCode;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.minikafka.Caller;
-import io.minikafka.kafka.KafkaWire;
+import io.minikafka.frontend.kafka.KafkaWire;
 import io.minikafka.result.Result;
 import java.io.IOException;
 import java.util.stream.Stream;

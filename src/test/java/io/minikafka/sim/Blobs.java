@@ -3,7 +3,7 @@ package io.minikafka.sim;
 import io.minikafka.codec.Blob;
 import io.minikafka.codec.Bytes;
 import io.minikafka.codec.Chain;
-import io.minikafka.storage.FileSlice;
+import io.minikafka.disk.FileSlice;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;

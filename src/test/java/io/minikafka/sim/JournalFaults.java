@@ -1,11 +1,11 @@
 package io.minikafka.sim;
 
+import io.minikafka.disk.Disk;
+import io.minikafka.disk.DiskFile;
+import io.minikafka.disk.ForwardingDisk;
 import io.minikafka.log.file.JournalManifest;
 import io.minikafka.log.file.LogFiles;
 import io.minikafka.log.file.Reserve;
-import io.minikafka.storage.Disk;
-import io.minikafka.storage.DiskFile;
-import io.minikafka.storage.ForwardingDisk;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

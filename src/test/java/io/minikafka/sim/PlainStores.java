@@ -2,13 +2,13 @@ package io.minikafka.sim;
 
 import io.minikafka.PartitionId;
 import io.minikafka.Timers;
+import io.minikafka.disk.AtomicFile;
+import io.minikafka.disk.Disk;
+import io.minikafka.disk.DiskFile;
 import io.minikafka.partition.MetaStore;
 import io.minikafka.partition.PartitionStore;
 import io.minikafka.partition.PartitionStores;
 import io.minikafka.partition.StoreSettings;
-import io.minikafka.storage.AtomicFile;
-import io.minikafka.storage.Disk;
-import io.minikafka.storage.DiskFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;

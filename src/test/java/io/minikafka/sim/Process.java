@@ -1,8 +1,8 @@
 package io.minikafka.sim;
 
 import io.minikafka.EngineObserver;
+import io.minikafka.disk.Disk;
 import io.minikafka.partition.Partition;
-import io.minikafka.storage.Disk;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

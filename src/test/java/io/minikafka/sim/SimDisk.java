@@ -1,10 +1,10 @@
 package io.minikafka.sim;
 
-import io.minikafka.storage.AlreadyLockedException;
-import io.minikafka.storage.Disk;
-import io.minikafka.storage.DiskFile;
-import io.minikafka.storage.DiskFullException;
-import io.minikafka.storage.OpenFileLimitException;
+import io.minikafka.disk.AlreadyLockedException;
+import io.minikafka.disk.Disk;
+import io.minikafka.disk.DiskFile;
+import io.minikafka.disk.DiskFullException;
+import io.minikafka.disk.OpenFileLimitException;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.NoSuchFileException;

@@ -3,12 +3,12 @@ package io.minikafka.sim;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.minikafka.disk.AlreadyLockedException;
+import io.minikafka.disk.Disk.Mode;
+import io.minikafka.disk.DiskFile;
+import io.minikafka.disk.DiskFullException;
+import io.minikafka.disk.OpenFileLimitException;
 import io.minikafka.sim.SimDisk.Lie;
-import io.minikafka.storage.AlreadyLockedException;
-import io.minikafka.storage.Disk.Mode;
-import io.minikafka.storage.DiskFile;
-import io.minikafka.storage.DiskFullException;
-import io.minikafka.storage.OpenFileLimitException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

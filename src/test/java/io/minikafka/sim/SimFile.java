@@ -1,6 +1,6 @@
 package io.minikafka.sim;
 
-import io.minikafka.storage.DiskFile;
+import io.minikafka.disk.DiskFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

@@ -1,10 +1,10 @@
 package io.minikafka.sim;
 
+import io.minikafka.disk.Disk;
 import io.minikafka.log.DirectorySettingsBuilder;
 import io.minikafka.log.LogDirectory;
+import io.minikafka.log.file.DirectorySettings;
 import io.minikafka.partition.PartitionStores;
-import io.minikafka.storage.DirectorySettings;
-import io.minikafka.storage.Disk;
 import java.io.IOException;
 import java.util.function.UnaryOperator;
 

@@ -1,8 +1,8 @@
 package io.minikafka.sim;
 
-import io.minikafka.storage.Disk;
-import io.minikafka.storage.DiskFile;
-import io.minikafka.storage.ForwardingDisk;
+import io.minikafka.disk.Disk;
+import io.minikafka.disk.DiskFile;
+import io.minikafka.disk.ForwardingDisk;
 import java.io.IOException;
 import java.nio.file.Path;
 

@@ -2,6 +2,7 @@ package io.minikafka.topic;
 
 import io.minikafka.EngineObserver;
 import io.minikafka.TopicPartition;
+import io.minikafka.disk.Disk;
 import io.minikafka.log.DirectorySettingsBuilder;
 import io.minikafka.log.LogDirectory;
 import io.minikafka.partition.AppendResult;
@@ -11,7 +12,6 @@ import io.minikafka.sim.PowerOff;
 import io.minikafka.sim.SimClock;
 import io.minikafka.sim.SimDisk;
 import io.minikafka.sim.SimExecutor;
-import io.minikafka.storage.Disk;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.UUID;

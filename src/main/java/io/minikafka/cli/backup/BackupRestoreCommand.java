@@ -1,8 +1,8 @@
 package io.minikafka.cli.backup;
 
 import io.minikafka.cli.command.BaseCommand;
+import io.minikafka.disk.LocalDisk;
 import io.minikafka.log.backup.Restore;
-import io.minikafka.storage.LocalDisk;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;

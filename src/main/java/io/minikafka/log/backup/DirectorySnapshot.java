@@ -1,6 +1,7 @@
 package io.minikafka.log.backup;
 
 import io.minikafka.PartitionId;
+import io.minikafka.disk.Disk;
 import io.minikafka.log.file.CheckpointEntry;
 import io.minikafka.log.file.CheckpointFile;
 import io.minikafka.log.file.LogFiles;
@@ -14,7 +15,6 @@ import io.minikafka.partition.Backup;
 import io.minikafka.partition.FormatVersion;
 import io.minikafka.partition.MetaStore;
 import io.minikafka.partition.ProducerStates;
-import io.minikafka.storage.Disk;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;

@@ -1,12 +1,12 @@
 package io.minikafka.log.backup;
 
+import io.minikafka.disk.AtomicFile;
+import io.minikafka.disk.Disk;
+import io.minikafka.disk.DiskFile;
 import io.minikafka.log.file.Checkpoint;
 import io.minikafka.log.file.LogFiles;
 import io.minikafka.partition.Backup;
 import io.minikafka.partition.FormatVersion;
-import io.minikafka.storage.AtomicFile;
-import io.minikafka.storage.Disk;
-import io.minikafka.storage.DiskFile;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;

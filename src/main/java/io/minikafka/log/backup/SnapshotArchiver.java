@@ -1,12 +1,12 @@
 package io.minikafka.log.backup;
 
+import io.minikafka.disk.Disk;
+import io.minikafka.disk.DiskFile;
+import io.minikafka.disk.OpenFileLimitException;
 import io.minikafka.log.file.OffsetRange;
 import io.minikafka.log.segment.SegmentScan;
 import io.minikafka.log.segment.Window;
 import io.minikafka.partition.Backup;
-import io.minikafka.storage.Disk;
-import io.minikafka.storage.DiskFile;
-import io.minikafka.storage.OpenFileLimitException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

@@ -1,11 +1,11 @@
 package io.minikafka.log.compact;
 
+import io.minikafka.disk.Disk;
+import io.minikafka.disk.DiskFile;
+import io.minikafka.disk.DiskFullException;
 import io.minikafka.log.segment.GapEntry;
 import io.minikafka.log.segment.SegmentIndexes;
 import io.minikafka.record.BatchMarker;
-import io.minikafka.storage.Disk;
-import io.minikafka.storage.DiskFile;
-import io.minikafka.storage.DiskFullException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;

@@ -1,5 +1,6 @@
 package io.minikafka.log.compact;
 
+import io.minikafka.disk.DiskFile;
 import io.minikafka.kafkabatch.BatchFilter;
 import io.minikafka.kafkabatch.KafkaRecords;
 import io.minikafka.kafkabatch.OutputBuffer;
@@ -17,7 +18,6 @@ import io.minikafka.record.BatchMarker;
 import io.minikafka.record.EntriesHash;
 import io.minikafka.record.Entry;
 import io.minikafka.record.RecordView;
-import io.minikafka.storage.DiskFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;

@@ -2,9 +2,9 @@ package io.minikafka.log.compact;
 
 import io.minikafka.EngineObserver;
 import io.minikafka.Timers;
-import io.minikafka.storage.DirectorySettings;
-import io.minikafka.storage.DiskFullException;
-import io.minikafka.storage.OpenFileLimitException;
+import io.minikafka.disk.DiskFullException;
+import io.minikafka.disk.OpenFileLimitException;
+import io.minikafka.log.file.DirectorySettings;
 import java.io.IOException;
 import java.util.LinkedHashSet;
 import java.util.Set;

@@ -1,5 +1,6 @@
 package io.minikafka.log.compact;
 
+import io.minikafka.disk.DiskFile;
 import io.minikafka.log.file.DamageRange;
 import io.minikafka.log.segment.Found;
 import io.minikafka.log.segment.LogRules;
@@ -8,7 +9,6 @@ import io.minikafka.log.segment.SegmentScan;
 import io.minikafka.log.segment.Window;
 import io.minikafka.log.state.OpenLog;
 import io.minikafka.record.BatchMarker;
-import io.minikafka.storage.DiskFile;
 import java.io.IOException;
 import java.util.List;
 

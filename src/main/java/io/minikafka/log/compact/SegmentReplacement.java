@@ -1,12 +1,12 @@
 package io.minikafka.log.compact;
 
+import io.minikafka.disk.DiskFile;
 import io.minikafka.log.file.DamageRange;
 import io.minikafka.log.file.OffsetRange;
 import io.minikafka.log.file.SegmentSwap;
 import io.minikafka.log.segment.SealedSegment;
 import io.minikafka.log.state.LogState;
 import io.minikafka.log.state.OpenLog;
-import io.minikafka.storage.DiskFile;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;

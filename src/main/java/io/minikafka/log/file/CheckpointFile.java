@@ -2,10 +2,10 @@ package io.minikafka.log.file;
 
 import io.minikafka.PartitionId;
 import io.minikafka.codec.MalformedException;
+import io.minikafka.disk.AtomicFile;
+import io.minikafka.disk.Disk;
+import io.minikafka.disk.DiskFile;
 import io.minikafka.partition.FormatVersion;
-import io.minikafka.storage.AtomicFile;
-import io.minikafka.storage.Disk;
-import io.minikafka.storage.DiskFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

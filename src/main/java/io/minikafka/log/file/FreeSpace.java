@@ -1,7 +1,7 @@
 package io.minikafka.log.file;
 
+import io.minikafka.disk.Disk;
 import io.minikafka.partition.NoRoomException;
-import io.minikafka.storage.Disk;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicLong;

@@ -1,7 +1,7 @@
 package io.minikafka.log.file;
 
 import io.minikafka.PartitionId;
-import io.minikafka.storage.Disk;
+import io.minikafka.disk.Disk;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;

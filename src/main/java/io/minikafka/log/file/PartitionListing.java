@@ -1,6 +1,6 @@
 package io.minikafka.log.file;
 
-import io.minikafka.storage.Disk;
+import io.minikafka.disk.Disk;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;

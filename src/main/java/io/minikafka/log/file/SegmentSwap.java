@@ -1,7 +1,7 @@
 package io.minikafka.log.file;
 
-import io.minikafka.storage.Disk;
-import io.minikafka.storage.DiskFile;
+import io.minikafka.disk.Disk;
+import io.minikafka.disk.DiskFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collection;

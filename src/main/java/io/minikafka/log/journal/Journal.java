@@ -1,14 +1,14 @@
 package io.minikafka.log.journal;
 
+import io.minikafka.disk.Disk;
+import io.minikafka.disk.DiskFile;
+import io.minikafka.disk.DiskFullException;
 import io.minikafka.log.file.FreeSpace;
 import io.minikafka.log.file.JournalManifest;
 import io.minikafka.log.file.JournalManifest.Fence;
 import io.minikafka.log.file.LogFiles;
 import io.minikafka.log.file.Reserve;
 import io.minikafka.partition.NoRoomException;
-import io.minikafka.storage.Disk;
-import io.minikafka.storage.DiskFile;
-import io.minikafka.storage.DiskFullException;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;

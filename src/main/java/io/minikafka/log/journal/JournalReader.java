@@ -1,12 +1,12 @@
 package io.minikafka.log.journal;
 
 import io.minikafka.PartitionId;
+import io.minikafka.disk.Disk;
+import io.minikafka.disk.DiskFile;
 import io.minikafka.log.file.JournalManifest;
 import io.minikafka.log.file.JournalManifest.Fence;
 import io.minikafka.log.file.LogFiles;
 import io.minikafka.record.Crc32c;
-import io.minikafka.storage.Disk;
-import io.minikafka.storage.DiskFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;

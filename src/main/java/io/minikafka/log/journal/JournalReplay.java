@@ -1,13 +1,13 @@
 package io.minikafka.log.journal;
 
 import io.minikafka.PartitionId;
+import io.minikafka.disk.Disk;
+import io.minikafka.disk.DiskFile;
+import io.minikafka.disk.OpenFileLimitException;
 import io.minikafka.log.file.JournalManifest;
 import io.minikafka.log.file.JournalManifest.Fence;
 import io.minikafka.log.file.LogFiles;
 import io.minikafka.log.file.Reserve;
-import io.minikafka.storage.Disk;
-import io.minikafka.storage.DiskFile;
-import io.minikafka.storage.OpenFileLimitException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

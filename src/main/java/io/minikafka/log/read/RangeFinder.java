@@ -1,5 +1,6 @@
 package io.minikafka.log.read;
 
+import io.minikafka.disk.DiskFile;
 import io.minikafka.log.file.DamageRange;
 import io.minikafka.log.file.DamageRanges;
 import io.minikafka.log.segment.BadEntryException;
@@ -8,7 +9,6 @@ import io.minikafka.log.segment.LogSegment;
 import io.minikafka.log.segment.OffsetIndex;
 import io.minikafka.log.state.LogState;
 import io.minikafka.record.BatchMarker;
-import io.minikafka.storage.DiskFile;
 import java.io.IOException;
 import java.util.Optional;
 

@@ -1,5 +1,6 @@
 package io.minikafka.log.read;
 
+import io.minikafka.disk.DiskFile;
 import io.minikafka.kafkabatch.KafkaRecords;
 import io.minikafka.kafkabatch.ScratchMemory;
 import io.minikafka.log.file.DamageRange;
@@ -17,7 +18,6 @@ import io.minikafka.partition.AppendTimeLookup;
 import io.minikafka.partition.TimeLookup;
 import io.minikafka.record.BatchMarker;
 import io.minikafka.record.Entry;
-import io.minikafka.storage.DiskFile;
 import java.io.IOException;
 import java.util.function.Consumer;
 

@@ -1,5 +1,8 @@
 package io.minikafka.log.recovery;
 
+import io.minikafka.disk.Disk;
+import io.minikafka.disk.DiskFile;
+import io.minikafka.disk.DiskFullException;
 import io.minikafka.log.file.DamageRange;
 import io.minikafka.log.file.LogFiles;
 import io.minikafka.log.file.OffsetRange;
@@ -9,9 +12,6 @@ import io.minikafka.log.file.UnrecognizedFiles;
 import io.minikafka.log.segment.LogRules;
 import io.minikafka.log.segment.SegmentScan;
 import io.minikafka.log.segment.Window;
-import io.minikafka.storage.Disk;
-import io.minikafka.storage.DiskFile;
-import io.minikafka.storage.DiskFullException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

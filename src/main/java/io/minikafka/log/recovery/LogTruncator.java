@@ -1,12 +1,12 @@
 package io.minikafka.log.recovery;
 
 import io.minikafka.PartitionId;
+import io.minikafka.disk.Disk;
+import io.minikafka.disk.DiskFile;
+import io.minikafka.disk.DiskFullException;
 import io.minikafka.log.file.LogFiles;
 import io.minikafka.log.file.Quarantine;
 import io.minikafka.log.segment.ClosingGap;
-import io.minikafka.storage.Disk;
-import io.minikafka.storage.DiskFile;
-import io.minikafka.storage.DiskFullException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

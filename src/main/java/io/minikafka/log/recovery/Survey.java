@@ -1,5 +1,9 @@
 package io.minikafka.log.recovery;
 
+import io.minikafka.disk.AtomicFile;
+import io.minikafka.disk.Disk;
+import io.minikafka.disk.DiskFile;
+import io.minikafka.disk.OpenFileLimitException;
 import io.minikafka.log.file.CheckpointEntry;
 import io.minikafka.log.file.DamageRanges;
 import io.minikafka.log.file.LogFiles;
@@ -14,10 +18,6 @@ import io.minikafka.log.segment.TailWalk;
 import io.minikafka.log.segment.TimeIndex;
 import io.minikafka.log.segment.Window;
 import io.minikafka.record.BatchMarker;
-import io.minikafka.storage.AtomicFile;
-import io.minikafka.storage.Disk;
-import io.minikafka.storage.DiskFile;
-import io.minikafka.storage.OpenFileLimitException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

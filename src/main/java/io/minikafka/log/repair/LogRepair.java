@@ -1,5 +1,9 @@
 package io.minikafka.log.repair;
 
+import io.minikafka.disk.Disk;
+import io.minikafka.disk.DiskFile;
+import io.minikafka.disk.DiskFullException;
+import io.minikafka.disk.OpenFileLimitException;
 import io.minikafka.log.compact.GroupCleaning;
 import io.minikafka.log.compact.LogCompactor;
 import io.minikafka.log.compact.SegmentReplacement;
@@ -20,10 +24,6 @@ import io.minikafka.log.write.LogWriter;
 import io.minikafka.partition.admin.RepairAction;
 import io.minikafka.partition.admin.RepairResult;
 import io.minikafka.result.BrokerError;
-import io.minikafka.storage.Disk;
-import io.minikafka.storage.DiskFile;
-import io.minikafka.storage.DiskFullException;
-import io.minikafka.storage.OpenFileLimitException;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;

@@ -1,5 +1,6 @@
 package io.minikafka.log.repair;
 
+import io.minikafka.disk.DiskFile;
 import io.minikafka.log.file.DamageRange;
 import io.minikafka.log.segment.LogSegment;
 import io.minikafka.log.segment.SegmentScan;
@@ -9,7 +10,6 @@ import io.minikafka.log.state.LogState;
 import io.minikafka.log.state.OpenLog;
 import io.minikafka.partition.StoreOfflineException;
 import io.minikafka.partition.admin.LogCheck;
-import io.minikafka.storage.DiskFile;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
@@ -54,7 +54,7 @@ public final class LogScrub implements LogCheck {
   /** The segment that is being read. */
   private record Part(LogState.View view, DiskFile file, SegmentScan check) {}
 
-  /** See {@link io.minikafka.partition.PartitionStore#scrub}. */
+  /** See {@link io.minikafka.partition.admin.LogMaintenance#scrub}. */
   public static LogCheck ofSealedSegments(OpenLog log, long from) {
     var sealed = log.state().content().sealed();
     return sealed.isEmpty()

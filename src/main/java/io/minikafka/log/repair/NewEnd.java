@@ -1,5 +1,9 @@
 package io.minikafka.log.repair;
 
+import io.minikafka.disk.Disk;
+import io.minikafka.disk.DiskFile;
+import io.minikafka.disk.DiskFullException;
+import io.minikafka.disk.OpenFileLimitException;
 import io.minikafka.log.file.CheckpointEntry;
 import io.minikafka.log.file.DamageFile;
 import io.minikafka.log.file.DamageRange;
@@ -13,10 +17,6 @@ import io.minikafka.log.segment.SegmentScan;
 import io.minikafka.log.segment.Window;
 import io.minikafka.log.state.LogState;
 import io.minikafka.log.state.OpenLog;
-import io.minikafka.storage.Disk;
-import io.minikafka.storage.DiskFile;
-import io.minikafka.storage.DiskFullException;
-import io.minikafka.storage.OpenFileLimitException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 package io.minikafka.log.segment;
 
+import io.minikafka.disk.DiskFile;
 import io.minikafka.log.file.OffsetRange;
 import io.minikafka.partition.StampedBatch;
-import io.minikafka.storage.DiskFile;
 
 /**
  * The segment that grows. Its file and its indexes stay open and in memory.

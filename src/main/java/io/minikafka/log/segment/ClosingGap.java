@@ -1,9 +1,9 @@
 package io.minikafka.log.segment;
 
+import io.minikafka.disk.DiskFile;
 import io.minikafka.record.BatchMarker;
 import io.minikafka.record.EntriesHash;
 import io.minikafka.record.Entry;
-import io.minikafka.storage.DiskFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;

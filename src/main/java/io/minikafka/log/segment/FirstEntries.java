@@ -1,8 +1,8 @@
 package io.minikafka.log.segment;
 
+import io.minikafka.disk.DiskFile;
 import io.minikafka.record.BatchMarker;
 import io.minikafka.record.Entry;
-import io.minikafka.storage.DiskFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;

@@ -1,13 +1,13 @@
 package io.minikafka.log.segment;
 
+import io.minikafka.disk.AtomicFile;
+import io.minikafka.disk.Disk;
+import io.minikafka.disk.DiskFile;
+import io.minikafka.disk.OpenFileLimitException;
 import io.minikafka.log.file.DamageRange;
 import io.minikafka.log.file.DamageRanges;
 import io.minikafka.log.file.LogFiles;
 import io.minikafka.record.BatchMarker;
-import io.minikafka.storage.AtomicFile;
-import io.minikafka.storage.Disk;
-import io.minikafka.storage.DiskFile;
-import io.minikafka.storage.OpenFileLimitException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;

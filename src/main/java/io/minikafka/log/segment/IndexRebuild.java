@@ -1,8 +1,8 @@
 package io.minikafka.log.segment;
 
+import io.minikafka.disk.DiskFile;
 import io.minikafka.log.file.DamageRange;
 import io.minikafka.record.BatchMarker;
-import io.minikafka.storage.DiskFile;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.minikafka.log.segment;
 
+import io.minikafka.disk.DiskFile;
 import io.minikafka.record.Entry;
-import io.minikafka.storage.DiskFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;

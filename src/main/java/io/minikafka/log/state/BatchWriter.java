@@ -1,7 +1,7 @@
 package io.minikafka.log.state;
 
+import io.minikafka.disk.DiskFile;
 import io.minikafka.partition.StampedBatch;
-import io.minikafka.storage.DiskFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;

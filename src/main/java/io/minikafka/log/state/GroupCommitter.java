@@ -2,7 +2,7 @@ package io.minikafka.log.state;
 
 import io.minikafka.EngineObserver;
 import io.minikafka.Timers;
-import io.minikafka.storage.OpenFileLimitException;
+import io.minikafka.disk.OpenFileLimitException;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.LinkedHashSet;

@@ -1,12 +1,12 @@
 package io.minikafka.log.state;
 
+import io.minikafka.disk.DiskFullException;
+import io.minikafka.disk.OpenFileLimitException;
 import io.minikafka.log.file.Reserve;
 import io.minikafka.log.journal.Journal;
 import io.minikafka.log.journal.JournalFrame;
 import io.minikafka.log.segment.SegmentFile;
 import io.minikafka.partition.Wakeups;
-import io.minikafka.storage.DiskFullException;
-import io.minikafka.storage.OpenFileLimitException;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

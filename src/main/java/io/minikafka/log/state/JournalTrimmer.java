@@ -1,9 +1,9 @@
 package io.minikafka.log.state;
 
+import io.minikafka.disk.DiskFullException;
+import io.minikafka.disk.OpenFileLimitException;
 import io.minikafka.log.journal.Journal;
 import io.minikafka.log.segment.SegmentFile;
-import io.minikafka.storage.DiskFullException;
-import io.minikafka.storage.OpenFileLimitException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

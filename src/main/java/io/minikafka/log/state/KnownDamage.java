@@ -1,11 +1,11 @@
 package io.minikafka.log.state;
 
+import io.minikafka.disk.DiskFullException;
+import io.minikafka.disk.OpenFileLimitException;
 import io.minikafka.log.file.DamageFile;
 import io.minikafka.log.file.DamageRange;
 import io.minikafka.log.file.DamageRanges;
 import io.minikafka.log.segment.LogSegment;
-import io.minikafka.storage.DiskFullException;
-import io.minikafka.storage.OpenFileLimitException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,5 +1,6 @@
 package io.minikafka.log.state;
 
+import io.minikafka.disk.ForceFailedException;
 import io.minikafka.kafkabatch.TransactionFlags;
 import io.minikafka.log.file.TransactionFiles;
 import io.minikafka.log.file.TransactionFiles.Aborted;
@@ -9,7 +10,6 @@ import io.minikafka.partition.OpenTransaction;
 import io.minikafka.partition.StampedBatch;
 import io.minikafka.partition.TransactionIndex;
 import io.minikafka.record.BatchMarker;
-import io.minikafka.storage.ForceFailedException;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;

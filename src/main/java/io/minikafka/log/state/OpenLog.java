@@ -1,6 +1,10 @@
 package io.minikafka.log.state;
 
 import io.minikafka.PartitionId;
+import io.minikafka.disk.Disk;
+import io.minikafka.disk.DiskFile;
+import io.minikafka.disk.DiskFullException;
+import io.minikafka.disk.OpenFileLimitException;
 import io.minikafka.log.file.CheckpointEntry;
 import io.minikafka.log.file.LogFiles;
 import io.minikafka.log.file.OffsetRange;
@@ -19,10 +23,6 @@ import io.minikafka.log.segment.Window;
 import io.minikafka.partition.PartitionStore;
 import io.minikafka.partition.ProducerStates;
 import io.minikafka.partition.StoreSettings;
-import io.minikafka.storage.Disk;
-import io.minikafka.storage.DiskFile;
-import io.minikafka.storage.DiskFullException;
-import io.minikafka.storage.OpenFileLimitException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

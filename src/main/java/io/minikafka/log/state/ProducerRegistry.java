@@ -2,12 +2,12 @@ package io.minikafka.log.state;
 
 import io.minikafka.PartitionId;
 import io.minikafka.Timers;
+import io.minikafka.disk.ForceFailedException;
+import io.minikafka.log.file.DirectorySettings;
 import io.minikafka.log.file.ProducerSnapshotFile;
 import io.minikafka.log.file.ProducerSnapshotFile.Entry;
 import io.minikafka.partition.ProducerState;
 import io.minikafka.partition.ProducerStates;
-import io.minikafka.storage.DirectorySettings;
-import io.minikafka.storage.ForceFailedException;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;

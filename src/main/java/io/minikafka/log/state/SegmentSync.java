@@ -1,10 +1,10 @@
 package io.minikafka.log.state;
 
 import io.minikafka.PartitionId;
+import io.minikafka.disk.ForceFailedException;
 import io.minikafka.log.file.JournalManifest.Fence;
 import io.minikafka.log.journal.Journal;
 import io.minikafka.log.segment.SegmentFile;
-import io.minikafka.storage.ForceFailedException;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.util.concurrent.atomic.AtomicReference;

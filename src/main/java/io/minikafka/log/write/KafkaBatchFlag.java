@@ -1,5 +1,6 @@
 package io.minikafka.log.write;
 
+import io.minikafka.disk.Disk;
 import io.minikafka.kafkabatch.KafkaBatch;
 import io.minikafka.log.file.LogFiles;
 import io.minikafka.log.state.OpenLog;
@@ -7,7 +8,6 @@ import io.minikafka.partition.FormatVersion;
 import io.minikafka.partition.MetaStore;
 import io.minikafka.partition.StampedBatch;
 import io.minikafka.record.BatchMarker;
-import io.minikafka.storage.Disk;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

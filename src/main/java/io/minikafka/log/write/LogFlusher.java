@@ -1,5 +1,6 @@
 package io.minikafka.log.write;
 
+import io.minikafka.disk.OpenFileLimitException;
 import io.minikafka.log.journal.JournalEntry;
 import io.minikafka.log.journal.JournalFrame;
 import io.minikafka.log.segment.ActiveSegment;
@@ -11,7 +12,6 @@ import io.minikafka.log.state.JournalCommitter.Staged;
 import io.minikafka.log.state.LogState;
 import io.minikafka.log.state.OpenLog;
 import io.minikafka.partition.FlushPolicy;
-import io.minikafka.storage.OpenFileLimitException;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;

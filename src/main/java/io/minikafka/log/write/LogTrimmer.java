@@ -198,7 +198,7 @@ public final class LogTrimmer {
     return last == SealedSegment.NO_BATCH || nowMs - last > retentionMs;
   }
 
-  /** See {@link io.minikafka.partition.PartitionStore#deletionOutlook}; may block. */
+  /** See {@link io.minikafka.partition.admin.LogMaintenance#deletionOutlook}; may block. */
   public DeletionOutlook outlook(long offset) throws IOException {
     StoreSettings settings = log.settings();
     LogState now = log.state();

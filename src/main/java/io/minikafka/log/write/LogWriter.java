@@ -1,5 +1,7 @@
 package io.minikafka.log.write;
 
+import io.minikafka.disk.DiskFile;
+import io.minikafka.disk.DiskFullException;
 import io.minikafka.log.file.LogFiles;
 import io.minikafka.log.segment.ActiveSegment;
 import io.minikafka.log.segment.LogSegment;
@@ -12,8 +14,6 @@ import io.minikafka.log.state.OpenLog;
 import io.minikafka.partition.NoRoomException;
 import io.minikafka.partition.StampedBatch;
 import io.minikafka.partition.StoreOfflineException;
-import io.minikafka.storage.DiskFile;
-import io.minikafka.storage.DiskFullException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.minikafka.log.write;
 
+import io.minikafka.disk.Disk;
+import io.minikafka.disk.DiskFile;
 import io.minikafka.log.file.LogFiles;
 import io.minikafka.log.state.OpenLog;
-import io.minikafka.storage.Disk;
-import io.minikafka.storage.DiskFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicReference;

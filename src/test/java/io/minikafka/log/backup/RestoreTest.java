@@ -6,12 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.minikafka.disk.NewerVersionException;
 import io.minikafka.log.file.CheckpointFile;
 import io.minikafka.log.file.LogFiles;
 import io.minikafka.partition.Backup;
 import io.minikafka.partition.FormatVersion;
 import io.minikafka.sim.SimDisk;
-import io.minikafka.storage.NewerVersionException;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -8,14 +8,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.EngineObserver;
 import io.minikafka.PartitionId;
+import io.minikafka.disk.Disk;
+import io.minikafka.disk.DiskFile;
+import io.minikafka.disk.DiskFullException;
 import io.minikafka.log.KeyedLog;
 import io.minikafka.log.LogBench;
 import io.minikafka.log.file.SegmentSwap;
 import io.minikafka.partition.ReadResult;
 import io.minikafka.record.RecordReader;
-import io.minikafka.storage.Disk;
-import io.minikafka.storage.DiskFile;
-import io.minikafka.storage.DiskFullException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;

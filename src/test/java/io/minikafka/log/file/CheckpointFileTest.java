@@ -7,10 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.PartitionId;
 import io.minikafka.codec.MalformedException;
+import io.minikafka.disk.Disk;
+import io.minikafka.disk.LocalDisk;
+import io.minikafka.disk.NewerVersionException;
 import io.minikafka.record.Crc32c;
-import io.minikafka.storage.Disk;
-import io.minikafka.storage.LocalDisk;
-import io.minikafka.storage.NewerVersionException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;

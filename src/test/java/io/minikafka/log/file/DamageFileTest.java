@@ -3,9 +3,9 @@ package io.minikafka.log.file;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.minikafka.disk.LocalDisk;
 import io.minikafka.golden.HexText;
 import io.minikafka.record.Crc32c;
-import io.minikafka.storage.LocalDisk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;

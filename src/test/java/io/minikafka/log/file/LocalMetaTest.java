@@ -5,12 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.minikafka.disk.Disk;
+import io.minikafka.disk.DiskFullException;
+import io.minikafka.disk.ForceFailedException;
+import io.minikafka.disk.LocalDisk;
 import io.minikafka.log.WatchedDisk;
 import io.minikafka.partition.MetaStore;
-import io.minikafka.storage.Disk;
-import io.minikafka.storage.DiskFullException;
-import io.minikafka.storage.ForceFailedException;
-import io.minikafka.storage.LocalDisk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

@@ -6,13 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.minikafka.disk.Disk;
 import io.minikafka.log.KeyedLog;
 import io.minikafka.log.file.Reserve;
 import io.minikafka.partition.PartitionStore;
 import io.minikafka.partition.admin.RepairAction;
 import io.minikafka.sim.JournalFaults;
 import io.minikafka.sim.PowerOff;
-import io.minikafka.storage.Disk;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.EngineObserver;
 import io.minikafka.PartitionId;
+import io.minikafka.disk.Disk;
 import io.minikafka.log.DirectorySettingsBuilder;
 import io.minikafka.log.LogBench;
 import io.minikafka.log.file.LogFiles;
@@ -13,7 +14,6 @@ import io.minikafka.partition.admin.DamagedRange;
 import io.minikafka.partition.admin.LogCheck;
 import io.minikafka.record.BatchBuilder;
 import io.minikafka.sim.SimDisk;
-import io.minikafka.storage.Disk;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

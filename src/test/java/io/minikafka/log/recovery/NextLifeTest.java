@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.minikafka.disk.OpenFileLimitException;
 import io.minikafka.log.LogBench;
 import io.minikafka.log.RecoveryRig;
 import io.minikafka.log.UnforcedDisk;
@@ -14,7 +15,6 @@ import io.minikafka.partition.MetaStore;
 import io.minikafka.partition.PartitionStore;
 import io.minikafka.sim.PowerOff;
 import io.minikafka.sim.SimDisk;
-import io.minikafka.storage.OpenFileLimitException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.minikafka.disk.DiskFullException;
+import io.minikafka.disk.OpenFileLimitException;
 import io.minikafka.log.RecoveryRig;
 import io.minikafka.log.UnforcedDisk;
 import io.minikafka.log.WrittenLog;
@@ -13,8 +15,6 @@ import io.minikafka.log.file.LogFiles;
 import io.minikafka.record.BatchMarker;
 import io.minikafka.record.Crc32c;
 import io.minikafka.record.Entry;
-import io.minikafka.storage.DiskFullException;
-import io.minikafka.storage.OpenFileLimitException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;

@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
+import io.minikafka.disk.Disk;
+import io.minikafka.disk.ForwardingDisk;
 import io.minikafka.log.LogBench;
 import io.minikafka.log.RepairRig;
 import io.minikafka.log.file.LogFiles;
@@ -15,8 +17,6 @@ import io.minikafka.partition.admin.RepairAction;
 import io.minikafka.partition.admin.RepairResult;
 import io.minikafka.sim.PowerOff;
 import io.minikafka.sim.SimDisk;
-import io.minikafka.storage.Disk;
-import io.minikafka.storage.ForwardingDisk;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -281,7 +281,7 @@ class RepairCrashTest {
     return below ->
         new ForwardingDisk(below) {
           @Override
-          public io.minikafka.storage.DiskFile open(Path file, Mode mode) throws IOException {
+          public io.minikafka.disk.DiskFile open(Path file, Mode mode) throws IOException {
             var opened = disk.open(file, mode);
             String name = file.getFileName().toString();
             boolean left =

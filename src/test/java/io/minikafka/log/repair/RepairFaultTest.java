@@ -84,7 +84,7 @@ class RepairFaultTest {
         bench.disk.fault =
             (what, path) -> {
               if (what.equals("write") && path.toString().endsWith(where)) {
-                throw new io.minikafka.storage.DiskFullException("no room for " + path);
+                throw new io.minikafka.disk.DiskFullException("no room for " + path);
               }
             };
         assertEquals(BrokerError.DISK_FULL, refused(action).error());
@@ -105,7 +105,7 @@ class RepairFaultTest {
     bench.disk.fault =
         (what, path) -> {
           if (what.equals("write") && path.toString().endsWith(".cut")) {
-            throw new io.minikafka.storage.DiskFullException("no room for " + path);
+            throw new io.minikafka.disk.DiskFullException("no room for " + path);
           }
         };
     RepairResult.Refused refused =

@@ -5,11 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.minikafka.disk.OpenFileLimitException;
 import io.minikafka.log.LogBench;
 import io.minikafka.log.WatchedDisk;
 import io.minikafka.log.file.LogFiles;
 import io.minikafka.partition.PartitionStore;
-import io.minikafka.storage.OpenFileLimitException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;

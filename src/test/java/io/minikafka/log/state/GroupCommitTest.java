@@ -6,13 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.PartitionId;
+import io.minikafka.disk.OpenFileLimitException;
 import io.minikafka.log.DirectorySettingsBuilder;
 import io.minikafka.log.LogBench;
 import io.minikafka.partition.FlushPolicy;
 import io.minikafka.partition.PartitionStore;
 import io.minikafka.partition.ReadResult.Entries;
 import io.minikafka.partition.StoreOfflineException;
-import io.minikafka.storage.OpenFileLimitException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.PartitionId;
+import io.minikafka.disk.DiskFullException;
+import io.minikafka.disk.ForceFailedException;
 import io.minikafka.log.LogBench;
 import io.minikafka.log.WatchedDisk;
 import io.minikafka.log.file.LogFiles;
@@ -12,8 +14,6 @@ import io.minikafka.partition.NoRoomException;
 import io.minikafka.partition.PartitionStore;
 import io.minikafka.partition.StampedBatch;
 import io.minikafka.partition.StoreOfflineException;
-import io.minikafka.storage.DiskFullException;
-import io.minikafka.storage.ForceFailedException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.minikafka.disk.DiskFullException;
 import io.minikafka.log.LogBench;
 import io.minikafka.log.RepairRig;
 import io.minikafka.log.file.LogFiles;
@@ -12,7 +13,6 @@ import io.minikafka.partition.PartitionStore;
 import io.minikafka.partition.ReadResult;
 import io.minikafka.partition.ReadResult.Entries;
 import io.minikafka.record.RecordReader;
-import io.minikafka.storage.DiskFullException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;

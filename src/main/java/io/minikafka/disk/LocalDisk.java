@@ -1,0 +1,288 @@
+package io.minikafka.disk;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
+import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.DirectoryNotEmptyException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.NotDirectoryException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The file system of this machine, through NIO. Any thread. */
+public final class LocalDisk implements Disk {
+  /** Lock files this process holds, whichever instance took them. */
+  private static final Set<Path> HELD = ConcurrentHashMap.newKeySet();
+
+  /**
+   * Channels that are never closed: closing any channel of a file drops every lock this process has
+   * on it.
+   */
+  private static final Queue<FileChannel> KEPT_OPEN = new ConcurrentLinkedQueue<>();
+
+  /** One at a time: who finds a directory there may rely on its name being durable. */
+  private static final Object CREATING = new Object();
+
+  static {
+    Errno.loadTranslations();
+  }
+
+  @Override
+  public DiskFile openUncached(Path file) throws IOException {
+    try {
+      refuseAllButRegular(file);
+      return new DirectFile(file);
+    } catch (IOException | UnsupportedOperationException e) {
+      // Either the file system lacks O_DIRECT, or this reports the same error.
+      return open(file, Mode.READ);
+    }
+  }
+
+  @Override
+  public DiskFile open(Path file, Mode mode) throws IOException {
+    Set<StandardOpenOption> options =
+        switch (mode) {
+          case READ -> Set.of(StandardOpenOption.READ);
+          case WRITE -> Set.of(StandardOpenOption.READ, StandardOpenOption.WRITE);
+          case CREATE ->
+              Set.of(
+                  StandardOpenOption.READ, StandardOpenOption.WRITE, StandardOpenOption.CREATE_NEW);
+        };
+    try {
+      if (mode == Mode.READ) {
+        refuseAllButRegular(file);
+      }
+      return new LocalFile(file, FileChannel.open(file, options, permissions(file)));
+    } catch (IOException e) {
+      throw classify(file, e);
+    }
+  }
+
+  /**
+   * Hides password hashes and ACLs from other users, whatever the umask. The group keeps access
+   * because a pod's UID can change between starts.
+   */
+  private static FileAttribute<?>[] permissions(Path file) {
+    return String.valueOf(file.getFileName()).startsWith("security-")
+            && file.getFileSystem().supportedFileAttributeViews().contains("posix")
+        ? new FileAttribute<?>[] {
+          PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-r-----"))
+        }
+        : new FileAttribute<?>[0];
+  }
+
+  /** What is not there passes. To open a pipe would block for ever. */
+  private static void refuseAllButRegular(Path file) throws IOException {
+    Optional<BasicFileAttributes> there = attributes(file);
+    if (there.isPresent() && !there.get().isRegularFile()) {
+      throw new IOException(file + " is not a regular file");
+    }
+  }
+
+  @Override
+  public List<String> list(Path directory) throws IOException {
+    try (Stream<Path> entries = Files.list(directory)) {
+      return entries.map(path -> path.getFileName().toString()).sorted().toList();
+    } catch (NotDirectoryException e) {
+      throw new NoSuchFileException(directory.toString(), null, "not a directory");
+    } catch (UncheckedIOException e) {
+      throw new IOException("cannot list " + directory, e);
+    } catch (IOException e) {
+      throw classify(directory, e);
+    }
+  }
+
+  @Override
+  public boolean isDirectory(Path path) throws IOException {
+    return attributes(path).map(BasicFileAttributes::isDirectory).orElse(false);
+  }
+
+  @Override
+  public boolean isRegularFile(Path path) throws IOException {
+    return attributes(path).map(BasicFileAttributes::isRegularFile).orElse(false);
+  }
+
+  @Override
+  public boolean exists(Path path) throws IOException {
+    return attributes(path).isPresent();
+  }
+
+  @Override
+  public long size(Path file) throws IOException {
+    return Files.size(file);
+  }
+
+  /** Empty only if there is certainly no such file; one that cannot be looked at is an error. */
+  private static Optional<BasicFileAttributes> attributes(Path path) throws IOException {
+    try {
+      return Optional.of(Files.readAttributes(path, BasicFileAttributes.class));
+    } catch (NoSuchFileException e) {
+      return Optional.empty();
+    } catch (FileSystemException e) {
+      Path parent = path.getParent();
+      if (parent != null && Files.isRegularFile(parent)) {
+        return Optional.empty();
+      }
+      throw e;
+    }
+  }
+
+  @Override
+  public void createDirectories(Path directory) throws IOException {
+    synchronized (CREATING) {
+      Deque<Path> missing = new ArrayDeque<>();
+      for (@Nullable Path at = directory.toAbsolutePath();
+          at != null && !isDirectory(at);
+          at = at.getParent()) {
+        missing.push(at);
+      }
+      for (Path at : missing) {
+        try {
+          Files.createDirectory(at);
+        } catch (IOException e) {
+          throw classify(directory, e);
+        }
+        Path parent = at.getParent();
+        if (parent != null) {
+          forceNames(parent);
+        }
+      }
+    }
+  }
+
+  @Override
+  public void createDirectory(Path directory) throws IOException {
+    try {
+      Files.createDirectory(directory);
+    } catch (FileAlreadyExistsException e) {
+      if (!isDirectory(directory)) {
+        throw e;
+      }
+    } catch (IOException e) {
+      throw classify(directory, e);
+    }
+  }
+
+  @Override
+  public void rename(Path from, Path to) throws IOException {
+    try {
+      Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
+    } catch (IOException e) {
+      throw classify(from, e);
+    }
+  }
+
+  @Override
+  public void link(Path file, Path link) throws IOException {
+    try {
+      Files.createLink(link, Files.isSymbolicLink(file) ? file.toRealPath() : file);
+    } catch (IOException e) {
+      throw classify(file, e);
+    }
+  }
+
+  @Override
+  public void delete(Path path) throws IOException {
+    try {
+      Files.deleteIfExists(path);
+    } catch (DirectoryNotEmptyException e) {
+      throw new IOException(path + " is not empty", e);
+    } catch (IOException e) {
+      throw classify(path, e);
+    }
+  }
+
+  @Override
+  public void forceDirectory(Path directory) throws IOException {
+    try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
+      channel.force(true);
+    } catch (IOException e) {
+      throw classify(directory, e);
+    }
+  }
+
+  @Override
+  public long usableBytes(Path directory) throws IOException {
+    // Appends call this. File makes one system call but reports a failure as 0; FileStore throws,
+    // but parses the mount table first.
+    long bytes = directory.toFile().getUsableSpace();
+    return bytes > 0 ? bytes : Files.getFileStore(directory).getUsableSpace();
+  }
+
+  @Override
+  public long totalBytes(Path directory) {
+    return directory.toFile().getTotalSpace();
+  }
+
+  @Override
+  public DiskLock lock(Path file) throws IOException {
+    Path key = file.toAbsolutePath().resolveSibling("").toRealPath().resolve(file.getFileName());
+    // Asked before the file is opened: closing any channel on it would drop this process's lock.
+    if (!HELD.add(key)) {
+      throw new AlreadyLockedException(file + " is locked by another broker in this process");
+    }
+    try {
+      refuseAllButRegular(file);
+      FileChannel channel =
+          FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+      FileLock lock = tryLock(channel, file);
+      if (lock == null) {
+        channel.close();
+        throw new AlreadyLockedException(file + " is locked by another process");
+      }
+      AtomicBoolean released = new AtomicBoolean();
+      return () -> {
+        if (!released.getAndSet(true)) {
+          try {
+            channel.close();
+          } finally {
+            HELD.remove(key);
+          }
+        }
+      };
+    } catch (IOException e) {
+      HELD.remove(key);
+      throw classify(file, e);
+    }
+  }
+
+  private static @Nullable FileLock tryLock(FileChannel channel, Path file) throws IOException {
+    try {
+      return channel.tryLock();
+    } catch (OverlappingFileLockException e) {
+      KEPT_OPEN.add(channel);
+      throw new AlreadyLockedException(file + " is locked by this process under another name");
+    }
+  }
+
+  static IOException classify(Path path, IOException e) {
+    String message = String.valueOf(e.getMessage());
+    if (Errno.ENOSPC.caused(e) || Errno.EDQUOT.caused(e)) {
+      return new DiskFullException(path + ": " + message, e);
+    }
+    if (Errno.EMFILE.caused(e) || Errno.ENFILE.caused(e)) {
+      return new OpenFileLimitException(path + ": " + message, e);
+    }
+    return e;
+  }
+}

@@ -1,0 +1,106 @@
+package io.minikafka.frontend.grpc;
+
+import io.minikafka.Caller;
+import io.minikafka.admin.v1.AclService;
+import io.minikafka.admin.v1.AclServiceCreateRequest;
+import io.minikafka.admin.v1.AclServiceCreateResponse;
+import io.minikafka.admin.v1.AclServiceDeleteRequest;
+import io.minikafka.admin.v1.AclServiceDeleteResponse;
+import io.minikafka.admin.v1.AclServiceListRequest;
+import io.minikafka.admin.v1.AclServiceListResponse;
+import io.minikafka.result.Refusal;
+import io.minikafka.result.Result;
+import io.minikafka.security.Acl;
+import io.minikafka.security.Authorizer;
+import io.quarkus.grpc.GrpcService;
+import io.smallrye.mutiny.Uni;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+
+/** Manages ACLs over gRPC. */
+@GrpcService
+public class AclGrpcService implements AclService {
+  private final Calls calls;
+
+  AclGrpcService(BrokerAccess broker) {
+    this.calls = new Calls("AclService", broker);
+  }
+
+  @Override
+  public Uni<AclServiceCreateResponse> create(AclServiceCreateRequest request) {
+    return ask(
+        (authorizer, caller) ->
+            parse(request.getAclsList())
+                .compose(acls -> authorizer.create(caller, acls, request.getValidateOnly())),
+        acls -> AclServiceCreateResponse.newBuilder().addAllAcls(acls).build());
+  }
+
+  @Override
+  public Uni<AclServiceDeleteResponse> delete(AclServiceDeleteRequest request) {
+    return ask(
+        (authorizer, caller) ->
+            parse(request.getAclsList())
+                .compose(
+                    acls ->
+                        authorizer.delete(
+                            caller, Set.copyOf(acls)::contains, request.getValidateOnly())),
+        acls -> AclServiceDeleteResponse.newBuilder().addAllAcls(acls).build());
+  }
+
+  @Override
+  public Uni<AclServiceListResponse> list(AclServiceListRequest request) {
+    return ask(
+        (authorizer, _) -> CompletableFuture.completedFuture(Result.done(authorizer.list())),
+        acls -> AclServiceListResponse.newBuilder().addAllAcls(acls).build());
+  }
+
+  private <R> Uni<R> ask(
+      BiFunction<Authorizer, Caller, CompletableFuture<Result<List<Acl>>>> action,
+      Function<List<io.minikafka.admin.v1.Acl>, R> response) {
+    return calls.ask(
+        (controls, caller) ->
+            controls
+                .security()
+                .authorizer()
+                .compose(authorizer -> action.apply(authorizer, caller)),
+        acls -> response.apply(acls.stream().map(AclGrpcService::message).toList()));
+  }
+
+  private static Result<List<Acl>> parse(List<io.minikafka.admin.v1.Acl> messages) {
+    List<Acl> acls = new ArrayList<>();
+    for (var sent : messages) {
+      Result<Acl> parsed =
+          Acl.parse(
+              sent.getPrincipal(),
+              sent.getHost().isEmpty() ? Acl.ANY : sent.getHost(),
+              sent.getOperation(),
+              sent.getResourceType(),
+              sent.getResourceName(),
+              sent.getPrefixed(),
+              sent.getDeny());
+      switch (parsed) {
+        case Result.Done<Acl>(Acl acl) -> acls.add(acl);
+        case Result.Refused<Acl>(Refusal why) -> {
+          return Result.refused(why);
+        }
+      }
+    }
+    return Result.done(acls);
+  }
+
+  private static io.minikafka.admin.v1.Acl message(Acl acl) {
+    return io.minikafka.admin.v1.Acl.newBuilder()
+        .setPrincipal(acl.principal())
+        .setHost(acl.host())
+        .setOperation(acl.operation().name())
+        .setResourceType(acl.type().name())
+        .setResourceName(acl.name())
+        .setPrefixed(acl.prefixed())
+        .setDeny(acl.deny())
+        .build();
+  }
+}

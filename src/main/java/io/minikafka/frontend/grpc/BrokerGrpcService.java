@@ -1,0 +1,82 @@
+package io.minikafka.frontend.grpc;
+
+import static io.minikafka.security.Operation.DESCRIBE_CONFIGS;
+
+import io.minikafka.Caller;
+import io.minikafka.admin.v1.BrokerService;
+import io.minikafka.admin.v1.BrokerServiceCloseConnectionRequest;
+import io.minikafka.admin.v1.BrokerServiceCloseConnectionResponse;
+import io.minikafka.admin.v1.BrokerServiceDescribeRequest;
+import io.minikafka.admin.v1.BrokerServiceDescribeResponse;
+import io.minikafka.admin.v1.BrokerServiceListConnectionsRequest;
+import io.minikafka.admin.v1.BrokerServiceListConnectionsResponse;
+import io.minikafka.broker.BrokerAdministration;
+import io.minikafka.result.Result;
+import io.minikafka.security.Access;
+import io.quarkus.grpc.GrpcService;
+import io.smallrye.mutiny.Uni;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+
+/**
+ * {@code minikafka.admin.v1.BrokerService}: takes requests apart, asks the broker, puts answers
+ * together. Entered on event loops.
+ */
+@GrpcService
+public class BrokerGrpcService implements BrokerService {
+  private static final PageToken CONNECTIONS = PageToken.of("BrokerService.ListConnections");
+
+  private final Calls calls;
+
+  BrokerGrpcService(BrokerAccess broker) {
+    this.calls = new Calls("BrokerService", broker);
+  }
+
+  @Override
+  public Uni<BrokerServiceDescribeResponse> describe(BrokerServiceDescribeRequest request) {
+    return calls.withAccess(this::describeFor);
+  }
+
+  private Uni<BrokerServiceDescribeResponse> describeFor(Access access) {
+    return ask(BrokerAdministration::describe, BrokerMessages::description)
+        .map(
+            all ->
+                access.allowsCluster(DESCRIBE_CONFIGS)
+                    ? all
+                    : all.toBuilder().clearChangedSettings().build());
+  }
+
+  @Override
+  public Uni<BrokerServiceListConnectionsResponse> listConnections(
+      BrokerServiceListConnectionsRequest request) {
+    return ask(
+        (broker, caller) ->
+            CONNECTIONS
+                .number(request.getPageToken())
+                .compose(after -> broker.connections(caller, request.getPageSize(), after)),
+        page ->
+            BrokerServiceListConnectionsResponse.newBuilder()
+                .addAllConnections(
+                    page.connections().stream().map(BrokerMessages::connection).toList())
+                .setNextPageToken(CONNECTIONS.after(page.next()))
+                .build());
+  }
+
+  @Override
+  public Uni<BrokerServiceCloseConnectionResponse> closeConnection(
+      BrokerServiceCloseConnectionRequest request) {
+    return ask(
+        (broker, caller) -> broker.close(caller, request.getId(), request.getValidateOnly()),
+        closed ->
+            BrokerServiceCloseConnectionResponse.newBuilder()
+                .setConnection(BrokerMessages.connection(closed))
+                .build());
+  }
+
+  private <T, A> Uni<A> ask(
+      BiFunction<BrokerAdministration, Caller, CompletableFuture<Result<T>>> question,
+      Function<T, A> answer) {
+    return calls.ask((controls, caller) -> question.apply(controls.broker(), caller), answer);
+  }
+}

@@ -1,0 +1,212 @@
+package io.minikafka.frontend.grpc;
+
+import com.google.protobuf.Message;
+import io.grpc.Context;
+import io.grpc.Contexts;
+import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
+import io.grpc.Grpc;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.StatusRuntimeException;
+import io.minikafka.Caller;
+import io.minikafka.result.BrokerError;
+import io.minikafka.result.Refusal;
+import io.quarkus.grpc.GlobalInterceptor;
+import io.vertx.core.Vertx;
+import jakarta.enterprise.context.ApplicationScoped;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Notes of each call who makes it, how long they will wait and when they give up: of these the
+ * unified server tells its services nothing. Refuses a call that says how long in no way that gRPC
+ * knows, and one without a request, which is also what is left of one that cannot be read.
+ */
+@GlobalInterceptor
+@ApplicationScoped
+public class CallContext implements ServerInterceptor {
+  private static final Metadata.Key<String> TIMEOUT = ascii("grpc-timeout");
+  private static final Metadata.Key<String> USER_AGENT = ascii("user-agent");
+
+  /** Longest part of what a client calls itself that is kept. */
+  private static final int MAX_NAME_CHARS = 100;
+
+  private static final Refusal NO_REQUEST =
+      Refusal.of(
+          BrokerError.INVALID_REQUEST,
+          "the request is missing or malformed (for example invalid UTF-8 or a truncated field)");
+
+  private static final Context.Key<Call> KEY = Context.key("minikafka-call");
+
+  /** Counts down: calls of the control plane have negative numbers. */
+  private final AtomicLong lastNumber = new AtomicLong();
+
+  private final ResponseMemory memory;
+  private final BrokerAccess broker;
+
+  CallContext(ResponseMemory memory, BrokerAccess broker) {
+    this.broker = broker;
+    this.memory = memory;
+  }
+
+  /**
+   * @param timeout what the client gave the call; empty if it waits for ever
+   * @param cancelled completes when the client has given up, is gone, or has its answer
+   * @param outlet how fast the client takes an answer in parts
+   * @param request what it asks, there when the method is entered
+   */
+  record Call(
+      Caller caller,
+      Optional<Duration> timeout,
+      CompletableFuture<Void> cancelled,
+      FlowControl outlet,
+      AtomicReference<@Nullable Message> request) {
+    /** Of the fields that the request cannot do without, those that are not there. */
+    Optional<Refusal> missing() {
+      return Optional.ofNullable(request.get()).flatMap(RequiredFields::missing);
+    }
+
+    /** Whether the client's time was up before its call was read. Timers count in milliseconds. */
+    boolean isOver() {
+      return timeout.filter(given -> given.toMillis() < 1).isPresent();
+    }
+  }
+
+  /** Of the call whose method is being entered; ask before the first thread hop. */
+  static Call current() {
+    return KEY.get();
+  }
+
+  @Override
+  public <Q, A> ServerCall.Listener<Q> interceptCall(
+      ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+    CallAuthentication.Verdict verdict = CallAuthentication.verdict(call);
+    Caller caller =
+        new Caller(
+            lastNumber.decrementAndGet(),
+            verdict.principal(),
+            clientName(headers.get(USER_AGENT)),
+            host(call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR)));
+    DisconnectDetector.Exchange exchange = DisconnectDetector.current();
+    CompletableFuture<Void> cancelled = exchange.over();
+    EventLoopCall<Q, A> bound = new EventLoopCall<>(call, Vertx.currentContext(), exchange, memory);
+    if (verdict.refuses(bound)) {
+      return new ServerCall.Listener<>() {};
+    }
+    verdict.watch(bound, cancelled);
+    String given = headers.get(TIMEOUT);
+    Optional<Duration> timeout = timeout(given);
+    if (given != null && timeout.isEmpty()) {
+      Statuses.refuse(bound, noTimeout(given));
+      return new ServerCall.Listener<>() {};
+    }
+    Call noted = new Call(caller, timeout, cancelled, bound, new AtomicReference<>());
+    ServerCall.Listener<Q> listener =
+        Contexts.interceptCall(Context.current().withValue(KEY, noted), bound, headers, next);
+    return new SimpleForwardingServerCallListener<>(listener) {
+      private volatile boolean denied;
+
+      @Override
+      public void onMessage(Q message) {
+        denied = denied || (verdict.login() != null && denies(bound, caller, (Message) message));
+        if (denied) {
+          return;
+        }
+        if (message instanceof Message request) {
+          noted.request().set(request);
+        }
+        super.onMessage(message);
+      }
+
+      @Override
+      public void onHalfClose() {
+        if (denied) {
+          return;
+        }
+        if (noted.request().get() == null
+            && call.getMethodDescriptor().getType().clientSendsOneMessage()) {
+          Statuses.refuse(bound, NO_REQUEST);
+        } else if (!verdict.refuses(bound)) {
+          super.onHalfClose();
+        }
+      }
+
+      @Override
+      public void onReady() {
+        super.onReady();
+        bound.ready();
+      }
+
+      @Override
+      public void onCancel() {
+        cancelled.complete(null);
+        super.onCancel();
+      }
+    };
+  }
+
+  private static String clientName(@Nullable String userAgent) {
+    return userAgent == null
+        ? ""
+        : userAgent.substring(0, Math.min(userAgent.length(), MAX_NAME_CHARS));
+  }
+
+  private static String host(@Nullable SocketAddress address) {
+    return switch (address) {
+      case InetSocketAddress inet -> inet.getHostString();
+      case null, default -> "";
+    };
+  }
+
+  /** Whoever wanted a deadline shall not wait for ever because nobody understood it. */
+  private static Refusal noTimeout(String given) {
+    return Refusal.of(
+        BrokerError.INVALID_REQUEST,
+        "grpc-timeout is '%s', must be 1 to 8 digits and one of H, M, S, m, u, n"
+            .formatted(given.substring(0, Math.min(given.length(), MAX_NAME_CHARS))));
+  }
+
+  /** At most eight digits and a unit, by gRPC's specification; empty if it is anything else. */
+  static Optional<Duration> timeout(@Nullable String header) {
+    if (header == null || !header.matches("[0-9]{1,8}[HMSmun]")) {
+      return Optional.empty();
+    }
+    long value = Long.parseLong(header.substring(0, header.length() - 1));
+    return Optional.of(
+        switch (header.charAt(header.length() - 1)) {
+          case 'H' -> Duration.ofHours(value);
+          case 'M' -> Duration.ofMinutes(value);
+          case 'S' -> Duration.ofSeconds(value);
+          case 'm' -> Duration.ofMillis(value);
+          case 'u' -> Duration.ofNanos(value * 1000);
+          default -> Duration.ofNanos(value);
+        });
+  }
+
+  private static Metadata.Key<String> ascii(String name) {
+    return Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER);
+  }
+
+  /** Applies the method's rule before any service sees the request. A denial closes the call. */
+  private boolean denies(ServerCall<?, ?> call, Caller caller, Message request) {
+    Optional<StatusRuntimeException> denial =
+        switch (broker.state()) {
+          case BrokerAccess.State.Unavailable unavailable -> Optional.of(Statuses.of(unavailable));
+          case BrokerAccess.State.Serving(var controls) ->
+              new GrpcRules(controls.security().access(caller), controls)
+                  .check(request)
+                  .map(Statuses::of);
+        };
+    denial.ifPresent(why -> call.close(why.getStatus(), Objects.requireNonNull(why.getTrailers())));
+    return denial.isPresent();
+  }
+}

@@ -1,0 +1,135 @@
+package io.minikafka.frontend.grpc;
+
+import com.google.protobuf.MessageLite;
+import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.Status;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.http.HttpServerResponse;
+import java.util.concurrent.CompletableFuture;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A call that is answered on its connection's event loop, and not at all once it was cancelled.
+ *
+ * <p>The unified server sends what it is given from any thread and does not look: an answer to a
+ * stream that the client has reset makes it close the whole connection, with every other call on
+ * it. On the event loop the question whether there was a reset has a definite answer.
+ */
+final class EventLoopCall<Q, A> extends SimpleForwardingServerCall<Q, A> implements FlowControl {
+  private static final System.Logger LOG = System.getLogger(EventLoopCall.class.getName());
+
+  /** Methods that can fail after they have run without hiding a change from the caller. */
+  private static final Pattern READ_ONLY = Pattern.compile("/(Describe|List|Plan|Watch|Tail)");
+
+  private final Context loop;
+  private final HttpServerResponse response;
+  private final ResponseMemory memory;
+  private final CompletableFuture<Void> cancelled;
+
+  /** What waits for the client to take more. Touched only on the event loop. */
+  private @Nullable Runnable waiting;
+
+  /** A stream that has started is not refused: it buffers only one message at a time. */
+  private volatile boolean started;
+
+  /** Whether the call has failed for lack of memory; its service does not know. */
+  private volatile boolean refused;
+
+  EventLoopCall(
+      ServerCall<Q, A> call,
+      Context loop,
+      DisconnectDetector.Exchange exchange,
+      ResponseMemory memory) {
+    super(call);
+    this.loop = loop;
+    this.response = exchange.response();
+    this.memory = memory;
+    this.cancelled = exchange.over();
+  }
+
+  @Override
+  public void whenReady(Runnable work) {
+    unlessCancelled(
+        () -> {
+          waiting = work;
+          ready();
+        });
+  }
+
+  /** To be called on the event loop when the client may have taken enough. */
+  void ready() {
+    Runnable work = waiting;
+    if (work != null && isReady()) {
+      waiting = null;
+      work.run();
+    }
+  }
+
+  @Override
+  public void sendHeaders(Metadata headers) {
+    unlessCancelled(() -> super.sendHeaders(headers));
+  }
+
+  @Override
+  public void sendMessage(A message) {
+    if (refused) {
+      return;
+    }
+    // Reflection responds to each request at once, however many responses are unread.
+    boolean unpaced = !getMethodDescriptor().getType().clientSendsOneMessage();
+    int size = message instanceof MessageLite proto ? proto.getSerializedSize() : 0;
+    int bytes = unpaced && started ? Math.max(size, ResponseMemory.MIN_COUNTED_BYTES) : size;
+    if (bytes < ResponseMemory.MIN_COUNTED_BYTES) {
+      unlessCancelled(() -> super.sendMessage(message));
+    } else if (memory.reserve(
+        bytes,
+        unpaced
+            || (!started && READ_ONLY.matcher(getMethodDescriptor().getFullMethodName()).find()))) {
+      loop.runOnContext(ignored -> sendAndRelease(message, bytes));
+    } else {
+      refused = true;
+      Statuses.refuse(this, memory.refusal());
+    }
+    started = true;
+  }
+
+  private void sendAndRelease(A message, int bytes) {
+    Future<Void> written = Future.succeededFuture();
+    try {
+      if (!isCancelled() && !cancelled.isDone()) {
+        super.sendMessage(message);
+        // gRPC does not report when a message is written; an empty write after it does.
+        written = response.write("");
+      }
+    } finally {
+      written.onComplete(result -> memory.release(bytes));
+    }
+  }
+
+  @Override
+  public void close(Status status, Metadata trailers) {
+    unlessCancelled(
+        () -> {
+          try {
+            super.close(status, trailers);
+          } catch (IllegalStateException e) {
+            // The server has refused the request itself, and then told us that none came.
+            LOG.log(System.Logger.Level.DEBUG, "gRPC call was already closed", e);
+          }
+        });
+  }
+
+  /** Always queued, so that the order of the calls is kept whichever threads they come from. */
+  private void unlessCancelled(Runnable send) {
+    loop.runOnContext(
+        ignored -> {
+          if (!isCancelled() && !cancelled.isDone()) {
+            send.run();
+          }
+        });
+  }
+}

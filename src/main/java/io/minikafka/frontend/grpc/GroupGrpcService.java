@@ -1,0 +1,161 @@
+package io.minikafka.frontend.grpc;
+
+import io.minikafka.admin.v1.GroupService;
+import io.minikafka.admin.v1.GroupServiceApplyOffsetResetRequest;
+import io.minikafka.admin.v1.GroupServiceApplyOffsetResetResponse;
+import io.minikafka.admin.v1.GroupServiceDeleteOffsetsRequest;
+import io.minikafka.admin.v1.GroupServiceDeleteOffsetsResponse;
+import io.minikafka.admin.v1.GroupServiceDeleteRequest;
+import io.minikafka.admin.v1.GroupServiceDeleteResponse;
+import io.minikafka.admin.v1.GroupServiceDescribeRequest;
+import io.minikafka.admin.v1.GroupServiceDescribeResponse;
+import io.minikafka.admin.v1.GroupServiceListRequest;
+import io.minikafka.admin.v1.GroupServiceListResponse;
+import io.minikafka.admin.v1.GroupServicePlanOffsetResetRequest;
+import io.minikafka.admin.v1.GroupServicePlanOffsetResetResponse;
+import io.minikafka.admin.v1.GroupServiceUndoOffsetResetRequest;
+import io.minikafka.admin.v1.GroupServiceUndoOffsetResetResponse;
+import io.minikafka.admin.v1.GroupServiceWatchLagRequest;
+import io.minikafka.admin.v1.GroupServiceWatchLagResponse;
+import io.minikafka.security.Access;
+import io.quarkus.grpc.GrpcService;
+import io.smallrye.mutiny.Multi;
+import io.smallrye.mutiny.Uni;
+import java.util.Optional;
+
+/**
+ * {@code minikafka.admin.v1.GroupService}: takes requests apart, asks the broker, puts answers
+ * together. Entered on event loops.
+ */
+@GrpcService
+public class GroupGrpcService implements GroupService {
+  private static final PageToken LIST = PageToken.of("GroupService.List");
+
+  private final Calls calls;
+
+  GroupGrpcService(BrokerAccess broker) {
+    this.calls = new Calls("GroupService", broker);
+  }
+
+  @Override
+  public Uni<GroupServiceListResponse> list(GroupServiceListRequest request) {
+    return calls.ask(
+        (controls, caller) ->
+            LIST.name(request.getPageToken())
+                .compose(
+                    after ->
+                        controls
+                            .groups()
+                            .list(
+                                controls.security().access(caller), request.getPageSize(), after)),
+        page ->
+            GroupServiceListResponse.newBuilder()
+                .addAllGroups(page.groups().stream().map(GroupMessages::group).toList())
+                .setNextPageToken(LIST.after(page.next()))
+                .build());
+  }
+
+  @Override
+  public Uni<GroupServiceDescribeResponse> describe(GroupServiceDescribeRequest request) {
+    return calls.withAccess(access -> describe(request, access));
+  }
+
+  private Uni<GroupServiceDescribeResponse> describe(
+      GroupServiceDescribeRequest request, Access access) {
+    return calls.ask(
+        (controls, caller) -> controls.groups().describe(caller, request.getGroup()),
+        report -> GroupMessages.described(report.visibleTo(access)));
+  }
+
+  @Override
+  public Uni<GroupServiceDeleteResponse> delete(GroupServiceDeleteRequest request) {
+    return calls.withAccess(access -> delete(request, access));
+  }
+
+  private Uni<GroupServiceDeleteResponse> delete(GroupServiceDeleteRequest request, Access access) {
+    return calls.ask(
+        (controls, caller) ->
+            controls.deletions().group(caller, request.getGroup(), request.getValidateOnly()),
+        deleted ->
+            GroupServiceDeleteResponse.newBuilder()
+                .addAllOffsets(
+                    GroupChangeMessages.committed(
+                        deleted.stream().filter(one -> access.seesTopic(one.topic())).toList()))
+                .build());
+  }
+
+  @Override
+  public Uni<GroupServiceDeleteOffsetsResponse> deleteOffsets(
+      GroupServiceDeleteOffsetsRequest request) {
+    return calls.ask(
+        (controls, caller) ->
+            controls
+                .deletions()
+                .offsets(
+                    caller,
+                    request.getGroup(),
+                    GroupChangeMessages.selections(request.getPartitionsList()),
+                    request.getValidateOnly()),
+        deleted ->
+            GroupServiceDeleteOffsetsResponse.newBuilder()
+                .addAllOffsets(GroupChangeMessages.committed(deleted))
+                .build());
+  }
+
+  @Override
+  public Uni<GroupServicePlanOffsetResetResponse> planOffsetReset(
+      GroupServicePlanOffsetResetRequest request) {
+    return calls.ask(
+        (controls, caller) ->
+            controls
+                .resets()
+                .plan(
+                    controls.security().access(caller),
+                    request.getGroup(),
+                    GroupChangeMessages.selections(request.getPartitionsList()),
+                    GroupChangeMessages.target(request)),
+        GroupChangeMessages::plan);
+  }
+
+  @Override
+  public Uni<GroupServiceApplyOffsetResetResponse> applyOffsetReset(
+      GroupServiceApplyOffsetResetRequest request) {
+    return calls.ask(
+        (controls, caller) ->
+            controls
+                .resets()
+                .apply(caller, request.getToken(), request.getForce(), request.getValidateOnly()),
+        GroupChangeMessages::applied);
+  }
+
+  @Override
+  public Uni<GroupServiceUndoOffsetResetResponse> undoOffsetReset(
+      GroupServiceUndoOffsetResetRequest request) {
+    return calls.ask(
+        (controls, caller) ->
+            controls
+                .resets()
+                .undo(
+                    controls.security().access(caller),
+                    caller,
+                    request.getGroup(),
+                    request.getForce(),
+                    request.getValidateOnly()),
+        GroupChangeMessages::undone);
+  }
+
+  @Override
+  public Multi<GroupServiceWatchLagResponse> watchLag(GroupServiceWatchLagRequest request) {
+    return calls.stream(
+        (controls, caller) ->
+            controls
+                .groups()
+                .watch(
+                    controls.security().access(caller),
+                    request.getGroupsList(),
+                    request.hasInterval()
+                        ? Optional.of(GroupMessages.duration(request.getInterval()))
+                        : Optional.empty()),
+        GroupMessages::watched);
+  }
+}

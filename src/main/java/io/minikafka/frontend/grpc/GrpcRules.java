@@ -1,0 +1,151 @@
+package io.minikafka.frontend.grpc;
+
+import static io.minikafka.security.Operation.ALTER;
+import static io.minikafka.security.Operation.ALTER_CONFIGS;
+import static io.minikafka.security.Operation.CREATE;
+import static io.minikafka.security.Operation.DELETE;
+import static io.minikafka.security.Operation.DESCRIBE;
+import static io.minikafka.security.Operation.DESCRIBE_CONFIGS;
+import static io.minikafka.security.Operation.READ;
+import static io.minikafka.security.Operation.WRITE;
+import static io.minikafka.security.ResourceType.GROUP;
+import static io.minikafka.security.ResourceType.TOPIC;
+import static io.minikafka.security.ResourceType.TRANSACTIONAL_ID;
+
+import com.google.protobuf.Message;
+import io.minikafka.admin.v1.AclServiceCreateRequest;
+import io.minikafka.admin.v1.AclServiceDeleteRequest;
+import io.minikafka.admin.v1.AclServiceListRequest;
+import io.minikafka.admin.v1.BrokerServiceCloseConnectionRequest;
+import io.minikafka.admin.v1.BrokerServiceDescribeRequest;
+import io.minikafka.admin.v1.BrokerServiceListConnectionsRequest;
+import io.minikafka.admin.v1.GroupServiceApplyOffsetResetRequest;
+import io.minikafka.admin.v1.GroupServiceDeleteOffsetsRequest;
+import io.minikafka.admin.v1.GroupServiceDeleteRequest;
+import io.minikafka.admin.v1.GroupServiceDescribeRequest;
+import io.minikafka.admin.v1.GroupServiceListRequest;
+import io.minikafka.admin.v1.GroupServicePlanOffsetResetRequest;
+import io.minikafka.admin.v1.GroupServiceUndoOffsetResetRequest;
+import io.minikafka.admin.v1.GroupServiceWatchLagRequest;
+import io.minikafka.admin.v1.LogServiceAppendRequest;
+import io.minikafka.admin.v1.LogServiceFlushRequest;
+import io.minikafka.admin.v1.LogServiceListSegmentsRequest;
+import io.minikafka.admin.v1.LogServiceRepairPartitionRequest;
+import io.minikafka.admin.v1.LogServiceTailRequest;
+import io.minikafka.admin.v1.LogServiceVerifyRequest;
+import io.minikafka.admin.v1.PartitionOffset;
+import io.minikafka.admin.v1.QuotaServiceListRequest;
+import io.minikafka.admin.v1.QuotaServiceSetRequest;
+import io.minikafka.admin.v1.TopicPartitions;
+import io.minikafka.admin.v1.TopicServiceAddPartitionsRequest;
+import io.minikafka.admin.v1.TopicServiceCreateRequest;
+import io.minikafka.admin.v1.TopicServiceDeleteRecordsRequest;
+import io.minikafka.admin.v1.TopicServiceDeleteRequest;
+import io.minikafka.admin.v1.TopicServiceDescribeRequest;
+import io.minikafka.admin.v1.TopicServiceListRequest;
+import io.minikafka.admin.v1.TopicServiceUpdateConfigRequest;
+import io.minikafka.admin.v1.TransactionServiceAbortRequest;
+import io.minikafka.admin.v1.TransactionServiceDescribeRequest;
+import io.minikafka.admin.v1.TransactionServiceListRequest;
+import io.minikafka.admin.v1.UserServiceCreateRequest;
+import io.minikafka.admin.v1.UserServiceDeleteRequest;
+import io.minikafka.admin.v1.UserServiceListRequest;
+import io.minikafka.admin.v1.UserServiceSetPasswordRequest;
+import io.minikafka.broker.ControlPlane;
+import io.minikafka.result.Refusal;
+import io.minikafka.security.Access;
+import io.minikafka.security.Operation;
+import java.util.List;
+import java.util.Optional;
+
+/** The authorization rule of every gRPC method. A method without a rule is denied. */
+record GrpcRules(Access access, ControlPlane controls) {
+  /** The service returns only what the caller may see. */
+  private static final Optional<Refusal> FILTERED = Optional.empty();
+
+  /** Each method has a request type of its own. */
+  Optional<Refusal> check(Message request) {
+    if (access.isUnrestricted()) {
+      return Optional.empty();
+    }
+    return switch (request) {
+      case TopicServiceListRequest _, GroupServiceListRequest _, TransactionServiceListRequest _ ->
+          FILTERED;
+      case TransactionServiceDescribeRequest r ->
+          access.check(DESCRIBE, TRANSACTIONAL_ID, r.getTransactionalId());
+      case TransactionServiceAbortRequest r ->
+          access.check(WRITE, TRANSACTIONAL_ID, r.getTransactionalId());
+      case TopicServiceCreateRequest r -> access.checkTopicOrCluster(CREATE, r.getName());
+      case TopicServiceDeleteRequest r -> access.checkDeleteTopic(r.getName());
+      case TopicServiceDescribeRequest r -> access.check(DESCRIBE, TOPIC, r.getName());
+      case TopicServiceUpdateConfigRequest r -> access.check(ALTER_CONFIGS, TOPIC, r.getName());
+      case TopicServiceAddPartitionsRequest r -> access.check(ALTER, TOPIC, r.getName());
+      case TopicServiceDeleteRecordsRequest r -> access.check(DELETE, TOPIC, r.getName());
+      case LogServiceListSegmentsRequest r -> access.check(DESCRIBE, TOPIC, r.getTopic());
+      case LogServiceTailRequest r -> access.check(READ, TOPIC, r.getTopic());
+      case LogServiceAppendRequest r -> access.check(WRITE, TOPIC, r.getTopic());
+      case LogServiceVerifyRequest r -> oneOrAllTopics(READ, r.getTopic());
+      case LogServiceFlushRequest r -> oneOrAllTopics(WRITE, r.getTopic());
+      case GroupServiceDescribeRequest r -> access.check(DESCRIBE, GROUP, r.getGroup());
+      case GroupServiceWatchLagRequest r ->
+          r.getGroupsList().stream()
+              .flatMap(group -> access.check(DESCRIBE, GROUP, group).stream())
+              .findFirst();
+      case GroupServiceDeleteRequest r -> access.check(DELETE, GROUP, r.getGroup());
+      case GroupServiceDeleteOffsetsRequest r ->
+          access.check(DELETE, GROUP, r.getGroup()).or(() -> read(r.getPartitionsList()));
+      case GroupServiceApplyOffsetResetRequest r ->
+          controls.resets().checkApply(access, r.getToken());
+      // For these two, the service also checks the topics that it finds through the group.
+      case GroupServicePlanOffsetResetRequest r -> plan(r);
+      case GroupServiceUndoOffsetResetRequest r -> access.check(READ, GROUP, r.getGroup());
+      case BrokerServiceDescribeRequest _,
+          BrokerServiceListConnectionsRequest _,
+          UserServiceListRequest _,
+          AclServiceListRequest _ ->
+          access.checkCluster(DESCRIBE);
+      case BrokerServiceCloseConnectionRequest _,
+          LogServiceRepairPartitionRequest _,
+          UserServiceCreateRequest _,
+          UserServiceSetPasswordRequest _,
+          UserServiceDeleteRequest _,
+          AclServiceCreateRequest _,
+          AclServiceDeleteRequest _ ->
+          access.checkCluster(ALTER);
+      case Message r when r.getDescriptorForType().getFullName().startsWith("grpc.reflection.") ->
+          Optional.empty();
+      case QuotaServiceListRequest _ -> access.checkCluster(DESCRIBE_CONFIGS);
+      case QuotaServiceSetRequest _ -> access.checkCluster(ALTER_CONFIGS);
+      default ->
+          access.checkSuperUser(
+              request
+                  .getDescriptorForType()
+                  .getName()
+                  .replaceFirst("Service(.*)Request", "Service/$1"));
+    };
+  }
+
+  private Optional<Refusal> oneOrAllTopics(Operation operation, String topic) {
+    return topic.isEmpty() ? access.checkCluster(ALTER) : access.check(operation, TOPIC, topic);
+  }
+
+  private Optional<Refusal> plan(GroupServicePlanOffsetResetRequest request) {
+    return access
+        .check(READ, GROUP, request.getGroup())
+        .or(() -> read(request.getPartitionsList()))
+        .or(
+            () ->
+                access.checkTopics(
+                    READ,
+                    request.getOffsets().getOffsetsList().stream().map(PartitionOffset::getTopic)))
+        .or(
+            () ->
+                request.hasFromGroup()
+                    ? access.check(DESCRIBE, GROUP, request.getFromGroup())
+                    : Optional.empty());
+  }
+
+  private Optional<Refusal> read(List<TopicPartitions> partitions) {
+    return access.checkTopics(READ, partitions.stream().map(TopicPartitions::getTopic));
+  }
+}

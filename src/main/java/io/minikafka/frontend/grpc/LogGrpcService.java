@@ -1,0 +1,231 @@
+package io.minikafka.frontend.grpc;
+
+import com.google.protobuf.util.Timestamps;
+import io.minikafka.Caller;
+import io.minikafka.admin.v1.AppendRecord;
+import io.minikafka.admin.v1.LogService;
+import io.minikafka.admin.v1.LogServiceAppendRequest;
+import io.minikafka.admin.v1.LogServiceAppendResponse;
+import io.minikafka.admin.v1.LogServiceFlushRequest;
+import io.minikafka.admin.v1.LogServiceFlushResponse;
+import io.minikafka.admin.v1.LogServiceListSegmentsRequest;
+import io.minikafka.admin.v1.LogServiceListSegmentsResponse;
+import io.minikafka.admin.v1.LogServiceRepairPartitionRequest;
+import io.minikafka.admin.v1.LogServiceRepairPartitionResponse;
+import io.minikafka.admin.v1.LogServiceTailRequest;
+import io.minikafka.admin.v1.LogServiceTailResponse;
+import io.minikafka.admin.v1.LogServiceVerifyRequest;
+import io.minikafka.admin.v1.LogServiceVerifyResponse;
+import io.minikafka.broker.ControlPlane;
+import io.minikafka.broker.api.Feed;
+import io.minikafka.broker.logs.AppendedRecord;
+import io.minikafka.broker.logs.LogAdministration;
+import io.minikafka.broker.logs.SegmentPage;
+import io.minikafka.partition.Durability;
+import io.minikafka.record.Partitioner;
+import io.minikafka.result.BrokerError;
+import io.minikafka.result.Refusal;
+import io.minikafka.result.Result;
+import io.minikafka.security.Throttle;
+import io.quarkus.grpc.GrpcService;
+import io.smallrye.common.annotation.Blocking;
+import io.smallrye.mutiny.Multi;
+import io.smallrye.mutiny.Uni;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+
+/**
+ * {@code minikafka.admin.v1.LogService}: takes requests apart, asks the broker, puts answers
+ * together.
+ *
+ * <p>Entered on event loops, except where all topics may be walked. A call that is cancelled, or
+ * whose deadline has passed, withdraws what it asked for if that has not begun.
+ */
+@GrpcService
+public class LogGrpcService implements LogService {
+  private final Calls calls;
+
+  LogGrpcService(BrokerAccess broker) {
+    this.calls = new Calls("LogService", broker);
+  }
+
+  @Override
+  public Uni<LogServiceListSegmentsResponse> listSegments(LogServiceListSegmentsRequest request) {
+    PageToken page =
+        PageToken.of("LogService.ListSegments", request.getTopic(), request.getPartition());
+    return ask(
+        (logs, caller) ->
+            page.number(request.getPageToken())
+                .compose(
+                    from ->
+                        logs.segments(
+                            caller,
+                            request.getTopic(),
+                            request.getPartition(),
+                            request.getPageSize(),
+                            from)),
+        (SegmentPage segments) ->
+            LogServiceListSegmentsResponse.newBuilder()
+                .addAllSegments(segments.segments().stream().map(LogMessages::segment).toList())
+                .setNextPageToken(page.after(segments.next()))
+                .build());
+  }
+
+  @Override
+  public Uni<LogServiceAppendResponse> append(LogServiceAppendRequest request) {
+    return calls.ask(
+        (controls, caller) -> appendWithinQuota(controls, caller, request),
+        records ->
+            LogServiceAppendResponse.newBuilder()
+                .addAllRecords(records.stream().map(LogMessages::appended).toList())
+                .build());
+  }
+
+  /** Refused instead of delayed: waiting calls would hold their records on the heap. */
+  private static CompletableFuture<Result<List<AppendedRecord>>> appendWithinQuota(
+      ControlPlane controls, Caller caller, LogServiceAppendRequest request) {
+    Throttle throttle = controls.security().quotas().produce();
+    int delayMs = throttle.delayMs(caller.principal());
+    if (delayMs > 0) {
+      return refused(
+          Refusal.of(
+              BrokerError.THROTTLED,
+              "The produce quota is exceeded; retry in %d ms".formatted(delayMs)));
+    }
+    throttle.charge(caller.principal(), request.getSerializedSize());
+    return append(controls.logs(), caller, request);
+  }
+
+  private static CompletableFuture<Result<List<AppendedRecord>>> append(
+      LogAdministration logs, Caller caller, LogServiceAppendRequest request) {
+    Optional<Durability> wanted = LogMessages.durability(request.getDurability());
+    if (wanted.isEmpty()) {
+      return refused(
+          Refusal.invalid(
+              "durability",
+              "durability is %d, must be 0 to 2".formatted(request.getDurabilityValue())));
+    }
+    Partitioner partitioner;
+    switch (request.getPartitioner()) {
+      case PARTITIONER_UNSPECIFIED, PARTITIONER_FNV1A -> partitioner = Partitioner.FNV1A;
+      case PARTITIONER_MURMUR2 -> partitioner = Partitioner.MURMUR2;
+      default -> {
+        return refused(
+            Refusal.invalid(
+                "partitioner",
+                "partitioner is %d, must be 0 to 2".formatted(request.getPartitionerValue())));
+      }
+    }
+    for (AppendRecord appended : request.getRecordsList()) {
+      if (appended.hasTimestamp() && !Timestamps.isValid(appended.getTimestamp())) {
+        return refused(
+            Refusal.invalid(
+                "records.timestamp",
+                "timestamp of %d s and %d ns must be within the years 1 to 9999"
+                    .formatted(
+                        appended.getTimestamp().getSeconds(), appended.getTimestamp().getNanos())));
+      }
+    }
+    return logs.append(
+        caller,
+        request.getTopic(),
+        request.hasPartition() ? OptionalInt.of(request.getPartition()) : OptionalInt.empty(),
+        partitioner,
+        request.getRecordsList().stream().map(LogMessages::added).toList(),
+        wanted.get(),
+        request.getValidateOnly());
+  }
+
+  @Override
+  @Blocking
+  public Uni<LogServiceFlushResponse> flush(LogServiceFlushRequest request) {
+    return ask(
+        (logs, caller) ->
+            logs.flush(
+                caller,
+                request.getTopic(),
+                request.hasPartition()
+                    ? OptionalInt.of(request.getPartition())
+                    : OptionalInt.empty()),
+        partitions ->
+            LogServiceFlushResponse.newBuilder()
+                .addAllPartitions(partitions.stream().map(LogMessages::flushed).toList())
+                .build());
+  }
+
+  @Override
+  @Blocking
+  public Multi<LogServiceVerifyResponse> verify(LogServiceVerifyRequest request) {
+    return calls.stream(
+        (controls, caller) ->
+            controls
+                .logs()
+                .verify(
+                    caller,
+                    request.getTopic(),
+                    request.hasPartition()
+                        ? OptionalInt.of(request.getPartition())
+                        : OptionalInt.empty()),
+        LogMessages::verified);
+  }
+
+  @Override
+  public Uni<LogServiceRepairPartitionResponse> repairPartition(
+      LogServiceRepairPartitionRequest request) {
+    return ask(
+        (logs, caller) ->
+            LogMessages.action(request.getAction())
+                .map(
+                    action ->
+                        logs.repair(
+                            caller,
+                            request.getTopic(),
+                            request.getPartition(),
+                            action,
+                            request.getOffset(),
+                            request.getValidateOnly()))
+                .orElseGet(
+                    () ->
+                        refused(
+                            Refusal.invalid(
+                                "action",
+                                "action is %d, must be 1 (skip) or 2 (cut)"
+                                    .formatted(request.getActionValue())))),
+        LogMessages::repaired);
+  }
+
+  @Override
+  public Multi<LogServiceTailResponse> tail(LogServiceTailRequest request) {
+    int maxBytes = TailMessages.payloadBytes(request);
+    return calls.stream(
+        (controls, caller) ->
+            TailMessages.tail(request)
+                .flatMap(
+                    tail ->
+                        controls
+                            .logs()
+                            .tail(caller, request.getTopic(), request.getPartition(), tail))
+                .<Feed<LogServiceTailResponse>>map(
+                    feed ->
+                        new ThrottledFeed<>(
+                            feed,
+                            item -> TailMessages.item(item, maxBytes),
+                            controls.security().quotas().fetch(),
+                            caller.principal())),
+        Function.identity());
+  }
+
+  private static <T> CompletableFuture<Result<T>> refused(Refusal refusal) {
+    return CompletableFuture.completedFuture(Result.refused(refusal));
+  }
+
+  private <T, A> Uni<A> ask(
+      BiFunction<LogAdministration, Caller, CompletableFuture<Result<T>>> question,
+      Function<T, A> answer) {
+    return calls.ask((controls, caller) -> question.apply(controls.logs(), caller), answer);
+  }
+}

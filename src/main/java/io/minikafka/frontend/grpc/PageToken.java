@@ -1,0 +1,109 @@
+package io.minikafka.frontend.grpc;
+
+import io.minikafka.result.Refusal;
+import io.minikafka.result.Result;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.OptionalLong;
+import java.util.zip.CRC32C;
+
+/**
+ * Where the next page of a list begins, as text that a client hands back: a checksum and the last
+ * name of the page before, in base64. The checksum is of the list too, and so tells what this list
+ * gave from what another gave, and from what somebody made up or cut off. Immutable; any thread.
+ */
+final class PageToken {
+  private static final int CRC_BYTES = 4;
+
+  /** No name holds it. */
+  private static final char SEPARATOR = '\0';
+
+  private final byte[] list;
+
+  private PageToken(byte[] list) {
+    this.list = list;
+  }
+
+  /**
+   * @param call the service and its method
+   * @param choice what else decides which list it is, apart from how much of it is wanted
+   */
+  static PageToken of(String call, Object... choice) {
+    StringBuilder list = new StringBuilder(call).append(SEPARATOR);
+    for (Object part : choice) {
+      list.append(part).append(SEPARATOR);
+    }
+    return new PageToken(list.toString().getBytes(StandardCharsets.UTF_8));
+  }
+
+  /**
+   * @param name the last one given; empty if none follows, and so is the token
+   */
+  String after(String name) {
+    if (name.isEmpty()) {
+      return "";
+    }
+    byte[] text = name.getBytes(StandardCharsets.UTF_8);
+    byte[] token = ByteBuffer.allocate(CRC_BYTES + text.length).putInt(crc(text)).put(text).array();
+    return Base64.getUrlEncoder().withoutPadding().encodeToString(token);
+  }
+
+  /** Of a list whose names are numbers. */
+  String after(OptionalLong number) {
+    return number.isPresent() ? after(Long.toString(number.getAsLong())) : "";
+  }
+
+  /**
+   * The name after which to go on; empty for the beginning; refused if the list did not give it.
+   */
+  Result<String> name(String token) {
+    if (token.isEmpty()) {
+      return Result.done("");
+    }
+    byte[] bytes;
+    try {
+      bytes = Base64.getUrlDecoder().decode(token);
+    } catch (IllegalArgumentException e) {
+      return refused();
+    }
+    if (bytes.length <= CRC_BYTES) {
+      return refused();
+    }
+    byte[] text = Arrays.copyOfRange(bytes, CRC_BYTES, bytes.length);
+    return ByteBuffer.wrap(bytes).getInt() == crc(text)
+        ? Result.done(new String(text, StandardCharsets.UTF_8))
+        : refused();
+  }
+
+  /** The number to go on from; 0 for the beginning. */
+  Result<Long> number(String token) {
+    return switch (name(token)) {
+      case Result.Refused<String>(Refusal error) -> Result.refused(error);
+      case Result.Done<String>(String number) when number.isEmpty() -> Result.done(0L);
+      case Result.Done<String>(String number) -> {
+        try {
+          yield Result.done(Long.valueOf(number));
+        } catch (NumberFormatException e) {
+          yield refused();
+        }
+      }
+    };
+  }
+
+  private static <T> Result<T> refused() {
+    return Result.refused(
+        Refusal.invalid(
+            "page_token",
+            "invalid page_token; pass next_page_token unchanged with the same filters, or omit "
+                + "it for the first page"));
+  }
+
+  private int crc(byte[] text) {
+    CRC32C crc = new CRC32C();
+    crc.update(list);
+    crc.update(text);
+    return (int) crc.getValue();
+  }
+}

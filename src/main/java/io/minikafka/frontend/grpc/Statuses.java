@@ -1,0 +1,134 @@
+package io.minikafka.frontend.grpc;
+
+import com.google.protobuf.Any;
+import com.google.rpc.BadRequest;
+import com.google.rpc.ErrorInfo;
+import io.grpc.ServerCall;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.grpc.protobuf.StatusProto;
+import io.minikafka.result.BrokerError;
+import io.minikafka.result.Refusal;
+import io.minikafka.result.Refusal.FieldError;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.UnaryOperator;
+
+/** Our errors as gRPC says them: a status, and details from google.rpc. Stateless. */
+final class Statuses {
+  static final String DOMAIN = "minikafka";
+
+  /** Trailers are bounded by most clients to 8 KiB in all. */
+  private static final int MAX_FIELDS = 5;
+
+  private static final int MAX_MESSAGE_CHARS = 600;
+
+  private Statuses() {}
+
+  static StatusRuntimeException of(Refusal refusal) {
+    return of(refusal, field -> field);
+  }
+
+  /**
+   * @param path from a field as the broker calls it to where it stands in the request
+   */
+  static StatusRuntimeException of(Refusal refusal, UnaryOperator<String> path) {
+    com.google.rpc.Status.Builder status =
+        com.google.rpc.Status.newBuilder()
+            .setCode(code(refusal.error()).value())
+            .setMessage(cut(refusal.message()))
+            .addDetails(reason(reasonOf(refusal.error())));
+    if (!refusal.fields().isEmpty()) {
+      status.addDetails(Any.pack(badRequest(refusal.fields(), path)));
+    }
+    return StatusProto.toStatusRuntimeException(status.build());
+  }
+
+  /** Ends a call before its service hears of it. */
+  static void refuse(ServerCall<?, ?> call, Refusal why) {
+    StatusRuntimeException refusal = of(why);
+    call.close(refusal.getStatus(), Objects.requireNonNull(refusal.getTrailers()));
+  }
+
+  /** Whatever the reason, a call may succeed later. */
+  static StatusRuntimeException of(BrokerAccess.State.Unavailable unavailable) {
+    return StatusProto.toStatusRuntimeException(
+        com.google.rpc.Status.newBuilder()
+            .setCode(Status.Code.UNAVAILABLE.value())
+            .setMessage(cut(unavailable.message()))
+            .addDetails(reason(unavailable.why().name()))
+            .build());
+  }
+
+  private static Any reason(String name) {
+    return Any.pack(ErrorInfo.newBuilder().setReason(name).setDomain(DOMAIN).build());
+  }
+
+  private static BadRequest badRequest(List<FieldError> fields, UnaryOperator<String> path) {
+    BadRequest.Builder request = BadRequest.newBuilder();
+    for (FieldError field : fields.subList(0, Math.min(fields.size(), MAX_FIELDS))) {
+      request
+          .addFieldViolationsBuilder()
+          .setField(path.apply(field.field()))
+          .setDescription(cut(field.message()));
+    }
+    return request.build();
+  }
+
+  private static String cut(String message) {
+    return message.length() <= MAX_MESSAGE_CHARS
+        ? message
+        : message.substring(0, MAX_MESSAGE_CHARS) + "…";
+  }
+
+  private static String reasonOf(BrokerError error) {
+    return switch (error) {
+      case COORDINATOR_LOADING, COORDINATOR_UNAVAILABLE -> "GROUPS_NOT_SERVED";
+      case KEY_REQUIRED -> BrokerError.INVALID_REQUEST.name();
+      default -> error.name();
+    };
+  }
+
+  private static Status.Code code(BrokerError error) {
+    return switch (error) {
+      case NONE -> Status.Code.OK;
+      case INVALID_REQUEST, CORRUPT_MESSAGE, MESSAGE_TOO_LARGE, KEY_REQUIRED ->
+          Status.Code.INVALID_ARGUMENT;
+      case UNKNOWN_TOPIC,
+          UNKNOWN_MEMBER,
+          UNKNOWN_GROUP,
+          UNKNOWN_TRANSACTIONAL_ID,
+          UNKNOWN_PLAN,
+          UNKNOWN_CONNECTION,
+          UNKNOWN_USER ->
+          Status.Code.NOT_FOUND;
+      case TOPIC_EXISTS, USER_EXISTS -> Status.Code.ALREADY_EXISTS;
+      case FORBIDDEN -> Status.Code.PERMISSION_DENIED;
+      case UNAUTHENTICATED -> Status.Code.UNAUTHENTICATED;
+      case OFFSET_OUT_OF_RANGE -> Status.Code.OUT_OF_RANGE;
+      case DISK_FULL, LIMIT_REACHED, THROTTLED -> Status.Code.RESOURCE_EXHAUSTED;
+      case LOG_TRUNCATED,
+          PARTITION_OFFLINE,
+          OUT_OF_ORDER_SEQUENCE,
+          FENCED_PRODUCER,
+          INVALID_TRANSACTION,
+          ILLEGAL_GENERATION,
+          REBALANCE_IN_PROGRESS,
+          NOT_OWNER,
+          FENCED_INSTANCE,
+          GROUP_IN_USE,
+          TRANSACTION_NOT_ONGOING,
+          STATE_MOVED,
+          NOTHING_TO_UNDO,
+          NOT_DAMAGED,
+          NOT_POSSIBLE,
+          SECURITY_DISABLED ->
+          Status.Code.FAILED_PRECONDITION;
+      case WITHDRAWN, CANCELLED, BACKUP_STALLED -> Status.Code.ABORTED;
+      case SHUTTING_DOWN, NOT_LEADER, COORDINATOR_LOADING, COORDINATOR_UNAVAILABLE ->
+          Status.Code.UNAVAILABLE;
+      case DAMAGED_RANGE -> Status.Code.DATA_LOSS;
+      case INTERNAL_ERROR, STORAGE_FAILED -> Status.Code.INTERNAL;
+    };
+  }
+}

@@ -1,0 +1,100 @@
+package io.minikafka.frontend.grpc;
+
+import io.grpc.Grpc;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.minikafka.Caller;
+import io.minikafka.broker.HttpUse;
+import io.minikafka.net.http.CallMemory;
+import io.minikafka.result.BrokerError;
+import io.minikafka.result.Refusal;
+import io.quarkus.grpc.GlobalInterceptor;
+import jakarta.enterprise.context.ApplicationScoped;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Limits the streaming calls of all services. A stream keeps its connection and its memory for as
+ * long as it likes, and probes and scrapes need both.
+ *
+ * <p>A client gets at most half of the streams that the others leave. It is a principal, or a
+ * connection if security is disabled. So all unauthenticated callers together are one client.
+ */
+@GlobalInterceptor
+@ApplicationScoped
+public class StreamLimit implements ServerInterceptor {
+  private final BrokerAccess broker;
+  private final long limit;
+
+  // Guarded by this.
+  private final Map<String, Integer> byClient = new HashMap<>();
+  private int total;
+
+  StreamLimit(BrokerAccess broker, CallMemory memory) {
+    this.broker = broker;
+    this.limit = memory.maxStreamingCalls();
+  }
+
+  @Override
+  public <Q, A> ServerCall.Listener<Q> interceptCall(
+      ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+    if (call.getMethodDescriptor().getType().serverSendsOneMessage()) {
+      return next.startCall(call, headers);
+    }
+    String client =
+        broker.requiresAuthentication()
+            ? CallAuthentication.verdict(call).principal()
+            : String.valueOf(call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR));
+    Optional<Refusal> refusal =
+        broker
+            .http()
+            .filter(use -> !use.hasRoomForStream())
+            .map(StreamLimit::tooMany)
+            .or(() -> acquire(client));
+    if (refusal.isPresent()) {
+      Statuses.refuse(call, refusal.get());
+      return new ServerCall.Listener<>() {};
+    }
+    var _ = DisconnectDetector.current().over().thenRun(() -> release(client));
+    return next.startCall(call, headers);
+  }
+
+  private synchronized Optional<Refusal> acquire(String client) {
+    int own = byClient.getOrDefault(client, 0);
+    // Each stream can have a connection of its own, so the unauthenticated must not fill those.
+    boolean fillsConnections =
+        client.equals(Caller.ANONYMOUS)
+            && broker.http().filter(use -> own >= use.streamLimit() / 2).isPresent();
+    if (own >= limit - total || fillsConnections) {
+      return Optional.of(
+          Refusal.of(
+              BrokerError.LIMIT_REACHED,
+              "too many streams: this client has %d of the %d that are open; close some, or raise %s"
+                  .formatted(
+                      own,
+                      total,
+                      fillsConnections
+                          ? "minikafka.http.max-connections"
+                          : "the heap size (-Xmx)")));
+    }
+    byClient.put(client, own + 1);
+    total++;
+    return Optional.empty();
+  }
+
+  private synchronized void release(String client) {
+    byClient.computeIfPresent(client, (_, own) -> own == 1 ? null : own - 1);
+    total--;
+  }
+
+  private static Refusal tooMany(HttpUse use) {
+    return Refusal.of(
+        BrokerError.LIMIT_REACHED,
+        ("too many streams: %d HTTP connections are busy, and streams may use %d of %d "
+                + "(minikafka.http.max-connections)")
+            .formatted(use.busy(), use.streamLimit(), use.limit()));
+  }
+}

@@ -1,0 +1,87 @@
+package io.minikafka.frontend.grpc;
+
+import io.minikafka.admin.v1.UserService;
+import io.minikafka.admin.v1.UserServiceCreateRequest;
+import io.minikafka.admin.v1.UserServiceCreateResponse;
+import io.minikafka.admin.v1.UserServiceDeleteRequest;
+import io.minikafka.admin.v1.UserServiceDeleteResponse;
+import io.minikafka.admin.v1.UserServiceListRequest;
+import io.minikafka.admin.v1.UserServiceListResponse;
+import io.minikafka.admin.v1.UserServiceSetPasswordRequest;
+import io.minikafka.admin.v1.UserServiceSetPasswordResponse;
+import io.minikafka.protocol.Authenticate;
+import io.minikafka.result.Result;
+import io.minikafka.security.Security;
+import io.minikafka.security.User;
+import io.quarkus.grpc.GrpcService;
+import io.smallrye.mutiny.Uni;
+import java.util.concurrent.CompletableFuture;
+
+/** {@code minikafka.admin.v1.UserService}. Entered on event loops. */
+@GrpcService
+public class UserGrpcService implements UserService {
+  private final Calls calls;
+
+  UserGrpcService(BrokerAccess broker) {
+    this.calls = new Calls("UserService", broker);
+  }
+
+  @Override
+  public Uni<UserServiceCreateResponse> create(UserServiceCreateRequest request) {
+    return calls.ask(
+        (controls, caller) ->
+            controls
+                .security()
+                .users()
+                .create(
+                    caller, request.getName(), request.getPassword(), request.getValidateOnly()),
+        _ -> UserServiceCreateResponse.getDefaultInstance());
+  }
+
+  @Override
+  public Uni<UserServiceSetPasswordResponse> setPassword(UserServiceSetPasswordRequest request) {
+    return calls.ask(
+        (controls, caller) ->
+            controls
+                .security()
+                .users()
+                .setPassword(
+                    caller, request.getName(), request.getPassword(), request.getValidateOnly()),
+        _ -> UserServiceSetPasswordResponse.getDefaultInstance());
+  }
+
+  @Override
+  public Uni<UserServiceDeleteResponse> delete(UserServiceDeleteRequest request) {
+    return calls.ask(
+        (controls, caller) ->
+            controls
+                .security()
+                .users()
+                .delete(caller, request.getName(), request.getValidateOnly()),
+        _ -> UserServiceDeleteResponse.getDefaultInstance());
+  }
+
+  @Override
+  public Uni<UserServiceListResponse> list(UserServiceListRequest request) {
+    return calls.ask(
+        (controls, _) -> CompletableFuture.completedFuture(Result.done(controls.security())),
+        UserGrpcService::listing);
+  }
+
+  private static UserServiceListResponse listing(Security security) {
+    var response = UserServiceListResponse.newBuilder();
+    for (User user : security.users().list()) {
+      response
+          .addUsersBuilder()
+          .setName(user.name())
+          .setSuperuser(security.isSuperUser(user.name()))
+          .addMechanisms(Authenticate.PLAIN)
+          .addAllMechanisms(
+              user.credentials().stream()
+                  .map(credential -> credential.scram().mechanism())
+                  .sorted()
+                  .toList());
+    }
+    return response.build();
+  }
+}

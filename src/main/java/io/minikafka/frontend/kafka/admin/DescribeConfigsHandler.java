@@ -1,0 +1,91 @@
+package io.minikafka.frontend.kafka.admin;
+
+import io.minikafka.frontend.kafka.KafkaBroker;
+import io.minikafka.frontend.kafka.KafkaCall;
+import io.minikafka.frontend.kafka.KafkaHandler;
+import io.minikafka.topic.Topic;
+import io.minikafka.topic.TopicSettings;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.message.DescribeConfigsRequestData;
+import org.apache.kafka.common.message.DescribeConfigsRequestData.DescribeConfigsResource;
+import org.apache.kafka.common.message.DescribeConfigsResponseData;
+import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResourceResult;
+import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResult;
+import org.apache.kafka.common.requests.ApiError;
+import org.jspecify.annotations.Nullable;
+
+/** DescribeConfigs for topics, the broker and the cluster defaults. */
+record DescribeConfigsHandler(KafkaBroker broker, Configs configs)
+    implements KafkaHandler<DescribeConfigsRequestData> {
+  @Override
+  public void handle(DescribeConfigsRequestData request, KafkaCall call) {
+    // UIs describe every topic at once. Topics with equal settings share their entries.
+    Map<TopicSettings, List<DescribeConfigsResourceResult>> shared = new HashMap<>();
+    var response = new DescribeConfigsResponseData();
+    // A repeated resource is described once, so the number of topics limits the response size.
+    Set<ConfigResource> seen = new HashSet<>();
+    for (DescribeConfigsResource resource : request.resources()) {
+      String name = resource.resourceName();
+      var type = ConfigResource.Type.forId(resource.resourceType());
+      if (!seen.add(new ConfigResource(type, name))) {
+        continue;
+      }
+      ApiError error =
+          AdminErrors.checkConfigAccess(call.access(), false, resource.resourceType(), name)
+              .orElseGet(() -> AdminErrors.checkResource(broker, resource.resourceType(), name));
+      List<DescribeConfigsResourceResult> entries = List.of();
+      if (error.isSuccess() && type == ConfigResource.Type.BROKER) {
+        entries =
+            entries(request, name.isEmpty() ? configs.ofCluster() : configs.ofBroker(call.node()));
+      } else if (error.isSuccess()) {
+        Optional<Topic> topic = broker.topic(name);
+        if (topic.isPresent()) {
+          entries =
+              shared.computeIfAbsent(
+                  topic.get().entry().own(), own -> entries(request, configs.ofTopic(own)));
+        } else {
+          error = AdminErrors.unknownTopic(name);
+        }
+      }
+      response
+          .results()
+          .add(
+              new DescribeConfigsResult()
+                  .setResourceType(resource.resourceType())
+                  .setResourceName(name)
+                  .setErrorCode(call.noteError(error.error()))
+                  .setErrorMessage(error.message())
+                  .setConfigs(select(entries, resource.configurationKeys())));
+    }
+    call.respond(response);
+  }
+
+  private static List<DescribeConfigsResourceResult> select(
+      List<DescribeConfigsResourceResult> entries, @Nullable List<String> names) {
+    return names == null || names.isEmpty()
+        ? entries
+        : entries.stream().filter(entry -> names.contains(entry.name())).toList();
+  }
+
+  private static List<DescribeConfigsResourceResult> entries(
+      DescribeConfigsRequestData request, List<Configs.Config> configs) {
+    return configs.stream()
+        .map(
+            config ->
+                new DescribeConfigsResourceResult()
+                    .setName(config.name())
+                    .setValue(config.value())
+                    .setConfigSource(config.source())
+                    .setConfigType(config.type().id())
+                    .setReadOnly(config.readOnly())
+                    .setSynonyms(request.includeSynonyms() ? config.synonyms() : List.of())
+                    .setDocumentation(request.includeDocumentation() ? config.doc() : null))
+        .toList();
+  }
+}

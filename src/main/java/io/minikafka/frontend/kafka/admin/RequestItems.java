@@ -1,0 +1,45 @@
+package io.minikafka.frontend.kafka.admin;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.requests.ApiError;
+
+/** Processes the topics or resources of one request, each of which has its own result. */
+final class RequestItems {
+  private RequestItems() {}
+
+  /** Gives one result per key, in request order. As in Kafka, a repeated key is not processed. */
+  static <T, R> CompletableFuture<List<R>> eachOnce(
+      Collection<T> items,
+      Function<T, Object> key,
+      Function<T, CompletableFuture<R>> process,
+      BiFunction<T, ApiError, R> failed) {
+    ApiError duplicate = AdminErrors.invalidRequest("Listed more than once in the request");
+    Map<Object, List<T>> byKey =
+        items.stream().collect(Collectors.groupingBy(key, LinkedHashMap::new, Collectors.toList()));
+    return inOrder(
+        byKey.values(),
+        same ->
+            same.size() == 1
+                ? process.apply(same.getFirst())
+                : CompletableFuture.completedFuture(failed.apply(same.getFirst(), duplicate)));
+  }
+
+  /** One at a time, so that the changes of other clients do not queue behind a large request. */
+  static <T, R> CompletableFuture<List<R>> inOrder(
+      Collection<T> items, Function<T, CompletableFuture<R>> process) {
+    List<R> results = new ArrayList<>();
+    CompletableFuture<Void> last = CompletableFuture.completedFuture(null);
+    for (T item : items) {
+      last = last.thenCompose(_ -> process.apply(item)).thenAccept(results::add);
+    }
+    return last.thenApply(_ -> results);
+  }
+}

@@ -1,0 +1,199 @@
+package io.minikafka.frontend.kafka.data;
+
+import static io.minikafka.security.Operation.CREATE;
+import static io.minikafka.security.Operation.DESCRIBE;
+import static io.minikafka.security.ResourceType.TOPIC;
+
+import io.minikafka.Names;
+import io.minikafka.frontend.kafka.AuthorizedOperations;
+import io.minikafka.frontend.kafka.KafkaBroker;
+import io.minikafka.frontend.kafka.KafkaCall;
+import io.minikafka.frontend.kafka.KafkaHandler;
+import io.minikafka.net.CloseReason;
+import io.minikafka.partition.Partition;
+import io.minikafka.protocol.Metadata;
+import io.minikafka.result.BrokerError;
+import io.minikafka.result.Refusal;
+import io.minikafka.result.Result;
+import io.minikafka.security.Access;
+import io.minikafka.topic.Topic;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.MetadataRequestData;
+import org.apache.kafka.common.message.MetadataRequestData.MetadataRequestTopic;
+import org.apache.kafka.common.message.MetadataResponseData;
+import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseBroker;
+import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePartition;
+import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
+import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Metadata, and the auto-creation of topics. The response waits for the creation, so a client never
+ * sees a topic that it cannot write to yet.
+ */
+final class MetadataHandler implements KafkaHandler<MetadataRequestData> {
+  /** Each creation takes several fsyncs. The client's next request creates the remaining topics. */
+  private static final int MAX_CREATIONS = 100;
+
+  private final KafkaBroker broker;
+
+  MetadataHandler(KafkaBroker broker) {
+    this.broker = broker;
+  }
+
+  @Override
+  public void handle(MetadataRequestData request, KafkaCall call) {
+    List<MetadataRequestTopic> asked = request.topics();
+    if (asked == null || (asked.isEmpty() && call.version() == 0)) {
+      call.respond(
+          response(
+              request,
+              call,
+              broker.topics().stream()
+                  .filter(topic -> call.access().seesTopic(topic.name()))
+                  .map(this::describe)));
+    } else if (asked.size() > broker.data().limits().maxRequestTopics()) {
+      call.close(CloseReason.REQUEST_LIMIT, "Metadata request exceeds net.max-request-topics");
+    } else if (asked.stream()
+        .allMatch(one -> one.name() != null && one.topicId().equals(Uuid.ZERO_UUID))) {
+      byName(request, call, asked.stream().map(MetadataRequestTopic::name).distinct().toList());
+    } else if (call.version() < 12) {
+      call.fail(Errors.INVALID_REQUEST);
+    } else {
+      // As in Kafka, a request with topic ids has its names ignored.
+      Stream<Uuid> ids =
+          asked.stream()
+              .map(MetadataRequestTopic::topicId)
+              .filter(id -> !id.equals(Uuid.ZERO_UUID));
+      call.respond(response(request, call, ids.distinct().map(id -> byId(id, call.access()))));
+    }
+  }
+
+  private MetadataResponseTopic byId(Uuid id, Access access) {
+    return broker
+        .topic(id)
+        .map(
+            topic ->
+                access.denies(DESCRIBE, TOPIC, topic.name())
+                    ? failed(null, Errors.TOPIC_AUTHORIZATION_FAILED).setTopicId(id)
+                    : describe(topic))
+        .orElseGet(() -> failed(null, Errors.UNKNOWN_TOPIC_ID).setTopicId(id));
+  }
+
+  private void byName(MetadataRequestData request, KafkaCall call, List<String> names) {
+    Map<String, CompletableFuture<Errors>> creations = new HashMap<>();
+    if (request.allowAutoTopicCreation() && broker.options().autoCreateTopics()) {
+      names.stream()
+          .filter(name -> broker.topic(name).isEmpty() && Names.topicNameError(name).isEmpty())
+          .filter(call.access()::seesTopic)
+          .limit(MAX_CREATIONS)
+          .forEach(name -> creations.put(name, create(name, call)));
+    }
+    call.respond(
+        CompletableFuture.allOf(creations.values().toArray(CompletableFuture<?>[]::new))
+            .thenApply(
+                _ ->
+                    response(
+                        request,
+                        call,
+                        names.stream()
+                            .map(name -> lookUp(name, creations.get(name), call.access())))));
+  }
+
+  /**
+   * Completes with the error to report if the topic is still missing. Losing a race is harmless.
+   */
+  private CompletableFuture<Errors> create(String name, KafkaCall call) {
+    if (call.access().checkTopicOrCluster(CREATE, name).isPresent()) {
+      return CompletableFuture.completedFuture(Errors.TOPIC_AUTHORIZATION_FAILED);
+    }
+    return broker
+        .controls()
+        .topics()
+        .create(call.caller(), name, broker.options().defaultPartitions(), List.of(), false)
+        .thenApply(
+            result ->
+                result instanceof Result.Refused<?>(Refusal refusal)
+                        && refusal.error() == BrokerError.LIMIT_REACHED
+                    ? Errors.POLICY_VIOLATION
+                    : Errors.UNKNOWN_TOPIC_OR_PARTITION);
+  }
+
+  private MetadataResponseTopic lookUp(
+      String name, @Nullable CompletableFuture<Errors> creation, Access access) {
+    if (access.denies(DESCRIBE, TOPIC, name)) {
+      return failed(name, Errors.TOPIC_AUTHORIZATION_FAILED);
+    }
+    Optional<Topic> topic = broker.topic(name);
+    if (topic.isPresent()) {
+      return describe(topic.get());
+    }
+    if (Names.topicNameError(name).isPresent() && !Names.isInternal(name)) {
+      return failed(name, Errors.INVALID_TOPIC_EXCEPTION);
+    }
+    return failed(
+        name, creation == null ? Errors.UNKNOWN_TOPIC_OR_PARTITION : creation.resultNow());
+  }
+
+  private static MetadataResponseTopic failed(@Nullable String name, Errors error) {
+    return new MetadataResponseTopic().setName(name).setErrorCode(error.code());
+  }
+
+  private MetadataResponseTopic describe(Topic topic) {
+    int node = broker.identity().node().get().node();
+    List<Integer> replicas = List.of(node);
+    var described =
+        new MetadataResponseTopic().setName(topic.name()).setTopicId(KafkaBroker.uuid(topic.id()));
+    for (Partition partition : topic.partitions()) {
+      var one =
+          new MetadataResponsePartition()
+              .setPartitionIndex(partition.id().partition())
+              .setReplicaNodes(replicas);
+      if (partition.snapshot().readable()) {
+        one.setLeaderId(node).setIsrNodes(replicas);
+      } else {
+        // Without a leader, producers send records that have no key to the other partitions.
+        one.setErrorCode(Errors.LEADER_NOT_AVAILABLE.code())
+            .setLeaderId(-1)
+            .setOfflineReplicas(replicas);
+      }
+      described.partitions().add(one);
+    }
+    return described;
+  }
+
+  private MetadataResponseData response(
+      MetadataRequestData request, KafkaCall call, Stream<MetadataResponseTopic> topics) {
+    Metadata.Node node = call.node();
+    var response =
+        new MetadataResponseData()
+            .setClusterId(broker.identity().clusterId())
+            .setControllerId(node.node());
+    response
+        .brokers()
+        .add(
+            new MetadataResponseBroker()
+                .setNodeId(node.node())
+                .setHost(node.host())
+                .setPort(node.port()));
+    if (request.includeClusterAuthorizedOperations()) {
+      response.setClusterAuthorizedOperations(AuthorizedOperations.cluster(call.access()));
+    }
+    topics.forEach(
+        topic -> {
+          if (request.includeTopicAuthorizedOperations() && topic.name() != null) {
+            topic.setTopicAuthorizedOperations(
+                AuthorizedOperations.topic(call.access(), topic.name()));
+          }
+          call.noteError(Errors.forCode(topic.errorCode()));
+          response.topics().add(topic);
+        });
+    return response;
+  }
+}

@@ -1,0 +1,374 @@
+package io.minikafka.frontend.kafka.data;
+
+import static io.minikafka.security.Operation.WRITE;
+import static io.minikafka.security.ResourceType.TRANSACTIONAL_ID;
+
+import io.minikafka.Timers;
+import io.minikafka.broker.api.BufferPool;
+import io.minikafka.broker.api.Reply;
+import io.minikafka.broker.data.Appender;
+import io.minikafka.broker.data.Locator.Target;
+import io.minikafka.codec.Blob;
+import io.minikafka.codec.Bytes;
+import io.minikafka.frontend.kafka.KafkaBroker;
+import io.minikafka.frontend.kafka.KafkaCall;
+import io.minikafka.frontend.kafka.KafkaErrors;
+import io.minikafka.frontend.kafka.transaction.TransactionCalls;
+import io.minikafka.kafkabatch.BatchValidator;
+import io.minikafka.kafkabatch.InvalidBatchException;
+import io.minikafka.kafkabatch.KafkaBatch;
+import io.minikafka.kafkabatch.TimestampPolicy;
+import io.minikafka.net.CloseReason;
+import io.minikafka.partition.AppendResult.Appended;
+import io.minikafka.partition.Durability;
+import io.minikafka.partition.ProducerSequence;
+import io.minikafka.record.CheckedBatch;
+import io.minikafka.result.BrokerError;
+import io.minikafka.result.Result;
+import io.minikafka.topic.Topic;
+import io.minikafka.transaction.ProducerEpoch;
+import io.minikafka.transaction.TransactionRequest;
+import java.lang.System.Logger.Level;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
+import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
+import org.apache.kafka.common.message.ProduceResponseData;
+import org.apache.kafka.common.message.ProduceResponseData.BatchIndexAndErrorMessage;
+import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceResponse;
+import org.apache.kafka.common.message.ProduceResponseData.TopicProduceResponse;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One Produce request: validates its batches, appends them, and responds when all are as durable as
+ * requested. One thread at a time until the appends, which complete on any thread.
+ */
+final class ProduceOperation {
+  private static final int STORAGE_ERROR_SINCE = 4;
+  private static final int ZSTD_SINCE = 7;
+  private static final int ADDS_PARTITIONS_SINCE = 12;
+  private static final int TOPIC_IDS_SINCE = 13;
+
+  /** Larger requests, and compressed ones, are validated on the worker. */
+  private static final int MAX_INLINE_BYTES = 2 << 20;
+
+  /**
+   * After this long a request yields the worker, because a small one can decompress to gigabytes.
+   */
+  private static final long SLICE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
+  /** Per response, because a small compressed batch can hold millions of invalid records. */
+  private static final int MAX_RECORD_ERRORS = 10_000;
+
+  private final KafkaBroker broker;
+  private final KafkaCall call;
+  private final short acks;
+  private final boolean hasTransactionalId;
+  private final ProduceResponseData response = new ProduceResponseData();
+  private final List<Batch> batches = new ArrayList<>();
+
+  /** The appends in flight, plus one until all have started. */
+  private final AtomicInteger pending = new AtomicInteger(1);
+
+  private volatile Errors lastError = Errors.NONE;
+  private long bytes;
+  private boolean compressed;
+  private int validated;
+  private int appended;
+  private int recordErrors;
+
+  /** The end of the last batch that stays in the frame. The bytes after it may be overwritten. */
+  private int frameUsedTo;
+
+  private ProduceOperation(KafkaBroker broker, KafkaCall call, ProduceRequestData request) {
+    this.broker = broker;
+    this.call = call;
+    this.acks = request.acks();
+    this.hasTransactionalId = request.transactionalId() != null;
+  }
+
+  static void start(KafkaBroker broker, ProduceRequestData request, KafkaCall call) {
+    var operation = new ProduceOperation(broker, call, request);
+    boolean idDenied =
+        request.transactionalId() != null
+            && call.access().denies(WRITE, TRANSACTIONAL_ID, request.transactionalId());
+    request.topicData().forEach(data -> operation.add(data, idDenied));
+    operation.response.setThrottleTimeMs(call.session().chargeProduce(operation.bytes));
+    if (request.transactionalId() != null && call.version() >= ADDS_PARTITIONS_SINCE) {
+      operation.addToTransaction(request.transactionalId());
+    } else {
+      operation.proceed();
+    }
+  }
+
+  /** KIP-890: the first batch for a partition adds the partition to the transaction. */
+  private void addToTransaction(String id) {
+    List<Batch> first = batches.stream().filter(Batch::needsAdmission).toList();
+    if (first.isEmpty()) {
+      proceed();
+      return;
+    }
+    // A batch of any other producer stays unadmitted, so its partition refuses it.
+    var add =
+        new TransactionRequest.AddPartitions(
+            first.getFirst().producer(),
+            first.stream().map(batch -> batch.target.partition().id()).toList());
+    call.await(
+        TransactionCalls.send(broker, call, id, add),
+        outcome -> {
+          Errors error =
+              switch (outcome.error()) {
+                // As in Kafka: producers retry this error without looking for a new coordinator.
+                case COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE ->
+                    Errors.NOT_ENOUGH_REPLICAS;
+                default -> outcome.error(false);
+              };
+          if (error != Errors.NONE) {
+            for (Batch batch : first) {
+              rejected(batch.target, batch.records);
+              fail(batch.result, error, outcome.message());
+            }
+            batches.removeAll(Set.copyOf(first));
+          }
+          proceed();
+        });
+  }
+
+  private void add(TopicProduceData data, boolean transactionalIdDenied) {
+    boolean byId = call.version() >= TOPIC_IDS_SINCE;
+    Optional<Topic> topic = byId ? broker.topic(data.topicId()) : broker.topic(data.name());
+    var results = new TopicProduceResponse().setName(data.name()).setTopicId(data.topicId());
+    response.responses().add(results);
+    boolean denied = call.deniesTopic(WRITE, byId, data.name(), topic);
+    for (PartitionProduceData one : data.partitionData()) {
+      var result = new PartitionProduceResponse().setIndex(one.index()).setBaseOffset(-1);
+      results.partitionResponses().add(result);
+      if (transactionalIdDenied) {
+        fail(result, Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED, null);
+      } else if (denied) {
+        fail(result, Errors.TOPIC_AUTHORIZATION_FAILED, null);
+      } else if (!(Partitions.locate(topic, one.index())
+          instanceof Result.Done<Target>(Target target))) {
+        fail(
+            result,
+            byId && topic.isEmpty() ? Errors.UNKNOWN_TOPIC_ID : Errors.UNKNOWN_TOPIC_OR_PARTITION,
+            null);
+      } else if (acks < -1 || acks > 1) {
+        fail(result, Errors.INVALID_REQUIRED_ACKS, "acks must be -1, 0 or 1");
+      } else if (one.records() instanceof MemoryRecords records) {
+        add(target, records.buffer(), result);
+      } else {
+        fail(result, Errors.INVALID_RECORD, "The request has no record batch");
+      }
+    }
+  }
+
+  private void add(Target target, ByteBuffer records, PartitionProduceResponse result) {
+    int length = records.remaining();
+    int maxBytes = target.partition().settings().maxMessageBytes();
+    boolean truncated = call.isOversized() && KafkaBatch.declaredBytes(records) > length;
+    if (truncated) {
+      length = (int) Math.min(KafkaBatch.declaredBytes(records), Integer.MAX_VALUE);
+      maxBytes = Math.min(maxBytes, broker.data().limits().maxBatchBytes());
+    }
+    if (length > maxBytes) {
+      rejected(target, records);
+      fail(
+          result,
+          Errors.MESSAGE_TOO_LARGE,
+          "The batch has %d bytes; max.message.bytes is %d".formatted(length, maxBytes));
+    } else if (truncated) {
+      // Every producer retries this error, and the batches that did fit will then be gone.
+      rejected(target, records);
+      fail(result, Errors.NOT_ENOUGH_REPLICAS, "The request exceeds minikafka.net.max-frame-bytes");
+    } else if (call.version() < ZSTD_SINCE
+        && KafkaBatch.isZstd(records, records.position(), length)) {
+      fail(result, Errors.UNSUPPORTED_COMPRESSION_TYPE, null);
+    } else if (!hasTransactionalId && KafkaBatch.isTransactional(records)) {
+      fail(result, Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED, null);
+    } else {
+      batches.add(new Batch(target, records, result));
+      bytes += length;
+      compressed |= KafkaBatch.isCompressed(records, records.position(), length);
+    }
+  }
+
+  private static void rejected(Target target, ByteBuffer records) {
+    ByteBuffer batch = records.slice();
+    if (batch.remaining() >= KafkaBatch.RECORDS) {
+      target
+          .partition()
+          .rejected(
+              new ProducerSequence(
+                  batch.getLong(KafkaBatch.PRODUCER_ID),
+                  batch.getShort(KafkaBatch.PRODUCER_EPOCH),
+                  batch.getInt(KafkaBatch.BASE_SEQUENCE),
+                  batch.getInt(KafkaBatch.COUNT)));
+    }
+  }
+
+  /** On the event loop: appends what is validated, then validates more. */
+  private void proceed() {
+    while (appended < batches.size()) {
+      if (appended < validated) {
+        batches.get(appended++).append();
+      } else if (compressed || bytes > MAX_INLINE_BYTES) {
+        call.offload(this::validateSlice, this::proceed);
+        return;
+      } else {
+        batches.get(validated++).validate();
+      }
+    }
+    completeOne();
+  }
+
+  private void validateSlice() {
+    Timers timers = broker.data().timers();
+    long began = timers.nanoTime();
+    do {
+      batches.get(validated++).validate();
+    } while (validated < batches.size() && timers.nanoTime() - began < SLICE_NANOS);
+  }
+
+  private void fail(PartitionProduceResponse result, Errors error, @Nullable String message) {
+    result.setErrorCode(call.noteError(error)).setErrorMessage(message);
+    lastError = error;
+  }
+
+  private void completeOne() {
+    if (pending.decrementAndGet() > 0) {
+      return;
+    }
+    if (acks != 0) {
+      call.respond(response);
+    } else if (lastError == Errors.NONE) {
+      call.abandon();
+    } else {
+      // Closing is the only signal that such a producer gets. It then refreshes its metadata.
+      call.close(CloseReason.PRODUCE_FAILED, "Produce with acks=0 failed with " + lastError);
+    }
+  }
+
+  /** The batch for one partition. */
+  private final class Batch {
+    private static final System.Logger LOG = System.getLogger(ProduceOperation.class.getName());
+
+    private final Target target;
+    private final ByteBuffer records;
+    private final PartitionProduceResponse result;
+    private final TimestampPolicy timestamps;
+    private final boolean transactional;
+    private Blob copy = Bytes.EMPTY;
+    private @Nullable CheckedBatch checked;
+
+    /** The records are a view of the whole frame, with the batch between position and limit. */
+    Batch(Target target, ByteBuffer records, PartitionProduceResponse result) {
+      this.target = target;
+      this.records = records;
+      this.result = result;
+      this.transactional = KafkaBatch.isTransactional(records);
+      this.timestamps = target.topic().settings().timestamps();
+    }
+
+    ProducerEpoch producer() {
+      ByteBuffer header = records.slice();
+      return new ProducerEpoch(
+          header.getLong(KafkaBatch.PRODUCER_ID), header.getShort(KafkaBatch.PRODUCER_EPOCH));
+    }
+
+    boolean needsAdmission() {
+      if (!transactional) {
+        return false;
+      }
+      ProducerEpoch producer = producer();
+      return !target.partition().transactions().isAdmitted(producer.id(), producer.epoch());
+    }
+
+    void validate() {
+      try {
+        ByteBuffer in = withPrefix().order(ByteOrder.LITTLE_ENDIAN);
+        boolean compacted = target.partition().settings().store().cleanup().compacts();
+        checked =
+            BatchValidator.validate(
+                in, in.position(), in.remaining(), timestamps, broker.clock().millis(), compacted);
+      } catch (InvalidBatchException e) {
+        fail(result, Errors.valueOf(e.reason().name()), e.getMessage());
+        e.recordIndexes().limit(MAX_RECORD_ERRORS - recordErrors).forEach(this::blame);
+      } catch (RuntimeException | LinkageError e) {
+        // Failing the whole call would free the frame while other batches are appended from it.
+        LOG.log(Level.ERROR, "Cannot validate a batch for " + target.text(), e);
+        fail(result, Errors.UNKNOWN_SERVER_ERROR, "Internal error; see the broker log");
+      }
+    }
+
+    /**
+     * The stored form needs space before the batch. The frame has it before the first batch and
+     * after one that was copied, so at most every second batch is copied.
+     */
+    private ByteBuffer withPrefix() {
+      if (records.position() - frameUsedTo >= KafkaBatch.PREFIX_BYTES) {
+        frameUsedTo = records.limit();
+        return records;
+      }
+      BufferPool.Loan loan =
+          broker.data().pool().take(KafkaBatch.PREFIX_BYTES + records.remaining());
+      copy = loan;
+      return loan.buffer()
+          .put(KafkaBatch.PREFIX_BYTES, records, records.position(), records.remaining())
+          .position(KafkaBatch.PREFIX_BYTES);
+    }
+
+    void append() {
+      CheckedBatch batch = checked;
+      if (batch == null) {
+        rejected(target, records);
+        copy.release();
+        return;
+      }
+      pending.incrementAndGet();
+      // Clients rely on an acknowledged record being visible, so acks=1 follows flush.policy too.
+      Durability durability = acks == 0 ? Durability.WRITTEN : Durability.TOPIC;
+      Appender.append(
+          call.session(),
+          Result.done(target),
+          0,
+          records.remaining(),
+          () -> batch,
+          durability,
+          reply -> complete(batch, reply));
+    }
+
+    private void complete(CheckedBatch batch, Reply<Appended> reply) {
+      copy.release();
+      result.setLogStartOffset(target.partition().snapshot().start());
+      if (reply instanceof Reply.Answer<Appended>(Appended done)) {
+        result
+            .setBaseOffset(done.baseOffset())
+            .setLogAppendTimeMs(
+                timestamps.logAppendTime()
+                    ? (done.duplicate() ? done.appendTime() : batch.maxTimestamp())
+                    : -1);
+      } else if (reply instanceof Reply.Failure<Appended>(BrokerError code, String message)) {
+        fail(
+            result,
+            KafkaErrors.ofProduceOrFetch(code, call.version() >= STORAGE_ERROR_SINCE),
+            message);
+      }
+      completeOne();
+    }
+
+    private void blame(int recordIndex) {
+      recordErrors++;
+      result.recordErrors().add(new BatchIndexAndErrorMessage().setBatchIndex(recordIndex));
+    }
+  }
+}

@@ -1,0 +1,140 @@
+package io.minikafka.frontend.kafka.group;
+
+import static io.minikafka.security.Operation.READ;
+import static io.minikafka.security.ResourceType.TOPIC;
+
+import io.minikafka.PartitionId;
+import io.minikafka.frontend.kafka.KafkaBroker;
+import io.minikafka.frontend.kafka.KafkaCall;
+import io.minikafka.group.KafkaCommit;
+import io.minikafka.group.KafkaOffsetDelete;
+import io.minikafka.topic.Topic;
+import io.minikafka.transaction.PartitionOffset;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import org.apache.kafka.common.message.OffsetCommitRequestData;
+import org.apache.kafka.common.message.OffsetCommitResponseData;
+import org.apache.kafka.common.message.OffsetCommitResponseData.OffsetCommitResponsePartition;
+import org.apache.kafka.common.message.OffsetCommitResponseData.OffsetCommitResponseTopic;
+import org.apache.kafka.common.message.OffsetDeleteRequestData;
+import org.apache.kafka.common.message.OffsetDeleteRequestData.OffsetDeleteRequestPartition;
+import org.apache.kafka.common.message.OffsetDeleteResponseData;
+import org.apache.kafka.common.message.OffsetDeleteResponseData.OffsetDeleteResponsePartition;
+import org.apache.kafka.common.message.OffsetDeleteResponseData.OffsetDeleteResponseTopic;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * OffsetCommit and OffsetDelete. Unknown partitions fail here; the coordinator decides the rest.
+ */
+final class OffsetWriteHandler {
+  private static final int COMMIT_REPORTS_UNKNOWN_GROUP = 9;
+  private static final int COMMIT_USES_TOPIC_IDS = 10;
+
+  private final KafkaBroker broker;
+  private final CoordinatorCalls coordinator;
+
+  OffsetWriteHandler(KafkaBroker broker, CoordinatorCalls coordinator) {
+    this.broker = broker;
+    this.coordinator = coordinator;
+  }
+
+  void commit(OffsetCommitRequestData request, KafkaCall call) {
+    boolean byId = call.version() >= COMMIT_USES_TOPIC_IDS;
+    var response = new OffsetCommitResponseData();
+    List<PartitionOffset> offsets = new ArrayList<>();
+    List<OffsetCommitResponsePartition> undecided = new ArrayList<>();
+    for (var sent : request.topics()) {
+      Optional<Topic> topic = byId ? broker.topic(sent.topicId()) : broker.topic(sent.name());
+      boolean denied = call.deniesTopic(READ, byId, sent.name(), topic);
+      Errors unknown =
+          byId && topic.isEmpty() ? Errors.UNKNOWN_TOPIC_ID : Errors.UNKNOWN_TOPIC_OR_PARTITION;
+      var results = new OffsetCommitResponseTopic().setName(sent.name()).setTopicId(sent.topicId());
+      response.topics().add(results);
+      for (var partition : sent.partitions()) {
+        var result =
+            new OffsetCommitResponsePartition().setPartitionIndex(partition.partitionIndex());
+        results.partitions().add(result);
+        Optional<PartitionId> id = resolve(topic, partition.partitionIndex());
+        if (denied) {
+          result.setErrorCode(call.noteError(Errors.TOPIC_AUTHORIZATION_FAILED));
+        } else if (id.isPresent()) {
+          offsets.add(
+              new PartitionOffset(
+                  id.get(),
+                  partition.committedOffset(),
+                  partition.committedLeaderEpoch(),
+                  Objects.requireNonNullElse(partition.committedMetadata(), "")));
+          undecided.add(result);
+        } else {
+          result.setErrorCode(call.noteError(unknown));
+        }
+      }
+    }
+    var sender = CoordinatorCalls.identity(request.memberId(), request.groupInstanceId());
+    coordinator.send(
+        call,
+        request.groupId(),
+        new KafkaCommit(sender, request.generationIdOrMemberEpoch(), offsets),
+        error -> {
+          boolean tooNew =
+              error == Errors.GROUP_ID_NOT_FOUND && call.version() < COMMIT_REPORTS_UNKNOWN_GROUP;
+          short code = call.noteError(tooNew ? Errors.ILLEGAL_GENERATION : error);
+          undecided.forEach(partition -> partition.setErrorCode(code));
+          return response;
+        },
+        result -> {
+          Iterator<Errors> errors = CoordinatorCalls.errors(result);
+          undecided.forEach(partition -> partition.setErrorCode(call.noteError(errors.next())));
+          return response;
+        });
+  }
+
+  void delete(OffsetDeleteRequestData request, KafkaCall call) {
+    var response = new OffsetDeleteResponseData();
+    List<PartitionId> ids = new ArrayList<>();
+    List<OffsetDeleteResponsePartition> undecided = new ArrayList<>();
+    for (var sent : request.topics()) {
+      Optional<Topic> topic = broker.topic(sent.name());
+      boolean denied = call.access().denies(READ, TOPIC, sent.name());
+      var results = new OffsetDeleteResponseTopic().setName(sent.name());
+      response.topics().add(results);
+      // The response is a hash table that takes quadratic time for repeated keys.
+      for (int index :
+          sent.partitions().stream()
+              .map(OffsetDeleteRequestPartition::partitionIndex)
+              .distinct()
+              .toList()) {
+        var result = new OffsetDeleteResponsePartition().setPartitionIndex(index);
+        results.partitions().add(result);
+        Optional<PartitionId> id = resolve(topic, index);
+        if (denied) {
+          result.setErrorCode(call.noteError(Errors.TOPIC_AUTHORIZATION_FAILED));
+        } else if (id.isPresent()) {
+          ids.add(id.get());
+          undecided.add(result);
+        } else {
+          result.setErrorCode(call.noteError(Errors.UNKNOWN_TOPIC_OR_PARTITION));
+        }
+      }
+    }
+    coordinator.send(
+        call,
+        request.groupId(),
+        new KafkaOffsetDelete(ids),
+        error -> new OffsetDeleteResponseData().setErrorCode(error.code()),
+        result -> {
+          Iterator<Errors> errors = CoordinatorCalls.errors(result);
+          undecided.forEach(partition -> partition.setErrorCode(call.noteError(errors.next())));
+          return response;
+        });
+  }
+
+  private static Optional<PartitionId> resolve(Optional<Topic> topic, int index) {
+    return topic
+        .filter(found -> found.partition(index).isPresent())
+        .map(found -> new PartitionId(found.id(), index));
+  }
+}

@@ -1,0 +1,167 @@
+package io.minikafka.frontend.kafka.security;
+
+import io.minikafka.frontend.kafka.ApiTable;
+import io.minikafka.frontend.kafka.KafkaBroker;
+import io.minikafka.frontend.kafka.KafkaCall;
+import io.minikafka.frontend.kafka.KafkaErrors;
+import io.minikafka.result.BrokerError;
+import io.minikafka.result.Echo;
+import io.minikafka.result.Refusal;
+import io.minikafka.result.Result;
+import io.minikafka.security.Quota;
+import io.minikafka.security.Quotas;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.apache.kafka.common.message.AlterClientQuotasRequestData;
+import org.apache.kafka.common.message.AlterClientQuotasRequestData.EntryData;
+import org.apache.kafka.common.message.AlterClientQuotasResponseData;
+import org.apache.kafka.common.message.DescribeClientQuotasRequestData;
+import org.apache.kafka.common.message.DescribeClientQuotasRequestData.ComponentData;
+import org.apache.kafka.common.message.DescribeClientQuotasResponseData;
+import org.apache.kafka.common.message.DescribeClientQuotasResponseData.ValueData;
+import org.apache.kafka.common.protocol.Errors;
+
+/** DescribeClientQuotas and AlterClientQuotas, for the byte rates of users. */
+public final class ClientQuotasHandler {
+  private static final String USER = "user";
+  private static final Set<String> ENTITY_TYPES = Set.of(USER, "client-id", "ip");
+  private static final String PRODUCE = "producer_byte_rate";
+  private static final String FETCH = "consumer_byte_rate";
+  private static final byte MATCH_EXACT = 0;
+  private static final byte MATCH_DEFAULT = 1;
+  private static final byte MATCH_ANY = 2;
+
+  private final Quotas quotas;
+
+  private ClientQuotasHandler(Quotas quotas) {
+    this.quotas = quotas;
+  }
+
+  public static void register(ApiTable table, KafkaBroker broker) {
+    var handler = new ClientQuotasHandler(broker.data().security().quotas());
+    table.add(DescribeClientQuotasRequestData::new, 0, 1, handler::describe);
+    table.add(AlterClientQuotasRequestData::new, 0, 1, handler::alter);
+  }
+
+  private void describe(DescribeClientQuotasRequestData request, KafkaCall call) {
+    List<ComponentData> filter = request.components();
+    var response = new DescribeClientQuotasResponseData().setErrorMessage(null);
+    if (!filter.stream().allMatch(ClientQuotasHandler::isValid)
+        || filter.stream().map(ComponentData::entityType).distinct().count() < filter.size()) {
+      response
+          .setErrorCode(Errors.INVALID_REQUEST.code())
+          .setErrorMessage("The filter has an unknown or repeated entity type, or an invalid match")
+          .setEntries(null);
+    } else if (!request.strict() || !filter.isEmpty()) {
+      response.setEntries(
+          quotas.list().stream()
+              .filter(quota -> filter.stream().allMatch(component -> matches(component, quota)))
+              .map(ClientQuotasHandler::described)
+              .toList());
+    }
+    call.respond(response);
+  }
+
+  private static boolean isValid(ComponentData component) {
+    return ENTITY_TYPES.contains(component.entityType())
+        && switch (component.matchType()) {
+          case MATCH_EXACT -> component.match() != null;
+          case MATCH_DEFAULT, MATCH_ANY -> component.match() == null;
+          default -> false;
+        };
+  }
+
+  private static boolean matches(ComponentData component, Quota quota) {
+    return component.entityType().equals(USER)
+        && switch (component.matchType()) {
+          case MATCH_EXACT -> !quota.isDefault() && quota.principal().equals(component.match());
+          case MATCH_DEFAULT -> quota.isDefault();
+          default -> true;
+        };
+  }
+
+  private static DescribeClientQuotasResponseData.EntryData described(Quota quota) {
+    var entity =
+        new DescribeClientQuotasResponseData.EntityData()
+            .setEntityType(USER)
+            .setEntityName(quota.isDefault() ? null : quota.principal());
+    var values =
+        Stream.of(
+            new ValueData().setKey(PRODUCE).setValue((double) quota.produceRate()),
+            new ValueData().setKey(FETCH).setValue((double) quota.fetchRate()));
+    return new DescribeClientQuotasResponseData.EntryData()
+        .setEntity(List.of(entity))
+        .setValues(values.filter(value -> value.value() > 0).toList());
+  }
+
+  /** One entry after the other, so that a large request occupies one worker. */
+  private void alter(AlterClientQuotasRequestData request, KafkaCall call) {
+    var response = new AlterClientQuotasResponseData();
+    CompletableFuture<Void> done = CompletableFuture.completedFuture(null);
+    for (EntryData entry : request.entries()) {
+      done =
+          done.thenCompose(
+                  _ ->
+                      change(entry)
+                          .compose(
+                              change ->
+                                  quotas.alter(call.caller(), change, request.validateOnly())))
+              .thenAccept(result -> response.entries().add(altered(entry, result, call)));
+    }
+    call.respond(done.thenApply(_ -> response));
+  }
+
+  private static Result<Quotas.Change> change(EntryData entry) {
+    if (entry.entity().size() != 1 || !entry.entity().getFirst().entityType().equals(USER)) {
+      return invalid("Only quotas of the entity type 'user' are supported");
+    }
+    Map<String, OptionalLong> rates = new HashMap<>();
+    for (var op : entry.ops()) {
+      if (!op.key().equals(PRODUCE) && !op.key().equals(FETCH)) {
+        return invalid(
+            "Unsupported quota '%s'; use %s or %s".formatted(Echo.of(op.key()), PRODUCE, FETCH));
+      }
+      if (!op.remove()
+          && (op.value() < 1 || op.value() % 1 != 0 || op.value() > (double) Long.MAX_VALUE)) {
+        return invalid(op.key() + " must be a positive whole number");
+      }
+      if (rates.put(op.key(), OptionalLong.of(op.remove() ? 0 : (long) op.value())) != null) {
+        return invalid("Duplicate quota key " + op.key());
+      }
+    }
+    return Result.done(
+        new Quotas.Change(
+            Optional.ofNullable(entry.entity().getFirst().entityName()),
+            rates.getOrDefault(PRODUCE, OptionalLong.empty()),
+            rates.getOrDefault(FETCH, OptionalLong.empty())));
+  }
+
+  private static Result<Quotas.Change> invalid(String message) {
+    return Result.refused(BrokerError.INVALID_REQUEST, message);
+  }
+
+  private static AlterClientQuotasResponseData.EntryData altered(
+      EntryData entry, Result<Quota> result, KafkaCall call) {
+    var altered = new AlterClientQuotasResponseData.EntryData().setErrorMessage(null);
+    for (var entity : entry.entity()) {
+      altered
+          .entity()
+          .add(
+              new AlterClientQuotasResponseData.EntityData()
+                  .setEntityType(entity.entityType())
+                  .setEntityName(entity.entityName()));
+    }
+    if (result instanceof Result.Refused<Quota>(Refusal why)) {
+      altered
+          .setErrorCode(call.noteError(KafkaErrors.of(why.error())))
+          .setErrorMessage(why.message());
+    }
+    return altered;
+  }
+}

@@ -1,0 +1,142 @@
+package io.minikafka.frontend.nativeprotocol;
+
+import io.minikafka.TopicPartition;
+import io.minikafka.broker.api.Reply;
+import io.minikafka.broker.data.Session;
+import io.minikafka.group.nativeprotocol.AssignedPartition;
+import io.minikafka.group.nativeprotocol.NativeRequest;
+import io.minikafka.group.nativeprotocol.NativeResult;
+import io.minikafka.protocol.Heartbeat;
+import io.minikafka.protocol.JoinGroup;
+import io.minikafka.protocol.JoinGroup.Granted;
+import io.minikafka.protocol.LeaveGroup;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * APIs 8, 9 and 10: who is a member of a group and what it owns. Any thread; never blocks. The
+ * rules are the coordinator's; here they are only put into words of the protocol.
+ */
+final class MembershipHandler {
+  void joinVersion0(
+      JoinGroup.RequestV0 request, Session session, Consumer<Reply<JoinGroup.ResponseV0>> done) {
+    session.ask(
+        ticket ->
+            NativeRequest.Join.version0(
+                ticket,
+                session.id(),
+                request.group(),
+                request.member(),
+                Integer.toUnsignedLong(request.sessionMs()),
+                request.topics()),
+        done,
+        result -> {
+          NativeResult.Joined joined = (NativeResult.Joined) result;
+          session.speaksFor(request.group(), joined.member());
+          return Reply.answer(
+              new JoinGroup.ResponseV0(
+                  joined.member(),
+                  (int) joined.generation(),
+                  joined.partitions().stream()
+                      .map(one -> new TopicPartition(one.topic(), one.partition().partition()))
+                      .toList()));
+        });
+  }
+
+  void join(JoinGroup.Request request, Session session, Consumer<Reply<JoinGroup.Response>> done) {
+    session.ask(
+        ticket ->
+            new NativeRequest.Join(
+                ticket,
+                session.id(),
+                1,
+                request.group(),
+                request.member(),
+                request.instance(),
+                Integer.toUnsignedLong(request.sessionMs()),
+                Integer.toUnsignedLong(request.rebalanceMs()),
+                request.assignor(),
+                request.topics()),
+        done,
+        result -> {
+          NativeResult.Joined joined = (NativeResult.Joined) result;
+          session.speaksFor(request.group(), joined.member());
+          return Reply.answer(
+              new JoinGroup.Response(
+                  joined.generation(),
+                  joined.assignment(),
+                  joined.pending(),
+                  joined.maxHeartbeatWaitMs(),
+                  granted(joined.partitions())));
+        });
+  }
+
+  void heartbeatVersion0(
+      Heartbeat.RequestV0 request, Session session, Consumer<Reply<Heartbeat.ResponseV0>> done) {
+    session.ask(
+        ticket ->
+            new NativeRequest.Heartbeat0(
+                ticket, session.id(), request.group(), request.member(), request.generation()),
+        done,
+        result -> {
+          session.speaksFor(request.group(), request.member());
+          return Reply.answer(new Heartbeat.ResponseV0());
+        });
+  }
+
+  void heartbeat(
+      Heartbeat.Request request, Session session, Consumer<Reply<Heartbeat.Response>> done) {
+    session.ask(
+        ticket ->
+            new NativeRequest.Heartbeat(
+                ticket,
+                session.id(),
+                request.group(),
+                request.member(),
+                request.assignment(),
+                Integer.toUnsignedLong(request.maxWaitMs()),
+                request.owned()),
+        done,
+        result -> {
+          NativeResult.Assignment current = (NativeResult.Assignment) result;
+          session.speaksFor(request.group(), request.member());
+          return Reply.answer(
+              new Heartbeat.Response(
+                  current.generation(),
+                  current.assignment(),
+                  current.pending(),
+                  granted(current.partitions())));
+        });
+  }
+
+  void leaveVersion0(
+      LeaveGroup.RequestV0 request, Session session, Consumer<Reply<LeaveGroup.ResponseV0>> done) {
+    session.ask(
+        ticket ->
+            new NativeRequest.Leave(ticket, session.id(), request.group(), request.member(), false),
+        done,
+        result -> left(session, new LeaveGroup.ResponseV0()));
+  }
+
+  void leave(
+      LeaveGroup.Request request, Session session, Consumer<Reply<LeaveGroup.Response>> done) {
+    session.ask(
+        ticket ->
+            new NativeRequest.Leave(
+                ticket, session.id(), request.group(), request.member(), request.keepSeat()),
+        done,
+        result -> left(session, new LeaveGroup.Response()));
+  }
+
+  private static <R> Reply<R> left(Session session, R response) {
+    session.speaksForNobody();
+    return Reply.answer(response);
+  }
+
+  private static List<Granted> granted(List<AssignedPartition> partitions) {
+    return partitions.stream()
+        .map(
+            one -> new Granted(one.partition().topicId(), one.partition().partition(), one.grant()))
+        .toList();
+  }
+}

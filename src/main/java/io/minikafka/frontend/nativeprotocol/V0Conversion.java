@@ -1,0 +1,100 @@
+package io.minikafka.frontend.nativeprotocol;
+
+import io.minikafka.broker.api.BufferPool;
+import io.minikafka.broker.data.EntryVerifier;
+import io.minikafka.codec.Blob;
+import io.minikafka.kafkabatch.KafkaBatch;
+import io.minikafka.record.CorruptEntryException;
+import io.minikafka.record.Entry;
+import io.minikafka.record.RecordCursor;
+import io.minikafka.record.RecordView;
+import io.minikafka.record.V0Entries;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+
+/**
+ * Turns entries of a log into what version 0 knows, in the memory they were copied to: what is left
+ * out makes room, and a converted record is never longer than it was.
+ *
+ * <p>What changes gets a new checksum, and a version 0 client sees no markers: nobody behind this
+ * can tell damaged bytes any more. So everything is checked here, as a client of version 1 would.
+ */
+final class V0Conversion {
+  private static final ByteBuffer NO_SCRATCH = ByteBuffer.allocate(0);
+
+  private final ByteBuffer bytes;
+  private final int limit;
+  private final EntryVerifier verifier;
+  private final long fromOffset;
+
+  /** A copy of the one entry that is being converted, which may overlap with where it goes. */
+  private ByteBuffer scratch = NO_SCRATCH;
+
+  private V0Conversion(ByteBuffer bytes, int limit, long partitionHash, long fromOffset) {
+    this.bytes = bytes;
+    this.limit = limit;
+    this.verifier = new EntryVerifier(bytes, partitionHash, fromOffset);
+    this.fromOffset = fromOffset;
+  }
+
+  /**
+   * @param entries whole entries; released by this
+   * @param partitionHash of the partition whose log they are of
+   * @param fromOffset records below it are left out
+   * @return plain records, maybe none; up to the first entry that is corrupt
+   * @throws CorruptEntryException if there is no record before one that is corrupt
+   */
+  static BufferPool.Loan convert(Blob entries, long partitionHash, long fromOffset, BufferPool pool)
+      throws IOException {
+    return pool.copy(
+        entries, in -> new V0Conversion(in, in.limit(), partitionHash, fromOffset).convert());
+  }
+
+  /** Bytes that came out. */
+  private int convert() {
+    int out = 0;
+    int runAt = 0;
+    RecordCursor cursor = new RecordCursor(bytes, 0, limit);
+    try {
+      while (verifier.next(cursor)) {
+        int at = cursor.position();
+        if (KafkaBatch.isEntry(bytes, at)) {
+          // An intact one has been expanded by now.
+          throw new CorruptEntryException(
+              Math.max(cursor.offset(), fromOffset), "corrupt Kafka batch");
+        }
+        boolean wanted =
+            cursor.nextOffset() > fromOffset && cursor.type() == RecordCursor.EntryType.RECORD;
+        if (!wanted || Entry.kword(bytes, at) < 0) {
+          out = move(runAt, at, out);
+          runAt = cursor.end();
+          out = wanted ? convertOne(at, runAt, out) : out;
+        }
+      }
+    } catch (CorruptEntryException e) {
+      // The records before it are served; the next fetch starts at the entry and fails.
+      if (out == 0 && runAt == cursor.position()) {
+        throw e;
+      }
+    }
+    return move(runAt, cursor.position(), out);
+  }
+
+  private int move(int from, int to, int out) {
+    if (from != out && from < to) {
+      bytes.put(out, bytes, from, to - from);
+    }
+    return out + to - from;
+  }
+
+  private int convertOne(int from, int to, int out) {
+    if (scratch.capacity() < to - from) {
+      scratch = ByteBuffer.allocate(to - from).order(ByteOrder.LITTLE_ENDIAN);
+    }
+    scratch.put(0, bytes, from, to - from);
+    ByteBuffer target = bytes.duplicate().order(ByteOrder.LITTLE_ENDIAN).limit(to).position(out);
+    V0Entries.convert(new RecordView(scratch, 0), target);
+    return target.position();
+  }
+}

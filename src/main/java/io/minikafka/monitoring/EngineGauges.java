@@ -1,0 +1,86 @@
+package io.minikafka.monitoring;
+
+import io.micrometer.core.instrument.MeterRegistry;
+import io.minikafka.partition.Partition;
+import io.minikafka.partition.admin.LogStats;
+import io.minikafka.topic.Topic;
+import java.time.Instant;
+import java.util.List;
+import java.util.function.DoubleSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * What is not counted as it happens but measured when somebody looks.
+ *
+ * @param directory the data directory, as people know it
+ * @param unflushedBytes written to it and not yet forced
+ * @param journalBytes that a restart after a crash would replay
+ * @param usableBytes that can still be written to it; may wait for the disk
+ * @param capacityBytes the size of its volume
+ * @param pinnedBytes that readers hold
+ * @param parkedFetches that wait
+ * @param inFlightBytes of requests and answers
+ * @param recoverySeconds of the last recovery; NaN as long as it is under way
+ * @param allocatedBytes of heap, by all threads so far; only rises
+ */
+public record EngineGauges(
+    String directory,
+    DoubleSupplier unflushedBytes,
+    DoubleSupplier journalBytes,
+    DoubleSupplier usableBytes,
+    DoubleSupplier capacityBytes,
+    DoubleSupplier pinnedBytes,
+    DoubleSupplier parkedFetches,
+    DoubleSupplier inFlightBytes,
+    DoubleSupplier recoverySeconds,
+    DoubleSupplier allocatedBytes) {
+
+  /**
+   * Makes them visible, from now on.
+   *
+   * @param topics those that exist, whenever it is asked
+   */
+  public void register(MeterRegistry registry, Supplier<List<Topic>> topics) {
+    Meters meters = new Meters(registry);
+    meters.gauge(MeterNames.UNFLUSHED_BYTES, unflushedBytes, directory);
+    meters.gauge(MeterNames.JOURNAL_USED_BYTES, journalBytes, directory);
+    meters.gauge(MeterNames.DISK_USABLE_BYTES, usableBytes, directory);
+    meters.gauge(MeterNames.DISK_USED_BYTES, () -> usedBytes(topics.get()), directory);
+    meters.gauge(MeterNames.DISK_CAPACITY_BYTES, capacityBytes, directory);
+    meters.gauge(
+        MeterNames.CORRUPT_RANGES,
+        () ->
+            partitions(topics.get())
+                .mapToInt(partition -> partition.maintenance().damage().size())
+                .sum());
+    meters.gauge(MeterNames.PINNED_BYTES, pinnedBytes);
+    meters.gauge(MeterNames.PARKED_FETCHES, parkedFetches);
+    meters.gauge(MeterNames.IN_FLIGHT_BYTES, inFlightBytes);
+    meters.gauge(MeterNames.RECOVERY_SECONDS, recoverySeconds);
+    meters.counter(MeterNames.ALLOCATED_BYTES, allocatedBytes);
+    meters.gauge(MeterNames.TOPICS, () -> topics.get().size());
+    meters.gauge(MeterNames.PARTITIONS, () -> partitions(topics.get()).count());
+    meters.gauge(MeterNames.OFFLINE_PARTITIONS, () -> offline(topics.get()));
+  }
+
+  public static void registerCertificateExpiry(MeterRegistry registry, Supplier<Instant> expiry) {
+    new Meters(registry)
+        .gauge(MeterNames.TLS_CERTIFICATE_EXPIRY, () -> (double) expiry.get().getEpochSecond());
+  }
+
+  /** Partitions that take no appends. */
+  public static long offline(List<Topic> topics) {
+    return partitions(topics).filter(partition -> partition.snapshot().isOffline()).count();
+  }
+
+  private static long usedBytes(List<Topic> topics) {
+    return partitions(topics)
+        .mapToLong(partition -> partition.maintenance().stats().map(LogStats::bytes).orElse(0L))
+        .sum();
+  }
+
+  private static Stream<Partition> partitions(List<Topic> topics) {
+    return topics.stream().flatMap(topic -> topic.partitions().stream());
+  }
+}

@@ -1,0 +1,382 @@
+package io.minikafka.monitoring;
+
+import java.util.List;
+
+/**
+ * The table of all metrics. docs/METRICS.md has a row for each, by the name Prometheus gives it,
+ * and a test compares both.
+ */
+public enum MeterNames {
+  PRODUCED_RECORDS("produced.records", Kind.COUNTER, "", "Records written to logs."),
+  PRODUCED_BATCHES("produced.batches", Kind.COUNTER, "", "Batches written to logs."),
+  PRODUCED_BYTES(
+      "produced", Kind.COUNTER, "bytes", "Bytes written to logs, including batch headers."),
+  WRITE(
+      "write",
+      Kind.TIMER,
+      "seconds",
+      "Duration of one write of one or more batches to the page cache."),
+  WRITE_STALLS(
+      "write.stalls",
+      Kind.COUNTER,
+      "",
+      "Writes that blocked an event loop for more than 5 ms; the log then moves to a "
+          + "worker thread."),
+  WRITE_FAILURES("write.failures", Kind.COUNTER, "", "Writes that failed.", "cause"),
+  FORCE("force", Kind.TIMER, "seconds", "Duration of one group commit fsync."),
+  JOURNAL_WRITTEN_BYTES(
+      "journal.written", Kind.COUNTER, "bytes", "Bytes committed to the shared journal."),
+  JOURNAL_FULL(
+      "journal.full",
+      Kind.COUNTER,
+      "",
+      "Group commits that fsynced each segment because the journal was full."),
+  JOURNAL_USED_BYTES(
+      "journal.used",
+      Kind.GAUGE,
+      "bytes",
+      "Journal bytes that a restart after a crash would replay.",
+      "directory"),
+  FORCED_LOGS(
+      "forced.logs",
+      Kind.COUNTER,
+      "",
+      "Logs fsynced; divide by the number of group commits for logs per commit."),
+  ACKNOWLEDGEMENT(
+      "acknowledgement",
+      Kind.TIMER,
+      "seconds",
+      "Time from a batch reaching its partition to its acknowledgement.",
+      "durability"),
+  UNFLUSHED_BYTES(
+      "unflushed", Kind.GAUGE, "bytes", "Bytes written but not yet fsynced.", "directory"),
+
+  FETCHED_RECORDS("fetched.records", Kind.COUNTER, "", "Records returned by fetches."),
+  FETCHED_BYTES("fetched", Kind.COUNTER, "bytes", "Log bytes returned by fetches."),
+  FETCH_LOST_OFFSETS(
+      "fetch.lost.offsets",
+      Kind.COUNTER,
+      "",
+      "Offsets lost to a repair that Kafka fetches skipped."),
+  PARKED_FETCHES("parked.fetches", Kind.GAUGE, "", "Fetches waiting for records."),
+  PINNED_BYTES(
+      "pinned", Kind.GAUGE, "bytes", "Segment bytes held for responses that are being sent."),
+
+  REQUEST(
+      "request",
+      Kind.TIMER,
+      "seconds",
+      "Time from receiving a request to its response, including fetch wait time.",
+      "api",
+      "version"),
+  REQUEST_ERRORS(
+      "request.errors",
+      Kind.COUNTER,
+      "",
+      "Requests that returned an error.",
+      "api",
+      "version",
+      "error"),
+  CONNECTIONS("connections", Kind.GAUGE, "", "Open connections of the data port."),
+  CONNECTIONS_OPENED("connections.opened", Kind.COUNTER, "", "Connections that were accepted."),
+  CONNECTIONS_REFUSED(
+      "connections.refused", Kind.COUNTER, "", "Connections the broker closed.", "reason"),
+  AUTHENTICATION_FAILURES(
+      "authentication.failures",
+      Kind.COUNTER,
+      "",
+      "Clients refused for invalid or missing credentials.",
+      "protocol"),
+  TLS_CERTIFICATE_EXPIRY(
+      "tls.certificate.expiry.timestamp",
+      Kind.GAUGE,
+      "seconds",
+      "Unix time of the earliest expiry in the served certificate chain. Only with TLS."),
+  IN_FLIGHT_BYTES("in.flight", Kind.GAUGE, "bytes", "Bytes of requests and responses in flight."),
+  HTTP_CONNECTIONS("http.connections", Kind.GAUGE, "", "Open connections of the HTTP port."),
+  HTTP_CONNECTIONS_REFUSED(
+      "http.connections.refused",
+      Kind.COUNTER,
+      "",
+      "Connections of the HTTP port that the broker closed.",
+      "reason"),
+
+  TOPICS("topics", Kind.GAUGE, "", "Topics, internal ones included."),
+  PARTITIONS("partitions", Kind.GAUGE, "", "Partitions of all topics."),
+  PARTITIONS_UNMEASURED(
+      "partitions.unmeasured",
+      Kind.GAUGE,
+      "",
+      "Partitions without their own series because minikafka.metrics.max-partitions is reached."),
+  OFFLINE_PARTITIONS(
+      "offline.partitions",
+      Kind.GAUGE,
+      "",
+      "Offline partitions; the broker's log gives the reason."),
+  DISK_USED_BYTES(
+      "disk.used", Kind.GAUGE, "bytes", "Bytes of all logs in one data directory.", "directory"),
+  DISK_USABLE_BYTES(
+      "disk.usable",
+      Kind.GAUGE,
+      "bytes",
+      "Free space available to the data directory.",
+      "directory"),
+  ROLLS("rolls", Kind.COUNTER, "", "Segment rolls."),
+  TRIMS("trims", Kind.COUNTER, "", "Times retention or DeleteRecords advanced a log start offset."),
+  TRIMMED_BYTES(
+      "trimmed", Kind.COUNTER, "bytes", "Segment bytes deleted by retention or DeleteRecords."),
+  COMPACTION(
+      "compaction", Kind.TIMER, "seconds", "Duration of one compaction, including throttling."),
+  COMPACTION_INPUT_BYTES(
+      "compaction.input", Kind.COUNTER, "bytes", "Segment bytes before compaction."),
+  COMPACTION_OUTPUT_BYTES(
+      "compaction.output", Kind.COUNTER, "bytes", "Segment bytes after compaction."),
+  COMPACTION_REMOVED_RECORDS(
+      "compaction.removed.records", Kind.COUNTER, "", "Records that compactions removed."),
+  COMPACTION_FAILURES(
+      "compaction.failures", Kind.COUNTER, "", "Compactions that were aborted.", "cause"),
+  DAMAGED_RANGES("damaged.ranges", Kind.COUNTER, "", "Corrupt offset ranges detected."),
+  DISK_CAPACITY_BYTES(
+      "disk.capacity",
+      Kind.GAUGE,
+      "bytes",
+      "Size of the volume that holds the data directory.",
+      "directory"),
+  CORRUPT_RANGES(
+      "corrupt.ranges",
+      Kind.GAUGE,
+      "",
+      "Known corrupt offset ranges that have not been repaired or deleted."),
+  TRANSACTIONAL_IDS("transactional.ids", Kind.GAUGE, "", "Registered transactional ids."),
+  TRANSACTIONAL_IDS_EVICTED(
+      "transactional.ids.evicted",
+      Kind.COUNTER,
+      "",
+      "Idle transactional ids deleted to make space."),
+  TRANSACTIONAL_ID_OLDEST_IDLE(
+      "transactional.id.oldest.idle",
+      Kind.GAUGE,
+      "seconds",
+      "Idle time of the next id to be evicted, or 0."),
+  TRANSACTION_CAPACITY(
+      "transaction.capacity.used",
+      Kind.GAUGE,
+      "ratio",
+      "Share of the memory or id limit that open transactions take."),
+  TRANSACTIONS_OPEN(
+      "transactions.open", Kind.GAUGE, "", "Transactions that are ongoing or still completing."),
+  TRANSACTION_OLDEST_AGE(
+      "transaction.oldest.age", Kind.GAUGE, "seconds", "Age of the oldest open transaction, or 0."),
+  SCRUB_BYTES("scrub", Kind.COUNTER, "bytes", "Bytes verified by the background scrub."),
+  SCRUB_ERRORS(
+      "scrub.errors", Kind.COUNTER, "", "Segments that the background scrub could not read."),
+  SCRUB_COMPLETED(
+      "scrub.completed.timestamp",
+      Kind.GAUGE,
+      "seconds",
+      "Unix time at which the last scrub pass ended, or 0."),
+  TOPIC_PRODUCED_RECORDS(
+      "topic.produced.records", Kind.COUNTER, "", "Records written to a topic.", "topic"),
+  TOPIC_PRODUCED_BYTES(
+      "topic.produced",
+      Kind.COUNTER,
+      "bytes",
+      "Bytes written to a topic, including batch headers.",
+      "topic"),
+  TOPIC_FETCHED_RECORDS(
+      "topic.fetched.records", Kind.COUNTER, "", "Records fetched from a topic.", "topic"),
+  TOPIC_FETCHED_BYTES(
+      "topic.fetched", Kind.COUNTER, "bytes", "Bytes fetched from a topic.", "topic"),
+  REPAIRS("repairs", Kind.COUNTER, "", "Corrupt ranges repaired."),
+  REPAIRED_OFFSETS("repaired.offsets", Kind.COUNTER, "", "Offsets removed by repairs."),
+  STRANGERS(
+      "strangers",
+      Kind.COUNTER,
+      "",
+      "Unrecognized files and unreadable metadata files in the data directory that were "
+          + "ignored or moved aside."),
+
+  RECOVERY_SECONDS("recovery", Kind.GAUGE, "seconds", "How long the last recovery took."),
+  RECOVERY_SCANNED_BYTES(
+      "recovery.scanned",
+      Kind.GAUGE,
+      "bytes",
+      "Bytes of log the last recovery read and checked; 0 after a clean shutdown."),
+  RECOVERY_CUT_BYTES(
+      "recovery.cut", Kind.GAUGE, "bytes", "Bytes of torn writes truncated by the last recovery."),
+
+  GROUPS("groups", Kind.GAUGE, "", "Consumer groups that have members or commits."),
+  GROUP_CAPACITY(
+      "group.capacity.used",
+      Kind.GAUGE,
+      "ratio",
+      "Share of the memory or count limit for new groups that eviction cannot free; at 1 they are refused."),
+  GROUPS_EVICTED(
+      "groups.evicted",
+      Kind.COUNTER,
+      "",
+      "Groups past their retention whose offsets were deleted to make space."),
+  GROUP_MEMBERS("group.members", Kind.GAUGE, "", "Members of all groups."),
+  GROUP_GENERATIONS(
+      "group.generations",
+      Kind.GAUGE,
+      "",
+      "Sum of all group generations; increases with every rebalance."),
+  GROUPS_SERVED(
+      "groups.served", Kind.GAUGE, "", "1 if the group coordinator is available, otherwise 0."),
+  GROUP_LAG_RECORDS(
+      "group.lag.records",
+      Kind.GAUGE,
+      "",
+      "High watermark minus the greater of the committed offset and the log start offset.",
+      "group",
+      "topic",
+      "partition"),
+  GROUP_LAG_SECONDS(
+      "group.lag",
+      Kind.GAUGE,
+      "seconds",
+      "Age of the oldest unread record by append time; 0 if there is none, NaN if it is "
+          + "corrupt.",
+      "group",
+      "topic",
+      "partition"),
+  GROUP_DELETED_UNREAD(
+      "group.deleted.unread.records",
+      Kind.GAUGE,
+      "",
+      "Offsets deleted before the group read them.",
+      "group",
+      "topic",
+      "partition"),
+  GROUP_UNCOMMITTED(
+      "group.uncommitted.partitions",
+      Kind.GAUGE,
+      "",
+      "Partitions that a group reads and has no commit for.",
+      "group"),
+  GROUP_LAG_UNMEASURED(
+      "group.lag.unmeasured",
+      Kind.GAUGE,
+      "",
+      "Group partitions without lag series because minikafka.metrics.max-group-partitions"
+          + " is reached."),
+  COMMITS("committed.partitions", Kind.COUNTER, "", "Offset commits, counted per partition."),
+  COMMITS_CLAMPED(
+      "commits.clamped",
+      Kind.COUNTER,
+      "",
+      "Committed offsets moved back because they were past the recovered log end."),
+  COMMITS_EXPIRED("commits.expired", Kind.COUNTER, "", "Committed offsets that expired."),
+  REBALANCE(
+      "rebalance",
+      Kind.TIMER,
+      "seconds",
+      "Time from the start of a rebalance until all partitions were handed over."),
+  REBALANCES_OVERTAKEN(
+      "rebalances.overtaken",
+      Kind.COUNTER,
+      "",
+      "Rebalances superseded by another before they finished."),
+  PARTITIONS_MOVED(
+      "moved.partitions", Kind.COUNTER, "", "Partitions reassigned to a different member."),
+  COORDINATOR_MAILBOX(
+      "coordinator.mailbox", Kind.GAUGE, "", "Coordinator events queued or in progress."),
+  GROUPS_LOAD_SECONDS(
+      "groups.load", Kind.GAUGE, "seconds", "Duration of the last load of the offsets log."),
+  GROUPS_LOADED_RECORDS(
+      "groups.loaded.records", Kind.GAUGE, "", "Records read by the last load of the offsets log."),
+  GROUP_FAILURES(
+      "group.failures",
+      Kind.COUNTER,
+      "",
+      "Failed appends to the offsets log; each makes the coordinator reload."),
+  GROUP_STALLS(
+      "group.stalls",
+      Kind.COUNTER,
+      "seconds",
+      "Time the broker stalled while groups had members; sessions are extended by this time."),
+
+  ALLOCATED_BYTES(
+      "allocated", Kind.COUNTER, "bytes", "Heap bytes allocated since the process started."),
+
+  LOG_SIZE_BYTES(
+      "log.size", Kind.GAUGE, "bytes", "Bytes of a partition's log.", "topic", "partition"),
+  SEGMENTS("segments", Kind.GAUGE, "", "Segments of a partition's log.", "topic", "partition"),
+  LOG_START_OFFSET(
+      "log.start.offset",
+      Kind.GAUGE,
+      "",
+      "First offset of a partition that can be read.",
+      "topic",
+      "partition"),
+  LOG_END_OFFSET(
+      "log.end.offset",
+      Kind.GAUGE,
+      "",
+      "Next offset a partition will assign.",
+      "topic",
+      "partition"),
+  DURABLE_OFFSET(
+      "durable.offset",
+      Kind.GAUGE,
+      "",
+      "Offset below which all records of a partition are fsynced.",
+      "topic",
+      "partition"),
+  HIGH_WATERMARK(
+      "high.watermark",
+      Kind.GAUGE,
+      "",
+      "Offset below which records of a partition are visible to consumers.",
+      "topic",
+      "partition");
+
+  /** What kind of number it is. */
+  enum Kind {
+    /** Only rises. */
+    COUNTER,
+    /** Rises and falls. */
+    GAUGE,
+    /** Durations: a histogram. */
+    TIMER
+  }
+
+  private static final String PREFIX = "minikafka.";
+
+  private final String name;
+  private final Kind kind;
+  private final String unit;
+  private final String description;
+  private final List<String> labels;
+
+  MeterNames(String name, Kind kind, String unit, String description, String... labels) {
+    this.name = PREFIX + name;
+    this.kind = kind;
+    this.unit = unit;
+    this.description = description;
+    this.labels = List.of(labels);
+  }
+
+  /** As Micrometer wants it; the registry makes the unit and {@code _total} of it. */
+  String meter() {
+    return name;
+  }
+
+  Kind kind() {
+    return kind;
+  }
+
+  /** Empty for a count. */
+  String unit() {
+    return unit;
+  }
+
+  String description() {
+    return description;
+  }
+
+  List<String> labels() {
+    return labels;
+  }
+}

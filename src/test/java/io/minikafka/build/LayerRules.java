@@ -1,0 +1,151 @@
+package io.minikafka.build;
+
+import static java.util.Map.entry;
+
+import com.tngtech.archunit.core.domain.Dependency;
+import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaClasses;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * What each package may import and call. The order of the packages is read from the table in
+ * docs/DESIGN.md. In the rules below, a name also covers its sub-packages.
+ */
+final class LayerRules {
+  private static final String ROOT = "root";
+  private static final String GRPC = "io.grpc com.google.protobuf com.google.common com.google.rpc";
+  private static final String CDI = "jakarta io.quarkus org.eclipse.microprofile";
+  private static final String SERVER =
+      "transaction group topic security coordinator broker net frontend monitoring app";
+
+  /** Who may use which libraries, besides {@code java} and JSpecify. */
+  private static final Map<String, String> LIBRARIES =
+      Map.ofEntries(
+          entry("protocol security net frontend app client cli", "javax"),
+          entry("kafkabatch", "com.github.luben.zstd net.jpountz org.xerial.snappy"),
+          entry("group.consumer frontend.kafka", "com.google.re2j"),
+          entry("frontend.kafka", "org.apache.kafka.common"),
+          entry("net", "io.vertx.core io.netty"),
+          entry("admin.v1 frontend.grpc", GRPC + " " + CDI + " io.smallrye"),
+          entry("frontend.grpc", "grpc.health.v1 io.vertx"),
+          entry("monitoring app", CDI + " io.micrometer.core"),
+          entry("app", "io.smallrye.config io.vertx.core org.jboss.logmanager com.sun.management"),
+          entry("bench", "org.HdrHistogram com.fasterxml.jackson com.sun.management"),
+          entry("bench.report", "org.knowm.xchart"),
+          entry("cli", GRPC + " picocli com.fasterxml.jackson io.netty.handler.ssl"));
+
+  /** Imports that the order alone would allow. */
+  private static final Map<String, String> BANS =
+      Map.ofEntries(
+          // The client jar contains none of these.
+          entry(
+              "record protocol client",
+              "text time disk kafkabatch result partition log admin.v1 " + SERVER),
+          entry("bench cli", SERVER),
+          // These know partitions by offset only, not by file.
+          entry("transaction group security coordinator broker", "disk log"),
+          entry("topic net frontend.kafka frontend.nativeprotocol", "log"),
+          entry("transaction group", "partition"),
+          entry("partition log transaction group topic coordinator", "protocol"),
+          entry("group.classic group.consumer", "group.nativeprotocol"),
+          entry("group.consumer", "group.classic"),
+          entry("frontend.kafka", "frontend.nativeprotocol"),
+          entry("frontend.grpc", "frontend.kafka frontend.nativeprotocol"),
+          entry(
+              "frontend.grpc monitoring app cli main",
+              "log.segment log.recovery log.journal log.state log.read log.write log.compact log.repair"));
+
+  /** These receive their threads and clocks through constructors. */
+  private static final String ENGINE =
+      "root codec time record protocol disk kafkabatch result partition log transaction group topic security coordinator broker net frontend monitoring";
+
+  private static final String MAY_ACCESS_FILES = "disk net";
+  private static final Pattern FILE_API =
+      Pattern.compile(
+          "java\\.(nio\\.file\\.Files|nio\\.channels\\.FileChannel|io\\.(RandomAccessFile|File(|InputStream|OutputStream|Reader|Writer)))");
+
+  private final String base;
+  private final List<String> order = new ArrayList<>(List.of(ROOT));
+
+  /** Takes the package that holds the layers, so that the rules can be tested on bad examples. */
+  LayerRules(String base) throws IOException {
+    this.base = base;
+    Files.readAllLines(Path.of("docs/DESIGN.md")).stream()
+        .dropWhile(line -> !line.startsWith("| Package |"))
+        .takeWhile(line -> line.startsWith("|"))
+        .flatMap(row -> Pattern.compile("`([\\w.]+)`").matcher(row.split("\\|", -1)[1]).results())
+        .forEach(name -> order.add(name.group(1)));
+  }
+
+  SortedSet<String> violations(JavaClasses classes) {
+    SortedSet<String> found = new TreeSet<>();
+    for (JavaClass type : classes) {
+      String from = ownName(type).orElseThrow();
+      if (layer(from) < 0) {
+        found.add("package " + from + " is not listed in docs/DESIGN.md");
+        continue;
+      }
+      for (Dependency dependency : type.getDirectDependenciesFromSelf()) {
+        JavaClass to = dependency.getTargetClass().getBaseComponentType();
+        if (!to.isPrimitive() && !allows(from, to)) {
+          found.add(from + " may not import " + to.getName() + ": " + type.getName());
+        }
+      }
+      if (covers(ENGINE, from)) {
+        ForbiddenCalls.madeBy(type).forEach(call -> found.add(from + " may not call " + call));
+      }
+    }
+    return found;
+  }
+
+  private boolean allows(String from, JavaClass type) {
+    Optional<String> own = ownName(type);
+    if (own.isPresent()) {
+      return layer(own.get()) <= layer(from) && !matches(BANS, from, own.get());
+    }
+    String to = type.getPackageName();
+    boolean accessesFiles =
+        FILE_API.matcher(type.getName()).matches() && !covers(MAY_ACCESS_FILES, from);
+    if (covers(ENGINE, from) && (accessesFiles || to.equals("java.util.logging"))) {
+      return false;
+    }
+    return from.equals("main") || covers("java org.jspecify", to) || matches(LIBRARIES, from, to);
+  }
+
+  /** The position of the longest listed name that covers the package, or -1. */
+  private int layer(String name) {
+    return order.stream()
+        .filter(listed -> covers(listed, name))
+        .max(Comparator.comparingInt(String::length))
+        .map(order::indexOf)
+        .orElse(-1);
+  }
+
+  private Optional<String> ownName(JavaClass type) {
+    String name = type.getPackageName();
+    if (name.equals(base)) {
+      return Optional.of(ROOT);
+    }
+    return covers(base, name) ? Optional.of(name.substring(base.length() + 1)) : Optional.empty();
+  }
+
+  private static boolean matches(Map<String, String> rules, String from, String to) {
+    return rules.entrySet().stream()
+        .anyMatch(rule -> covers(rule.getKey(), from) && covers(rule.getValue(), to));
+  }
+
+  private static boolean covers(String names, String name) {
+    return Stream.of(names.split(" ")).anyMatch(one -> (name + ".").startsWith(one + "."));
+  }
+}

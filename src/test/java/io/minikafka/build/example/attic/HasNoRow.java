@@ -1,0 +1,3 @@
+package io.minikafka.build.example.attic;
+
+interface HasNoRow {}

@@ -1,0 +1,4 @@
+package io.minikafka.build.example.main;
+
+/** Nothing imports it. */
+public interface Entrance {}

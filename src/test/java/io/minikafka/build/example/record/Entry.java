@@ -1,0 +1,4 @@
+package io.minikafka.build.example.record;
+
+/** Harmless. */
+public interface Entry {}

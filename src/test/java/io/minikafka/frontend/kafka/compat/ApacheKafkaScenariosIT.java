@@ -1,0 +1,60 @@
+package io.minikafka.frontend.kafka.compat;
+
+import io.minikafka.interop.KafkaNode;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.logging.Level;
+import java.util.logging.Logger;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Checks that the scenarios describe Kafka. While writing one, {@code -Dinterop.kafka.port=N}
+ * reuses a local node that already runs with {@link #CONFIG}.
+ */
+@EnabledIfSystemProperty(
+    named = "interop",
+    matches = "true",
+    disabledReason = "starts Apache Kafka; enable with -Pinterop")
+class ApacheKafkaScenariosIT extends ScenarioSuite {
+  /** Held so that the level is not garbage collected. */
+  private static final Logger KAFKA_LOG = Logger.getLogger("org.apache.kafka");
+
+  private static final Map<String, String> CONFIG =
+      Map.of(
+          "num.partitions", "" + Target.DEFAULT_PARTITIONS,
+          "transaction.state.log.num.partitions", "1",
+          "offsets.topic.num.partitions", "1",
+          "group.min.session.timeout.ms", "100",
+          "log.initial.task.delay.ms", "0",
+          "log.retention.check.interval.ms", "500",
+          "log.cleaner.backoff.ms", "500");
+
+  private KafkaNode node;
+
+  @BeforeAll
+  void start(@TempDir Path directory) throws Exception {
+    KAFKA_LOG.setLevel(Level.SEVERE);
+    Integer port = Integer.getInteger("interop.kafka.port");
+    if (port == null) {
+      node = KafkaNode.start(directory, CONFIG);
+      port = Integer.valueOf(node.bootstrap().replaceFirst(".*:", ""));
+    }
+    target = Target.connect(port, true);
+    // Kafka loads its coordinators on first use, and raw requests do not retry.
+    target.admin().listConsumerGroupOffsets("warm-up").all().get();
+    target.admin().fenceProducers(List.of("warm-up")).all().get();
+  }
+
+  @AfterAll
+  void stop() {
+    target.admin().close(Duration.ZERO);
+    if (node != null) {
+      node.close();
+    }
+  }
+}

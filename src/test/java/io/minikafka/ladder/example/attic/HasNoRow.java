@@ -1,3 +1,0 @@
-package io.minikafka.ladder.example.attic;
-
-interface HasNoRow {}

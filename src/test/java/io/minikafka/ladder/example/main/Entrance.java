@@ -1,4 +1,0 @@
-package io.minikafka.ladder.example.main;
-
-/** Nothing imports it. */
-public interface Entrance {}

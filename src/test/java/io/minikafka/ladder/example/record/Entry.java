@@ -1,4 +1,0 @@
-package io.minikafka.ladder.example.record;
-
-/** Harmless. */
-public interface Entry {}

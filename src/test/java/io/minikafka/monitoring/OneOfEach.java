@@ -1,0 +1,39 @@
+package io.minikafka.monitoring;
+
+import io.micrometer.core.instrument.MeterRegistry;
+import io.minikafka.PartitionId;
+import io.minikafka.topic.Topic;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.UUID;
+
+/** Makes the engine's observers register every meter they have. */
+final class OneOfEach {
+  static final PartitionId ID = new PartitionId(new UUID(1, 2), 3);
+
+  private OneOfEach() {}
+
+  static void register(MeterRegistry registry) {
+    EngineGauges.registerCertificateExpiry(registry, () -> Instant.EPOCH);
+    MetricsObserver observer = new MetricsObserver(registry);
+    observer.onRequest("FETCH", 1, 2, 1000);
+    observer.onConnectionRefused("idle");
+    observer.onHttpConnectionRefused("idle", false);
+    Topic topic = StillTopics.of("t", 1);
+    gauges().register(registry, () -> List.of(topic));
+    new PartitionMeters(registry, 10).onCreated(topic);
+    new TopicMeters(registry, 10).onCreated(topic);
+    new ScrubMeters(() -> 1, () -> 2, () -> 3).register(registry);
+    new TransactionGauges(registry, StillCoordinator.make(), InstantSource.system());
+    new GroupGauges(registry, StillCoordinator.make(), 10);
+    LagMeters lags = new LagMeters(registry, 10);
+    lags.begin();
+    lags.add(SomeLag.of("g", "t", 1));
+  }
+
+  static EngineGauges gauges() {
+    return new EngineGauges(
+        "/data", () -> 1, () -> 7, () -> 2, () -> 9, () -> 3, () -> 4, () -> 5, () -> 0.5, () -> 6);
+  }
+}
