@@ -1,10 +1,10 @@
 /**
- * The words every part of minikafka shares: which partition is meant, which names are legal, who is
- * asking, and how waiting is injected.
+ * Types that all packages share: partition identifiers ({@link io.minikafka.TopicPartition}, {@link
+ * io.minikafka.PartitionId}), naming rules ({@link io.minikafka.Names}), the identity of a caller
+ * ({@link io.minikafka.Caller}) and injectable timers ({@link io.minikafka.Timers}). All are
+ * immutable values or interfaces, for use on any thread.
  *
- * <p>Doors: {@link io.minikafka.TopicPartition}, {@link io.minikafka.PartitionId}, {@link
- * io.minikafka.Names}, {@link io.minikafka.Counted}, {@link io.minikafka.Timers}. Called by
- * everyone, on any thread: all types here are immutable values or interfaces.
+ * <p>docs/DESIGN.md lists the packages in dependency order.
  */
 @NullMarked
 package io.minikafka;

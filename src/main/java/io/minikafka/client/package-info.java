@@ -1,16 +1,17 @@
 /**
- * The Java client: produce, consume and create topics over the data port, with nothing but the JDK.
+ * The Java client. It produces, consumes and creates topics over the native protocol, and depends
+ * only on the JDK.
  *
- * <p>Doors: {@link io.minikafka.client.Producer}, {@link io.minikafka.client.Consumer}, {@link
- * io.minikafka.client.Admin}, their settings, and the {@link
- * io.minikafka.client.MinikafkaException} family. Called by applications and by the command line. A
- * producer and an admin may be used by many threads, a consumer by one at a time; each owns its
- * threads and ends them when it is closed.
+ * <p>Applications and the command line use {@link io.minikafka.client.Producer}, {@link
+ * io.minikafka.client.Consumer} and {@link io.minikafka.client.Admin}, their settings, and the
+ * subclasses of {@link io.minikafka.client.MinikafkaException}. A producer and an admin are
+ * thread-safe; a consumer is used by one thread at a time. Each owns its threads and stops them
+ * when it is closed.
  *
- * <p>A consumer in a group: {@link io.minikafka.client.Subscription} takes up and lets go on the
- * polling thread, {@link io.minikafka.client.Membership} joins, heartbeats and sends commits on a
- * virtual one; they meet in {@link io.minikafka.client.Ownership} and {@link
- * io.minikafka.client.CommitQueue}. docs/CLIENT.md says what that promises.
+ * <p>In a consumer group, {@link io.minikafka.client.Subscription} takes on and releases partitions
+ * on the polling thread. {@link io.minikafka.client.Membership} joins, heartbeats and sends commits
+ * on a virtual thread. They share {@link io.minikafka.client.Ownership} and {@link
+ * io.minikafka.client.CommitQueue}. docs/CLIENT.md states the guarantees.
  */
 @NullMarked
 package io.minikafka.client;

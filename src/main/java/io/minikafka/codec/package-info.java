@@ -1,11 +1,10 @@
 /**
- * Little-endian codecs: each field of a message is written down once and serves both directions.
+ * Little-endian codecs. Each field of a message is declared once, for both encoding and decoding.
  *
- * <p>Doors: {@link io.minikafka.codec.Codec} (what a type looks like in bytes), {@link
- * io.minikafka.codec.Codecs} (the building blocks), {@link io.minikafka.codec.Sink} (where bytes
- * go), {@link io.minikafka.codec.Blob} (bytes that may still lie in a file). Called by protocol,
- * group, topic and client, on any thread: codecs are immutable, sinks and buffers belong to one
- * thread at a time.
+ * <p>A {@link io.minikafka.codec.Codec} defines the encoding of a type, is built from {@link
+ * io.minikafka.codec.Codecs}, and writes to a {@link io.minikafka.codec.Sink}. A {@link
+ * io.minikafka.codec.Blob} holds bytes that may still be in a file. Codecs are immutable; sinks and
+ * buffers belong to one thread at a time.
  */
 @NullMarked
 package io.minikafka.codec;

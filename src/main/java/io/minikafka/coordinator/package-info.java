@@ -1,13 +1,12 @@
 /**
- * Runs the rules of consumer groups: one event at a time, persisted before it is answered, in an
- * offsets log that is a partition like any other.
+ * Runs the state machines of {@code group} and {@code transaction}, one event at a time. Each
+ * change is persisted before its response is sent. The offsets log that stores the changes is an
+ * ordinary partition.
  *
- * <p>Doors: {@link io.minikafka.coordinator.Coordinator} (events in, answers out), {@link
- * io.minikafka.coordinator.CoordinatorSettings}, {@link io.minikafka.coordinator.Surroundings}
- * (what app gives it), {@link io.minikafka.coordinator.GroupReply} (what comes of asking), {@link
- * io.minikafka.coordinator.Status} (whether groups are served). Called by broker, ops and app, on
- * any thread, event loops too: everything is posted and nothing waits. The rules run on the worker,
- * one burst at a time.
+ * <p>{@link io.minikafka.coordinator.Coordinator} accepts events and returns a {@link
+ * io.minikafka.coordinator.GroupReply}; {@link io.minikafka.coordinator.Status} says whether groups
+ * are available. Any thread may call in, including event loops: events are queued and no call
+ * blocks. The state machines run on the worker, one batch of events at a time.
  */
 @NullMarked
 package io.minikafka.coordinator;

@@ -1,16 +1,15 @@
 /**
- * The local store: what {@link io.minikafka.partition.PartitionStore} promises, kept in files.
+ * The file-based implementation of {@link io.minikafka.partition.PartitionStore}.
  *
- * <p>A partition's log is a row of segments; only the newest, active one grows. Each has a sparse
- * offset index and a time index, which are caches: the log alone is believed. Group commit makes
- * many logs durable with few forces; recovery brings back what was promised and cuts what was not.
- * docs/FORMAT.md draws the files.
+ * <p>A partition's log is a sequence of segments; only the newest, active one grows. Each has a
+ * sparse offset index and a time index. The indexes are caches: only the log is authoritative.
+ * Group commit makes many logs durable with few fsyncs. Recovery restores what was acknowledged as
+ * durable and truncates torn writes. docs/FORMAT.md describes the files.
  *
- * <p>Doors: {@link io.minikafka.log.LogDirectory} (all logs of one data directory), {@link
- * io.minikafka.log.OfflineLog} (what stands in a log, for tools). Called by app (opens and closes),
- * by cli without a broker and, through the seam, by partition; appends come from event loops, reads
- * from anywhere, forces run on the forcers and all other work on the worker. Nothing here makes a
- * thread or reads a clock.
+ * <p>{@link io.minikafka.log.LogDirectory} holds all logs of one data directory; {@code app} opens
+ * and closes it. {@link io.minikafka.log.OfflineLog} lets the command line read a log without a
+ * broker. Appends arrive on event loops, and reads on any thread. Fsyncs run on the flush threads,
+ * and all other work on the worker. Threads and clocks are passed in.
  */
 @NullMarked
 package io.minikafka.log;

@@ -1,8 +1,8 @@
 /**
- * The entrance: {@code serve} boots the service, all else is the command line.
+ * The entry point: {@code serve} starts the broker, and everything else goes to the command line.
  *
- * <p>Doors: {@link io.minikafka.main.Main}, called by the JVM on its main thread; nothing imports
- * this package, and it may import everything.
+ * <p>The JVM calls {@link io.minikafka.main.Main} on its main thread. Nothing imports this package,
+ * and it may import every other.
  */
 @org.jspecify.annotations.NullMarked
 package io.minikafka.main;

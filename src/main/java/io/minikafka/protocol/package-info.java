@@ -1,11 +1,11 @@
 /**
- * What client and server say to each other on the data port; docs/PROTOCOL.md is the same in prose.
+ * The messages of the native protocol, shared by client and broker; docs/PROTOCOL.md specifies it.
  *
- * <p>Doors: {@link io.minikafka.protocol.Api} (the API table), {@link
- * io.minikafka.protocol.ErrorCode} (the error table), {@link io.minikafka.protocol.Call} (an API in
- * one version: its request, its response, their codecs), {@link io.minikafka.protocol.Calls} (all
- * of them), {@link io.minikafka.protocol.Frames} (what stands around a body), and one class an API.
- * Called by client, net and broker, on any thread: everything here is immutable.
+ * <p>{@link io.minikafka.protocol.Api} lists the APIs and {@link io.minikafka.protocol.ErrorCode}
+ * the errors. Each API has one class. A {@link io.minikafka.protocol.Call} is one version of an
+ * API, with its request and response codecs; {@link io.minikafka.protocol.Calls} lists them all.
+ * {@link io.minikafka.protocol.Frames} handles the framing. The handlers are in {@code
+ * frontend.nativeprotocol}. Everything here is immutable.
  */
 @NullMarked
 package io.minikafka.protocol;

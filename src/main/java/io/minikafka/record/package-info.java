@@ -1,14 +1,13 @@
 /**
- * The one format of a record and a batch, the same bytes on the wire and on disk; docs/FORMAT.md
- * draws it.
+ * The native format of records and batches, which is the same on the wire and on disk; see
+ * docs/FORMAT.md.
  *
- * <p>Doors: {@link io.minikafka.record.Entry} (fields of an entry in a buffer), {@link
- * io.minikafka.record.RecordCursor} (iteration over entries), {@link
- * io.minikafka.record.BatchMarker} (what stands before a batch), {@link
- * io.minikafka.record.BatchCheck} (is this produce whole and legal), {@link
- * io.minikafka.record.BatchBuilder} (write one), {@link io.minikafka.record.RecordReader} (read
- * records back), {@link io.minikafka.record.V0Entries} (what a version 0 client gets to see).
- * Called by client, partition and log, on any thread: what holds state belongs to one thread.
+ * <p>{@link io.minikafka.record.Entry} accesses the fields of an entry in a buffer, and {@link
+ * io.minikafka.record.RecordCursor} iterates over entries. {@link io.minikafka.record.BatchMarker}
+ * is the batch header. {@link io.minikafka.record.BatchBuilder} writes a batch, {@link
+ * io.minikafka.record.BatchCheck} validates a produced one, and {@link
+ * io.minikafka.record.RecordReader} reads records. {@link io.minikafka.record.V0Entries} is the
+ * format for version 0 clients. Any thread; a stateful object belongs to one thread.
  */
 @NullMarked
 package io.minikafka.record;

@@ -1,12 +1,12 @@
 /**
- * Which topics exist, their ids and their settings, kept so that a crash at any point leaves the
- * old or the new, and the partitions of all of them, open.
+ * The topics, their ids and settings, and their open partitions. A crash during a change leaves
+ * either the old or the new state.
  *
- * <p>Doors: {@link io.minikafka.topic.Topics} (the live registry: lookups and changes), {@link
- * io.minikafka.topic.Topic} (one topic as it was at one moment), {@link
- * io.minikafka.topic.TopicSettings} and {@link io.minikafka.topic.SettingKey} (what a topic can be
- * told), {@link io.minikafka.topic.TopicListener}. Called by coordinator and broker: lookups on
- * event loops, without a lock; changes from anywhere, carried out one at a time on the worker.
+ * <p>{@link io.minikafka.topic.Topics} is the registry, and notifies each {@link
+ * io.minikafka.topic.TopicListener} of changes. A {@link io.minikafka.topic.Topic} is a snapshot of
+ * one topic. {@link io.minikafka.topic.TopicSettings} and {@link io.minikafka.topic.SettingKey}
+ * define its settings. Lookups take no lock and may run on event loops. Changes may be requested on
+ * any thread and run one at a time on the worker.
  */
 @NullMarked
 package io.minikafka.topic;

@@ -1,9 +1,9 @@
 /**
- * Draws the curves of a run. The only package that needs XChart and {@code java.desktop}: both stay
- * out of the broker's runtime, so it runs in a process of its own, with what the build puts into
- * {@code target/report}.
+ * Draws the charts of a benchmark run. Only this package needs XChart and {@code java.desktop}.
+ * Both are left out of the broker's runtime, so it runs in a separate process, with the files that
+ * the build puts in {@code target/report}.
  *
- * <p>Doors: {@link io.minikafka.bench.report.Charts}, a main class; nothing imports this package.
+ * <p>{@link io.minikafka.bench.report.Charts} is the main class; nothing imports this package.
  */
 @NullMarked
 package io.minikafka.bench.report;

@@ -1,4 +1,4 @@
-/** Types shared by the broker's packages and its transports. Immutable or thread-safe. */
+/** Types shared by the broker's packages and the front ends. Immutable or thread-safe. */
 @NullMarked
 package io.minikafka.broker.api;
 
