@@ -2,7 +2,7 @@ package io.minikafka.disk;
 
 import java.io.IOException;
 
-/** Somebody else holds the lock. */
+/** Another process, or another broker in this process, holds the lock. */
 public final class AlreadyLockedException extends IOException {
   private static final long serialVersionUID = 1;
 

@@ -7,21 +7,21 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * Replaces a small file as a whole: after a crash at any point it holds the old content or the new
- * one, never a mixture. The steps: write {@code <name>.tmp}, force it, rename it over the file,
- * force the directory. One writer at a time.
+ * Replaces a small file atomically: after a crash it holds either the old or the new content. The
+ * steps are: write {@code <name>.tmp}, fsync it, rename it over the file, and fsync the directory.
+ * One writer at a time.
  */
 public final class AtomicFile {
-  /** Far above what is kept so, far below what an array can hold. */
+  /** Far above the size of any such file, and below the maximum size of an array. */
   static final int MAX_BYTES = 1 << 30;
 
   private AtomicFile() {}
 
   /**
-   * Durable when this returns. On an exception either content may survive.
+   * The content is durable when this returns. After an exception, either content may survive.
    *
-   * @throws ForceFailedException the new content is there, and may be gone after a power loss
-   *     whatever is done now
+   * @throws ForceFailedException if the new content is visible but may be lost in a power failure;
+   *     a retry cannot make it durable
    */
   public static void replace(Disk disk, Path file, ByteBuffer content) throws IOException {
     Path temporary = file.resolveSibling(file.getFileName() + ".tmp");
@@ -35,9 +35,9 @@ public final class AtomicFile {
   }
 
   /**
-   * The whole content, or empty if there is no such file.
+   * The whole content, or empty if the file does not exist.
    *
-   * @throws IOException also if the file is too large to have been written here
+   * @throws IOException also if the file is too large to have been written by this class
    */
   public static Optional<ByteBuffer> read(Disk disk, Path file) throws IOException {
     try (DiskFile in = disk.open(file, Disk.Mode.READ)) {

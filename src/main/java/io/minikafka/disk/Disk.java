@@ -7,24 +7,23 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * A file system as minikafka uses it. The tests' disk loses what was not forced and tears writes;
- * the contract here is what both keep.
+ * The file system operations that minikafka uses. The real disk and the simulated one, which loses
+ * data that was not fsynced and tears writes, both follow this contract.
  *
  * <p><b>Durability.</b> File content is durable after {@link DiskFile#force}. A created, renamed or
- * deleted name is durable only after {@link #forceDirectory} of the directory that holds it.
- * Nothing else is promised by the order of calls.
+ * deleted name is durable only after {@link #forceDirectory} on its directory. The order of calls
+ * guarantees nothing else.
  *
- * <p><b>Errors.</b> {@link DiskFullException} when there is no room (or no quota) left, {@link
- * OpenFileLimitException} when the process has no file descriptors left, otherwise {@link
- * IOException}. A failed {@code force} must never be retried: the kernel may report success for
- * pages it has dropped.
+ * <p><b>Errors.</b> {@link DiskFullException} when no space or quota is left, {@link
+ * OpenFileLimitException} when the process has no file descriptors left, and otherwise {@link
+ * IOException}. Never retry a failed fsync: the kernel may report success for pages that it has
+ * dropped.
  *
- * <p>Safe from any thread; calls may block.
+ * <p>Thread-safe; calls may block.
  */
 public interface Disk {
-  /** How a file is opened. */
   enum Mode {
-    /** Reads only; the file must exist and be a regular one, so that nobody waits for a pipe. */
+    /** Read-only. The file must exist and be a regular file, since opening a pipe can block. */
     READ,
     /** Reads and writes; the file must exist. */
     WRITE,
@@ -49,20 +48,20 @@ public interface Disk {
   boolean isDirectory(Path path) throws IOException;
 
   /**
-   * Whether it is a file whose bytes can be read and written at any position, or a link to one. To
-   * open anything else, such as a pipe, may block for ever.
+   * Whether the path is a regular file or a link to one. Opening anything else, such as a pipe, may
+   * block forever.
    */
   boolean isRegularFile(Path path) throws IOException;
 
   boolean exists(Path path) throws IOException;
 
-  /** Bytes of a file. */
+  /** The file's size in bytes. */
   long size(Path file) throws IOException;
 
   /**
-   * Creates a directory and any missing parents, and forces each parent that gained a name.
+   * Creates a directory and any missing parents, and fsyncs each parent that gained an entry.
    *
-   * @throws ForceFailedException if one could not be forced; that is final, see above
+   * @throws ForceFailedException if an fsync failed; it must not be retried
    */
   void createDirectories(Path directory) throws IOException;
 
@@ -87,7 +86,7 @@ public interface Disk {
   /** Renames within one file system, atomically; an existing target file is replaced. */
   void rename(Path from, Path to) throws IOException;
 
-  /** Deletes a file or an empty directory. It is no error if it is not there. */
+  /** Deletes a file or an empty directory. Does nothing if the path does not exist. */
   void delete(Path path) throws IOException;
 
   /** Deletes a file, or a directory with all that it contains. */
@@ -108,12 +107,12 @@ public interface Disk {
   void forceDirectory(Path directory) throws IOException;
 
   /**
-   * As {@link #forceDirectory}, for names that others will build on: a failure can neither be
-   * repeated nor taken for want of room.
+   * Like {@link #forceDirectory}, for directory entries that later writes depend on. A failed fsync
+   * is reported so that callers neither retry it nor mistake it for a full disk.
    *
-   * @throws ForceFailedException if it failed
-   * @throws OpenFileLimitException nothing was tried; it may be repeated
-   * @throws AccessDeniedException nothing was tried
+   * @throws ForceFailedException if the fsync failed
+   * @throws OpenFileLimitException if no fsync was attempted; the call may be retried
+   * @throws AccessDeniedException if no fsync was attempted
    */
   default void forceNames(Path directory) throws IOException {
     try {
@@ -133,11 +132,11 @@ public interface Disk {
   long totalBytes(Path directory) throws IOException;
 
   /**
-   * Takes an exclusive lock on a file, creating it if need be. Two processes, or two brokers in one
-   * process, cannot both hold it; it is gone when the process is.
+   * Takes an exclusive lock on a file, creating the file if necessary. Two processes, or two
+   * brokers in one process, cannot both hold it. The lock is released when the process exits.
    *
-   * @throws AlreadyLockedException if somebody holds it
-   * @throws IOException also if something else than a regular file has the name
+   * @throws AlreadyLockedException if the lock is already held
+   * @throws IOException also if the path exists and is not a regular file
    */
   DiskLock lock(Path file) throws IOException;
 

@@ -5,25 +5,25 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * An open file. All reads and writes name their position, so any number of readers and one writer
- * need no lock between them. Who writes or truncates is one thread at a time.
+ * An open file. All reads and writes are positional, so any number of readers and one writer need
+ * no lock between them. Only one thread at a time may write or truncate.
  *
- * <p>Buffers may be heap or direct; direct ones save a copy. Never interrupt a thread that is in
- * here: that closes the file for everybody.
+ * <p>Buffers may be heap or direct; direct ones save a copy. Never interrupt a thread during a
+ * call: that closes the file for all threads.
  */
 public interface DiskFile extends Closeable {
   /**
    * Writes all remaining bytes at {@code position}; the file grows as needed.
    *
-   * @throws IOException also when only a part could be written; what then lies at and behind {@code
-   *     position} is undefined
+   * @throws IOException also after a partial write; the content from {@code position} onward is
+   *     then undefined
    */
   void write(ByteBuffer source, long position) throws IOException;
 
   /**
-   * Reads into the buffer's remaining room, as much as there is.
+   * Reads until the buffer is full or the file ends.
    *
-   * @return bytes read, less than asked only at the end of the file; 0 at or beyond the end
+   * @return the number of bytes read; 0 at or beyond the end of the file
    */
   int read(ByteBuffer target, long position) throws IOException;
 
@@ -41,13 +41,13 @@ public interface DiskFile extends Closeable {
 
   long size() throws IOException;
 
-  /** Cuts the file to {@code size} bytes; it must not be shorter. */
+  /** Truncates the file to {@code size} bytes, which must not exceed its current size. */
   void truncate(long size) throws IOException;
 
-  /** Makes the content and the length durable. A failure is final, see {@link Disk}. */
+  /** Fsyncs the content and the length. Never retry a failure; see {@link Disk}. */
   void force() throws IOException;
 
-  /** Ends the use of the file. Does not force. Idempotent. */
+  /** Closes the file without an fsync. Idempotent. */
   @Override
   void close() throws IOException;
 }

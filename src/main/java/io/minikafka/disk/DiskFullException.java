@@ -2,7 +2,7 @@ package io.minikafka.disk;
 
 import java.io.IOException;
 
-/** There is no room left on the file system, or the quota is used up. */
+/** The file system has no free space, or the quota is exhausted. */
 public final class DiskFullException extends IOException {
   private static final long serialVersionUID = 1;
 

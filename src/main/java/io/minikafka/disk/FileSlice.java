@@ -8,9 +8,9 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A range of a file on its way to a socket. The bytes do not change while the lease is held, even
- * if retention has unlinked the file; {@link #release} ends the lease, once, whatever happened to
- * the bytes.
+ * A range of a file to be sent to a socket. The bytes do not change while the lease is held, even
+ * if retention has unlinked the file. {@link #release} ends the lease once, whether or not the
+ * bytes were sent.
  */
 public final class FileSlice implements Blob {
   private final DiskFile file;
@@ -19,7 +19,7 @@ public final class FileSlice implements Blob {
   private final AtomicReference<@Nullable Runnable> lease;
 
   /**
-   * @param lease run once when the slice is released; short, never blocks
+   * @param lease runs once when the slice is released; must be short and must not block
    */
   public FileSlice(DiskFile file, long position, int length, Runnable lease) {
     this.file = file;

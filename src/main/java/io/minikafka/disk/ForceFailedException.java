@@ -2,7 +2,7 @@ package io.minikafka.disk;
 
 import java.io.IOException;
 
-/** A name was made but could not be made durable; to force it again would prove nothing. */
+/** A directory entry was created but its fsync failed. A retry would not prove it durable. */
 public final class ForceFailedException extends IOException {
   private static final long serialVersionUID = 1L;
 

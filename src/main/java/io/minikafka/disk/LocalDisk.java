@@ -40,7 +40,7 @@ public final class LocalDisk implements Disk {
    */
   private static final Queue<FileChannel> KEPT_OPEN = new ConcurrentLinkedQueue<>();
 
-  /** One at a time: who finds a directory there may rely on its name being durable. */
+  /** Serializes creation, so a thread that finds a directory can rely on its being durable. */
   private static final Object CREATING = new Object();
 
   static {
@@ -91,7 +91,7 @@ public final class LocalDisk implements Disk {
         : new FileAttribute<?>[0];
   }
 
-  /** What is not there passes. To open a pipe would block for ever. */
+  /** Accepts a missing file. Opening a pipe would block forever. */
   private static void refuseAllButRegular(Path file) throws IOException {
     Optional<BasicFileAttributes> there = attributes(file);
     if (there.isPresent() && !there.get().isRegularFile()) {
@@ -132,7 +132,7 @@ public final class LocalDisk implements Disk {
     return Files.size(file);
   }
 
-  /** Empty only if there is certainly no such file; one that cannot be looked at is an error. */
+  /** Empty only if the file certainly does not exist; an inaccessible file is an error. */
   private static Optional<BasicFileAttributes> attributes(Path path) throws IOException {
     try {
       return Optional.of(Files.readAttributes(path, BasicFileAttributes.class));
@@ -237,7 +237,7 @@ public final class LocalDisk implements Disk {
   @Override
   public DiskLock lock(Path file) throws IOException {
     Path key = file.toAbsolutePath().resolveSibling("").toRealPath().resolve(file.getFileName());
-    // Asked before the file is opened: closing any channel on it would drop this process's lock.
+    // Check before opening the file: closing any channel on it would drop this process's lock.
     if (!HELD.add(key)) {
       throw new AlreadyLockedException(file + " is locked by another broker in this process");
     }

@@ -15,7 +15,7 @@ public final class LocalFile implements DiskFile {
     this.channel = channel;
   }
 
-  /** For sendfile only. Its own position is not used; nobody but this file closes it. */
+  /** For sendfile only. The channel's position is unused, and callers must not close it. */
   public FileChannel channel() {
     return channel;
   }

@@ -2,7 +2,7 @@ package io.minikafka.disk;
 
 import java.io.IOException;
 
-/** The process has as many open files as it may have ({@code ulimit -n}). */
+/** The process has reached its limit of open files ({@code ulimit -n}). */
 public final class OpenFileLimitException extends IOException {
   private static final long serialVersionUID = 1;
 

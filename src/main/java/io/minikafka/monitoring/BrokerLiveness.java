@@ -6,7 +6,7 @@ import org.eclipse.microprofile.health.HealthCheckResponse;
 import org.eclipse.microprofile.health.HealthCheckResponseBuilder;
 import org.eclipse.microprofile.health.Liveness;
 
-/** Down only when nothing but a restart helps: the storage failed. Any thread. */
+/** Down only after a storage failure, which requires a restart. Any thread. */
 @Liveness
 @ApplicationScoped
 class BrokerLiveness implements HealthCheck {

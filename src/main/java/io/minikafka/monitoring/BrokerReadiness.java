@@ -9,7 +9,7 @@ import org.eclipse.microprofile.health.HealthCheckResponse;
 import org.eclipse.microprofile.health.HealthCheckResponseBuilder;
 import org.eclipse.microprofile.health.Readiness;
 
-/** Up while the data port is open and nobody has told the broker to stop. Any thread. */
+/** Up while the data port is open and shutdown has not begun. Any thread. */
 @Readiness
 @ApplicationScoped
 class BrokerReadiness implements HealthCheck {
@@ -38,7 +38,7 @@ class BrokerReadiness implements HealthCheck {
     };
   }
 
-  /** Records are served also while groups are not: that alone takes no client away. */
+  /** Unavailable groups do not make the broker unready: produce and fetch still work. */
   private HealthCheckResponseBuilder withGroups(HealthCheckResponseBuilder answer) {
     return switch (node.groups()) {
       case Status.Loading l -> answer.withData("groups", "not served: loading the offsets log");
@@ -62,7 +62,7 @@ class BrokerReadiness implements HealthCheck {
         .collect(Collectors.joining("; "));
   }
 
-  /** Not yet, and how far recovery is. */
+  /** A DOWN response with the progress of recovery. */
   static HealthCheckResponse down(
       HealthCheckResponseBuilder answer, NodeState.Recovering recovering) {
     return answer

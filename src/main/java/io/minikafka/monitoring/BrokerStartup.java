@@ -7,8 +7,8 @@ import org.eclipse.microprofile.health.HealthCheckResponseBuilder;
 import org.eclipse.microprofile.health.Startup;
 
 /**
- * Up once recovery is done, and from then on: however long that takes, nobody should restart the
- * broker meanwhile. Any thread.
+ * Up from the end of recovery onward. The broker should not be restarted during recovery, however
+ * long it takes. Any thread.
  */
 @Startup
 @ApplicationScoped

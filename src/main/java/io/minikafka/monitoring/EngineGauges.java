@@ -11,18 +11,18 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * What is not counted as it happens but measured when somebody looks.
+ * Engine metrics that are read at each scrape instead of counted as events occur.
  *
- * @param directory the data directory, as people know it
- * @param unflushedBytes written to it and not yet forced
- * @param journalBytes that a restart after a crash would replay
- * @param usableBytes that can still be written to it; may wait for the disk
+ * @param directory the data directory's display name
+ * @param unflushedBytes bytes written but not yet fsynced
+ * @param journalBytes bytes that a restart after a crash would replay
+ * @param usableBytes free space in the data directory; may block on the disk
  * @param capacityBytes the size of its volume
- * @param pinnedBytes that readers hold
- * @param parkedFetches that wait
- * @param inFlightBytes of requests and answers
- * @param recoverySeconds of the last recovery; NaN as long as it is under way
- * @param allocatedBytes of heap, by all threads so far; only rises
+ * @param pinnedBytes bytes that readers hold
+ * @param parkedFetches fetches that are waiting for data
+ * @param inFlightBytes bytes of requests and responses in flight
+ * @param recoverySeconds the duration of the last recovery; NaN until it ends
+ * @param allocatedBytes cumulative heap allocation of all threads
  */
 public record EngineGauges(
     String directory,
@@ -37,9 +37,7 @@ public record EngineGauges(
     DoubleSupplier allocatedBytes) {
 
   /**
-   * Makes them visible, from now on.
-   *
-   * @param topics those that exist, whenever it is asked
+   * @param topics supplies the current topics
    */
   public void register(MeterRegistry registry, Supplier<List<Topic>> topics) {
     Meters meters = new Meters(registry);
@@ -69,7 +67,7 @@ public record EngineGauges(
         .gauge(MeterNames.TLS_CERTIFICATE_EXPIRY, () -> (double) expiry.get().getEpochSecond());
   }
 
-  /** Partitions that take no appends. */
+  /** Counts the partitions that reject appends. */
   public static long offline(List<Topic> topics) {
     return partitions(topics).filter(partition -> partition.snapshot().isOffline()).count();
   }

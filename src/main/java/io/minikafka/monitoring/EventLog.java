@@ -12,14 +12,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Says in the log what is rare and what an operator should know; what is frequent is for the
- * metrics. Any thread.
+ * Logs rare events that an operator should know about. Frequent events belong in the metrics. Any
+ * thread.
  */
 public final class EventLog implements EngineObserver {
   private static final Pattern ID =
       Pattern.compile("\\p{XDigit}{8}(?:-\\p{XDigit}{4}){3}-\\p{XDigit}{12}");
 
-  /** Of a partition, and why. */
+  /** Takes the partition and the reason. */
   private static final String GIVEN_UP = "compaction of partition %s was aborted: %s";
 
   private final System.Logger log;
@@ -29,7 +29,7 @@ public final class EventLog implements EngineObserver {
   private final Refusals httpRefusals;
 
   /**
-   * @param names of topics, as far as they are known
+   * @param names looks up a topic's name by its id; empty if unknown
    */
   public EventLog(Timers timers, Function<UUID, Optional<String>> names) {
     this(System.getLogger("io.minikafka.engine"), timers, names);
@@ -66,7 +66,7 @@ public final class EventLog implements EngineObserver {
                     .formatted(port, count, Refusals.INTERVAL_S));
   }
 
-  /** As people know it, and where its files are. */
+  /** The partition's display name and the location of its files. */
   private String name(PartitionId partition) {
     return names
         .apply(partition.topicId())
@@ -74,7 +74,7 @@ public final class EventLog implements EngineObserver {
         .orElseGet(partition::toString);
   }
 
-  /** What is said about a file, with the name of the topic whose id is in it. */
+  /** Adds the topic's name to a message about a file whose path contains the topic id. */
   private String named(String line) {
     Matcher id = ID.matcher(line);
     return id.find()

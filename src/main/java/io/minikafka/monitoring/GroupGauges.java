@@ -9,8 +9,8 @@ import io.minikafka.coordinator.Status;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * How groups are, as of the last look: who measures must not wait for the coordinator, nor for a
- * disk. Any thread; one look at a time.
+ * Group metrics from the last sample, so that a scrape never waits for the coordinator or the disk.
+ * Any thread; one sample at a time.
  */
 public final class GroupGauges {
   private final Coordinator coordinator;
@@ -27,9 +27,9 @@ public final class GroupGauges {
   }
 
   /**
-   * Makes them visible, from now on.
+   * Registers the gauges.
    *
-   * @param maxPartitions of groups that have series of their own, and most groups that have one
+   * @param maxPartitions the limit on group partitions with their own series, and also on groups
    */
   public GroupGauges(MeterRegistry registry, Coordinator coordinator, int maxPartitions) {
     this.coordinator = coordinator;
@@ -45,9 +45,9 @@ public final class GroupGauges {
   }
 
   /**
-   * Takes a new look.
+   * Takes a new sample.
    *
-   * @return completes when it has ended, always well: a look that failed shows in what is measured
+   * @return completes when sampling ends, never exceptionally; a failure removes the lag series
    */
   public CompletableFuture<Void> look(GroupInspection inspection) {
     var _ = coordinator.usage().thenAccept(sampled -> usage = sampled);
@@ -67,7 +67,7 @@ public final class GroupGauges {
             });
   }
 
-  /** What one look has seen so far. One thread at a time. */
+  /** Accumulates one sample. One thread at a time. */
   private final class Looking {
     private volatile Totals seen = new Totals(0, 0, 0);
 

@@ -60,7 +60,7 @@ final class GroupMeters {
   }
 
   /**
-   * @param durationMs −1 if the next one began before it had ended
+   * @param durationMs −1 if the next rebalance began before this one ended
    */
   void rebalanced(int partitionsMoved, long durationMs) {
     moved.increment(partitionsMoved);

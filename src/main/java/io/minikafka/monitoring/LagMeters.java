@@ -13,12 +13,12 @@ import java.util.SequencedMap;
 import java.util.function.Function;
 
 /**
- * The lag of groups as of the last look: of at most so many partitions, and of at most so many
- * groups, since whoever watches pays for every series. At the limit, groups with members take the
- * series of groups without. What a look does not see loses its series.
+ * Consumer lag from the last sample. The numbers of partitions and of groups are limited, because
+ * every series has a cost in the monitoring system. At the limit, groups with members take over the
+ * series of empty groups. A series that is absent from a sample is removed.
  *
- * <p>A look is {@link #begin}, {@link #add} for each group, and {@link #end} or {@link #forget}.
- * Any thread; one look at a time.
+ * <p>To take a sample, call {@link #begin}, {@link #add} for each group, and then {@link #end} or
+ * {@link #forget}. Any thread; one sample at a time.
  */
 final class LagMeters {
   private static final double MS_PER_SECOND = 1e3;
@@ -38,20 +38,20 @@ final class LagMeters {
 
   private record Key(String group, TopicPartition partition) {}
 
-  /** What is measured of one thing. */
+  /** The values and meters of one partition or group. */
   private static final class Row {
     private volatile double first;
     private volatile double second;
     private volatile double third;
 
-    // Guarded by the meters.
+    // Guarded by the enclosing LagMeters.
     private List<Meter> meters = List.of();
     private long seenIn;
     private boolean hasMembers;
   }
 
   /**
-   * @param max partitions, and groups, that have series of their own
+   * @param max the limit on partitions with their own series, and also on groups
    */
   LagMeters(MeterRegistry registry, int max) {
     this.meters = new Meters(registry);
@@ -104,7 +104,7 @@ final class LagMeters {
   }
 
   /**
-   * @return false if there is no room for it
+   * @return false if the series limit leaves no place for it
    */
   private <K> boolean set(
       SequencedMap<K, Row> rows,
@@ -150,14 +150,14 @@ final class LagMeters {
     return ms.isPresent() ? ms.getAsLong() / MS_PER_SECOND : Double.NaN;
   }
 
-  /** All were looked at. */
+  /** Ends a sample that covered all groups. */
   synchronized void end() {
     removeUnseen(partitions);
     removeUnseen(groups);
     unmeasured = leftOut;
   }
 
-  /** Groups are not served: rather no number than an old one. */
+  /** Removes all series while groups are unavailable: no value is better than a stale one. */
   synchronized void forget() {
     begin();
     end();

@@ -3,8 +3,8 @@ package io.minikafka.monitoring;
 import java.util.List;
 
 /**
- * The table of all metrics. docs/METRICS.md has a row for each, by the name Prometheus gives it,
- * and a test compares both.
+ * All metrics. docs/METRICS.md has a row for each under its Prometheus name, and a test checks that
+ * the two lists match.
  */
 public enum MeterNames {
   PRODUCED_RECORDS("produced.records", Kind.COUNTER, "", "Records written to logs."),
@@ -332,13 +332,10 @@ public enum MeterNames {
       "topic",
       "partition");
 
-  /** What kind of number it is. */
   enum Kind {
-    /** Only rises. */
     COUNTER,
-    /** Rises and falls. */
     GAUGE,
-    /** Durations: a histogram. */
+    /** A histogram of durations. */
     TIMER
   }
 
@@ -358,7 +355,7 @@ public enum MeterNames {
     this.labels = List.of(labels);
   }
 
-  /** As Micrometer wants it; the registry makes the unit and {@code _total} of it. */
+  /** The Micrometer name; the registry appends the unit and {@code _total}. */
   String meter() {
     return name;
   }

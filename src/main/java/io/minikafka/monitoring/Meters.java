@@ -15,12 +15,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Registers the meters of {@link MeterNames}, each with the labels its row says. Any thread.
+ * Registers the meters of {@link MeterNames} with their declared labels. Any thread.
  *
- * <p>Misuse: values of labels must come from a small fixed set, or be removed again.
+ * <p>Label values must come from a small fixed set, or the caller must remove the meter later.
  */
 final class Meters {
-  /** Upper bounds of the histograms' buckets: from a write into the page cache to a sick disk. */
+  /** Upper bounds of the histogram buckets, from a page cache write to a failing disk. */
   private static final Duration[] BUCKETS = {
     micros(10),
     micros(25),
@@ -66,9 +66,9 @@ final class Meters {
         .register(registry);
   }
 
-  /** Counted by somebody else, who is asked whenever somebody looks. */
+  /** A counter that is maintained elsewhere and read at each scrape. */
   FunctionCounter counter(MeterNames name, DoubleSupplier source, String... values) {
-    // Such a counter holds its object weakly: the registry lives as long as it does.
+    // The counter holds its object weakly, so pass the registry, which lives as long as it does.
     return FunctionCounter.builder(name.meter(), registry, held -> source.getAsDouble())
         .description(name.description())
         .baseUnit(unit(name))
@@ -85,7 +85,7 @@ final class Meters {
         .register(registry);
   }
 
-  /** Asked whenever somebody looks; keeps the source alive until it is removed. */
+  /** Read at each scrape. Holds the source strongly until the gauge is removed. */
   Gauge gauge(MeterNames name, DoubleSupplier source, String... values) {
     return Gauge.builder(name.meter(), source::getAsDouble)
         .description(name.description())
@@ -110,7 +110,7 @@ final class Meters {
     return tags;
   }
 
-  /** The registry wants none rather than an empty one. */
+  /** The registry expects null instead of an empty unit. */
   private static @Nullable String unit(MeterNames name) {
     return name.unit().isEmpty() ? null : name.unit();
   }

@@ -13,10 +13,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Counts what the engine reports.
+ * Records engine events as metrics.
  *
- * <p>Any thread; never blocks, and allocates nothing for what happens once a batch or a request:
- * every meter is looked up when this is made.
+ * <p>Any thread; never blocks. Per-batch and per-request events allocate nothing, because their
+ * meters are looked up in the constructor.
  */
 public class MetricsObserver implements EngineObserver {
   private final Meters meters;
@@ -58,10 +58,10 @@ public class MetricsObserver implements EngineObserver {
   private final AtomicLong scannedBytes = new AtomicLong();
   private final AtomicLong cutBytes = new AtomicLong();
 
-  /** By reason, of which there are a fixed few. */
+  /** Keyed by reason; the reasons are a small fixed set. */
   private final Map<String, Counter> refused = new ConcurrentHashMap<>();
 
-  /** The same of the HTTP port. */
+  /** The same, for the HTTP port. */
   private final Map<String, Counter> httpRefused = new ConcurrentHashMap<>();
 
   public MetricsObserver(MeterRegistry registry) {

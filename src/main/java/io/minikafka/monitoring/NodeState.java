@@ -1,15 +1,15 @@
 package io.minikafka.monitoring;
 
-/** Where the broker is in its life. */
+/** The broker's lifecycle state. */
 public sealed interface NodeState {
-  /** It builds its objects and takes the data directory. */
+  /** The broker is building its components and locking the data directory. */
   record Starting() implements NodeState {}
 
   /**
-   * It brings partitions back; the data port is closed.
+   * The broker is recovering partitions; the data port is closed.
    *
-   * @param opened partitions that are done
-   * @param total of how many; 0 as long as the catalog has not been read
+   * @param opened the number of partitions recovered so far
+   * @param total the number of partitions; 0 until the catalog has been read
    */
   record Recovering(int opened, int total) implements NodeState {}
 
@@ -20,14 +20,13 @@ public sealed interface NodeState {
    */
   record Serving(int port) implements NodeState {}
 
-  /** It stops: what was under way is finished, nothing new is taken. */
+  /** The broker is shutting down: it finishes requests in flight and accepts no new ones. */
   record Draining() implements NodeState {}
 
-  /** It has stopped. */
   record Stopped() implements NodeState {}
 
   /**
-   * It can no longer keep its promises and ends.
+   * The broker can no longer meet its guarantees and is exiting.
    *
    * @param reason one line for the operator
    */

@@ -2,13 +2,13 @@ package io.minikafka.monitoring;
 
 import io.minikafka.coordinator.Status;
 
-/** What health answers from. Any thread; never blocks. */
+/** The state that the health checks report. Any thread; never blocks. */
 public interface NodeStatus {
   NodeState nodeState();
 
-  /** Partitions that take no appends, because their storage failed or is damaged. */
+  /** The number of partitions that reject appends because of a storage failure or corruption. */
   int offlinePartitions();
 
-  /** Whether consumer groups are served; loading until the broker has come so far. */
+  /** Whether consumer groups are available; loading until startup reaches the coordinator. */
   Status groups();
 }

@@ -15,10 +15,11 @@ import java.util.function.BiFunction;
 import java.util.function.DoubleSupplier;
 
 /**
- * Metrics of each partition, for at most so many partitions: whoever watches pays for every series.
- * First come, first served; a topic that goes makes room for those that came later.
+ * Per-partition metrics for a limited number of partitions, because every series has a cost in the
+ * monitoring system. Partitions get series in order of arrival; deleting a topic frees its share
+ * for later ones.
  *
- * <p>Any thread. Holds the partitions it measures until their topic goes.
+ * <p>Any thread. Holds a reference to each measured partition until its topic is deleted.
  */
 public final class PartitionMeters implements TopicListener {
   private final Meters meters;
@@ -29,7 +30,7 @@ public final class PartitionMeters implements TopicListener {
   private int measured;
   private int known;
 
-  /** A topic as it is now, and the meters of its first partitions. */
+  /** A topic's current state and the meters of its first partitions. */
   private static final class Measured {
     private Topic topic;
     private final List<List<Meter>> partitions = new ArrayList<>();
@@ -45,7 +46,7 @@ public final class PartitionMeters implements TopicListener {
     meters.gauge(MeterNames.PARTITIONS_UNMEASURED, this::unmeasured);
   }
 
-  /** Also for topics that are already known: then it looks for more partitions. */
+  /** For a topic that is already known, picks up any added partitions. */
   @Override
   public synchronized void onCreated(Topic topic) {
     Measured entry = topics.computeIfAbsent(topic.id(), id -> new Measured(topic));

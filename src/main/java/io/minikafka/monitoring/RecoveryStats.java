@@ -6,7 +6,7 @@ import io.minikafka.broker.BrokerFacts;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Adds up what recovery finds, for the start line. Any thread. */
+/** Totals the results of recovery for the startup log line. Any thread. */
 public final class RecoveryStats implements EngineObserver {
   private final AtomicLong scannedBytes = new AtomicLong();
   private final AtomicLong cutBytes = new AtomicLong();
@@ -22,7 +22,7 @@ public final class RecoveryStats implements EngineObserver {
     damagedRanges.addAndGet(damaged);
   }
 
-  /** The sum, now that recovery is done. */
+  /** Returns the totals. Call when recovery has ended. */
   public Recovery end(int topics, int partitions, long offline, long nanos) {
     seconds = nanos / 1e9;
     return new Recovery(
@@ -42,9 +42,9 @@ public final class RecoveryStats implements EngineObserver {
   /**
    * The result of recovery.
    *
-   * @param scannedBytes read and checked; 0 after a clean shutdown
-   * @param cutBytes of torn tails
-   * @param offline partitions that take no appends
+   * @param scannedBytes bytes read and verified; 0 after a clean shutdown
+   * @param cutBytes bytes of torn writes that were truncated
+   * @param offline the number of partitions that reject appends
    */
   public record Recovery(
       int topics,
@@ -54,11 +54,7 @@ public final class RecoveryStats implements EngineObserver {
       int damagedRanges,
       long offline,
       double seconds) {
-    /**
-     * Adds the duration of the whole start.
-     *
-     * @param startNanos how long that took
-     */
+    /** Combines this result with the duration of the whole startup. */
     public BrokerFacts.Start asPartOf(long startNanos) {
       return new BrokerFacts.Start(
           startNanos,

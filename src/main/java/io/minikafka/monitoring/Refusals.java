@@ -7,8 +7,8 @@ import java.util.function.BiFunction;
 import java.util.function.BinaryOperator;
 
 /**
- * Says in the log that something is refused: the first time at once, those that follow as a count
- * each {@link #INTERVAL_S} seconds, until there were none in one.
+ * Logs rejections at a limited rate. The first is logged immediately. Later ones are logged as a
+ * count every {@link #INTERVAL_S} seconds, until an interval passes without any.
  *
  * <p>Any thread; never blocks.
  */
@@ -26,8 +26,8 @@ final class Refusals {
   private String last = "";
 
   /**
-   * @param first makes the line for the first one of what it was and why
-   * @param more the one for those since, of their count and what the last was
+   * @param first formats the line for the first rejection, from its subject and reason
+   * @param more formats the summary line, from the count and the last subject
    */
   Refusals(
       System.Logger log,

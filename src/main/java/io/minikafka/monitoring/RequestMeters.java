@@ -14,9 +14,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Time and errors of requests, by API and version. Each meter is made when it first has something
- * to count: most brokers are asked in one version only, and a histogram is twenty series. Any
- * thread; {@link #answered} allocates nothing after that.
+ * Request latency and errors, by API and version. Meters are created on first use, because most
+ * brokers see only one version and a histogram has twenty series. Any thread; {@link #answered}
+ * allocates nothing once its meters exist.
  */
 final class RequestMeters {
   /** By API and version; never changes. */
@@ -34,7 +34,7 @@ final class RequestMeters {
     }
   }
 
-  /** A request that is in no table is not counted: nobody answered it. */
+  /** A request with an unknown API or version is not counted, because no handler served it. */
   void answered(String api, int version, int error, long nanos) {
     @Nullable OneCall[] versions = calls.get(api);
     OneCall call = versions == null || version >= versions.length ? null : versions[version];
@@ -71,7 +71,7 @@ final class RequestMeters {
     void answered(String error, long nanos) {
       Timer timer = time;
       if (timer == null) {
-        // Registering the same once more gives the same timer.
+        // A race is harmless: registering again returns the same timer.
         timer = meters.timer(MeterNames.REQUEST, api, version);
         time = timer;
       }
@@ -84,7 +84,7 @@ final class RequestMeters {
     private void count(String error) {
       Counter counter = errors.get(error);
       if (counter == null) {
-        // Registering the same once more gives the same counter.
+        // A race is harmless: registering again returns the same counter.
         counter = meters.counter(MeterNames.REQUEST_ERRORS, api, version, label(error));
         errors.put(error, counter);
       }

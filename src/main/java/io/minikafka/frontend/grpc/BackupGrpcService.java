@@ -9,7 +9,7 @@ import io.minikafka.partition.Backup;
 import io.quarkus.grpc.GrpcService;
 import io.smallrye.mutiny.Multi;
 
-/** {@code minikafka.admin.v1.BackupService}. Entered on event loops. */
+/** Implements {@code minikafka.admin.v1.BackupService}. Calls start on event loops. */
 @GrpcService
 public class BackupGrpcService implements BackupService {
   private final Calls calls;

@@ -5,14 +5,14 @@ import io.minikafka.broker.HttpUse;
 import java.util.Optional;
 
 /**
- * The way from a call to the broker; the application provides the one bean. HTTP and gRPC answer
- * before the broker is there and for a while after it has gone.
+ * Gives gRPC calls access to the broker; the application provides the only bean. HTTP and gRPC
+ * respond before the broker has started and for a while after it has stopped.
  */
 public interface BrokerAccess {
-  /** What there is now; never waits. */
+  /** Never blocks. */
   State state();
 
-  /** How full the HTTP port is, also while there is no broker; empty before it knows. */
+  /** The usage of the HTTP port, even without a broker; empty until it is known. */
   Optional<HttpUse> http();
 
   /** Whether security is enabled; known even while there is no broker. */
@@ -20,17 +20,17 @@ public interface BrokerAccess {
     return state() instanceof State.Serving(ControlPlane controls) && controls.security().enabled();
   }
 
-  /** Whether there is a broker. */
+  /** Whether the broker is available. */
   sealed interface State {
     record Serving(ControlPlane controls) implements State {}
 
     /**
-     * @param message for the caller, for example how far the start has come
+     * @param message for the caller, such as the progress of startup
      */
     record Unavailable(Why why, String message) implements State {}
   }
 
-  /** Why there is none; a client may tell one that comes from one that goes by the name. */
+  /** Why the broker is unavailable. Clients can tell startup from shutdown by the name. */
   enum Why {
     STARTING,
     SHUTTING_DOWN,

@@ -19,10 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 
-/**
- * {@code minikafka.admin.v1.BrokerService}: takes requests apart, asks the broker, puts answers
- * together. Entered on event loops.
- */
+/** Implements {@code minikafka.admin.v1.BrokerService}. Calls start on event loops. */
 @GrpcService
 public class BrokerGrpcService implements BrokerService {
   private static final PageToken CONNECTIONS = PageToken.of("BrokerService.ListConnections");

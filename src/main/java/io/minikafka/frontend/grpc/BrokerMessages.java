@@ -19,7 +19,7 @@ import io.minikafka.coordinator.Status;
 import io.minikafka.protocol.Metadata;
 import java.time.Instant;
 
-/** What the broker says about itself, as messages. Stateless. */
+/** Converts broker information to gRPC messages. Stateless. */
 final class BrokerMessages {
   private BrokerMessages() {}
 

@@ -27,9 +27,9 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Notes of each call who makes it, how long they will wait and when they give up: of these the
- * unified server tells its services nothing. Refuses a call that says how long in no way that gRPC
- * knows, and one without a request, which is also what is left of one that cannot be read.
+ * Records each call's caller, deadline and cancellation, which the Quarkus unified server does not
+ * pass to services. Rejects a call with a malformed timeout or without a request. A request that
+ * cannot be parsed also arrives as a missing one.
  */
 @GlobalInterceptor
 @ApplicationScoped
@@ -37,7 +37,7 @@ public class CallContext implements ServerInterceptor {
   private static final Metadata.Key<String> TIMEOUT = ascii("grpc-timeout");
   private static final Metadata.Key<String> USER_AGENT = ascii("user-agent");
 
-  /** Longest part of what a client calls itself that is kept. */
+  /** Longer client names are truncated. */
   private static final int MAX_NAME_CHARS = 100;
 
   private static final Refusal NO_REQUEST =
@@ -59,10 +59,10 @@ public class CallContext implements ServerInterceptor {
   }
 
   /**
-   * @param timeout what the client gave the call; empty if it waits for ever
-   * @param cancelled completes when the client has given up, is gone, or has its answer
-   * @param outlet how fast the client takes an answer in parts
-   * @param request what it asks, there when the method is entered
+   * @param timeout the client's timeout; empty if it set none
+   * @param cancelled completes when the client has cancelled, disconnected or received its response
+   * @param outlet flow control for a streaming response
+   * @param request set before the service method is called
    */
   record Call(
       Caller caller,
@@ -70,18 +70,18 @@ public class CallContext implements ServerInterceptor {
       CompletableFuture<Void> cancelled,
       FlowControl outlet,
       AtomicReference<@Nullable Message> request) {
-    /** Of the fields that the request cannot do without, those that are not there. */
+    /** An error that names the missing required fields, if any. */
     Optional<Refusal> missing() {
       return Optional.ofNullable(request.get()).flatMap(RequiredFields::missing);
     }
 
-    /** Whether the client's time was up before its call was read. Timers count in milliseconds. */
+    /** Whether the deadline passed before the call was read. Timers count in milliseconds. */
     boolean isOver() {
       return timeout.filter(given -> given.toMillis() < 1).isPresent();
     }
   }
 
-  /** Of the call whose method is being entered; ask before the first thread hop. */
+  /** The call that is starting on this thread. Read it before switching threads. */
   static Call current() {
     return KEY.get();
   }
@@ -167,7 +167,7 @@ public class CallContext implements ServerInterceptor {
     };
   }
 
-  /** Whoever wanted a deadline shall not wait for ever because nobody understood it. */
+  /** Ignoring a malformed timeout would leave the client without the deadline it asked for. */
   private static Refusal noTimeout(String given) {
     return Refusal.of(
         BrokerError.INVALID_REQUEST,
@@ -175,7 +175,7 @@ public class CallContext implements ServerInterceptor {
             .formatted(given.substring(0, Math.min(given.length(), MAX_NAME_CHARS))));
   }
 
-  /** At most eight digits and a unit, by gRPC's specification; empty if it is anything else. */
+  /** Parses at most eight digits and a unit, as gRPC specifies; empty for anything else. */
   static Optional<Duration> timeout(@Nullable String header) {
     if (header == null || !header.matches("[0-9]{1,8}[HMSmun]")) {
       return Optional.empty();

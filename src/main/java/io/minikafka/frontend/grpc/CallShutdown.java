@@ -12,30 +12,29 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Ends what would hold up the end of the process: calls whose clients do not take their answers,
- * and those that would go on for ever, as a watch of the health does. The HTTP port closes when no
- * call is open, or much later.
+ * Resets calls that would delay shutdown: those whose clients do not read their responses, and
+ * endless ones such as a health watch. With a call open, the HTTP port closes much later.
  *
- * <p>Made by the container; runs on event loops, and once on the thread that stops the process.
+ * <p>Runs on event loops, and once on the shutdown thread.
  */
 @ApplicationScoped
 public class CallShutdown {
-  /** Before the calls are handed to their services. */
+  /** Runs before calls are dispatched to their services. */
   private static final int PRIORITY = 105;
 
-  /** When the broker has stopped: until then calls are answered. */
+  /** Runs after the broker has stopped; calls are served until then. */
   private static final int AFTER_THE_BROKER = 10_000;
 
-  /** Enough for the end of an answer to come over slow networks. */
+  /** Time for the end of a response to cross a slow network. */
   private static final long TAKE_MS = 1_000;
 
-  /** Of HTTP/2: it is none, what was done is done. Clients take it for "unavailable". */
+  /** The HTTP/2 code for a reset without an error. Clients report it as UNAVAILABLE. */
   private static final long NO_ERROR = 0;
 
   private final Vertx vertx;
   private final Set<Open> open = ConcurrentHashMap.newKeySet();
 
-  /** A call that is not over, by identity. */
+  /** A call in flight. Compared by identity. */
   private static final class Open {
     private final RoutingContext exchange;
     private final Context loop;

@@ -21,9 +21,9 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
- * What every service does with a call: finds the broker, asks it on the caller's behalf, keeps to
- * the caller's deadline, and turns what comes back into an answer, in one or in parts, or a status.
- * Any thread.
+ * Call handling shared by all services: finds the broker, invokes it for the caller, enforces the
+ * deadline, and converts the result to a unary response, a streaming response or a status. Any
+ * thread.
  */
 final class Calls {
   private static final System.Logger LOG = System.getLogger(Calls.class.getName());
@@ -32,14 +32,14 @@ final class Calls {
   private final BrokerAccess broker;
 
   /**
-   * @param service its name, for the log
+   * @param service the service name, for logging
    */
   Calls(String service, BrokerAccess broker) {
     this.service = service;
     this.broker = broker;
   }
 
-  /** Whether the call that is being entered can be served at all. */
+  /** Whether the call that is starting can be served. */
   private sealed interface Entry {
     record Admitted(ControlPlane controls, CallContext.Call call) implements Entry {}
 
@@ -61,12 +61,12 @@ final class Calls {
   }
 
   /**
-   * Asks the broker. A call that is cancelled, or whose deadline has passed, withdraws what it
-   * asked for if that has not begun.
+   * Runs a unary call. Cancellation or an expired deadline cancels the broker operation if it has
+   * not started.
    *
-   * @param question asked at once, on this thread
-   * @param path from a field as the broker calls it to where it stands in the request
-   * @param answer of what was done
+   * @param question invokes the broker; called immediately, on this thread
+   * @param path maps the broker's name of a field to its path in the request
+   * @param answer converts the result to the response
    */
   <T, A> Uni<A> ask(
       BiFunction<ControlPlane, Caller, CompletableFuture<Result<T>>> question,
@@ -100,12 +100,12 @@ final class Calls {
   }
 
   /**
-   * Asks the broker for something that is answered in parts, each when the client has taken the one
-   * before. Ends when the broker has no more to say, when the call is cancelled, lost or past its
-   * deadline, and when the broker begins to stop.
+   * Runs a streaming call. Each message is sent after the client has read the previous one. The
+   * stream ends when the broker has no more data, when the call is cancelled, disconnected or past
+   * its deadline, or when shutdown begins.
    *
-   * @param question asked at once, on this thread
-   * @param answer of one part
+   * @param question invokes the broker; called immediately, on this thread
+   * @param answer converts one element to a message
    */
   <T, A> Multi<A> stream(
       BiFunction<ControlPlane, Caller, Result<Feed<T>>> question, Function<T, A> answer) {
@@ -137,7 +137,7 @@ final class Calls {
     };
   }
 
-  /** A question that fails at once is no different from one that fails later. */
+  /** Turns a synchronous exception into a failed future. */
   private static <R> CompletableFuture<R> asking(Supplier<CompletableFuture<R>> question) {
     try {
       return question.get();
@@ -183,7 +183,7 @@ final class Calls {
         .orElse(asked);
   }
 
-  /** Nothing of an unexpected failure leaves but that there was one. */
+  /** The status reveals no details of an unexpected failure. */
   StatusRuntimeException status(Throwable failure) {
     if (failure instanceof StatusRuntimeException expected) {
       return expected;

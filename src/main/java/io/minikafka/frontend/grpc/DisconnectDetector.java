@@ -8,15 +8,13 @@ import jakarta.enterprise.event.Observes;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Notices when a call's connection breaks or its stream is reset for whatever reason. Of these the
- * unified server tells its services nothing: to them only a stream that was reset as cancelled is
- * over, and an answer in parts would go on for nobody.
- *
- * <p>Made by the container; runs on event loops.
+ * Detects that a call's connection has closed or its stream was reset, for any reason. The Quarkus
+ * unified server tells services only about resets with the code CANCEL, so a streaming response
+ * would otherwise continue without a client. Runs on event loops.
  */
 @ApplicationScoped
 public class DisconnectDetector {
-  /** Before the calls are handed to their services. */
+  /** Runs before calls are dispatched to their services. */
   private static final int PRIORITY = 110;
 
   void install(@Observes Filters filters) {

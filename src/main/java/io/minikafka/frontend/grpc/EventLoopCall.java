@@ -13,11 +13,11 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A call that is answered on its connection's event loop, and not at all once it was cancelled.
+ * A call that responds on its connection's event loop, and sends nothing once it is cancelled.
  *
- * <p>The unified server sends what it is given from any thread and does not look: an answer to a
- * stream that the client has reset makes it close the whole connection, with every other call on
- * it. On the event loop the question whether there was a reset has a definite answer.
+ * <p>The Quarkus unified server writes from any thread without checking for a reset. A write to a
+ * stream that the client has reset makes it close the whole connection, with all its other calls.
+ * Only on the event loop is the check for a reset free of races.
  */
 final class EventLoopCall<Q, A> extends SimpleForwardingServerCall<Q, A> implements FlowControl {
   private static final System.Logger LOG = System.getLogger(EventLoopCall.class.getName());
@@ -30,7 +30,7 @@ final class EventLoopCall<Q, A> extends SimpleForwardingServerCall<Q, A> impleme
   private final ResponseMemory memory;
   private final CompletableFuture<Void> cancelled;
 
-  /** What waits for the client to take more. Touched only on the event loop. */
+  /** The task that waits for the client to read more. Accessed only on the event loop. */
   private @Nullable Runnable waiting;
 
   /** A stream that has started is not refused: it buffers only one message at a time. */
@@ -60,7 +60,7 @@ final class EventLoopCall<Q, A> extends SimpleForwardingServerCall<Q, A> impleme
         });
   }
 
-  /** To be called on the event loop when the client may have taken enough. */
+  /** Call on the event loop when the stream may have become writable. */
   void ready() {
     Runnable work = waiting;
     if (work != null && isReady()) {
@@ -117,7 +117,7 @@ final class EventLoopCall<Q, A> extends SimpleForwardingServerCall<Q, A> impleme
           try {
             super.close(status, trailers);
           } catch (IllegalStateException e) {
-            // The server has refused the request itself, and then told us that none came.
+            // The server has already rejected the request, and then reported it as missing.
             LOG.log(System.Logger.Level.DEBUG, "gRPC call was already closed", e);
           }
         });

@@ -1,10 +1,10 @@
 package io.minikafka.frontend.grpc;
 
-/** How fast a client takes what it is sent. Any thread. */
+/** Paces a response to the rate at which the client reads. Any thread. */
 interface FlowControl {
   /**
-   * Runs {@code work} on the call's event loop when the client has taken enough of what was sent
-   * before this; never if the call was cancelled. One at a time.
+   * Runs {@code work} on the call's event loop once the client has read enough of the earlier
+   * messages, and never if the call is cancelled. Only one task may wait at a time.
    */
   void whenReady(Runnable work);
 }

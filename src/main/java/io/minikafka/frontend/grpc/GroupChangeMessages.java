@@ -20,7 +20,7 @@ import io.minikafka.broker.offsets.UndoneReset;
 import io.minikafka.group.GroupSummary;
 import java.util.List;
 
-/** Changes of groups and of their offsets, as messages. Stateless. */
+/** Converts changes to groups and their offsets to and from gRPC messages. Stateless. */
 final class GroupChangeMessages {
   private GroupChangeMessages() {}
 

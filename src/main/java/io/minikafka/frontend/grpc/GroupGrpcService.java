@@ -23,10 +23,7 @@ import io.smallrye.mutiny.Multi;
 import io.smallrye.mutiny.Uni;
 import java.util.Optional;
 
-/**
- * {@code minikafka.admin.v1.GroupService}: takes requests apart, asks the broker, puts answers
- * together. Entered on event loops.
- */
+/** Implements {@code minikafka.admin.v1.GroupService}. Calls start on event loops. */
 @GrpcService
 public class GroupGrpcService implements GroupService {
   private static final PageToken LIST = PageToken.of("GroupService.List");

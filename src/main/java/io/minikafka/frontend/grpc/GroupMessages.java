@@ -22,7 +22,7 @@ import io.minikafka.group.Rebalance;
 import java.time.Duration;
 import java.time.Instant;
 
-/** How groups are, as messages. Stateless. */
+/** Converts group descriptions and lag to gRPC messages. Stateless. */
 final class GroupMessages {
   private GroupMessages() {}
 
@@ -77,7 +77,7 @@ final class GroupMessages {
         .build();
   }
 
-  /** It is up to 4 KiB a partition, and does not tell how far a group is. */
+  /** Drops the commit metadata: it takes up to 4 KiB per partition and is unrelated to lag. */
   private static io.minikafka.admin.v1.PartitionLag watched(
       io.minikafka.admin.v1.PartitionLag lag) {
     return lag.toBuilder().clearMetadata().build();
@@ -168,9 +168,7 @@ final class GroupMessages {
     return message.build();
   }
 
-  /**
-   * What was sent; the nearest whole second where seconds and nanoseconds are beyond all of them.
-   */
+  /** Ignores the nanoseconds if adding them to the seconds would overflow. */
   static Duration duration(com.google.protobuf.Duration sent) {
     try {
       return Duration.ofSeconds(sent.getSeconds(), sent.getNanos());

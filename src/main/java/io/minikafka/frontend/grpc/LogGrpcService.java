@@ -39,11 +39,10 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /**
- * {@code minikafka.admin.v1.LogService}: takes requests apart, asks the broker, puts answers
- * together.
+ * Implements {@code minikafka.admin.v1.LogService}.
  *
- * <p>Entered on event loops, except where all topics may be walked. A call that is cancelled, or
- * whose deadline has passed, withdraws what it asked for if that has not begun.
+ * <p>Calls start on event loops, except those that may iterate over all topics. Cancellation or an
+ * expired deadline cancels the broker operation if it has not started.
  */
 @GrpcService
 public class LogGrpcService implements LogService {

@@ -27,7 +27,7 @@ import io.minikafka.record.Header;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** What the broker says about logs, as messages, and what it is told. Stateless. */
+/** Converts log requests and results to and from gRPC messages. Stateless. */
 final class LogMessages {
   private LogMessages() {}
 
@@ -60,7 +60,7 @@ final class LogMessages {
     return message.build();
   }
 
-  /** Empty also if a message cannot say it: producers may send any 64 bits. */
+  /** Also empty if a Timestamp cannot represent it: producers may send any 64-bit value. */
   static Optional<Timestamp> time(long ms) {
     Timestamp time =
         Timestamp.newBuilder()
@@ -112,7 +112,7 @@ final class LogMessages {
     };
   }
 
-  /** Empty for one that is not known here. */
+  /** Empty for an unrecognized value. */
   static Optional<io.minikafka.partition.Durability> durability(Durability wanted) {
     return switch (wanted) {
       case DURABILITY_UNSPECIFIED -> Optional.of(io.minikafka.partition.Durability.TOPIC);
@@ -178,7 +178,7 @@ final class LogMessages {
         .build();
   }
 
-  /** Empty for one that is not known here, and where nothing is said. */
+  /** Empty for an unrecognized or unspecified value. */
   static Optional<io.minikafka.partition.admin.RepairAction> action(RepairAction action) {
     return switch (action) {
       case REPAIR_ACTION_SKIP -> Optional.of(io.minikafka.partition.admin.RepairAction.SKIP);

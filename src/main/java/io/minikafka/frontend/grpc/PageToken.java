@@ -10,14 +10,14 @@ import java.util.OptionalLong;
 import java.util.zip.CRC32C;
 
 /**
- * Where the next page of a list begins, as text that a client hands back: a checksum and the last
- * name of the page before, in base64. The checksum is of the list too, and so tells what this list
- * gave from what another gave, and from what somebody made up or cut off. Immutable; any thread.
+ * Encodes where the next page of a listing starts: a checksum and the last name of the previous
+ * page, in base64. The checksum also covers the listing's identity, so it detects a token from
+ * another listing as well as an invented or truncated one. Immutable.
  */
 final class PageToken {
   private static final int CRC_BYTES = 4;
 
-  /** No name holds it. */
+  /** Cannot occur in a name. */
   private static final char SEPARATOR = '\0';
 
   private final byte[] list;
@@ -27,8 +27,8 @@ final class PageToken {
   }
 
   /**
-   * @param call the service and its method
-   * @param choice what else decides which list it is, apart from how much of it is wanted
+   * @param call the service and method name
+   * @param choice the other parameters that identify the listing, excluding the page size
    */
   static PageToken of(String call, Object... choice) {
     StringBuilder list = new StringBuilder(call).append(SEPARATOR);
@@ -39,7 +39,7 @@ final class PageToken {
   }
 
   /**
-   * @param name the last one given; empty if none follows, and so is the token
+   * @param name the last name on this page; empty on the last page, which gives an empty token
    */
   String after(String name) {
     if (name.isEmpty()) {
@@ -50,14 +50,12 @@ final class PageToken {
     return Base64.getUrlEncoder().withoutPadding().encodeToString(token);
   }
 
-  /** Of a list whose names are numbers. */
+  /** For a listing whose keys are numbers. */
   String after(OptionalLong number) {
     return number.isPresent() ? after(Long.toString(number.getAsLong())) : "";
   }
 
-  /**
-   * The name after which to go on; empty for the beginning; refused if the list did not give it.
-   */
+  /** The name to resume after, or empty for the first page. Rejects another listing's token. */
   Result<String> name(String token) {
     if (token.isEmpty()) {
       return Result.done("");
@@ -77,7 +75,7 @@ final class PageToken {
         : refused();
   }
 
-  /** The number to go on from; 0 for the beginning. */
+  /** The number to resume from; 0 for the first page. */
   Result<Long> number(String token) {
     return switch (name(token)) {
       case Result.Refused<String>(Refusal error) -> Result.refused(error);

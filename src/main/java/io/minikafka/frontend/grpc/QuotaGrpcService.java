@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 
-/** {@code minikafka.admin.v1.QuotaService}. Entered on event loops. */
+/** Implements {@code minikafka.admin.v1.QuotaService}. Calls start on event loops. */
 @GrpcService
 public class QuotaGrpcService implements QuotaService {
   private final Calls calls;

@@ -11,18 +11,16 @@ import java.util.Map;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
 
 /**
- * Keeps calls to the bounds of a request. One whose headers are larger is refused here; far below
- * what the HTTP port takes in, since beyond that it can only end the whole connection. One whose
- * body is larger is refused by the unified server, before any service or interceptor sees it, with
- * a bare status: that is given its message.
- *
- * <p>Made by the container; runs on event loops.
+ * Enforces the request size limits of gRPC calls. Oversized headers are rejected here, far below
+ * the HTTP port's own limit, because that limit can only close the whole connection. The Quarkus
+ * unified server rejects an oversized body with a bare status, before any service or interceptor
+ * sees it; this filter adds the message. Runs on event loops.
  */
 @ApplicationScoped
 public class RequestSizeLimit {
   private static final int PRIORITY = 100;
 
-  /** Of all headers of a call, as HTTP/2 counts: names, values, and 32 bytes for each. */
+  /** For all headers of a call, counted as in HTTP/2: names, values and 32 bytes per header. */
   static final int MAX_HEADER_BYTES = 16 << 10;
 
   private static final int HEADER_OVERHEAD_BYTES = 32;
@@ -76,7 +74,7 @@ public class RequestSizeLimit {
     return type != null && type.startsWith("application/grpc");
   }
 
-  /** Of our own refusals each has a message, in which no character needs to be escaped here. */
+  /** The broker's own errors always have a message. The one added here needs no escaping. */
   private void explain(MultiMap headers) {
     if (EXHAUSTED.equals(headers.get(STATUS)) && !headers.contains(MESSAGE)) {
       headers.set(MESSAGE, "the request exceeds the limit of %d bytes".formatted(maxBytes));

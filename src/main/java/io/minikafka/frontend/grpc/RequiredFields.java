@@ -11,11 +11,11 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * Fields without which a request names nothing. What is missing is told by its field, and not as
- * something of no name that does not exist; all other rules of a field are the broker's. Stateless.
+ * Checks the fields that identify the target of a request, so that an empty one is reported as a
+ * missing field instead of as "not found". The broker does all other validation. Stateless.
  */
 final class RequiredFields {
-  /** By the type of the request: what the broker would go and look for. */
+  /** By request type, the fields that the broker uses for lookups. */
   private static final Map<String, List<String>> BY_REQUEST =
       Map.ofEntries(
           Map.entry("BrokerServiceCloseConnectionRequest", List.of("id")),

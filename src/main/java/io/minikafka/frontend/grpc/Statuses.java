@@ -14,11 +14,11 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.UnaryOperator;
 
-/** Our errors as gRPC says them: a status, and details from google.rpc. Stateless. */
+/** Translates the broker's errors to gRPC statuses with google.rpc details. Stateless. */
 final class Statuses {
   static final String DOMAIN = "minikafka";
 
-  /** Trailers are bounded by most clients to 8 KiB in all. */
+  /** Most clients limit trailers to 8 KiB in total. */
   private static final int MAX_FIELDS = 5;
 
   private static final int MAX_MESSAGE_CHARS = 600;
@@ -30,7 +30,7 @@ final class Statuses {
   }
 
   /**
-   * @param path from a field as the broker calls it to where it stands in the request
+   * @param path maps the broker's name of a field to its path in the request
    */
   static StatusRuntimeException of(Refusal refusal, UnaryOperator<String> path) {
     com.google.rpc.Status.Builder status =
@@ -44,13 +44,13 @@ final class Statuses {
     return StatusProto.toStatusRuntimeException(status.build());
   }
 
-  /** Ends a call before its service hears of it. */
+  /** Closes a call before it reaches its service. */
   static void refuse(ServerCall<?, ?> call, Refusal why) {
     StatusRuntimeException refusal = of(why);
     call.close(refusal.getStatus(), Objects.requireNonNull(refusal.getTrailers()));
   }
 
-  /** Whatever the reason, a call may succeed later. */
+  /** Always retriable, whatever the reason. */
   static StatusRuntimeException of(BrokerAccess.State.Unavailable unavailable) {
     return StatusProto.toStatusRuntimeException(
         com.google.rpc.Status.newBuilder()

@@ -11,13 +11,12 @@ import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 
 /**
- * One call that is answered in parts: asks for the next when the client has taken the one before,
- * and never earlier, so that at most one part waits for a client.
+ * A server-streaming call. It requests the next message only after the client has read the previous
+ * one, so at most one message is buffered per call. Any thread.
  *
- * <p><b>Life-cycle.</b> {@link #begin} once. Ends with the feed, with the call (cancelled, lost, or
- * its deadline), or with the broker; then the feed is closed, and nothing is left behind.
- *
- * <p>Any thread.
+ * <p>Call {@link #begin} once. The stream ends when the feed ends, when the call is cancelled,
+ * disconnected or past its deadline, or when the broker stops. It then closes the feed and releases
+ * all its resources.
  */
 final class StreamingResponse<T, A> {
   private final Feed<T> feed;
@@ -32,8 +31,8 @@ final class StreamingResponse<T, A> {
   private boolean ended;
 
   /**
-   * @param refused what the client is told of a refusal
-   * @param failed what the client is told of an unexpected failure
+   * @param refused converts a refusal to the status for the client
+   * @param failed converts an unexpected failure to the status for the client
    */
   StreamingResponse(
       Feed<T> feed,
@@ -56,7 +55,7 @@ final class StreamingResponse<T, A> {
   }
 
   /**
-   * @param registration run when all is over, at once if it is already
+   * @param registration runs when the stream ends, or immediately if it has already ended
    */
   void lettingGoOf(Runnable registration) {
     synchronized (this) {
@@ -109,7 +108,7 @@ final class StreamingResponse<T, A> {
   }
 
   /**
-   * @return whether it had not ended before
+   * @return false if the stream had already ended
    */
   private boolean end() {
     List<Runnable> registrations;

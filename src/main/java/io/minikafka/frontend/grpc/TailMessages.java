@@ -15,21 +15,21 @@ import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
 import java.util.List;
 
-/** Requests to look at records, and what there is to see, as messages. Stateless. */
+/** Converts tail requests and their records to and from gRPC messages. Stateless. */
 final class TailMessages {
   private static final int DEFAULT_NEWEST = 10;
   private static final int DEFAULT_PAYLOAD_BYTES = 4096;
   private static final int MAX_PAYLOAD_BYTES = TailItem.Field.MAX_BYTES;
 
-  /** So that one message stays below what clients take. */
+  /** Keeps a message below the size limit of clients. */
   private static final int MAX_HEADERS_BYTES = 1 << 20;
 
-  /** A character of UTF-8 has at most one byte more than these. */
+  /** The most bytes that remain of a truncated UTF-8 character. */
   private static final int CUT_CHARACTER_BYTES = 3;
 
   private TailMessages() {}
 
-  /** What is asked for, refused if a number is out of its bounds. */
+  /** Rejects the request if a number is out of range. */
   static Result<Tail> tail(LogServiceTailRequest request) {
     Result<Integer> records = bounded("max_records", request.getMaxRecords(), Tail.MAX_RECORDS);
     Result<Integer> rate =
@@ -65,7 +65,7 @@ final class TailMessages {
             or(request.getMaxRecordsPerSecond(), Tail.DEFAULT_RATE)));
   }
 
-  /** Bytes of a key, a value or a header that are told. */
+  /** The most bytes returned of a key, a value or a header. */
   static int payloadBytes(LogServiceTailRequest request) {
     return or(request.getMaxPayloadBytes(), DEFAULT_PAYLOAD_BYTES);
   }
@@ -138,7 +138,7 @@ final class TailMessages {
     return withoutCutCharacter(cut).toStringUtf8();
   }
 
-  /** Without the front of a character whose rest was cut off. */
+  /** Removes an incomplete UTF-8 character from the end. */
   private static ByteString withoutCutCharacter(ByteString data) {
     for (int less = 0; less <= Math.min(CUT_CHARACTER_BYTES, data.size()); less++) {
       ByteString shorter = data.substring(0, data.size() - less);

@@ -35,11 +35,10 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /**
- * {@code minikafka.admin.v1.TopicService}: takes requests apart, asks the broker, puts answers
- * together.
+ * Implements {@code minikafka.admin.v1.TopicService}.
  *
- * <p>Entered on event loops, except where a whole topic or all of them are walked. A call that is
- * cancelled, or whose deadline has passed, withdraws what it asked for if that has not begun.
+ * <p>Calls start on event loops, except those that iterate over a whole topic or all topics.
+ * Cancellation or an expired deadline cancels the broker operation if it has not started.
  */
 @GrpcService
 public class TopicGrpcService implements TopicService {
@@ -178,7 +177,7 @@ public class TopicGrpcService implements TopicService {
                 .build());
   }
 
-  /** Where a field of the broker's stands in a request. */
+  /** Maps the broker's name of a field to its path in the request. */
   private static String path(String field, String settings) {
     if (field.startsWith("settings.")) {
       return settings + "[\"" + field.substring("settings.".length()) + "\"]";

@@ -16,9 +16,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** What the broker says about topics, as messages. Stateless. */
+/** Converts topic descriptions to gRPC messages. Stateless. */
 final class TopicMessages {
-  /** Of one partition; ListSegments has them all. */
+  /** Per partition; ListSegments returns all of them. */
   private static final int MAX_RANGES = 100;
 
   private TopicMessages() {}

@@ -15,7 +15,7 @@ import java.time.Instant;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 
-/** {@code minikafka.admin.v1.TransactionService}. Entered on event loops. */
+/** Implements {@code minikafka.admin.v1.TransactionService}. Calls start on event loops. */
 @GrpcService
 public class TransactionGrpcService implements TransactionService {
   private final Calls calls;

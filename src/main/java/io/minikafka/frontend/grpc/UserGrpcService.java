@@ -17,7 +17,7 @@ import io.quarkus.grpc.GrpcService;
 import io.smallrye.mutiny.Uni;
 import java.util.concurrent.CompletableFuture;
 
-/** {@code minikafka.admin.v1.UserService}. Entered on event loops. */
+/** Implements {@code minikafka.admin.v1.UserService}. Calls start on event loops. */
 @GrpcService
 public class UserGrpcService implements UserService {
   private final Calls calls;

@@ -24,8 +24,8 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * APIs 6 and 7: how far a group has read. Any thread; never blocks. The rules are the
- * coordinator's; here they are only put into words of the protocol.
+ * APIs 6 and 7: translates offset commits and fetches for the coordinator, which applies the rules.
+ * Any thread; never blocks.
  */
 final class CommitHandler {
   private static final int COMMIT_ANSWER_BYTES = 16 + 4 + 2;

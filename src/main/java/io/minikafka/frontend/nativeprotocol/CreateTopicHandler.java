@@ -12,7 +12,7 @@ import java.lang.System.Logger.Level;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** API 1: creates a topic. Any thread; the answer comes when it is durable. */
+/** API 1: creates a topic and responds once it is durable. Any thread. */
 final class CreateTopicHandler {
   private static final System.Logger LOG = System.getLogger(CreateTopicHandler.class.getName());
 

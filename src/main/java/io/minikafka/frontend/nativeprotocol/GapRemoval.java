@@ -10,24 +10,24 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * Takes the gaps out of entries for a client that does not read them; it sees offsets skip. A batch
- * that ended with one gets a marker that fits what is left of it. Stateless.
+ * Removes gap entries for a client that cannot read them; that client sees offsets skip. If a batch
+ * ended with a gap, its header is rewritten to match the remaining entries. Stateless.
  */
 final class GapRemoval {
   private GapRemoval() {}
 
   /**
-   * @param entries whole entries; released by this
-   * @return what is left of them, maybe nothing; bytes that are no entries stay as they are
+   * @param entries whole entries; this method releases them
+   * @return the remaining entries, possibly none; bytes that are not valid entries are unchanged
    */
   static BufferPool.Loan copy(Blob entries, BufferPool pool) throws IOException {
     return pool.copy(entries, in -> remove(in, in.limit()));
   }
 
   /**
-   * In place.
+   * Removes the gaps in place.
    *
-   * @return how many bytes are left
+   * @return the number of bytes that remain
    */
   private static int remove(ByteBuffer in, int limit) {
     int out = 0;
@@ -40,7 +40,7 @@ final class GapRemoval {
       int bytes = cursor.end() - at;
       // Not cursor.type(): an unknown kind is passed on, and the client reports it.
       if (Entry.kind(Entry.kword(in, at)) == Entry.KIND_GAP) {
-        // A new checksum would make a marker good that is not.
+        // Recomputing the checksum of a corrupt batch header would hide the corruption.
         if (isGood && at < batchEnd) {
           fit(in, markerAt, out);
           // A batch header without entries would not move the client forward.

@@ -11,9 +11,9 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** API 11: who is there and what each side can do. Any thread; never waits. */
+/** API 11: the handshake, which exchanges names and capabilities. Any thread; never blocks. */
 final class HelloHandler {
-  /** Longest name a client may give itself, in chars; it is repeated in logs and metrics. */
+  /** In chars. Limited because the name is repeated in logs and metrics. */
   static final int MAX_CLIENT_NAME_LENGTH = 200;
 
   private static final List<Hello.ApiVersions> APIS =

@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * APIs 8, 9 and 10: who is a member of a group and what it owns. Any thread; never blocks. The
- * rules are the coordinator's; here they are only put into words of the protocol.
+ * APIs 8, 9 and 10: translates group membership requests for the coordinator, which applies the
+ * rules. Any thread; never blocks.
  */
 final class MembershipHandler {
   void joinVersion0(

@@ -22,7 +22,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Consumer;
 
-/** API 2: which topics there are and who leads their partitions. Any thread; never waits. */
+/** API 2: lists topics and the leaders of their partitions. Any thread; never blocks. */
 final class MetadataHandler {
   private static final UUID NO_ID = new UUID(0, 0);
 
@@ -98,7 +98,7 @@ final class MetadataHandler {
     done.accept(Reply.answer(new Metadata.Response(identity.clusterId(), List.of(node), answers)));
   }
 
-  /** At least so many bytes the answer will have; asked before any of it is made. */
+  /** A lower bound on the response size, computed before the response is built. */
   private long bytes(List<String> names, List<Topic> all, Access access) {
     long bytes = 0;
     for (Topic topic : all) {

@@ -31,9 +31,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /**
- * The table from what a client can ask to the method that does it. Immutable; any thread.
+ * Routes each native request to its handler. Immutable; any thread.
  *
- * <p>A failure of a handler is answered with INTERNAL_ERROR and logged; no stack trace leaves.
+ * <p>A handler's failure is logged and returned as INTERNAL_ERROR, without a stack trace.
  */
 public final class RequestDispatcher {
   private static final System.Logger LOG = System.getLogger(RequestDispatcher.class.getName());
@@ -41,7 +41,7 @@ public final class RequestDispatcher {
   private final Map<Call<?, ?>, Handler<?, ?>> handlers = new IdentityHashMap<>();
   private final DataPlane data;
 
-  /** Does one thing a client can ask; answers once, on any thread. */
+  /** Handles one kind of request. Responds exactly once, on any thread. */
   private interface Handler<Q, R> {
     void handle(Q request, Session session, Consumer<Reply<R>> done);
   }
@@ -113,7 +113,7 @@ public final class RequestDispatcher {
     handlers.put(call, handler);
   }
 
-  // Each call was put in with a handler of its own types.
+  // Each call was registered with a handler of matching types.
   @SuppressWarnings("unchecked")
   private <Q, R> Handler<Q, R> handler(Call<Q, R> call) {
     Handler<?, ?> handler = handlers.get(call);
@@ -123,7 +123,7 @@ public final class RequestDispatcher {
     return (Handler<Q, R>) handler;
   }
 
-  /** Passes on the one answer of a request and tells the observer. */
+  /** Forwards a request's only response and reports it to the observer. */
   private final class Answering<R> implements Consumer<Reply<R>> {
     private final Call<?, R> call;
     private final Consumer<Reply<R>> done;

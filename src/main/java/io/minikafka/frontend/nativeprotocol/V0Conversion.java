@@ -14,11 +14,12 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
 /**
- * Turns entries of a log into what version 0 knows, in the memory they were copied to: what is left
- * out makes room, and a converted record is never longer than it was.
+ * Converts a copy of log entries to the version 0 format, in place. This is possible because
+ * omitted entries free space and a converted record never grows.
  *
- * <p>What changes gets a new checksum, and a version 0 client sees no markers: nobody behind this
- * can tell damaged bytes any more. So everything is checked here, as a client of version 1 would.
+ * <p>Changed records get a new checksum, and a version 0 client sees no batch headers, so
+ * corruption cannot be detected after the conversion. This class therefore verifies everything that
+ * a version 1 client would.
  */
 final class V0Conversion {
   private static final ByteBuffer NO_SCRATCH = ByteBuffer.allocate(0);
@@ -28,7 +29,7 @@ final class V0Conversion {
   private final EntryVerifier verifier;
   private final long fromOffset;
 
-  /** A copy of the one entry that is being converted, which may overlap with where it goes. */
+  /** A copy of the entry being converted, because its source and destination may overlap. */
   private ByteBuffer scratch = NO_SCRATCH;
 
   private V0Conversion(ByteBuffer bytes, int limit, long partitionHash, long fromOffset) {
@@ -39,11 +40,11 @@ final class V0Conversion {
   }
 
   /**
-   * @param entries whole entries; released by this
-   * @param partitionHash of the partition whose log they are of
-   * @param fromOffset records below it are left out
-   * @return plain records, maybe none; up to the first entry that is corrupt
-   * @throws CorruptEntryException if there is no record before one that is corrupt
+   * @param entries whole entries; this method releases them
+   * @param partitionHash the hash of the partition that the entries belong to
+   * @param fromOffset records below this offset are omitted
+   * @return plain records up to the first corrupt entry, possibly none
+   * @throws CorruptEntryException if no record precedes the first corrupt entry
    */
   static BufferPool.Loan convert(Blob entries, long partitionHash, long fromOffset, BufferPool pool)
       throws IOException {
@@ -51,7 +52,7 @@ final class V0Conversion {
         entries, in -> new V0Conversion(in, in.limit(), partitionHash, fromOffset).convert());
   }
 
-  /** Bytes that came out. */
+  /** Returns the number of bytes written. */
   private int convert() {
     int out = 0;
     int runAt = 0;
@@ -60,7 +61,7 @@ final class V0Conversion {
       while (verifier.next(cursor)) {
         int at = cursor.position();
         if (KafkaBatch.isEntry(bytes, at)) {
-          // An intact one has been expanded by now.
+          // An intact Kafka batch would already have been expanded.
           throw new CorruptEntryException(
               Math.max(cursor.offset(), fromOffset), "corrupt Kafka batch");
         }

@@ -1,22 +1,22 @@
 package io.minikafka.log.file;
 
 /**
- * What a data directory is told; docs/SETTINGS.md says what more and less of each does.
+ * The settings of a data directory; docs/SETTINGS.md explains how to tune them.
  *
- * @param unflushedBytes bound on bytes written and not yet forced, over all logs whose policy is
- *     not {@code none}
- * @param forcers forces that may run at once
- * @param dirtyForceIntervalMs after so long unforced bytes are forced under any policy
- * @param retentionCheckIntervalMs between two looks for segments to roll by age or to delete
- * @param checkpointIntervalMs within which a checkpoint follows what it is to cover
- * @param openSealedSegments sealed segments that hold a descriptor at once
+ * @param unflushedBytes limit on bytes written but not yet fsynced, across all logs whose flush
+ *     policy is not {@code none}
+ * @param forcers maximum number of concurrent fsyncs
+ * @param dirtyForceIntervalMs time after which unflushed bytes are fsynced under any policy
+ * @param retentionCheckIntervalMs interval between checks for segments to roll by age or to delete
+ * @param checkpointIntervalMs maximum delay between a change and the checkpoint that covers it
+ * @param openSealedSegments maximum number of sealed segments with an open file descriptor
  * @param indexCacheBytes memory for the indexes of all segments
- * @param hotBytes how many of the bytes touched last are taken to be in the page cache
- * @param descriptorLimit files the process may have open
- * @param reservedDescriptors of these, for sockets and all else that is no log
- * @param quarantineBytes bound on the copies of torn tails that were cut
- * @param compactionMemoryBytes for the keys that one compaction knows at a time
- * @param compactionBytesPerSecond read and written by compaction; 0 for no bound
+ * @param hotBytes how many of the most recently accessed bytes are assumed to be in the page cache
+ * @param descriptorLimit the process's limit of open files
+ * @param reservedDescriptors the part of that limit reserved for sockets and other non-log files
+ * @param quarantineBytes size limit for the saved copies of truncated torn writes
+ * @param compactionMemoryBytes memory for the key map of one compaction
+ * @param compactionBytesPerSecond limit on compaction's reads and writes; 0 for no limit
  * @param reservedDiskBytes free space that only internal logs and maintenance may use; 0 for none,
  *     -1 to derive it from the size of the volume
  * @param producerStateBytes memory for the state of idempotent producers
