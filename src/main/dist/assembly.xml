@@ -43,6 +43,10 @@
         <include>docs/**</include>
         <include>deploy/**</include>
         <include>proto/**</include>
+        <!-- The manual links to these. -->
+        <include>src/main/java/**</include>
+        <include>src/test/resources/golden/**</include>
+        <include>src/test/resources/authorization-rules.txt</include>
       </includes>
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>

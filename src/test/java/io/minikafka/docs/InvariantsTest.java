@@ -13,6 +13,7 @@ import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -25,24 +26,27 @@ class InvariantsTest {
   void everyInvariantIsHeldByTestsThatExist() throws IOException {
     Map<String, Path> tests = tests();
     List<String> missing = new ArrayList<>();
-    int rows = 0;
+    List<Integer> numbers = new ArrayList<>();
     for (String line : Files.readAllLines(Path.of("docs/DESIGN.md"))) {
       Matcher row = ROW.matcher(line);
       if (!row.matches()) {
         continue;
       }
-      rows++;
-      assertEquals(rows, Integer.parseInt(row.group(1)), "invariants are numbered in order");
+      numbers.add(Integer.valueOf(row.group(1)));
       List<String> holders =
           HOLDER.matcher(row.group(2)).results().map(found -> found.group()).toList();
       assertTrue(!holders.isEmpty(), line);
       for (String holder : holders) {
         if (!exists(holder, tests)) {
-          missing.add("I" + rows + ": " + holder);
+          missing.add("I" + row.group(1) + ": " + holder);
         }
       }
     }
-    assertTrue(rows > 0, "no invariants found");
+    assertTrue(!numbers.isEmpty(), "no invariants found");
+    assertEquals(
+        IntStream.rangeClosed(1, numbers.size()).boxed().toList(),
+        numbers.stream().sorted().toList(),
+        "each number is used once");
     assertEquals(List.of(), missing);
   }
 

@@ -13,12 +13,19 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Every relative link of README and the documents leads somewhere. */
+/** Every relative link in the manual works, both in the repository and in the archive. */
 class LinksTest {
   private static final Pattern LINK = Pattern.compile("\\]\\(([^)#\\s]*)(?:#([^)\\s]+))?[^)]*\\)");
+  private static final Pattern INCLUDE = Pattern.compile("<include>(.+?)(?:/\\*\\*)?</include>");
 
   @Test
   void everyRelativeLinkLeadsSomewhere() throws IOException {
+    List<String> archived =
+        INCLUDE
+            .matcher(Files.readString(Path.of("src/main/dist/assembly.xml")))
+            .results()
+            .map(include -> include.group(1))
+            .toList();
     List<String> dead = new ArrayList<>();
     int links = 0;
     for (Path document : documents()) {
@@ -31,6 +38,8 @@ class LinksTest {
         Path file = target.isEmpty() ? document : document.resolveSibling(target);
         if (!Files.exists(file) || (link.group(2) != null && !hasHeading(file, link.group(2)))) {
           dead.add(document + ": " + link.group());
+        } else if (archived.stream().noneMatch(file.normalize()::startsWith)) {
+          dead.add(document + ": " + link.group() + " is not in the archive");
         }
       }
     }
