@@ -444,7 +444,7 @@ final class AppendQueue {
     boolean waits =
         switch (offered.wanted) {
           case TOPIC -> commits();
-          case WRITTEN -> store.requiresFsync();
+          case WRITTEN -> false;
           case FLUSHED -> true;
         };
     if (waits) {

@@ -95,11 +95,6 @@ public class FakeStore implements PartitionStore {
   }
 
   @Override
-  public boolean requiresFsync() {
-    return false;
-  }
-
-  @Override
   public boolean hasKafkaBatches() {
     return kafkaBatches;
   }

@@ -40,10 +40,6 @@ abstract class PartitionStoreContract {
 
   abstract Stack stack();
 
-  void failNextFsync() {
-    bench.disk.failNextForce("log");
-  }
-
   @BeforeEach
   void openStores() throws IOException {
     bench = new StoreBench(stack());
@@ -71,10 +67,6 @@ abstract class PartitionStoreContract {
     PartitionStore store = bench.open();
     bench.append(store, 3);
     int epoch = store.snapshot().epoch();
-    if (store.requiresFsync()) {
-      store.flush(1);
-      bench.settle();
-    }
     bench.restart();
     PartitionStore again = bench.open();
     Snapshot now = again.snapshot();
@@ -161,7 +153,7 @@ abstract class PartitionStoreContract {
   void failedForceIsFinal() throws IOException {
     PartitionStore store = bench.open();
     bench.append(store, 1);
-    failNextFsync();
+    bench.disk.failNextForce("log");
     store.flush(1);
     bench.settle();
     assertEquals(List.of("offline"), bench.told);

@@ -387,11 +387,6 @@ final class PlainStore implements PartitionStore {
   }
 
   @Override
-  public boolean requiresFsync() {
-    return false;
-  }
-
-  @Override
   public boolean hasKafkaBatches() {
     return false;
   }

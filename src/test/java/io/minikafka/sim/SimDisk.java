@@ -197,11 +197,6 @@ public final class SimDisk implements Disk {
     }
   }
 
-  /** A point outside this disk at which the process can end. */
-  void countOperation(String what) {
-    change(what, "");
-  }
-
   private void change(String what, Object where) {
     alive();
     if (operations >= stopBefore) {

@@ -42,7 +42,7 @@ public interface BrokerSettings {
   @Range(min = 0, max = 65_535)
   int advertisedPort();
 
-  /** Cluster name reported to clients. It also separates clusters on shared storage nodes. */
+  /** Cluster name reported to clients. */
   @WithDefault("minikafka")
   String clusterId();
 
@@ -66,8 +66,6 @@ public interface BrokerSettings {
   GroupSettings group();
 
   StorageSettings storage();
-
-  ClusterSettings cluster();
 
   ShutdownSettings shutdown();
 

@@ -26,20 +26,14 @@ public interface BrokerAccess {
 
     /**
      * @param message for the caller, such as the progress of startup
-     * @param leader the admin address of the broker to call instead
      */
-    record Unavailable(Why why, String message, Optional<String> leader) implements State {
-      public Unavailable(Why why, String message) {
-        this(why, message, Optional.empty());
-      }
-    }
+    record Unavailable(Why why, String message) implements State {}
   }
 
   /** Why the broker is unavailable. Clients can tell startup from shutdown by the name. */
   enum Why {
     STARTING,
     SHUTTING_DOWN,
-    STORAGE_FAILED,
-    NOT_LEADER
+    STORAGE_FAILED
   }
 }

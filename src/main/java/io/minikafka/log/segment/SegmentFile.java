@@ -87,21 +87,20 @@ public final class SegmentFile {
    *
    * @param file what {@link #lease} returned
    */
-  public FileSlice slice(DiskFile file, int position, int bytes) throws IOException {
-    FileSlice slice =
-        file.slice(
-            position,
-            bytes,
-            () -> {
-              pins.remove(bytes);
-              unlease();
-            });
+  public FileSlice slice(DiskFile file, int position, int bytes) {
     pins.add(bytes);
-    return slice;
+    return new FileSlice(
+        file,
+        position,
+        bytes,
+        () -> {
+          pins.remove(bytes);
+          unlease();
+        });
   }
 
-  synchronized boolean isOpenAndLocal() {
-    return open != null && open.isLocal();
+  synchronized boolean isOpen() {
+    return open != null;
   }
 
   /** Closes the file as soon as nobody reads it. */
