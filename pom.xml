@@ -33,6 +33,9 @@
     <zstd.version>1.5.7-17</zstd.version>
     <lz4.version>1.11.2</lz4.version>
     <snappy.version>1.1.10.7</snappy.version>
+    <!-- The client of cluster mode. 4.18 needs Netty 4.2; the storage node has its own POM, src/storage. -->
+    <bookkeeper.version>4.17.3</bookkeeper.version>
+    <zookeeper.version>3.9.5</zookeeper.version>
     <jazzer.version>0.30.0</jazzer.version>
     <jspecify.version>1.0.0</jspecify.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
@@ -69,6 +72,8 @@
 
     <!-- true: no AOT caches; everything starts as plain Java does. -->
     <train.skip>false</train.skip>
+    <!-- The tests need the storage node; a build without them makes it only with -Pcluster. -->
+    <storage.skip>${skipTests}</storage.skip>
     <!-- Where minikafka goes: beside quarkus-app. -->
     <launcher.directory>${project.build.directory}</launcher.directory>
   </properties>
@@ -155,6 +160,73 @@
       <artifactId>snappy-java</artifactId>
       <version>${snappy.version}</version>
     </dependency>
+    <!-- Only its client is used, and only with a cluster. The exclusions are for bookies and tools. -->
+    <dependency>
+      <groupId>org.apache.bookkeeper</groupId>
+      <artifactId>bookkeeper-server</artifactId>
+      <version>${bookkeeper.version}</version>
+      <exclusions>
+        <exclusion>
+          <groupId>org.rocksdb</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>org.bouncycastle</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>io.netty</groupId>
+          <artifactId>netty-tcnative-boringssl-static</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>org.apache.logging.log4j</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>io.reactivex.rxjava3</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>org.apache.httpcomponents</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>com.beust</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>commons-cli</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>org.apache.bookkeeper</groupId>
+          <artifactId>native-io</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>org.apache.bookkeeper</groupId>
+          <artifactId>bookkeeper-tools-framework</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>org.apache.bookkeeper.http</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.zookeeper</groupId>
+      <artifactId>zookeeper</artifactId>
+      <version>${zookeeper.version}</version>
+      <exclusions>
+        <exclusion>
+          <groupId>ch.qos.logback</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>io.netty</groupId>
+          <artifactId>netty-tcnative-boringssl-static</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
     <!-- Plain picocli, not the Quarkus extension: a command line must not boot the service. -->
     <dependency>
       <groupId>info.picocli</groupId>
@@ -239,6 +311,13 @@
         </exclusion>
       </exclusions>
     </dependency>
+    <!-- For the ZooKeeper server in LeadershipTest. -->
+    <dependency>
+      <groupId>io.dropwizard.metrics</groupId>
+      <artifactId>metrics-core</artifactId>
+      <version>4.1.12.1</version>
+      <scope>test</scope>
+    </dependency>
     <!-- The Kubernetes model, to parse deploy/k8s strictly. -->
     <dependency>
       <groupId>io.fabric8</groupId>
@@ -308,6 +387,7 @@
               <include>src/test/java/**/*.java</include>
               <include>src/test/kafka/**/*.java</include>
               <include>src/bench/**/*.java</include>
+              <include>src/storage/**/*.java</include>
             </includes>
             <googleJavaFormat>
               <version>${google-java-format.version}</version>
@@ -401,6 +481,26 @@
             <configuration>
               <skip>${train.skip}</skip>
               <executable>${project.build.directory}/minikafka-train</executable>
+              <environmentVariables>
+                <JAVA_HOME>${java.home}</JAVA_HOME>
+              </environmentVariables>
+            </configuration>
+          </execution>
+          <!-- target/storage, by a second Maven: the storage node shares no dependency versions with Quarkus. -->
+          <execution>
+            <id>storage</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <skip>${storage.skip}</skip>
+              <executable>${maven.home}/bin/mvn</executable>
+              <commandlineArgs>
+                -B -ntp -f src/storage/pom.xml package "-Dmaven.repo.local=${settings.localRepository}"
+                -Drevision=${project.version} -Dlint.skip=${lint.skip}
+                -Derrorprone.version=${errorprone.version} -Dnullaway.version=${nullaway.version}
+              </commandlineArgs>
               <environmentVariables>
                 <JAVA_HOME>${java.home}</JAVA_HOME>
               </environmentVariables>
@@ -520,6 +620,15 @@
       <plugin>
         <artifactId>maven-assembly-plugin</artifactId>
         <version>${assembly-plugin.version}</version>
+        <configuration>
+          <appendAssemblyId>false</appendAssemblyId>
+          <attach>false</attach>
+          <tarLongFileMode>posix</tarLongFileMode>
+          <overrideUid>0</overrideUid>
+          <overrideGid>0</overrideGid>
+          <overrideUserName>root</overrideUserName>
+          <overrideGroupName>root</overrideGroupName>
+        </configuration>
         <executions>
           <execution>
             <id>archive</id>
@@ -529,13 +638,6 @@
             </goals>
             <configuration>
               <descriptors>src/main/dist/assembly.xml</descriptors>
-              <appendAssemblyId>false</appendAssemblyId>
-              <attach>false</attach>
-              <tarLongFileMode>posix</tarLongFileMode>
-              <overrideUid>0</overrideUid>
-              <overrideGid>0</overrideGid>
-              <overrideUserName>root</overrideUserName>
-              <overrideGroupName>root</overrideGroupName>
             </configuration>
           </execution>
         </executions>
@@ -716,6 +818,33 @@
                   <includes>
                     <include>${tests.apart}</include>
                   </includes>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <!-- Also builds target/storage and target/minikafka-storage-VERSION.tar.gz. -->
+    <profile>
+      <id>cluster</id>
+      <properties>
+        <storage.skip>false</storage.skip>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-assembly-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>storage</id>
+                <phase>package</phase>
+                <goals>
+                  <goal>single</goal>
+                </goals>
+                <configuration>
+                  <descriptors>src/main/dist/storage.xml</descriptors>
+                  <finalName>minikafka-storage-${project.version}</finalName>
                 </configuration>
               </execution>
             </executions>

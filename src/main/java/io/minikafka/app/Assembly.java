@@ -45,6 +45,7 @@ import io.minikafka.monitoring.ScrubMeters;
 import io.minikafka.monitoring.TopicMeters;
 import io.minikafka.monitoring.TransactionGauges;
 import io.minikafka.net.DataServer;
+import io.minikafka.net.LeasedProtocol;
 import io.minikafka.net.WireProtocol;
 import io.minikafka.net.http.HttpConnections;
 import io.minikafka.net.memory.NetMemory;
@@ -68,10 +69,12 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import javax.net.ssl.SSLEngine;
 import org.eclipse.microprofile.config.ConfigProvider;
 
@@ -90,7 +93,7 @@ final class Assembly {
 
   private final BrokerSettings settings;
   private final Around around;
-  private final MemoryBudget budget = MemoryBudget.ofThisProcess();
+  private final MemoryBudget budget;
   private final NodeThreads threads;
   private final BrokerObserver observers;
   private final PartitionMeters partitionMeters;
@@ -111,6 +114,10 @@ final class Assembly {
 
   private Optional<Security> security = Optional.empty();
 
+  // Replaced by useCluster, before anything is made.
+  private volatile Disk disk;
+  private UnaryOperator<WireProtocol> guard = UnaryOperator.identity();
+
   /**
    * What the engine needs from outside.
    *
@@ -127,6 +134,8 @@ final class Assembly {
   Assembly(BrokerSettings settings, Around around) {
     this.settings = settings;
     this.around = around;
+    this.disk = around.disk;
+    this.budget = MemoryBudget.ofEngine(settings.cluster().peers().isPresent());
     this.threads = new NodeThreads(settings.storage().workers(), settings.storage().forcers());
     this.topicMeters =
         new TopicMeters(
@@ -149,7 +158,14 @@ final class Assembly {
         new NetMemory(
             EngineSettings.netMemoryBytes(settings, budget),
             budget.bytes(MemoryBudget.Share.REQUESTS),
+            // Always the local disk: a cluster must not replicate responses.
             new SpillFiles(around.disk, directory())::write);
+  }
+
+  /** Keeps the data on a cluster's disk, and serves the data port only with its lease. */
+  void useCluster(Disk replicated, BooleanSupplier lease) {
+    disk = replicated;
+    guard = protocol -> new LeasedProtocol(protocol, lease);
   }
 
   /** Call once all parts are made. */
@@ -186,7 +202,7 @@ final class Assembly {
 
   /** See {@link DataDirectory#alsoInUse}. */
   String directoryAlsoInUse() {
-    return DataDirectory.alsoInUse(around.disk, directory());
+    return DataDirectory.alsoInUse(disk, directory());
   }
 
   /**
@@ -196,13 +212,13 @@ final class Assembly {
    * @throws StartRefused if it cannot be had
    */
   LogDirectory openLogs(Consumer<String> fatal) {
-    DataDirectory.prepare(around.disk, directory());
+    DataDirectory.prepare(disk, directory());
     try {
       return LogDirectory.open(
           directory(),
           EngineSettings.directory(settings, budget),
           new LogDirectory.Surroundings(
-              around.disk,
+              disk,
               InstantSource.system(),
               threads.timers(),
               threads.worker(),
@@ -277,7 +293,7 @@ final class Assembly {
 
   private double usableBytes() {
     try {
-      return around.disk.usableBytes(directory());
+      return disk.usableBytes(directory());
     } catch (IOException e) {
       return Double.NaN;
     }
@@ -285,7 +301,7 @@ final class Assembly {
 
   private double capacityBytes() {
     try {
-      return (double) around.disk.totalBytes(directory());
+      return (double) disk.totalBytes(directory());
     } catch (IOException e) {
       return Double.NaN;
     }
@@ -431,13 +447,15 @@ final class Assembly {
             security.orElseThrow(),
             observers);
     RequestDispatcher dispatcher = new RequestDispatcher(data, administration, identity(port));
-    WireProtocol own = new NativeProtocol(dispatcher, data.limits().maxFrameBytes());
+    WireProtocol own = guard.apply(new NativeProtocol(dispatcher, data.limits().maxFrameBytes()));
     return new DataServer(
             around.vertx,
             EngineSettings.net(settings, budget),
             memory,
             data,
-            settings.kafka().enabled() ? List.of(kafka(data, identity(port)), own) : List.of(own),
+            settings.kafka().enabled()
+                ? List.of(guard.apply(kafka(data, identity(port))), own)
+                : List.of(own),
             InstantSource.system(),
             () -> ConfigProvider.getConfig().getValue("quarkus.http.port", Integer.class))
         .withTls(around.tls);

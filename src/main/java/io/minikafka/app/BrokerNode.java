@@ -15,6 +15,7 @@ import io.minikafka.frontend.grpc.ResponseMemory;
 import io.minikafka.monitoring.NodeState;
 import io.minikafka.monitoring.NodeStatus;
 import io.minikafka.net.http.HttpBounds;
+import io.minikafka.text.Printable;
 import io.quarkus.runtime.ShutdownDelayInitiatedEvent;
 import io.quarkus.runtime.ShutdownEvent;
 import io.quarkus.runtime.StartupEvent;
@@ -62,6 +63,9 @@ public class BrokerNode implements NodeStatus, BrokerAccess {
 
   /** Present from the start on. */
   private volatile Optional<Engine> engine = Optional.empty();
+
+  /** Present from the start on, in cluster mode. */
+  private volatile Optional<ClusterMember> cluster = Optional.empty();
 
   BrokerNode(
       BrokerSettings settings,
@@ -112,6 +116,9 @@ public class BrokerNode implements NodeStatus, BrokerAccess {
                 ChangedSettings.of(config),
                 tls.start(registry)),
             this::storageFailed);
+    if (settings.cluster().peers().isPresent()) {
+      cluster = Optional.of(new ClusterMember(settings));
+    }
     engine = Optional.of(made);
     HttpBounds.set(made.httpConnections());
     NodeThreads.daemon("minikafka-node", () -> run(made)).start();
@@ -127,11 +134,9 @@ public class BrokerNode implements NodeStatus, BrokerAccess {
 
   private void run(Engine made) {
     try {
-      if (made.start()) {
+      if (cluster.isPresent() ? startInCluster(made, cluster.get()) : made.start()) {
         // A short recovery can end before Quarkus has opened the port that the ready line names.
-        if (ConfigProvider.getConfig().getValue("quarkus.http.host-enabled", Boolean.class)) {
-          httpOpened.join();
-        }
+        awaitHttpPort();
         announce(made);
         // Afterwards: scripts expect the ready line first.
         SecuritySetup.warning(settings).ifPresent(line -> LOG.log(Level.WARNING, line));
@@ -145,13 +150,38 @@ public class BrokerNode implements NodeStatus, BrokerAccess {
     }
   }
 
+  private boolean startInCluster(Engine made, ClusterMember member) {
+    return made.start(
+        () -> {
+          awaitHttpPort();
+          return member.awaitTakeover(httpPort(), this::announceStandby);
+        },
+        member::holdsLease);
+  }
+
+  private void awaitHttpPort() {
+    if (ConfigProvider.getConfig().getValue("quarkus.http.host-enabled", Boolean.class)) {
+      httpOpened.join();
+    }
+  }
+
+  private int httpPort() {
+    return settings.tls().certFile().isPresent() ? http.getSecurePort() : http.getPort();
+  }
+
+  private void announceStandby(String leader) {
+    print(
+        "minikafka %s stands by: HTTP port %d, cluster %s, leader %s"
+            .formatted(version, httpPort(), settings.clusterId(), Printable.of(leader)));
+  }
+
   // The line is what a person, or the script that started the broker, waits for.
   private void announce(Engine made) {
     print(
         new StartLine(
             version,
             made.port(),
-            settings.tls().certFile().isPresent() ? http.getSecurePort() : http.getPort(),
+            httpPort(),
             settings.dataDir().toAbsolutePath().normalize(),
             settings.log().flushPolicy().text(),
             made.recovery().orElseThrow(),
@@ -168,6 +198,10 @@ public class BrokerNode implements NodeStatus, BrokerAccess {
   }
 
   private void storageFailed(String reason) {
+    if (cluster.isPresent()) {
+      cluster.get().fail(reason);
+      return;
+    }
     LOG.log(Level.ERROR, "Storage failed: {0}", reason);
     if (Files.notExists(settings.dataDir())) {
       Ending.because(
@@ -183,11 +217,17 @@ public class BrokerNode implements NodeStatus, BrokerAccess {
 
   /** While HTTP still answers. */
   void drain(@Observes ShutdownDelayInitiatedEvent event) {
+    stopEngine();
+  }
+
+  private void stopEngine() {
+    cluster.ifPresent(ClusterMember::stopWaiting);
     engine.ifPresent(Engine::stop);
+    cluster.ifPresent(ClusterMember::handOver);
   }
 
   void stop(@Observes ShutdownEvent event) {
-    engine.ifPresent(Engine::stop);
+    stopEngine();
     if (httpOpened.isDone() && Ending.reason().isEmpty()) {
       engine.ifPresent(
           stopped ->
@@ -211,7 +251,8 @@ public class BrokerNode implements NodeStatus, BrokerAccess {
 
   @Override
   public NodeState nodeState() {
-    return engine.map(Engine::state).orElseGet(NodeState.Starting::new);
+    NodeState state = engine.map(Engine::state).orElseGet(NodeState.Starting::new);
+    return cluster.isPresent() ? cluster.get().state(state) : state;
   }
 
   @Override
@@ -233,6 +274,11 @@ public class BrokerNode implements NodeStatus, BrokerAccess {
               Why.STARTING,
               "the broker is recovering: %d of %d partitions are open".formatted(opened, total));
       case NodeState.Serving s -> new State.Serving(engine.flatMap(Engine::controls).orElseThrow());
+      case NodeState.Standby(_, String activity, Optional<String> leader) ->
+          new State.Unavailable(
+              Why.NOT_LEADER,
+              "this broker is not the leader: " + leader.map("call %s"::formatted).orElse(activity),
+              leader);
       case NodeState.Draining d ->
           new State.Unavailable(Why.SHUTTING_DOWN, "the broker is stopping");
       case NodeState.Stopped s ->

@@ -10,6 +10,7 @@ import io.minikafka.broker.api.StopSignal;
 import io.minikafka.broker.topics.TopicAdministration;
 import io.minikafka.coordinator.Coordinator;
 import io.minikafka.coordinator.Status;
+import io.minikafka.disk.Disk;
 import io.minikafka.log.LogDirectory;
 import io.minikafka.monitoring.EngineGauges;
 import io.minikafka.monitoring.NodeState;
@@ -27,7 +28,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * The broker without the framework around it: brings its parts up in order, and takes them down in
@@ -96,9 +99,27 @@ final class Engine {
    * @throws StartRefused one line for the operator
    */
   boolean start() {
+    return start(() -> true);
+  }
+
+  /**
+   * Like {@link #start()}, but in a cluster.
+   *
+   * @param takeover blocks until this broker leads; empty if it stops first
+   */
+  boolean start(Supplier<Optional<Disk>> takeover, BooleanSupplier lease) {
+    return start(
+        () -> {
+          Optional<Disk> disk = takeover.get();
+          disk.ifPresent(replicated -> assembly.useCluster(replicated, lease));
+          return disk.isPresent();
+        });
+  }
+
+  private boolean start(BooleanSupplier prepare) {
     boolean serves = false;
     try {
-      serves = bringUp();
+      serves = prepare.getAsBoolean() && bringUp();
       return serves;
     } finally {
       if (!serves) {

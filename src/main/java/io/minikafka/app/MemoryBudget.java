@@ -57,6 +57,16 @@ final class MemoryBudget {
     return new MemoryBudget(Runtime.getRuntime().maxMemory());
   }
 
+  /** In a cluster, the engine divides what the replica leaves. */
+  static MemoryBudget ofEngine(boolean inCluster) {
+    return new MemoryBudget(Runtime.getRuntime().maxMemory() - (inCluster ? replicaBytes() : 0));
+  }
+
+  /** The heap for a cluster's queued writes, remote reads and file table. */
+  static long replicaBytes() {
+    return Runtime.getRuntime().maxMemory() / 4;
+  }
+
   long heapBytes() {
     return heapBytes;
   }

@@ -10,7 +10,6 @@ import java.io.BufferedInputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -82,22 +81,25 @@ final class Connection {
   /**
    * Connects; blocks at most {@code connectTimeoutMs}.
    *
+   * @param skipAddresses see {@link Sockets#connect(ServerAddress, int, int)}
    * @param onClosed runs once on the reader thread after everything unanswered has failed
    */
   Connection(
-      ClientSettings settings, Timers timers, ThreadFactory threads, Consumer<Connection> onClosed)
+      ClientSettings settings,
+      int skipAddresses,
+      Timers timers,
+      ThreadFactory threads,
+      Consumer<Connection> onClosed)
       throws IOException {
     this.server = settings.server();
     this.maxFrameBytes = settings.maxFrameBytes();
     this.timers = timers;
     this.patience = new Patience(timers, this::checkPatience);
     this.onClosed = onClosed;
-    this.socket = new Socket();
+    this.socket = Sockets.connect(server, skipAddresses, settings.connectTimeoutMs());
     try {
       socket.setTcpNoDelay(true);
       socket.setKeepAlive(true);
-      socket.connect(
-          new InetSocketAddress(server.host(), server.port()), settings.connectTimeoutMs());
       Socket stream =
           settings.tls().isPresent()
               ? settings.tls().get().handshake(socket, server, settings.connectTimeoutMs())

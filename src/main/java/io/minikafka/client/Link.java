@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
@@ -28,6 +29,7 @@ final class Link implements AutoCloseable {
   // Constant after construction.
   private final ClientSettings settings;
   private final ClientRuntime runtime;
+  private final AtomicInteger failedHandshakes = new AtomicInteger();
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition closing = lock.newCondition();
 
@@ -315,7 +317,9 @@ final class Link implements AutoCloseable {
   private Attempt attempt() {
     Connection connection;
     try {
-      connection = new Connection(settings, runtime.timers(), runtime.threads(), this::ended);
+      connection =
+          new Connection(
+              settings, failedHandshakes.get(), runtime.timers(), runtime.threads(), this::ended);
     } catch (TlsException e) {
       return new Attempt(null, e, !everConnected);
     } catch (IOException e) {
@@ -328,6 +332,7 @@ final class Link implements AutoCloseable {
     Attempt attempt = greet(connection);
     greets(null);
     if (attempt.session == null) {
+      failedHandshakes.incrementAndGet();
       connection.close(attempt.failure);
     }
     return attempt;

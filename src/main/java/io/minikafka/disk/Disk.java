@@ -5,6 +5,7 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The file system operations that minikafka uses. The real disk and the simulated one, which loses
@@ -139,6 +140,11 @@ public interface Disk {
    * @throws IOException also if the path exists and is not a regular file
    */
   DiskLock lock(Path file) throws IOException;
+
+  /** Present if the disk belongs to a cluster. A wrapper must pass it on. */
+  default Optional<Replication> replication() {
+    return Optional.empty();
+  }
 
   /** Held from {@link #lock} until closed. */
   interface DiskLock extends AutoCloseable {

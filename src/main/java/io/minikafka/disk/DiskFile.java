@@ -39,6 +39,16 @@ public interface DiskFile extends Closeable {
     }
   }
 
+  /** False if reads go over the network, and so must not run on an event loop. Never blocks. */
+  default boolean isLocal() {
+    return true;
+  }
+
+  /** A range to send. The file must stay open until {@code lease} runs. */
+  default FileSlice slice(long position, int length, Runnable lease) throws IOException {
+    return new FileSlice(this, position, length, lease);
+  }
+
   long size() throws IOException;
 
   /** Truncates the file to {@code size} bytes, which must not exceed its current size. */

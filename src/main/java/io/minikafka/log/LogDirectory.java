@@ -5,6 +5,7 @@ import io.minikafka.PartitionId;
 import io.minikafka.Timers;
 import io.minikafka.disk.Disk;
 import io.minikafka.disk.NewerVersionException;
+import io.minikafka.disk.Replication;
 import io.minikafka.log.backup.DirectorySnapshot;
 import io.minikafka.log.backup.Restore;
 import io.minikafka.log.compact.LogCleaner;
@@ -29,11 +30,13 @@ import io.minikafka.log.segment.ByteClock;
 import io.minikafka.log.segment.OpenSegments;
 import io.minikafka.log.segment.Pins;
 import io.minikafka.log.state.BatchWriter;
+import io.minikafka.log.state.FlushScheduler;
 import io.minikafka.log.state.GroupCommitter;
 import io.minikafka.log.state.JournalCommitter;
 import io.minikafka.log.state.LogContext;
 import io.minikafka.log.state.OpenLog;
 import io.minikafka.log.state.ProducerRegistry;
+import io.minikafka.log.state.ReplicationCommitter;
 import io.minikafka.log.state.Unflushed;
 import io.minikafka.partition.Backup;
 import io.minikafka.partition.FlushPolicy;
@@ -93,6 +96,8 @@ public final class LogDirectory implements PartitionStores {
   private final boolean restored;
   private volatile BooleanSupplier transactionsRecovered;
   private final JournalCommitter journal;
+  private final FlushScheduler flushes;
+  private final Optional<ActiveSegmentLimit> activeLimit;
 
   /** Partitions whose journal entries could not be replayed, with the cause. */
   private final Map<PartitionId, String> unreplayed;
@@ -148,6 +153,7 @@ public final class LogDirectory implements PartitionStores {
       directory.meta.adoptFormat(metaFormat, file.formatVersion());
       directory.checkpointer.begin(loaded.clean());
       directory.housekeeper.start();
+      directory.activeLimit.ifPresent(ActiveSegmentLimit::start);
       opened = true;
       return directory;
     } catch (NewerVersionException e) {
@@ -191,6 +197,7 @@ public final class LogDirectory implements PartitionStores {
     this.lock = lock;
     this.settings = settings;
     this.around = around;
+    Optional<Replication> replication = disk.replication();
     this.cleanEnd = new CleanEnd(disk, data, loaded.clean());
     this.restored = disk.exists(LogFiles.restored(data));
     this.transactionsRecovered = () -> !restored;
@@ -245,7 +252,10 @@ public final class LogDirectory implements PartitionStores {
             new ActiveIndexes(settings.indexCacheBytes() / 2),
             new OpenSegments(settings.openSealedSegments(), settings.indexCacheBytes() / 2),
             new BatchWriter(),
-            new Unflushed(settings.unflushedBytes()),
+            new Unflushed(
+                Math.min(
+                    settings.unflushedBytes(),
+                    replication.map(Replication::maxUnflushedBytes).orElse(Long.MAX_VALUE))),
             new ByteClock(settings.hotBytes()),
             new Pins(),
             quarantine,
@@ -263,6 +273,10 @@ public final class LogDirectory implements PartitionStores {
             context,
             unreplayed.isEmpty() ? settings.journalBytes() : 0,
             checkpointer::requireJournal);
+    this.flushes =
+        replication.isPresent() ? new ReplicationCommitter(context, replication.get()) : journal;
+    this.activeLimit =
+        replication.map(r -> new ActiveSegmentLimit(context, logs::values, r.maxActiveBytes()));
   }
 
   private Map<PartitionId, String> replayJournal() throws IOException {
@@ -289,6 +303,16 @@ public final class LogDirectory implements PartitionStores {
 
   @Override
   public PartitionStore open(PartitionId id, StoreSettings storeSettings) throws IOException {
+    Optional<Replication> replication = disk.replication();
+    if (replication.isEmpty() || !disk.exists(LogFiles.partition(data, id))) {
+      return recover(id, storeSettings);
+    }
+    try (var _ = replication.get().beginRecovery()) {
+      return recover(id, storeSettings);
+    }
+  }
+
+  private PartitionStore recover(PartitionId id, StoreSettings storeSettings) throws IOException {
     if (context.committer().hasFailed()) {
       throw new IOException(AFTER_A_FAILED_FORCE);
     }
@@ -306,7 +330,9 @@ public final class LogDirectory implements PartitionStores {
                   id, known, cleanEnd.holdsFor(id), storeSettings.indexIntervalBytes());
       OpenLog open = new OpenLog(LogFiles.partition(data, id), recovered, storeSettings, context);
       ProducerReplay.run(open);
-      if (!cleanEnd.holdsFor(id) && storeSettings.flushPolicy() != FlushPolicy.COMMIT) {
+      boolean commits =
+          storeSettings.flushPolicy() == FlushPolicy.COMMIT || disk.replication().isPresent();
+      if (!cleanEnd.holdsFor(id) && !commits) {
         // A power failure may have lost acknowledged batches, which producers cannot resend.
         open.producers().allowGaps();
         open.transactions().noteLostWrites();
@@ -315,7 +341,7 @@ public final class LogDirectory implements PartitionStores {
       if (restored) {
         open.transactions().noteLostWrites();
       }
-      PartitionLog log = new PartitionLog(open, meta, cleaner, journal, () -> onClosed(open));
+      PartitionLog log = new PartitionLog(open, meta, cleaner, flushes, () -> onClosed(open));
       logs.put(id, log);
       if (context.committer().hasFailed()) {
         // Whoever took the logs offline may not have seen this one.
@@ -438,6 +464,7 @@ public final class LogDirectory implements PartitionStores {
   @Override
   public void close() throws IOException {
     housekeeper.end();
+    activeLimit.ifPresent(ActiveSegmentLimit::end);
     cleaner.end();
     try {
       journal.close();

@@ -16,7 +16,7 @@ import io.minikafka.log.repair.LogRepair;
 import io.minikafka.log.repair.LogScrub;
 import io.minikafka.log.segment.ActiveSegment;
 import io.minikafka.log.segment.SealedSegment;
-import io.minikafka.log.state.JournalCommitter;
+import io.minikafka.log.state.FlushScheduler;
 import io.minikafka.log.state.LogState;
 import io.minikafka.log.state.OpenLog;
 import io.minikafka.log.state.ProducerRegistry;
@@ -82,16 +82,12 @@ public final class PartitionLog implements PartitionStore, LogMaintenance {
    * @param onClosed runs once, when all files are closed or left to their readers
    */
   PartitionLog(
-      OpenLog log,
-      MetaStore meta,
-      LogCleaner cleaner,
-      JournalCommitter journal,
-      Runnable onClosed) {
+      OpenLog log, MetaStore meta, LogCleaner cleaner, FlushScheduler flushes, Runnable onClosed) {
     this.cleaner = cleaner;
     this.log = log;
     this.kafkaBatches = new KafkaBatchFlag(log, meta);
     this.writer = new LogWriter(log, kafkaBatches);
-    this.flusher = new LogFlusher(log, journal, this::onSealedForced);
+    this.flusher = new LogFlusher(log, flushes, this::onSealedForced);
     this.compactor = new LogCompactor(log);
     this.repair = new LogRepair(log, writer, flusher, compactor, this::onNewEnd);
     this.reader = new LogReader(log);
@@ -119,6 +115,11 @@ public final class PartitionLog implements PartitionStore, LogMaintenance {
   @Override
   public Snapshot snapshot() {
     return log.state().snapshot();
+  }
+
+  @Override
+  public boolean requiresFsync() {
+    return log.disk().replication().isPresent();
   }
 
   @Override
@@ -343,6 +344,16 @@ public final class PartitionLog implements PartitionStore, LogMaintenance {
     }
     log.state().content().sealed().forEach(segment -> segment.hotBlocks().releaseIfCold());
     return trimmer.announce(nowMs);
+  }
+
+  /** Seals the active segment, unless it is empty. Blocks. */
+  void roll() throws IOException {
+    ActiveSegment active = log.state().content().active();
+    Optional<SealedSegment> sealed = active == null ? Optional.empty() : writer.seal(active);
+    if (sealed.isPresent()) {
+      rolled(List.of(sealed.get()));
+      flusher.request(1);
+    }
   }
 
   /** Has it compacted, if it is to be and enough has come; returns at once. */

@@ -2,6 +2,7 @@ package io.minikafka.main;
 
 import io.minikafka.cli.Commands;
 import io.minikafka.cli.command.Failures;
+import io.minikafka.cli.storage.StorageCommand;
 import io.minikafka.text.UserPath;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -34,6 +35,7 @@ final class CommandTree {
   private static Map<String, Class<?>> all() {
     Map<String, Class<?>> all = new LinkedHashMap<>();
     all.put("serve", ServeCommand.class);
+    all.put("storage", StorageCommand.class);
     all.put("train", TrainCommand.class);
     all.putAll(Commands.ALL);
     return all;

@@ -16,6 +16,11 @@ enum ServeFlag {
       "N",
       "quarkus.http.port",
       "Port for gRPC, metrics and health; 0 picks a free port. Default: 8080."),
+  CLUSTER(
+      "--cluster",
+      "HOST[:PORT],...",
+      "minikafka.cluster.peers",
+      "Keep all data on these storage nodes; the data directory becomes a cache."),
   SEGMENT_BYTES(
       "--segment-bytes",
       "BYTES",

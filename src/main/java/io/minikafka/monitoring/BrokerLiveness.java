@@ -24,6 +24,7 @@ class BrokerLiveness implements HealthCheck {
       case NodeState.Starting s -> answer.up().build();
       case NodeState.Recovering r -> answer.up().build();
       case NodeState.Serving s -> answer.up().build();
+      case NodeState.Standby s -> answer.up().build();
       case NodeState.Draining d -> answer.up().build();
       case NodeState.Stopped s -> answer.up().build();
     };

@@ -9,7 +9,7 @@ import org.eclipse.microprofile.health.HealthCheckResponse;
 import org.eclipse.microprofile.health.HealthCheckResponseBuilder;
 import org.eclipse.microprofile.health.Readiness;
 
-/** Up while the data port is open and shutdown has not begun. Any thread. */
+/** Up while the broker serves or is a standby that has caught up, until it stops. Any thread. */
 @Readiness
 @ApplicationScoped
 class BrokerReadiness implements HealthCheck {
@@ -32,6 +32,10 @@ class BrokerReadiness implements HealthCheck {
                       .withData("port", port)
                       .withData("offlinePartitions", node.offlinePartitions()))
               .build();
+      case NodeState.Standby standby -> {
+        standby.leader().ifPresent(leader -> answer.withData("leader", leader));
+        yield answer.status(standby.ready()).withData("reason", standby.activity()).build();
+      }
       case NodeState.Draining d -> answer.down().withData("reason", "draining").build();
       case NodeState.Stopped s -> answer.down().withData("reason", "stopped").build();
       case NodeState.Failed(String reason) -> answer.down().withData("reason", reason).build();

@@ -26,6 +26,7 @@ class BrokerStartup implements HealthCheck {
       case NodeState.Starting s -> answer.down().withData("reason", "starting").build();
       case NodeState.Recovering recovering -> BrokerReadiness.down(answer, recovering);
       case NodeState.Serving s -> answer.up().build();
+      case NodeState.Standby s -> answer.up().build();
       case NodeState.Draining d -> answer.up().build();
       case NodeState.Stopped s -> answer.up().build();
       case NodeState.Failed f -> answer.up().build();

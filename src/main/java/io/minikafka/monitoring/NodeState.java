@@ -1,5 +1,7 @@
 package io.minikafka.monitoring;
 
+import java.util.Optional;
+
 /** The broker's lifecycle state. */
 public sealed interface NodeState {
   /** The broker is building its components and locking the data directory. */
@@ -19,6 +21,15 @@ public sealed interface NodeState {
    * @param port the data port in use
    */
   record Serving(int port) implements NodeState {}
+
+  /**
+   * It is in a cluster and does not serve.
+   *
+   * @param ready whether it has caught up, and so could take over
+   * @param activity what it does or waits for
+   * @param leader the leader's admin address
+   */
+  record Standby(boolean ready, String activity, Optional<String> leader) implements NodeState {}
 
   /** The broker is shutting down: it finishes requests in flight and accepts no new ones. */
   record Draining() implements NodeState {}

@@ -25,6 +25,7 @@ public enum CloseReason {
   AUTHENTICATION_TIMEOUT("authentication timeout"),
   REVOKED("credentials revoked"),
   BY_OPERATOR("closed by operator"),
+  NO_LEASE("no lease"),
   STOPPING("stopping"),
   FAILED("failed");
 

@@ -444,7 +444,7 @@ final class AppendQueue {
     boolean waits =
         switch (offered.wanted) {
           case TOPIC -> commits();
-          case WRITTEN -> false;
+          case WRITTEN -> store.requiresFsync();
           case FLUSHED -> true;
         };
     if (waits) {

@@ -77,7 +77,7 @@ public final class Partition {
     this.hash = PartitionHash.of(id);
     this.store = store;
     this.worker = around.worker();
-    this.settings = settings;
+    this.settings = effective(settings, store);
     this.wakeReaders = () -> Outside.run(id, () -> onVisible.accept(this));
     PartitionStore.Snapshot opened = store.snapshot();
     // Whatever survived until now is as good as forced: recovery forced it.
@@ -86,13 +86,22 @@ public final class Partition {
     this.queue =
         new AppendQueue(id, store, hash, around, this::settings, acknowledgements, this::advance);
     this.transactions = new PartitionTransactions(this, queue, around.wallClock());
-    store.configure(settings.store());
+    store.configure(this.settings.store());
     store.listen(new Progress());
     // Of what happened before it was listening nobody tells.
     advance();
     if (store.snapshot().isOffline()) {
       acknowledgements.failAll(store.snapshot().offline());
     }
+  }
+
+  private static PartitionSettings effective(PartitionSettings wanted, PartitionStore store) {
+    return store.requiresFsync()
+        ? new PartitionSettings(
+            wanted.store().withFlushPolicy(FlushPolicy.COMMIT),
+            wanted.maxMessageBytes(),
+            wanted.timestamps())
+        : wanted;
   }
 
   public PartitionId id() {
@@ -378,7 +387,8 @@ public final class Partition {
     return done;
   }
 
-  private void apply(PartitionSettings changed, CompletableFuture<Void> done) {
+  private void apply(PartitionSettings wanted, CompletableFuture<Void> done) {
+    PartitionSettings changed = effective(wanted, store);
     if (closed.get() != null) {
       done.complete(null);
       return;

@@ -36,6 +36,12 @@ public interface PartitionStore extends Closeable {
   /** Whether a batch with a producer id may block although {@link #appendMayBlock} is false. */
   boolean idempotentAppendMayBlock();
 
+  /**
+   * Whether appends are lost with the process until they are fsynced. The partition then uses flush
+   * policy {@code commit} and acknowledges nothing as merely written. Constant.
+   */
+  boolean requiresFsync();
+
   /** Whether a Kafka batch was ever appended. Appending the first one may block. */
   boolean hasKafkaBatches();
 

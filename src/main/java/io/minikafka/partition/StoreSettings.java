@@ -81,6 +81,19 @@ public record StoreSettings(
         internal);
   }
 
+  public StoreSettings withFlushPolicy(FlushPolicy changed) {
+    return new StoreSettings(
+        segmentBytes,
+        segmentMs,
+        indexIntervalBytes,
+        retentionBytes,
+        retentionMs,
+        changed,
+        flushIntervalMs,
+        cleanup,
+        internal);
+  }
+
   /** The age at which the active segment rolls. Only a sealed segment can be compacted. */
   public long rollMs() {
     return cleanup.compacts() ? Math.min(segmentMs, cleanup.maxLagMs()) : segmentMs;

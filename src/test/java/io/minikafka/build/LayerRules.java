@@ -27,13 +27,15 @@ final class LayerRules {
   private static final String GRPC = "io.grpc com.google.protobuf com.google.common com.google.rpc";
   private static final String CDI = "jakarta io.quarkus org.eclipse.microprofile";
   private static final String SERVER =
-      "transaction group topic security coordinator broker net frontend monitoring app";
+      "cluster bookkeeper transaction group topic security coordinator broker net frontend monitoring app";
 
   /** Who may use which libraries, besides {@code java} and JSpecify. */
   private static final Map<String, String> LIBRARIES =
       Map.ofEntries(
           entry("protocol security net frontend app client cli", "javax"),
           entry("kafkabatch", "com.github.luben.zstd net.jpountz org.xerial.snappy"),
+          entry("bookkeeper", "org.apache.bookkeeper org.apache.zookeeper com.google.common"),
+          entry("bookkeeper.peer", "javax io.netty"),
           entry("group.consumer frontend.kafka", "com.google.re2j"),
           entry("frontend.kafka", "org.apache.kafka.common"),
           entry("net", "io.vertx.core io.netty"),
@@ -57,6 +59,10 @@ final class LayerRules {
           entry("transaction group security coordinator broker", "disk log"),
           entry("topic net frontend.kafka frontend.nativeprotocol", "log"),
           entry("transaction group", "partition"),
+          // Only app knows whether the disk is replicated on ledgers.
+          entry(
+              "transaction group topic security coordinator broker net frontend monitoring",
+              "cluster bookkeeper"),
           entry("partition log transaction group topic coordinator", "protocol"),
           entry("group.classic group.consumer", "group.nativeprotocol"),
           entry("group.consumer", "group.classic"),
@@ -68,7 +74,7 @@ final class LayerRules {
 
   /** These receive their threads and clocks through constructors. */
   private static final String ENGINE =
-      "root codec time record protocol disk kafkabatch result partition log transaction group topic security coordinator broker net frontend monitoring";
+      "root codec time record protocol disk kafkabatch result partition log cluster transaction group topic security coordinator broker net frontend monitoring";
 
   private static final String MAY_ACCESS_FILES = "disk net";
   private static final Pattern FILE_API =

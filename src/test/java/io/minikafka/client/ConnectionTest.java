@@ -39,6 +39,7 @@ class ConnectionTest {
   private Connection connect(FakeServer server, Timers timers) throws IOException {
     return new Connection(
         server.client().maxFrameBytes(20 << 20).build(),
+        0,
         timers,
         Clients.runtime(timers).threads(),
         connection -> closed.countDown());

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 
 /** A disk that passes everything on; a test's own one overrides what it watches or breaks. */
 public abstract class ForwardingDisk implements Disk {
@@ -83,6 +84,11 @@ public abstract class ForwardingDisk implements Disk {
     return disk.lock(file);
   }
 
+  @Override
+  public Optional<Replication> replication() {
+    return disk.replication();
+  }
+
   /** A file that passes everything on. */
   public abstract static class ForwardingFile implements DiskFile {
     protected final DiskFile file;
@@ -99,6 +105,18 @@ public abstract class ForwardingDisk implements Disk {
     @Override
     public int read(ByteBuffer target, long position) throws IOException {
       return file.read(target, position);
+    }
+
+    @Override
+    public boolean isLocal() {
+      return file.isLocal();
+    }
+
+    @Override
+    public FileSlice slice(long position, int length, Runnable lease) throws IOException {
+      FileSlice slice = file.slice(position, length, lease);
+      // Reads must still pass through this wrapper, unless the file substitutes another one.
+      return slice.file().equals(file) ? new FileSlice(this, position, length, lease) : slice;
     }
 
     @Override

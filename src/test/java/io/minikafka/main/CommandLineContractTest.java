@@ -315,7 +315,14 @@ class CommandLineContractTest {
     missing.removeIf(command -> RIGHT_LINES.stream().anyMatch(line -> line.startsWith(command)));
     missing.removeIf(command -> command.startsWith("bench "));
     assertEquals(
-        Set.of("backup restore", "backup verify", "completion", "log check", "log dump", "serve"),
+        Set.of(
+            "backup restore",
+            "backup verify",
+            "completion",
+            "log check",
+            "log dump",
+            "serve",
+            "storage"),
         missing);
   }
 

@@ -95,6 +95,11 @@ public class FakeStore implements PartitionStore {
   }
 
   @Override
+  public boolean requiresFsync() {
+    return false;
+  }
+
+  @Override
   public boolean hasKafkaBatches() {
     return kafkaBatches;
   }

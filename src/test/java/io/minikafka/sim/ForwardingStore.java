@@ -123,6 +123,11 @@ abstract class ForwardingStore implements PartitionStore {
   }
 
   @Override
+  public boolean requiresFsync() {
+    return to.requiresFsync();
+  }
+
+  @Override
   public boolean hasKafkaBatches() {
     return to.hasKafkaBatches();
   }

@@ -40,6 +40,10 @@ abstract class PartitionStoreContract {
 
   abstract Stack stack();
 
+  void failNextFsync() {
+    bench.disk.failNextForce("log");
+  }
+
   @BeforeEach
   void openStores() throws IOException {
     bench = new StoreBench(stack());
@@ -67,6 +71,10 @@ abstract class PartitionStoreContract {
     PartitionStore store = bench.open();
     bench.append(store, 3);
     int epoch = store.snapshot().epoch();
+    if (store.requiresFsync()) {
+      store.flush(1);
+      bench.settle();
+    }
     bench.restart();
     PartitionStore again = bench.open();
     Snapshot now = again.snapshot();
@@ -153,7 +161,7 @@ abstract class PartitionStoreContract {
   void failedForceIsFinal() throws IOException {
     PartitionStore store = bench.open();
     bench.append(store, 1);
-    bench.disk.failNextForce("log");
+    failNextFsync();
     store.flush(1);
     bench.settle();
     assertEquals(List.of("offline"), bench.told);

@@ -387,6 +387,11 @@ final class PlainStore implements PartitionStore {
   }
 
   @Override
+  public boolean requiresFsync() {
+    return false;
+  }
+
+  @Override
   public boolean hasKafkaBatches() {
     return false;
   }

@@ -197,6 +197,11 @@ public final class SimDisk implements Disk {
     }
   }
 
+  /** A point outside this disk at which the process can end. */
+  void countOperation(String what) {
+    change(what, "");
+  }
+
   private void change(String what, Object where) {
     alive();
     if (operations >= stopBefore) {

@@ -42,7 +42,7 @@ public interface BrokerSettings {
   @Range(min = 0, max = 65_535)
   int advertisedPort();
 
-  /** Cluster name reported to clients. */
+  /** Cluster name reported to clients. It also separates clusters on shared storage nodes. */
   @WithDefault("minikafka")
   String clusterId();
 
@@ -66,6 +66,8 @@ public interface BrokerSettings {
   GroupSettings group();
 
   StorageSettings storage();
+
+  ClusterSettings cluster();
 
   ShutdownSettings shutdown();
 

@@ -25,6 +25,9 @@ public final class SettingBounds {
     if (settings.host().isBlank()) {
       found.add("minikafka.host is blank, must be an address or a host name");
     }
+    if (settings.cluster().peers().isPresent()) {
+      found.addAll(ClusterRules.violations(settings));
+    }
     long frameBytes = settings.net().maxFrameBytes();
     long messageBytes = settings.log().maxMessageBytes();
     long limit = frameBytes - BrokerLimits.FRAME_ROOM_BYTES;

@@ -43,6 +43,7 @@ import java.util.Iterator;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import picocli.CommandLine.Mixin;
@@ -161,13 +162,10 @@ public final class AdminOption {
 
   private <S extends AbstractStub<S>, T> T call(
       Function<Channel, S> service, Function<S, T> request) throws IOException {
-    ManagedChannel channel = channel();
     try {
-      return request.apply(inTime(service.apply(channel)));
+      return atLeader(channel -> request.apply(inTime(service.apply(channel))));
     } catch (StatusRuntimeException e) {
       throw failure(e, false);
-    } finally {
-      channel.shutdownNow();
     }
   }
 
@@ -177,29 +175,54 @@ public final class AdminOption {
       Function<S, Iterator<T>> request,
       Predicate<T> each)
       throws IOException {
-    ManagedChannel channel = channel();
-    boolean answered = false;
+    AtomicBoolean answered = new AtomicBoolean();
     try {
-      S stub = service.apply(channel);
-      Iterator<T> parts = request.apply(bounded ? inTime(stub) : stub);
-      boolean wanted = true;
-      while (wanted && parts.hasNext()) {
-        answered = true;
-        wanted = each.test(parts.next());
-      }
+      var _ =
+          atLeader(
+              channel -> {
+                S stub = service.apply(channel);
+                Iterator<T> parts = request.apply(bounded ? inTime(stub) : stub);
+                boolean wanted = true;
+                while (wanted && parts.hasNext()) {
+                  answered.set(true);
+                  wanted = each.test(parts.next());
+                }
+                return wanted;
+              });
     } catch (StatusRuntimeException e) {
-      throw failure(e, answered);
+      throw failure(e, answered.get());
+    }
+  }
+
+  /** A standby refuses a call before it starts, so the call can be repeated at the leader. */
+  private <T> T atLeader(Function<Channel, T> call) {
+    try {
+      return at(address.toString(), tls.serverName(), call);
+    } catch (StatusRuntimeException refusal) {
+      String leader = CallFailedException.leader(refusal).orElseThrow(() -> refusal);
+      try {
+        // The certificate must be valid for the name that the user gave, not the standby's.
+        return at(leader, tls.serverName().or(() -> Optional.of(address.toString())), call);
+      } catch (StatusRuntimeException e) {
+        throw isOfConnecting(e) ? refusal : e;
+      }
+    }
+  }
+
+  private <T> T at(String server, Optional<String> serverName, Function<Channel, T> call) {
+    ManagedChannel channel = channel("dns:///" + server, serverName);
+    try {
+      return call.apply(channel);
     } finally {
       channel.shutdownNow();
     }
   }
 
-  private ManagedChannel channel() {
-    String target = "dns:///" + address;
+  private ManagedChannel channel(String target, Optional<String> serverName) {
     Optional<Tls> secure = tls.get();
     ManagedChannelBuilder<?> builder =
         secure.isPresent()
-            ? TlsChannels.builder(target, secure.get(), tls.serverName())
+            ? TlsChannels.builder(target, secure.get(), serverName)
             : ManagedChannelBuilder.forTarget(target).usePlaintext();
     return builder
         .intercept(credentials.get().map(AdminOption::basic).stream().toList())

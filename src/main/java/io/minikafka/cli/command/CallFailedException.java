@@ -8,6 +8,7 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.StatusProto;
 import java.io.IOException;
 import java.util.Collection;
+import java.util.Optional;
 
 /**
  * A call of the control plane that failed: the message is for people, the reason and the code are
@@ -77,19 +78,28 @@ public final class CallFailedException extends IOException {
 
   /** What the broker calls the error; empty if the words are not the broker's. */
   static String brokersReason(StatusRuntimeException refusal) {
+    return errorInfo(refusal).getReason();
+  }
+
+  /** The leader's admin address, if the refusal is a standby's. */
+  static Optional<String> leader(StatusRuntimeException refusal) {
+    return Optional.ofNullable(errorInfo(refusal).getMetadataMap().get("leader"));
+  }
+
+  private static ErrorInfo errorInfo(StatusRuntimeException refusal) {
     com.google.rpc.Status whole = StatusProto.fromThrowable(refusal);
     if (whole == null) {
-      return "";
+      return ErrorInfo.getDefaultInstance();
     }
     try {
       for (Any detail : whole.getDetailsList()) {
         if (detail.is(ErrorInfo.class)) {
-          return detail.unpack(ErrorInfo.class).getReason();
+          return detail.unpack(ErrorInfo.class);
         }
       }
     } catch (InvalidProtocolBufferException e) {
       // Not of a broker that we know: its words have to do.
     }
-    return "";
+    return ErrorInfo.getDefaultInstance();
   }
 }

@@ -26,14 +26,20 @@ public interface BrokerAccess {
 
     /**
      * @param message for the caller, such as the progress of startup
+     * @param leader the admin address of the broker to call instead
      */
-    record Unavailable(Why why, String message) implements State {}
+    record Unavailable(Why why, String message, Optional<String> leader) implements State {
+      public Unavailable(Why why, String message) {
+        this(why, message, Optional.empty());
+      }
+    }
   }
 
   /** Why the broker is unavailable. Clients can tell startup from shutdown by the name. */
   enum Why {
     STARTING,
     SHUTTING_DOWN,
-    STORAGE_FAILED
+    STORAGE_FAILED,
+    NOT_LEADER
   }
 }

@@ -52,11 +52,14 @@ final class Statuses {
 
   /** Always retriable, whatever the reason. */
   static StatusRuntimeException of(BrokerAccess.State.Unavailable unavailable) {
+    ErrorInfo.Builder info =
+        ErrorInfo.newBuilder().setReason(unavailable.why().name()).setDomain(DOMAIN);
+    unavailable.leader().ifPresent(leader -> info.putMetadata("leader", leader));
     return StatusProto.toStatusRuntimeException(
         com.google.rpc.Status.newBuilder()
             .setCode(Status.Code.UNAVAILABLE.value())
             .setMessage(cut(unavailable.message()))
-            .addDetails(reason(unavailable.why().name()))
+            .addDetails(Any.pack(info.build()))
             .build());
   }
 

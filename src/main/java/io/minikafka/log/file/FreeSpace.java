@@ -1,9 +1,11 @@
 package io.minikafka.log.file;
 
 import io.minikafka.disk.Disk;
+import io.minikafka.disk.Replication;
 import io.minikafka.partition.NoRoomException;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -30,14 +32,20 @@ public final class FreeSpace {
   public FreeSpace(Disk disk, Path data, long reservedBytes) throws IOException {
     this.disk = disk;
     this.data = data;
+    // A cluster needs the check: its storage nodes do not refuse a write, they stop the leader.
+    boolean derived = reservedBytes < 0 || (reservedBytes == 0 && disk.replication().isPresent());
     this.reservedBytes =
-        reservedBytes < 0 ? Math.min(disk.totalBytes(data) / 8, MAX_DEFAULT_BYTES) : reservedBytes;
+        derived ? Math.min(disk.totalBytes(data) / 8, MAX_DEFAULT_BYTES) : reservedBytes;
   }
 
   /**
    * @throws NoRoomException if appending this much would leave less than the reserve
    */
   public void claim(long bytes) throws IOException {
+    Optional<String> limit = disk.replication().flatMap(Replication::limitError);
+    if (limit.isPresent()) {
+      throw new NoRoomException(limit.get());
+    }
     if (reservedBytes == 0 || allowance.addAndGet(-Math.max(bytes, BLOCK_BYTES)) >= 0) {
       return;
     }

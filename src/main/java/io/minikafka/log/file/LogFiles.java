@@ -213,6 +213,11 @@ public final class LogFiles {
     }
   }
 
+  public static boolean isSegmentOrIndex(String name) {
+    return Stream.of(LOG, OFFSET_INDEX, TIME_INDEX)
+        .anyMatch(suffix -> baseOffset(name, suffix).isPresent());
+  }
+
   public static Path cleaned(Path partition, long baseOffset) {
     return partition.resolve(segmentName(baseOffset) + CLEANED);
   }

@@ -5,6 +5,7 @@ import io.minikafka.PartitionId;
 import io.minikafka.disk.Disk;
 import io.minikafka.disk.DiskFullException;
 import io.minikafka.disk.OpenFileLimitException;
+import io.minikafka.disk.Replication;
 import io.minikafka.log.file.CheckpointEntry;
 import io.minikafka.log.file.CompactionFile;
 import io.minikafka.log.file.DamageFile;
@@ -146,6 +147,7 @@ public final class LogRecovery {
       if (!believed) {
         survey.run(bases, marked.map(known -> toScan(bases, known)).orElse(base -> true));
       }
+      verifyLocalCopies();
       long scannedBytes = survey.scannedBytes();
       Verdict.Known knowledge = knowledge(clean, marked);
       Verdict verdict = Verdict.of(survey.reports(), knowledge.durableTo(settled.durable()));
@@ -182,6 +184,15 @@ public final class LogRecovery {
       }
       tell(listing, damage.from(verdict.start(), Long.MAX_VALUE), verdict.refusal());
       return recovered(verdict, kept, damage, scannedBytes, cutBytes);
+    }
+
+    private void verifyLocalCopies() throws IOException {
+      Optional<Replication> replication = disk.replication();
+      for (SegmentReport segment : survey.reports()) {
+        if (replication.isPresent() && !segment.bad().isEmpty()) {
+          replication.get().verifyLocalCopy(LogFiles.log(directory, segment.baseOffset()));
+        }
+      }
     }
 
     /** Whether a segment that was damaged is there and good now: put back by somebody, say. */

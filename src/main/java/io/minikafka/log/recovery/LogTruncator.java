@@ -46,8 +46,12 @@ final class LogTruncator {
       int from = i == cut.ordinal() ? cut.position() : 0;
       if (from < segment.bytes()) {
         bytes += segment.bytes() - from;
-        try (DiskFile file = open(segment, Disk.Mode.READ)) {
-          quarantine.copy(id, segment.baseOffset(), file, from, segment.bytes());
+        // In a cluster, a torn tail is verified as written, and nobody could inspect or delete a
+        // copy.
+        if (disk.replication().isEmpty()) {
+          try (DiskFile file = open(segment, Disk.Mode.READ)) {
+            quarantine.copy(id, segment.baseOffset(), file, from, segment.bytes());
+          }
         }
       }
     }
@@ -99,6 +103,11 @@ final class LogTruncator {
    * @return the segments of which bytes were written again
    */
   List<SegmentReport> force(List<SegmentReport> kept, long durable) throws IOException {
+    if (disk.replication().isPresent()) {
+      // What a takeover finds is durable, so only the changes of this recovery need an fsync.
+      disk.forceNames(directory);
+      return List.of();
+    }
     List<SegmentReport> rewritten = new ArrayList<>();
     for (SegmentReport segment : kept) {
       // What was not read lies below the durable offset and was forced long ago.

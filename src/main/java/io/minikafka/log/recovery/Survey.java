@@ -93,12 +93,28 @@ final class Survey {
       boolean isLast = i == baseOffsets.size() - 1;
       long base = baseOffsets.get(i);
       long limit = isLast ? Long.MAX_VALUE : baseOffsets.get(i + 1);
-      Optional<SegmentReport> unread =
-          !toScan.test(base) && !isLast ? lookAtEnd(base, limit) : Optional.empty();
+      Optional<SegmentReport> unread = Optional.empty();
+      if (!toScan.test(base) && !isLast) {
+        unread = isReplicated() ? trust(base, limit) : lookAtEnd(base, limit);
+      }
       SegmentReport report = unread.isPresent() ? unread.get() : scan(base, limit, highestEpoch);
       // Only the last segment goes on being written; who needs another index reads it then.
       reports.add(isLast ? report : report.withoutIndexes());
     }
+    if (isReplicated()) {
+      findLastAppendTime(baseOffsets);
+    }
+  }
+
+  /** A takeover must not take longer with more data, and sealed segments may be remote. */
+  private boolean isReplicated() {
+    return disk.replication().isPresent();
+  }
+
+  /** Takes a sealed segment as complete without reading it. */
+  private Optional<SegmentReport> trust(long base, long limit) throws IOException {
+    Path path = LogFiles.log(directory, base);
+    return Optional.of(SegmentReport.believed(base, sizeOf(path, disk.size(path)), limit));
   }
 
   /** A complete segment whose last entries are where the next segment begins. */
@@ -176,6 +192,13 @@ final class Survey {
       reports.add(asLeft.isPresent() ? asLeft.get() : scan(base, next, 0).withoutIndexes());
     }
     reports.add(end.get());
+    findLastAppendTime(baseOffsets);
+    return true;
+  }
+
+  /** Reads the ends of unread segments, newest first, until one has a batch. */
+  private void findLastAppendTime(List<Long> baseOffsets) throws IOException {
+    int last = baseOffsets.size() - 1;
     for (int i = last; i >= 0 && reports.get(i).lastAppendTime() == Long.MIN_VALUE; i--) {
       if (i < last && !reports.get(i).scanned()) {
         long next = baseOffsets.get(i + 1);
@@ -183,15 +206,14 @@ final class Survey {
         reports.set(i, looked.isPresent() ? looked.get() : scan(baseOffsets.get(i), next, 0));
       }
     }
-    return true;
   }
 
   /** Believes a complete segment if its first and last entries are where they must be. */
   private Optional<SegmentReport> glance(long base, long limit, boolean isDamaged)
       throws IOException {
     Path path = LogFiles.log(directory, base);
-    if (isDamaged) {
-      return Optional.of(SegmentReport.believed(base, sizeOf(path, disk.size(path)), limit));
+    if (isDamaged || isReplicated()) {
+      return trust(base, limit);
     }
     Optional<OffsetIndex> pairs = lastPairs(base, limit);
     try (DiskFile file = disk.open(path, Disk.Mode.READ)) {

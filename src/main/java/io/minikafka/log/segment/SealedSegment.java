@@ -104,7 +104,9 @@ public final class SealedSegment extends LogSegment {
   /** See {@link OffsetIndex#nearbyPosition}; −1 also if the lookup needs the disk. */
   public int approximatePosition(long offset) {
     SegmentIndexes present = indexes;
-    return present == null || !file.isOpen() ? -1 : present.offsets().nearbyPosition(offset);
+    return present == null || !file.isOpenAndLocal()
+        ? -1
+        : present.offsets().nearbyPosition(offset);
   }
 
   /** Throws away what is believed to be in it and walks the log instead; blocks. */

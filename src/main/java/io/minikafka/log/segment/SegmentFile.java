@@ -87,20 +87,21 @@ public final class SegmentFile {
    *
    * @param file what {@link #lease} returned
    */
-  public FileSlice slice(DiskFile file, int position, int bytes) {
+  public FileSlice slice(DiskFile file, int position, int bytes) throws IOException {
+    FileSlice slice =
+        file.slice(
+            position,
+            bytes,
+            () -> {
+              pins.remove(bytes);
+              unlease();
+            });
     pins.add(bytes);
-    return new FileSlice(
-        file,
-        position,
-        bytes,
-        () -> {
-          pins.remove(bytes);
-          unlease();
-        });
+    return slice;
   }
 
-  synchronized boolean isOpen() {
-    return open != null;
+  synchronized boolean isOpenAndLocal() {
+    return open != null && open.isLocal();
   }
 
   /** Closes the file as soon as nobody reads it. */

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * time. A log that the journal cannot take is passed on to fsync its own segment. The journal is
  * created when two logs first wait together.
  */
-public final class JournalCommitter implements GroupCommitter.Forceable {
+public final class JournalCommitter implements FlushScheduler, GroupCommitter.Forceable {
   /** Above this, writing the bytes twice costs more than the fsync that it saves. */
   private static final int MAX_ENTRY_BYTES = 128 << 10;
 
@@ -39,6 +39,9 @@ public final class JournalCommitter implements GroupCommitter.Forceable {
 
     /** Adds the pending bytes and holds off other flushes; null if it must fsync its segments. */
     @Nullable Staged stage(JournalFrame frame, int maxBytes);
+
+    /** The same without a journal entry, for a disk that can fsync all logs at once. */
+    @Nullable Staged stage();
 
     /** Ends what {@link #stage} began, and publishes the durable offset if {@code committed}. */
     void release(Staged staged, boolean committed);
@@ -97,11 +100,8 @@ public final class JournalCommitter implements GroupCommitter.Forceable {
     this.createAtNanos = context.timers().nanoTime();
   }
 
-  /**
-   * Requests a flush, through the journal if that is cheaper. Any thread; never blocks.
-   *
-   * @param pendingBytes an estimate
-   */
+  /** Goes through the journal if that is cheaper. */
+  @Override
   public void request(Member log, int appends, int pendingBytes) {
     boolean shared = maxBytes > 0 && pendingBytes <= maxEntryBytes && enqueue(log);
     if (shared && trimmer != null) {

@@ -2,13 +2,16 @@ package io.minikafka.log.state;
 
 import io.minikafka.disk.DiskFullException;
 import io.minikafka.disk.OpenFileLimitException;
+import io.minikafka.disk.Replication;
 import io.minikafka.log.file.DamageFile;
 import io.minikafka.log.file.DamageRange;
 import io.minikafka.log.file.DamageRanges;
+import io.minikafka.log.file.LogFiles;
 import io.minikafka.log.segment.LogSegment;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
@@ -63,6 +66,9 @@ public final class KnownDamage {
   private Look note(
       Predicate<LogState> counts, List<DamageRange> found, UnaryOperator<DamageRanges> narrowing) {
     long nowMs = log.context().wallClock().millis();
+    if (!isInEveryCopy(found, nowMs)) {
+      return new Look(List.of(), false);
+    }
     List<DamageRange> fresh = new ArrayList<>();
     AtomicBoolean narrowed = new AtomicBoolean();
     log.update(
@@ -88,6 +94,25 @@ public final class KnownDamage {
       writeDown();
     }
     return new Look(fresh, narrowed.get());
+  }
+
+  /** False if new corruption may be only in this broker's copy of a replicated segment. */
+  private boolean isInEveryCopy(List<DamageRange> found, long nowMs) {
+    Optional<Replication> replication = log.disk().replication();
+    DamageRanges known = log.state().damage();
+    if (replication.isEmpty() || known.widened(found, nowMs).equals(known)) {
+      return true;
+    }
+    try {
+      for (long base : found.stream().map(DamageRange::segmentBase).distinct().toList()) {
+        replication.get().verifyLocalCopy(LogFiles.log(log.directory(), base));
+      }
+      return true;
+    } catch (IOException e) {
+      System.getLogger(KnownDamage.class.getName())
+          .log(System.Logger.Level.DEBUG, "Cannot confirm the corrupt ranges", e);
+      return false;
+    }
   }
 
   private void writeDown() {

@@ -5,6 +5,7 @@ import io.minikafka.log.journal.JournalEntry;
 import io.minikafka.log.journal.JournalFrame;
 import io.minikafka.log.segment.ActiveSegment;
 import io.minikafka.log.segment.SealedSegment;
+import io.minikafka.log.state.FlushScheduler;
 import io.minikafka.log.state.Gathering;
 import io.minikafka.log.state.IoSupplier;
 import io.minikafka.log.state.JournalCommitter;
@@ -52,7 +53,7 @@ public final class LogFlusher implements JournalCommitter.Member {
   private @Nullable IOException failure;
 
   private final Runnable onSealedForced;
-  private final JournalCommitter journal;
+  private final FlushScheduler scheduler;
   private final AtomicBoolean queued = new AtomicBoolean();
 
   // Where the durable offset lies; written under the lock. The segment's name is durable, and all
@@ -63,8 +64,8 @@ public final class LogFlusher implements JournalCommitter.Member {
   /**
    * @param onSealedForced called when sealed segments have become durable
    */
-  public LogFlusher(OpenLog log, JournalCommitter journal, Runnable onSealedForced) {
-    this.journal = journal;
+  public LogFlusher(OpenLog log, FlushScheduler scheduler, Runnable onSealedForced) {
+    this.scheduler = scheduler;
     this.durableSegment = log.state().content().active();
     this.durablePosition = log.state().content().endPosition();
     this.log = log;
@@ -77,7 +78,7 @@ public final class LogFlusher implements JournalCommitter.Member {
    * @param appends how many wait for it
    */
   public void request(int appends) {
-    journal.request(this, appends, pendingBytes(log.state()));
+    scheduler.request(this, appends, pendingBytes(log.state()));
   }
 
   /** The bytes that a journal entry would need; the maximum if the log has rolled. */
@@ -94,6 +95,16 @@ public final class LogFlusher implements JournalCommitter.Member {
 
   @Override
   public @Nullable Staged stage(JournalFrame frame, int maxBytes) {
+    return tryStage(frame, maxBytes);
+  }
+
+  @Override
+  public @Nullable Staged stage() {
+    // Any size but that of a log that has rolled.
+    return tryStage(null, Integer.MAX_VALUE - 1);
+  }
+
+  private @Nullable Staged tryStage(@Nullable JournalFrame frame, int maxBytes) {
     // A round must not wait for one log's fsync or repair.
     if (!lock.tryLock()) {
       return null;
@@ -109,7 +120,7 @@ public final class LogFlusher implements JournalCommitter.Member {
     }
   }
 
-  private @Nullable Staged stageLocked(JournalFrame frame, int maxBytes) {
+  private @Nullable Staged stageLocked(@Nullable JournalFrame frame, int maxBytes) {
     long covered = counted.get();
     LogState taken = log.state();
     ActiveSegment active = taken.content().active();
@@ -123,7 +134,7 @@ public final class LogFlusher implements JournalCommitter.Member {
       return null;
     }
     Staged staged = new Staged(this, log.sync(), active.file(), taken, covered);
-    if (staged.hasEntry()) {
+    if (frame != null && staged.hasEntry()) {
       try (var lease = active.file().use()) {
         frame.add(
             new JournalEntry(log.id(), active.baseOffset(), durablePosition, bytes, taken.end()),

@@ -1,0 +1,279 @@
+package io.minikafka.app;
+
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+
+import io.minikafka.app.settings.BrokerSettings;
+import io.minikafka.bookkeeper.Leadership;
+import io.minikafka.bookkeeper.StorageClient;
+import io.minikafka.bookkeeper.StorageOptions;
+import io.minikafka.cluster.LedgerReplica;
+import io.minikafka.cluster.Replica;
+import io.minikafka.disk.AlreadyLockedException;
+import io.minikafka.disk.Disk;
+import io.minikafka.disk.LocalDisk;
+import io.minikafka.monitoring.NodeState;
+import java.io.IOException;
+import java.lang.System.Logger.Level;
+import java.time.InstantSource;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executors;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A broker's part in its cluster: it stands by, takes over once, and hands over when it stops. A
+ * leader that is deposed ends the process, and starts again as a standby.
+ *
+ * <p>{@code minikafka-standby} replays the log and enters the election. {@code minikafka-lease}
+ * renews the lease. {@code minikafka-snapshots} and {@code minikafka-cluster-timer} belong to the
+ * replica, and outlast the engine's threads.
+ */
+final class ClusterMember {
+  private static final System.Logger LOG = System.getLogger(ClusterMember.class.getName());
+  private static final long POLL_MS = 50;
+  private static final long RETRY_MS = 500;
+  private static final int RENEWALS_PER_SESSION = 6;
+
+  private final BrokerSettings settings;
+
+  /** Empty if the broker stops first. */
+  private final CompletableFuture<Optional<Disk>> takenOver = new CompletableFuture<>();
+
+  private volatile @Nullable StorageClient storage;
+  private volatile @Nullable Leadership leadership;
+  private volatile @Nullable Replica replica;
+  private volatile NodeState.Standby standby = waiting("connecting to the storage nodes");
+  private volatile Optional<String> failure = Optional.empty();
+  private volatile boolean closed;
+
+  // Touched only by the standby thread.
+  private boolean caughtUp;
+  private String lastProblem = "";
+
+  ClusterMember(BrokerSettings settings) {
+    this.settings = settings;
+  }
+
+  /**
+   * Stands by until this broker leads.
+   *
+   * @param standsBy told the leader's address once, if this broker has caught up with another
+   * @return the engine's disk; empty after {@link #stopWaiting}
+   * @throws StartRefused if the storage nodes or the data directory cannot be used
+   */
+  Optional<Disk> awaitTakeover(int httpPort, Consumer<String> standsBy) {
+    Runnable work =
+        () -> {
+          try {
+            join(httpPort, standsBy);
+          } catch (RuntimeException | Error e) {
+            takenOver.completeExceptionally(e);
+          }
+        };
+    NodeThreads.daemon("minikafka-standby", work).start();
+    try {
+      return takenOver.join();
+    } catch (CompletionException e) {
+      throw e.getCause() instanceof StartRefused refused ? refused : e;
+    }
+  }
+
+  private void join(int httpPort, Consumer<String> standsBy) {
+    StorageOptions options = ClusterSetup.storage(settings);
+    ClusterSetup.tlsWarning(options).ifPresent(line -> LOG.log(Level.WARNING, line));
+    long deadline = System.nanoTime() + MILLISECONDS.toNanos(settings.cluster().connectTimeoutMs());
+    while (!takenOver.isDone()) {
+      try {
+        StorageClient connected = storage == null ? StorageClient.connect(options) : storage;
+        storage = connected;
+        Leadership election = connected.leadership(ClusterSetup.adminAddress(settings, httpPort));
+        leadership = election;
+        Replica opened = openReplica(connected);
+        replica = opened;
+        NodeThreads.daemon("minikafka-lease", () -> renewLease(election)).start();
+        standBy(opened, election, standsBy);
+      } catch (IOException e) {
+        if (System.nanoTime() - deadline > 0) {
+          throw new StartRefused(
+              "the storage nodes cannot be used: %s (check --cluster)".formatted(e.getMessage()),
+              e);
+        }
+        retryAfter("waiting for the storage nodes", e);
+      }
+    }
+  }
+
+  private Replica openReplica(StorageClient connected) {
+    var replicaSettings = ClusterSetup.replica(settings);
+    Disk local = new LocalDisk();
+    DataDirectory.prepare(local, replicaSettings.dataDir());
+    try {
+      return LedgerReplica.open(
+          replicaSettings,
+          new Replica.Surroundings(
+              connected.ledgers(),
+              connected.rootStore(),
+              local,
+              InstantSource.system(),
+              new TimerThread(work -> NodeThreads.daemon("minikafka-cluster-timer", work)),
+              Executors.newSingleThreadExecutor(
+                  work -> NodeThreads.daemon("minikafka-snapshots", work)),
+              this::fail));
+    } catch (AlreadyLockedException e) {
+      throw new StartRefused(
+          "the data directory %s is in use; each broker needs its own --data-dir"
+              .formatted(replicaSettings.dataDir()),
+          e);
+    } catch (IOException e) {
+      throw new StartRefused(String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  private void standBy(Replica opened, Leadership election, Consumer<String> standsBy) {
+    boolean announced = false;
+    while (!takenOver.isDone()) {
+      try {
+        if (!opened.catchUp()) {
+          standby = caughtUp ? following(election) : waiting("catching up");
+          continue;
+        }
+        caughtUp = true;
+        if (election.tryAcquire()) {
+          takeOver(opened);
+          return;
+        }
+        standby = following(election);
+        lastProblem = "";
+        if (!announced && election.leader().isPresent()) {
+          announced = true;
+          standsBy.accept(election.leader().get());
+        }
+        pause(POLL_MS);
+      } catch (IOException e) {
+        caughtUp = false;
+        resign(election);
+        retryAfter("cannot follow or take over the log", e);
+      }
+    }
+  }
+
+  private void takeOver(Replica opened) throws IOException {
+    standby = new NodeState.Standby(true, "taking over", Optional.empty());
+    long began = System.nanoTime();
+    Disk disk = opened.takeOver();
+    LOG.log(
+        Level.INFO,
+        "Elected as the leader; fenced and replayed the log in %d ms"
+            .formatted((System.nanoTime() - began) / 1_000_000));
+    takenOver.complete(Optional.of(disk));
+  }
+
+  /** Another broker may still reach the storage nodes that this one cannot. */
+  private static void resign(Leadership election) {
+    try {
+      election.resign();
+    } catch (IOException e) {
+      LOG.log(Level.DEBUG, "Could not resign; the next failure tries again", e);
+    }
+  }
+
+  private static NodeState.Standby following(Leadership election) {
+    return new NodeState.Standby(true, "standing by", election.leader());
+  }
+
+  private static NodeState.Standby waiting(String reason) {
+    return new NodeState.Standby(false, reason, Optional.empty());
+  }
+
+  private void retryAfter(String what, IOException e) {
+    String problem = what + ": " + e.getMessage();
+    standby = waiting(problem);
+    if (!problem.equals(lastProblem) && !takenOver.isDone()) {
+      LOG.log(Level.WARNING, "Retrying; " + problem);
+    }
+    lastProblem = problem;
+    pause(RETRY_MS);
+  }
+
+  private void renewLease(Leadership election) {
+    while (!closed) {
+      boolean leading = takenOver.isDone();
+      try {
+        if (!election.renew()) {
+          fail("another broker has become the leader");
+          return;
+        }
+        pause(settings.cluster().sessionTimeoutMs() / RENEWALS_PER_SESSION);
+      } catch (IOException e) {
+        if (leading && !closed && !election.holdsLease()) {
+          LOG.log(Level.WARNING, "Not serving until the lease is renewed: " + e.getMessage());
+        }
+        pause(POLL_MS);
+      }
+    }
+  }
+
+  private static void pause(long ms) {
+    LockSupport.parkNanos(MILLISECONDS.toNanos(ms));
+  }
+
+  /** Ends the process. Any thread; does not block. */
+  void fail(String reason) {
+    if (closed || failure.isPresent()) {
+      return;
+    }
+    failure = Optional.of(reason);
+    stopWaiting();
+    Ending.because(
+        "this broker left its cluster: %s. Acknowledged records are safe; restart it as a standby"
+            .formatted(reason));
+  }
+
+  /** Whether a request may be served now. Never blocks. */
+  boolean holdsLease() {
+    Leadership election = leadership;
+    return election != null && election.holdsLease() && failure.isEmpty();
+  }
+
+  /** The broker's state, given that of its engine. Never blocks. */
+  NodeState state(NodeState engine) {
+    if (failure.isPresent()) {
+      return new NodeState.Failed(failure.get());
+    }
+    return switch (engine) {
+      // A standby stays ready during its takeover, so that its address stays in the DNS.
+      case NodeState.Starting _, NodeState.Recovering _ -> standby;
+      case NodeState.Serving _ when !holdsLease() -> waiting("its lease has expired");
+      default -> engine;
+    };
+  }
+
+  /** Call before the engine is stopped. */
+  void stopWaiting() {
+    takenOver.complete(Optional.empty());
+  }
+
+  /** Call after the engine has stopped. Closes the ledger, then leaves the election. */
+  void handOver() {
+    if (closed) {
+      return;
+    }
+    closed = true;
+    Leadership election = leadership;
+    if (election != null) {
+      election.endLease();
+    }
+    Replica opened = replica;
+    try (var _ = storage) {
+      // A standby has nothing to hand over, and its replica may be waiting for a storage node.
+      if (opened != null && opened.status().leader()) {
+        opened.close();
+      }
+    } catch (IOException e) {
+      LOG.log(Level.WARNING, "The next leader will recover the log: " + e.getMessage());
+    }
+  }
+}

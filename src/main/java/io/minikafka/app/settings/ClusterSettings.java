@@ -1,0 +1,83 @@
+package io.minikafka.app.settings;
+
+import static io.minikafka.app.settings.Range.DAY_MS;
+import static io.minikafka.app.settings.Range.MIB;
+
+import io.smallrye.config.WithDefault;
+import java.util.Optional;
+
+/** Cluster mode, {@code minikafka.cluster.*}. Only {@link #peers} has an effect without it. */
+public interface ClusterSettings {
+  /**
+   * The first three storage nodes, as {@code HOST[:PORT],...} ({@code --cluster}). Turns cluster
+   * mode on.
+   */
+  @WithDefault("")
+  Optional<String> peers();
+
+  /** Copies of new data. Needs one more storage node than its value. */
+  @WithDefault("2")
+  @Range(min = 2, max = 5)
+  int replicas();
+
+  /**
+   * Time after which a silent leader is replaced. The lease is two thirds of it, and a storage node
+   * has one third to confirm a write.
+   */
+  @WithDefault("3000")
+  @Range(min = 1_500, max = 120_000)
+  int sessionTimeoutMs();
+
+  /** How long a starting broker waits for the storage nodes. */
+  @WithDefault("60000")
+  @Range(min = 0, max = DAY_MS)
+  long connectTimeoutMs();
+
+  /**
+   * This broker's own HTTP port, as {@code HOST:PORT}, to which standbys refer gRPC clients.
+   * Default: its listen address or IP address.
+   */
+  @WithDefault("")
+  Optional<String> adminAddress();
+
+  /** BookKeeper's root in ZooKeeper. */
+  @WithDefault("/ledgers")
+  String ledgersPath();
+
+  /** Size above which archived segments are evicted from the data directory. */
+  @WithDefault("4294967296")
+  @Range(min = MIB)
+  long cacheBytes();
+
+  /** Total size above which the largest active segments are rolled. A takeover scans them. */
+  @WithDefault("536870912")
+  @Range(min = MIB)
+  long activeBytes();
+
+  /** Written bytes after which a snapshot is taken. */
+  @WithDefault("1073741824")
+  @Range(min = MIB)
+  long snapshotBytes();
+
+  /** Time after which a snapshot is taken. */
+  @WithDefault("900000")
+  @Range(min = 1_000, max = DAY_MS)
+  long snapshotIntervalMs();
+
+  /** How long replaced ledgers are kept for standbys that still read them. */
+  @WithDefault("300000")
+  @Range(min = 0, max = DAY_MS)
+  long deleteDelayMs();
+
+  /** PEM certificate chain for mutual TLS with the storage nodes. */
+  @WithDefault("")
+  Optional<String> tlsCertFile();
+
+  /** That certificate's unencrypted PEM key. */
+  @WithDefault("")
+  Optional<String> tlsKeyFile();
+
+  /** PEM file with the CAs of the storage nodes. */
+  @WithDefault("")
+  Optional<String> tlsCaFile();
+}

@@ -1,0 +1,78 @@
+package io.minikafka.bookkeeper;
+
+import io.minikafka.cluster.ledger.LedgerReader;
+import io.minikafka.cluster.ledger.NoSuchLedgerException;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.bookkeeper.client.BookKeeper;
+import org.apache.bookkeeper.client.api.Handle;
+import org.apache.bookkeeper.client.api.LedgerEntries;
+import org.apache.bookkeeper.client.api.LedgerMetadata;
+import org.apache.bookkeeper.client.api.ReadHandle;
+
+/** Reads a ledger through a handle that follows changes of the ledger's metadata. */
+final class BookKeeperReader implements LedgerReader {
+  private final ReadHandle handle;
+  private final BookKeeper client;
+  private final long timeoutMs;
+
+  BookKeeperReader(ReadHandle handle, BookKeeper client, long timeoutMs) {
+    this.handle = handle;
+    this.client = client;
+    this.timeoutMs = timeoutMs;
+  }
+
+  @Override
+  public End end() throws IOException {
+    LedgerMetadata metadata = handle.getLedgerMetadata();
+    if (metadata.isClosed()) {
+      return new End(metadata.getLastEntryId() + 1, true);
+    }
+    try {
+      // The first bookie to respond decides, so a later response can be lower than an earlier one.
+      long confirmed = Calls.await(handle.readLastAddConfirmedAsync(), timeoutMs);
+      return new End(Math.max(confirmed, handle.getLastAddConfirmed()) + 1, false);
+    } catch (IOException e) {
+      throw explained(e);
+    }
+  }
+
+  @Override
+  public List<byte[]> read(long first, int count) throws IOException {
+    List<byte[]> read = new ArrayList<>(count);
+    if (count == 0) {
+      return read;
+    }
+    // The confirmed read has its own limit, which does not rise when the ledger is closed.
+    try (LedgerEntries entries =
+        Calls.await(
+            handle.readUnconfirmedAsync(first, first + count - 1),
+            timeoutMs,
+            LedgerEntries::close)) {
+      entries.forEach(entry -> read.add(entry.getEntryBytes()));
+      return read;
+    } catch (IOException e) {
+      throw explained(e);
+    }
+  }
+
+  /** A bookie cannot tell a deleted ledger from one that it has lost. */
+  private IOException explained(IOException failure) {
+    try {
+      Calls.await(client.getLedgerMetadata(handle.getId()), timeoutMs);
+      return failure;
+    } catch (IOException e) {
+      return Calls.isNoSuchLedger(e) ? new NoSuchLedgerException(handle.getId()) : failure;
+    }
+  }
+
+  @Override
+  public void close() {
+    release(handle);
+  }
+
+  static void release(Handle handle) {
+    var _ = handle.closeAsync();
+  }
+}

@@ -1,0 +1,64 @@
+package io.minikafka.bookkeeper;
+
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+
+import io.minikafka.cluster.ledger.LedgerWriter;
+import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
+import org.apache.bookkeeper.client.api.WriteHandle;
+import org.jspecify.annotations.Nullable;
+
+/** Appends to a ledger. BookKeeper confirms in order, and replaces a bookie that fails. */
+final class BookKeeperWriter implements LedgerWriter {
+  private final WriteHandle handle;
+  private final long timeoutMs;
+
+  /** BookKeeper does not know about a timeout here, and would confirm later entries. */
+  private volatile @Nullable IOException failure;
+
+  BookKeeperWriter(WriteHandle handle, long timeoutMs) {
+    this.handle = handle;
+    this.timeoutMs = timeoutMs;
+  }
+
+  @Override
+  public long id() {
+    return handle.getId();
+  }
+
+  @Override
+  public CompletableFuture<Void> append(byte[] entry) {
+    CompletableFuture<Void> confirmed = new CompletableFuture<>();
+    if (failure != null) {
+      settle(confirmed, null);
+      return confirmed;
+    }
+    try {
+      var _ =
+          handle
+              .appendAsync(entry)
+              .orTimeout(timeoutMs, MILLISECONDS)
+              .whenComplete((_, error) -> settle(confirmed, error));
+    } catch (RuntimeException | OutOfMemoryError e) {
+      settle(confirmed, e);
+    }
+    return confirmed;
+  }
+
+  private void settle(CompletableFuture<Void> confirmed, @Nullable Throwable error) {
+    if (error != null && failure == null) {
+      failure = Calls.failure(error);
+    }
+    IOException failed = failure;
+    if (failed == null) {
+      confirmed.complete(null);
+    } else {
+      confirmed.completeExceptionally(failed);
+    }
+  }
+
+  @Override
+  public void close() throws IOException {
+    Calls.await(handle.closeAsync(), timeoutMs);
+  }
+}

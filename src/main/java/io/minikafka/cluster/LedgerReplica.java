@@ -1,0 +1,201 @@
+package io.minikafka.cluster;
+
+import io.minikafka.cluster.disk.FileStore;
+import io.minikafka.cluster.disk.FileUsage;
+import io.minikafka.cluster.disk.Replayer;
+import io.minikafka.cluster.disk.ReplicatedDisk;
+import io.minikafka.cluster.disk.StorageSpace;
+import io.minikafka.cluster.format.Root;
+import io.minikafka.cluster.ledger.LedgerWriter;
+import io.minikafka.cluster.log.Lifecycle;
+import io.minikafka.cluster.log.LogFollower;
+import io.minikafka.cluster.log.RootRecord;
+import io.minikafka.cluster.log.SharedLog;
+import io.minikafka.cluster.snapshot.Maintenance;
+import io.minikafka.disk.Disk;
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The {@link Replica} on ledgers. A takeover has four steps:
+ *
+ * <ol>
+ *   <li>Read the root record.
+ *   <li>Fence its last log ledger, and replay to the end.
+ *   <li>Create a ledger.
+ *   <li>Add it to the record by compare-and-set.
+ * </ol>
+ *
+ * <p>If the old leader rolled its log or another broker took over after step 1, step 4 fails and
+ * nothing has been written. Otherwise no earlier ledger can confirm another entry.
+ */
+public final class LedgerReplica implements Replica {
+  /** The cache's name in the local data directory. */
+  public static final String CACHE_DIRECTORY = "cluster-cache";
+
+  private static final long MAX_QUEUED_BYTES = 16 << 20;
+  private static final long MAX_READ_BYTES = 16 << 20;
+
+  /** The heap for a file in the tree, in a snapshot's listing and in the engine's segment list. */
+  private static final int FILE_BYTES = 800;
+
+  private final ReplicaSettings settings;
+  private final Surroundings around;
+  private final CacheDirectory cache;
+  private final long maxQueuedBytes;
+  private final long maxFiles;
+  private final Lifecycle lifecycle;
+  private final RootRecord root;
+  private final FileStore store;
+  private final Replayer replayer;
+  private final LogFollower follower;
+
+  /** Set by the takeover. */
+  private volatile @Nullable SharedLog log;
+
+  /**
+   * Locks the local data directory and empties its cache. Does not contact the storage nodes.
+   *
+   * @throws io.minikafka.disk.AlreadyLockedException if another broker uses the directory
+   * @throws IOException also if the directory holds a single broker's data; the message says so
+   */
+  public static Replica open(ReplicaSettings settings, Surroundings around) throws IOException {
+    CacheDirectory cache = CacheDirectory.open(around.localDisk(), settings.dataDir());
+    try {
+      return new LedgerReplica(settings, around, cache);
+    } catch (IOException e) {
+      cache.lock().close();
+      throw e;
+    }
+  }
+
+  private LedgerReplica(ReplicaSettings settings, Surroundings around, CacheDirectory cache)
+      throws IOException {
+    long readBytes = Math.min(settings.memoryBytes() / 8, MAX_READ_BYTES);
+    this.settings = settings;
+    this.around = around;
+    this.cache = cache;
+    this.maxQueuedBytes = Math.min(settings.memoryBytes() / 4, MAX_QUEUED_BYTES);
+    this.maxFiles = (settings.memoryBytes() - maxQueuedBytes - readBytes) / FILE_BYTES;
+    this.lifecycle = new Lifecycle(around.fatal());
+    this.root = new RootRecord(around.rootStore(), lifecycle);
+    this.store =
+        new FileStore(
+            around.localDisk(),
+            cache.path(),
+            settings.cacheBytes(),
+            around.ledgers(),
+            readBytes,
+            lifecycle);
+    this.replayer = new Replayer(store);
+    this.follower = new LogFollower(around.ledgers(), root, replayer, lifecycle);
+  }
+
+  @Override
+  public synchronized boolean catchUp() throws IOException {
+    requireStandby();
+    try {
+      return follower.poll();
+    } finally {
+      replayer.closeFiles();
+      store.evict();
+    }
+  }
+
+  @Override
+  public synchronized Disk takeOver() throws IOException {
+    requireStandby();
+    if (!root.refresh()) {
+      createRoot();
+    }
+    try {
+      follower.fenceAndFinish();
+    } finally {
+      follower.close();
+      replayer.closeFiles();
+    }
+    LedgerWriter writer = around.ledgers().create();
+    if (!root.replace(root.current().withLog(writer.id()))) {
+      // The ledger is left for the leader's next snapshot to delete.
+      writer.close();
+      throw new IOException("another broker changed the root record during the takeover");
+    }
+    return lead(writer);
+  }
+
+  /**
+   * The record is created before any ledger. Ledgers without one therefore mean that it was lost,
+   * and an empty cluster would delete them with its first snapshot.
+   */
+  private void createRoot() throws IOException {
+    int ledgers = around.ledgers().list().size();
+    if (ledgers == 0) {
+      root.replace(Root.empty(around.wallClock().millis()));
+    }
+    if (!root.refresh()) {
+      throw lifecycle.fail(
+          "the cluster has %d ledgers but no root record; restore ZooKeeper's data, or use another cluster ID"
+              .formatted(ledgers));
+    }
+  }
+
+  private Disk lead(LedgerWriter writer) {
+    SharedLog started =
+        new SharedLog(
+            root, writer, follower.position(), maxQueuedBytes, around.timers(), lifecycle);
+    StorageSpace space = new StorageSpace(around.ledgers(), store);
+    Disk disk =
+        new ReplicatedDisk(
+            settings.dataDir(), store, started, space, settings.activeBytes(), maxFiles);
+    log = started;
+    started.start();
+    new Maintenance(
+            new Maintenance.Settings(
+                settings.snapshotBytes(), settings.snapshotIntervalMs(), settings.deleteDelayMs()),
+            new Maintenance.Parts(around.ledgers(), root, started, store, space, lifecycle),
+            around.wallClock(),
+            around.timers(),
+            around.background())
+        .start();
+    return disk;
+  }
+
+  private void requireStandby() throws IOException {
+    lifecycle.check();
+    if (log != null) {
+      throw new IllegalStateException("this replica has already taken over");
+    }
+  }
+
+  @Override
+  public ReplicaStatus status() {
+    SharedLog leading = log;
+    long position = leading == null ? follower.position() : leading.confirmed();
+    Root.Snapshot snapshot = root.current().snapshot();
+    FileUsage usage = store.usage();
+    return new ReplicaStatus(
+        leading != null && !lifecycle.hasEnded(),
+        position,
+        follower.lagEntries(),
+        snapshot.exists() ? snapshot.timeMs() : 0,
+        leading == null ? 0 : leading.end() - position,
+        usage.cachedBytes(),
+        usage.storedBytes(),
+        usage.files(),
+        maxFiles);
+  }
+
+  @Override
+  public synchronized void close() throws IOException {
+    SharedLog leading = log;
+    try (var _ = cache.lock()) {
+      if (leading != null) {
+        leading.close();
+      }
+    } finally {
+      lifecycle.close();
+      follower.close();
+      store.close();
+    }
+  }
+}

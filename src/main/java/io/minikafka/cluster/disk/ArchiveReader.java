@@ -1,0 +1,123 @@
+package io.minikafka.cluster.disk;
+
+import static io.minikafka.cluster.format.Archive.ENTRY_BYTES;
+
+import io.minikafka.cluster.format.Archive;
+import io.minikafka.cluster.ledger.LedgerReader;
+import io.minikafka.cluster.ledger.Ledgers;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.SequencedMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads evicted files from their archive ledgers. It keeps the entries read last, because a fetch
+ * reads the ends of its range before the range itself. Any thread; reads block.
+ */
+final class ArchiveReader {
+  private static final int MAX_ENTRIES_PER_READ = 16;
+  private static final int MAX_IDLE_READERS = 32;
+
+  private record Key(long ledger, long entry) {}
+
+  private final Ledgers ledgers;
+  private final long maxEntries;
+
+  // Guarded by this, least recently used first.
+  private final SequencedMap<Key, byte[]> entries = new LinkedHashMap<>(16, 0.75f, true);
+  private final SequencedMap<Long, LedgerReader> idleReaders = new LinkedHashMap<>();
+  private boolean closed;
+
+  ArchiveReader(Ledgers ledgers, long memoryBytes) {
+    this.ledgers = ledgers;
+    this.maxEntries = Math.max(1, memoryBytes / ENTRY_BYTES);
+  }
+
+  /** Fills {@code target} from a position in the file, or throws. */
+  void read(Archive archive, long position, ByteBuffer target) throws IOException {
+    long at = archive.position() + position;
+    long lastEntry = (at + target.remaining() - 1) / ENTRY_BYTES;
+    while (target.hasRemaining()) {
+      long first = at / ENTRY_BYTES;
+      byte[] kept = kept(archive, first);
+      for (byte[] entry : kept == null ? fetch(archive, first, lastEntry) : List.of(kept)) {
+        int from = (int) (at % ENTRY_BYTES);
+        int bytes = Math.min(target.remaining(), entry.length - from);
+        if (bytes <= 0) {
+          throw new IOException("ledger %d ends before byte %d".formatted(archive.ledger(), at));
+        }
+        target.put(entry, from, bytes);
+        at += bytes;
+      }
+    }
+  }
+
+  synchronized void close() {
+    closed = true;
+    idleReaders.values().forEach(LedgerReader::close);
+    idleReaders.clear();
+  }
+
+  private synchronized byte @Nullable [] kept(Archive archive, long entry) {
+    return entries.get(new Key(archive.ledger(), entry));
+  }
+
+  private List<byte[]> fetch(Archive archive, long first, long last) throws IOException {
+    int count = 1;
+    while (count < MAX_ENTRIES_PER_READ
+        && first + count <= last
+        && kept(archive, first + count) == null) {
+      count++;
+    }
+    LedgerReader reader = takeReader(archive);
+    List<byte[]> fetched;
+    try {
+      fetched = reader.read(first, count);
+    } catch (IOException | RuntimeException e) {
+      // The next attempt opens the ledger again, and so learns where its copies are by then.
+      reader.close();
+      throw e;
+    }
+    keep(archive.ledger(), reader, first, fetched);
+    return fetched;
+  }
+
+  private LedgerReader takeReader(Archive archive) throws IOException {
+    synchronized (this) {
+      LedgerReader idle = idleReaders.remove(archive.ledger());
+      if (idle != null) {
+        return idle;
+      }
+    }
+    LedgerReader opened = ledgers.open(archive.ledger());
+    try {
+      long found = opened.end().entries();
+      long expected = Math.ceilDiv(archive.ledgerBytes(), ENTRY_BYTES);
+      if (found != expected) {
+        throw new IOException(
+            "ledger %d has %d entries instead of %d".formatted(archive.ledger(), found, expected));
+      }
+      return opened;
+    } catch (IOException e) {
+      opened.close();
+      throw e;
+    }
+  }
+
+  private synchronized void keep(long ledger, LedgerReader reader, long first, List<byte[]> read) {
+    for (int i = 0; i < read.size(); i++) {
+      entries.put(new Key(ledger, first + i), read.get(i));
+    }
+    while (entries.size() > maxEntries) {
+      entries.pollFirstEntry();
+    }
+    if (closed || idleReaders.putIfAbsent(ledger, reader) != null) {
+      reader.close();
+    }
+    if (idleReaders.size() > MAX_IDLE_READERS) {
+      idleReaders.pollFirstEntry().getValue().close();
+    }
+  }
+}

@@ -1,0 +1,78 @@
+package io.minikafka.cluster.disk;
+
+import io.minikafka.cluster.format.Operation;
+import io.minikafka.cluster.format.Operation.SetArchive;
+import io.minikafka.cluster.format.Operation.Truncate;
+import io.minikafka.cluster.format.Operation.Write;
+import io.minikafka.cluster.ledger.NoSuchLedgerException;
+import io.minikafka.cluster.log.LogFollower;
+import io.minikafka.codec.MalformedException;
+import io.minikafka.disk.DiskFullException;
+import java.io.IOException;
+import java.util.LinkedHashSet;
+import java.util.Set;
+
+/** Applies the leader's operations to a standby's files. One thread at a time. */
+public final class Replayer implements LogFollower.Target {
+  private static final int MAX_OPEN_FILES = 32;
+
+  private final FileStore store;
+  private final FileTree tree;
+
+  /** Kept open because the next write is likely to be to one of them. */
+  private final Set<FileNode> open = new LinkedHashSet<>();
+
+  public Replayer(FileStore store) {
+    this.store = store;
+    this.tree = store.tree();
+  }
+
+  @Override
+  public void apply(Operation operation) throws IOException {
+    try {
+      switch (operation) {
+        case Write write -> store.write(open(write.file()), write);
+        case Truncate truncate -> store.truncate(open(truncate.file()), truncate);
+        case SetArchive set -> {
+          tree.archived(tree.file(set.file()), set);
+          store.evict();
+        }
+        default -> changeNames(operation);
+      }
+    } catch (IllegalArgumentException e) {
+      throw new MalformedException(String.valueOf(e.getMessage()));
+    } catch (DiskFullException e) {
+      throw store.cacheFailed(e);
+    } catch (IOException e) {
+      throw e.getCause() instanceof NoSuchLedgerException missing ? missing : e;
+    } finally {
+      tree.sweep();
+    }
+  }
+
+  /** Call after a series of operations, so that deleted files free their space. */
+  public void closeFiles() {
+    open.forEach(store::close);
+    open.clear();
+  }
+
+  private void changeNames(Operation operation) {
+    try {
+      tree.changeNames(operation);
+    } catch (IOException e) {
+      throw new MalformedException("%s does not apply: %s".formatted(operation, e));
+    }
+  }
+
+  private FileNode open(long id) {
+    FileNode file = tree.file(id);
+    if (!open.contains(file)) {
+      if (open.size() == MAX_OPEN_FILES) {
+        closeFiles();
+      }
+      tree.opened(file);
+      open.add(file);
+    }
+    return file;
+  }
+}

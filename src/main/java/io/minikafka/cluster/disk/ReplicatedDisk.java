@@ -1,0 +1,295 @@
+package io.minikafka.cluster.disk;
+
+import io.minikafka.cluster.disk.Namespace.Directory;
+import io.minikafka.cluster.format.Operation;
+import io.minikafka.cluster.log.SharedLog;
+import io.minikafka.disk.AlreadyLockedException;
+import io.minikafka.disk.Disk;
+import io.minikafka.disk.DiskFile;
+import io.minikafka.disk.Replication;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * The leader's data directory. Every change is applied locally and queued in the shared log, and an
+ * fsync waits for the log. The next leader sees a prefix of the changes, which is one of the states
+ * that a power failure can leave on a local disk, so the engine's recovery needs nothing new.
+ */
+public final class ReplicatedDisk implements Disk, Replication {
+  private final Path mount;
+  private final FileStore store;
+  private final FileTree tree;
+  private final SharedLog log;
+  private final StorageSpace space;
+  private final long maxActiveBytes;
+  private final long maxFiles;
+  private final Set<String> locks = ConcurrentHashMap.newKeySet();
+
+  /**
+   * Starts logging the changes to {@code store}.
+   *
+   * @param mount the path under which the files appear
+   */
+  public ReplicatedDisk(
+      Path mount,
+      FileStore store,
+      SharedLog log,
+      StorageSpace space,
+      long maxActiveBytes,
+      long maxFiles) {
+    this.mount = mount.toAbsolutePath().normalize();
+    this.store = store;
+    this.tree = store.tree();
+    this.log = log;
+    this.space = space;
+    this.maxActiveBytes = maxActiveBytes;
+    this.maxFiles = maxFiles;
+    tree.lead(log);
+  }
+
+  @Override
+  public DiskFile open(Path path, Mode mode) throws IOException {
+    String name = relative(path);
+    if (mode == Mode.CREATE) {
+      log.awaitSpace();
+    }
+    FileNode file;
+    synchronized (tree) {
+      if (mode == Mode.CREATE) {
+        tree.changeNames(new Operation.CreateFile(tree.nextId(), name));
+      }
+      file = file(path, name);
+      tree.opened(file);
+    }
+    DiskFile handle = new ReplicatedFile(path, file, mode != Mode.READ, store, log);
+    try {
+      // Takes the descriptor now, where the engine expects to run out of them.
+      CacheFile cached = file.cached;
+      if (cached != null && store.pin(cached) != null) {
+        cached.unpin();
+      }
+      return handle;
+    } catch (IOException e) {
+      handle.close();
+      if (mode == Mode.CREATE) {
+        delete(path);
+      }
+      throw e;
+    }
+  }
+
+  @Override
+  public List<String> list(Path directory) throws IOException {
+    String name = relative(directory);
+    synchronized (tree) {
+      if (tree.find(name) instanceof Directory found) {
+        return List.copyOf(found.children.keySet());
+      }
+    }
+    throw new NoSuchFileException(directory.toString());
+  }
+
+  @Override
+  public boolean isDirectory(Path path) throws IOException {
+    return isMountOrAbove(path) || tree.find(relative(path)) instanceof Directory;
+  }
+
+  @Override
+  public boolean isRegularFile(Path path) throws IOException {
+    return !isMountOrAbove(path) && tree.find(relative(path)) instanceof FileNode;
+  }
+
+  @Override
+  public boolean exists(Path path) throws IOException {
+    return isMountOrAbove(path) || tree.find(relative(path)) != null;
+  }
+
+  @Override
+  public long size(Path path) throws IOException {
+    String name = relative(path);
+    synchronized (tree) {
+      return file(path, name).length;
+    }
+  }
+
+  @Override
+  public void createDirectories(Path directory) throws IOException {
+    if (isDirectory(directory)) {
+      // Another thread may have just created it, and callers rely on the name being durable.
+      forceNames(directory);
+      return;
+    }
+    Path at = mount;
+    for (String name : relative(directory).split("/", -1)) {
+      at = at.resolve(name);
+      createDirectory(at);
+    }
+    forceNames(directory);
+  }
+
+  @Override
+  public void createDirectory(Path directory) throws IOException {
+    String name = relative(directory);
+    change(
+        () -> {
+          if (!(tree.find(name) instanceof Directory)) {
+            tree.changeNames(new Operation.CreateDirectory(name));
+          }
+        });
+  }
+
+  @Override
+  public void rename(Path from, Path to) throws IOException {
+    Operation rename = new Operation.Rename(relative(from), relative(to));
+    change(() -> tree.changeNames(rename));
+  }
+
+  @Override
+  public void delete(Path path) throws IOException {
+    String name = relative(path);
+    change(
+        () -> {
+          if (tree.find(name) != null) {
+            tree.changeNames(new Operation.Delete(name));
+          }
+        });
+  }
+
+  @Override
+  public void link(Path file, Path link) throws IOException {
+    String from = relative(file);
+    String to = relative(link);
+    change(() -> tree.changeNames(new Operation.Link(file(file, from).id, to)));
+  }
+
+  @Override
+  public void forceDirectory(Path directory) throws IOException {
+    if (!exists(directory)) {
+      throw new NoSuchFileException(directory.toString());
+    }
+    forceAll();
+  }
+
+  @Override
+  public long usableBytes(Path directory) throws IOException {
+    return space.usableBytes();
+  }
+
+  @Override
+  public long totalBytes(Path directory) throws IOException {
+    return space.totalBytes();
+  }
+
+  /** Fencing keeps other brokers out, so the lock is only in memory and has no file. */
+  @Override
+  public DiskLock lock(Path file) throws IOException {
+    String name = relative(file);
+    if (!locks.add(name)) {
+      throw new AlreadyLockedException(file + " is locked by another broker in this process");
+    }
+    AtomicBoolean released = new AtomicBoolean();
+    return () -> {
+      if (!released.getAndSet(true)) {
+        locks.remove(name);
+      }
+    };
+  }
+
+  @Override
+  public Optional<Replication> replication() {
+    return Optional.of(this);
+  }
+
+  @Override
+  public void forceAll() throws IOException {
+    log.awaitConfirmed(log.end());
+  }
+
+  @Override
+  public long maxUnflushedBytes() {
+    return log.maxQueuedBytes() / 2;
+  }
+
+  @Override
+  public long maxActiveBytes() {
+    return maxActiveBytes;
+  }
+
+  @Override
+  public Optional<String> limitError() {
+    long files = tree.usage().files();
+    return files < maxFiles
+        ? Optional.empty()
+        : Optional.of(
+            "the cluster has %d files, and this broker's memory allows %d; shorten retention, delete topics or give the brokers more memory"
+                .formatted(files, maxFiles));
+  }
+
+  @Override
+  public void verifyLocalCopy(Path path) throws IOException {
+    String name = relative(path);
+    FileNode file;
+    synchronized (tree) {
+      if (!(tree.find(name) instanceof FileNode found)) {
+        return;
+      }
+      file = found;
+      tree.opened(file);
+    }
+    try {
+      store.verify(file, 0);
+    } finally {
+      store.close(file);
+    }
+  }
+
+  @Override
+  public Recovery beginRecovery() {
+    store.recoveries.incrementAndGet();
+    return store.recoveries::decrementAndGet;
+  }
+
+  private interface Change {
+    void apply() throws IOException;
+  }
+
+  private void change(Change change) throws IOException {
+    log.awaitSpace();
+    synchronized (tree) {
+      change.apply();
+    }
+    log.send();
+    tree.sweep();
+  }
+
+  private FileNode file(Path path, String name) throws IOException {
+    return switch (tree.find(name)) {
+      case FileNode file -> file;
+      case Directory _ -> throw new IOException(path + " is not a regular file");
+      case null -> throw new NoSuchFileException(path.toString());
+    };
+  }
+
+  private boolean isMountOrAbove(Path path) {
+    return mount.startsWith(path.toAbsolutePath().normalize());
+  }
+
+  private String relative(Path path) throws IOException {
+    Path absolute = path.toAbsolutePath().normalize();
+    if (!absolute.startsWith(mount)) {
+      throw new IOException("%s is outside the cluster's data directory %s".formatted(path, mount));
+    }
+    String name = mount.relativize(absolute).toString();
+    if (name.getBytes(StandardCharsets.UTF_8).length > Operation.MAX_PATH_BYTES) {
+      throw new IOException(path + ": the name is too long");
+    }
+    return name.replace(mount.getFileSystem().getSeparator(), "/");
+  }
+}

@@ -1,0 +1,32 @@
+package io.minikafka.cluster.ledger;
+
+import java.io.IOException;
+import java.util.List;
+
+/** Reads a ledger. Any thread, also concurrently. */
+public interface LedgerReader extends AutoCloseable {
+  /**
+   * How far a ledger can be read.
+   *
+   * @param entries the entries below this number are confirmed, so fencing keeps them
+   * @param closed whether {@code entries} is final
+   */
+  record End(long entries, boolean closed) {}
+
+  /**
+   * The current end. It is exact and closed if the ledger was closed before this reader was opened.
+   * Otherwise it may lag: an entry becomes visible at the latest when an entry that was appended
+   * after its confirmation is confirmed, and a close becomes visible eventually.
+   */
+  End end() throws IOException;
+
+  /**
+   * Reads exactly {@code count} entries, with verified checksums. They must lie below an end that
+   * this reader has returned.
+   */
+  List<byte[]> read(long first, int count) throws IOException;
+
+  /** Releases the reader without changing the ledger. Never blocks. */
+  @Override
+  void close();
+}

@@ -1,0 +1,58 @@
+package io.minikafka.cluster.ledger;
+
+import java.io.IOException;
+import java.util.Set;
+
+/**
+ * The ledgers of one cluster. A ledger is a replicated sequence of entries, numbered from 0, with
+ * one writer. Once it is closed or fenced, all readers see the same entries for ever.
+ *
+ * <p>Any thread. Every call ends within a bounded time. A plain {@link IOException} means that the
+ * storage nodes are unavailable and that the call may be repeated.
+ */
+public interface Ledgers {
+  /** No entry is larger than this. */
+  int MAX_ENTRY_BYTES = 512 << 10;
+
+  /**
+   * Creates an empty ledger. Its ID is not negative and is never reused; IDs need not increase. A
+   * failed call may leave an empty ledger, which {@link #list} then reports.
+   */
+  LedgerWriter create() throws IOException;
+
+  /**
+   * Opens a ledger without disturbing its writer.
+   *
+   * @throws NoSuchLedgerException if it does not exist
+   */
+  LedgerReader open(long id) throws IOException;
+
+  /**
+   * Closes a ledger against its writer, and opens it. The closed ledger holds every entry that was
+   * or ever will be confirmed to the writer, and possibly the entries that directly follow them.
+   * Fencing a closed ledger only opens it.
+   *
+   * @throws NoSuchLedgerException if it does not exist
+   */
+  LedgerReader fence(long id) throws IOException;
+
+  /**
+   * The IDs of this cluster's ledgers, open or closed. The caller deletes those that it does not
+   * need, so the result must never include a ledger of another cluster or application.
+   */
+  Set<Long> list() throws IOException;
+
+  /** Deletes a ledger, open or closed. It is not an error if it does not exist. */
+  void delete(long id) throws IOException;
+
+  /** The space on the storage nodes. Called about once a second; may be a few seconds old. */
+  Space space() throws IOException;
+
+  /**
+   * Storage space in bytes of entries, that is, divided by the number of copies.
+   *
+   * @param freeBytes what can be appended before too few nodes are writable
+   * @param totalBytes the same if the nodes were empty
+   */
+  record Space(long freeBytes, long totalBytes) {}
+}

@@ -1,0 +1,328 @@
+package io.minikafka.cluster.log;
+
+import io.minikafka.Timers;
+import io.minikafka.cluster.format.LogEntry;
+import io.minikafka.cluster.format.Operation;
+import io.minikafka.cluster.format.Root;
+import io.minikafka.cluster.ledger.LedgerWriter;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The leader's end of the shared log. It packs operations into entries and appends them in order,
+ * so what survives a crash is a prefix that includes everything confirmed.
+ *
+ * <p>An entry is sent when it is full, when someone waits for it and few are in flight, or by the
+ * timer. A failed append is a failed fsync: it is never retried and ends the replica.
+ *
+ * <p>Any thread. The ledger is never called under the lock, because its callbacks take it.
+ */
+public final class SharedLog {
+  private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+
+  /** An idle leader appends this often, to notice a fence or a failed storage node. */
+  private static final int HEARTBEAT_TICKS = 5;
+
+  /** With more in flight, waiting for a confirmation gathers a larger entry at little cost. */
+  private static final int MAX_IN_FLIGHT_FOR_PARTIAL = 2;
+
+  private static final long NOT_ROLLING = Long.MAX_VALUE;
+
+  private final RootRecord root;
+  private final Timers timers;
+  private final Lifecycle lifecycle;
+  private final long maxQueuedBytes;
+
+  /** Serializes roll, publish and close. Taken before all other locks. */
+  private final Object chainLock = new Object();
+
+  // Guarded by this. Entries are numbered from the takeover, across ledgers.
+  private final LogEntry.Builder builder;
+  private final ArrayDeque<Entry> unsent = new ArrayDeque<>();
+  private LedgerWriter writer;
+  private long sentEntries;
+  private long confirmedEntries;
+  private long rollAtEntry = NOT_ROLLING;
+  private long wantedPosition;
+  private int idleTicks;
+  private boolean lastWasEmpty;
+  private boolean sending;
+  private boolean throttled;
+
+  // Written under this.
+  private volatile long endPosition;
+  private volatile long confirmedPosition;
+
+  @SuppressWarnings("ArrayRecordComponent")
+  private record Entry(byte[] bytes, long number, long end) {}
+
+  /**
+   * @param writer of the last log ledger in {@code root}, still empty
+   * @param position where the earlier ledgers end
+   */
+  public SharedLog(
+      RootRecord root,
+      LedgerWriter writer,
+      long position,
+      long maxQueuedBytes,
+      Timers timers,
+      Lifecycle lifecycle) {
+    this.root = root;
+    this.writer = writer;
+    this.builder = new LogEntry.Builder(position);
+    this.endPosition = position;
+    this.confirmedPosition = position;
+    this.maxQueuedBytes = maxQueuedBytes;
+    this.timers = timers;
+    this.lifecycle = lifecycle;
+  }
+
+  /** Call once, before anything is added. */
+  public void start() {
+    lifecycle.onEnd(this::wakeWaiters);
+    timers.after(TICK_NANOS, this::tick);
+  }
+
+  /** The position after the last operation. */
+  public long end() {
+    return endPosition;
+  }
+
+  /** The position below which everything is durable. */
+  public long confirmed() {
+    return confirmedPosition;
+  }
+
+  public long maxQueuedBytes() {
+    return maxQueuedBytes;
+  }
+
+  /** Call before {@link #add}, without locks. Blocks while too much is unconfirmed. */
+  public void awaitSpace() throws IOException {
+    lifecycle.check();
+    long excessEnd = endPosition - maxQueuedBytes;
+    if (excessEnd > confirmedPosition) {
+      awaitConfirmed(excessEnd);
+    }
+  }
+
+  /**
+   * Queues an operation and returns the position after it. Never blocks. Call {@link #send}
+   * afterwards, without locks.
+   */
+  public synchronized long add(Operation operation) {
+    builder.add(operation);
+    endPosition = builder.end();
+    if (builder.isFull()) {
+      seal();
+    }
+    return endPosition;
+  }
+
+  /** Blocks until everything below a position is durable. */
+  public void awaitConfirmed(long position) throws IOException {
+    lifecycle.check();
+    if (position > confirmedPosition) {
+      synchronized (this) {
+        wantedPosition = Math.max(wantedPosition, position);
+      }
+      send();
+      await(() -> confirmedPosition >= position);
+    }
+  }
+
+  /** Limits the log to one entry in flight, which leaves the bandwidth to other ledgers. */
+  public void throttle(boolean on) {
+    synchronized (this) {
+      throttled = on;
+    }
+    send();
+  }
+
+  /** Sends the entries that are due. Never blocks. */
+  public void send() {
+    boolean sender = false;
+    while (true) {
+      Entry entry;
+      LedgerWriter target;
+      synchronized (this) {
+        if (sending && !sender) {
+          return;
+        }
+        entry = takeDue();
+        sender = entry != null;
+        sending = sender;
+        target = writer;
+      }
+      if (entry == null) {
+        return;
+      }
+      try {
+        var _ = target.append(entry.bytes).whenComplete((_, e) -> completed(target, entry, e));
+      } catch (RuntimeException | Error e) {
+        // Otherwise everyone would wait for this entry for ever.
+        completed(target, entry, e);
+        throw e;
+      }
+    }
+  }
+
+  private @Nullable Entry takeDue() {
+    long inFlight = sentEntries - confirmedEntries;
+    if (lifecycle.hasEnded() || sentEntries == rollAtEntry || (throttled && inFlight > 0)) {
+      return null;
+    }
+    if (unsent.isEmpty()
+        && wantedPosition > builder.start()
+        && inFlight < MAX_IN_FLIGHT_FOR_PARTIAL) {
+      seal();
+    }
+    Entry entry = unsent.poll();
+    if (entry != null) {
+      sentEntries++;
+    }
+    return entry;
+  }
+
+  private void seal() {
+    lastWasEmpty = builder.isEmpty();
+    idleTicks = 0;
+    unsent.add(new Entry(builder.take(), sentEntries + unsent.size(), endPosition));
+  }
+
+  private void completed(LedgerWriter target, Entry entry, @Nullable Throwable error) {
+    if (error != null) {
+      var _ =
+          lifecycle.fail(
+              "cannot append to ledger %d; another broker has taken over, or too few storage nodes respond"
+                  .formatted(target.id()),
+              error instanceof CompletionException && error.getCause() != null
+                  ? error.getCause()
+                  : error);
+      return;
+    }
+    synchronized (this) {
+      // Callbacks can overtake each other, and each one confirms all earlier entries.
+      confirmedEntries = Math.max(confirmedEntries, entry.number + 1);
+      confirmedPosition = Math.max(confirmedPosition, entry.end);
+      notifyAll();
+    }
+    send();
+  }
+
+  /** Standbys see an entry only once another follows it, so an empty one ends every burst. */
+  private void tick() {
+    if (lifecycle.hasEnded()) {
+      return;
+    }
+    timers.after(TICK_NANOS, this::tick);
+    synchronized (this) {
+      boolean due = !builder.isEmpty() || !lastWasEmpty || ++idleTicks >= HEARTBEAT_TICKS;
+      if (due && unsent.isEmpty() && sentEntries == confirmedEntries) {
+        seal();
+      }
+    }
+    send();
+  }
+
+  /**
+   * Continues the log in another ledger. Writers go on, but their confirmations wait for the roll.
+   * The old ledger is closed before the root record names the new one, and the new one is written
+   * only afterwards, so fencing the last ledger in the record always stops this leader.
+   *
+   * @param capture calls its argument once, which ends the old ledger and returns that position
+   * @return the result of {@code capture}
+   */
+  public <T> T roll(LedgerWriter next, Function<LongSupplier, T> capture) throws IOException {
+    synchronized (chainLock) {
+      lifecycle.check();
+      try {
+        T captured = capture.apply(this::endLedger);
+        closeLedger();
+        update(root.current().withLog(next.id()));
+        synchronized (this) {
+          writer = next;
+          rollAtEntry = NOT_ROLLING;
+        }
+        send();
+        return captured;
+      } catch (IOException | RuntimeException e) {
+        throw lifecycle.fail("cannot roll the shared log", e);
+      }
+    }
+  }
+
+  /** Makes a snapshot that was captured at the last roll the start of the log. */
+  public void publish(Root.Snapshot snapshot) throws IOException {
+    synchronized (chainLock) {
+      lifecycle.check();
+      try {
+        update(new Root(snapshot, List.of(root.current().logs().getLast())));
+      } catch (IOException e) {
+        throw lifecycle.fail("cannot publish a snapshot", e);
+      }
+    }
+  }
+
+  /** Makes everything added so far durable, closes the ledger and ends the replica. */
+  public void close() throws IOException {
+    synchronized (chainLock) {
+      try {
+        if (!lifecycle.hasEnded()) {
+          endLedger();
+          closeLedger();
+        }
+      } finally {
+        lifecycle.close();
+      }
+    }
+  }
+
+  private synchronized long endLedger() {
+    if (!builder.isEmpty()) {
+      seal();
+    }
+    rollAtEntry = sentEntries + unsent.size();
+    return endPosition;
+  }
+
+  private void closeLedger() throws IOException {
+    send();
+    LedgerWriter full;
+    synchronized (this) {
+      await(() -> confirmedEntries == rollAtEntry);
+      full = writer;
+    }
+    full.close();
+  }
+
+  private void update(Root next) throws IOException {
+    if (!root.replace(next)) {
+      throw new IOException("another broker has taken over");
+    }
+  }
+
+  private synchronized void await(BooleanSupplier condition) throws IOException {
+    while (!condition.getAsBoolean()) {
+      lifecycle.check();
+      try {
+        wait();
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        throw new InterruptedIOException("interrupted while waiting for the storage nodes");
+      }
+    }
+  }
+
+  private synchronized void wakeWaiters() {
+    notifyAll();
+  }
+}

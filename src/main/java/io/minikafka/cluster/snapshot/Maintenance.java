@@ -1,0 +1,179 @@
+package io.minikafka.cluster.snapshot;
+
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+import static java.util.concurrent.TimeUnit.SECONDS;
+
+import io.minikafka.Timers;
+import io.minikafka.cluster.disk.FileSelector;
+import io.minikafka.cluster.disk.FileStore;
+import io.minikafka.cluster.disk.StorageSpace;
+import io.minikafka.cluster.format.Root;
+import io.minikafka.cluster.ledger.Ledgers;
+import io.minikafka.cluster.log.Lifecycle;
+import io.minikafka.cluster.log.RootRecord;
+import io.minikafka.cluster.log.SharedLog;
+import java.io.IOException;
+import java.lang.System.Logger.Level;
+import java.time.InstantSource;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Decides, once a second, what the leader archives, snapshots, evicts and deletes. Archives and
+ * snapshots never overlap, which {@link Snapshotter} relies on. Failed work is tried again later.
+ */
+public final class Maintenance {
+  private static final System.Logger LOG = System.getLogger(Maintenance.class.getName());
+
+  private static final long INTERVAL_NANOS = SECONDS.toNanos(1);
+  private static final long RETRY_NANOS = SECONDS.toNanos(10);
+
+  /** An idle cluster's log grows only by heartbeats, so its snapshots can be rare. */
+  private static final long IDLE_SNAPSHOT_MS = TimeUnit.HOURS.toMillis(6);
+
+  /** Standbys get this fraction of the deletion delay when space is low. */
+  private static final int LOW_SPACE_DELAY_DIVISOR = 10;
+
+  /** See the fields of the same names in {@code ReplicaSettings}. */
+  public record Settings(long snapshotBytes, long snapshotIntervalMs, long deleteDelayMs) {}
+
+  /** The parts of the leader. */
+  public record Parts(
+      Ledgers ledgers,
+      RootRecord root,
+      SharedLog log,
+      FileStore store,
+      StorageSpace space,
+      Lifecycle lifecycle) {}
+
+  private final Settings settings;
+  private final Parts parts;
+  private final InstantSource wallClock;
+  private final Timers timers;
+  private final Executor executor;
+  private final FileSelector selector;
+  private final Archiver archiver;
+  private final Snapshotter snapshotter;
+  private final ObsoleteLedgers obsolete;
+
+  private long measureAtNanos;
+  private long scannedPosition = -1;
+  private long deletedBytesAtSnapshot;
+  private boolean hasTakenSnapshot;
+
+  public Maintenance(
+      Settings settings, Parts parts, InstantSource wallClock, Timers timers, Executor executor) {
+    this.settings = settings;
+    this.parts = parts;
+    this.wallClock = wallClock;
+    this.timers = timers;
+    this.executor = executor;
+    this.selector = new FileSelector(parts.store);
+    this.archiver = new Archiver(parts.ledgers, parts.log, this::whileBusy);
+    this.snapshotter = new Snapshotter(parts.ledgers, parts.log, selector, this::whileBusy);
+    this.obsolete = new ObsoleteLedgers(parts.ledgers);
+    this.measureAtNanos = timers.nanoTime();
+  }
+
+  /** Runs until the replica ends. */
+  public void start() {
+    executor.execute(this::runAndRepeat);
+  }
+
+  private void runAndRepeat() {
+    long delayNanos = RETRY_NANOS;
+    try {
+      // Separately, so that a ledger that cannot be deleted does not stop snapshots, or vice versa.
+      boolean deleted = attempt("delete obsolete ledgers", this::deleteObsolete);
+      boolean copied = attempt("archive segments or take a snapshot", this::copy);
+      delayNanos = deleted && copied ? INTERVAL_NANOS : RETRY_NANOS;
+    } catch (RuntimeException e) {
+      var _ = parts.lifecycle.fail("cluster maintenance failed", e);
+      throw e;
+    } finally {
+      parts.log.throttle(false);
+      if (!parts.lifecycle.hasEnded()) {
+        timers.after(delayNanos, this::start);
+      }
+    }
+  }
+
+  private boolean attempt(String what, LedgerOutput.Progress work) {
+    try {
+      parts.lifecycle.check();
+      work.advance();
+      return true;
+    } catch (IOException e) {
+      if (!parts.lifecycle.hasEnded()) {
+        LOG.log(Level.WARNING, "Cannot {0}; will retry: {1}", what, e.getMessage());
+      }
+      return false;
+    }
+  }
+
+  private void deleteObsolete() throws IOException {
+    measure();
+    long delayNanos = MILLISECONDS.toNanos(settings.deleteDelayMs);
+    if (parts.space.isLow()) {
+      delayNanos /= LOW_SPACE_DELAY_DIVISOR;
+    }
+    obsolete.delete(
+        timers.nanoTime() - delayNanos, selector.ledgersOfDeletedFiles(), this::whileBusy);
+  }
+
+  private void copy() throws IOException {
+    long position = parts.log.end();
+    boolean snapshot = isSnapshotDue();
+    if (snapshot || position != scannedPosition) {
+      boolean urgent = snapshot || parts.store.needsArchiving();
+      archiver.archive(selector.sealed(), urgent ? 0 : Archiver.LEDGER_BYTES);
+      scannedPosition = position;
+    }
+    if (snapshot) {
+      // An unreadable archive must not stop snapshots, or the log would grow for ever.
+      attempt("rewrite sparse archives", () -> archiver.archive(selector.inSparseArchives(), 0));
+      long deletedBytes = parts.store.usage().deletedArchiveBytes();
+      obsolete.add(snapshotter.take(wallClock.millis()), timers.nanoTime());
+      deletedBytesAtSnapshot = deletedBytes;
+      hasTakenSnapshot = true;
+    }
+    parts.store.evict();
+  }
+
+  private boolean isSnapshotDue() throws IOException {
+    Root.Snapshot last = parts.root.current().snapshot();
+    long logBytes = parts.log.end() - last.logPosition();
+    // The previous leader's clock may have been ahead.
+    long ageMs = Math.abs(wallClock.millis() - last.timeMs());
+    if (logBytes >= settings.snapshotBytes
+        || (ageMs >= settings.snapshotIntervalMs && (logBytes > 0 || ageMs >= IDLE_SNAPSHOT_MS))) {
+      return true;
+    }
+    long freedBytes = logBytes + parts.store.usage().deletedArchiveBytes() - deletedBytesAtSnapshot;
+    // Only a snapshot finds the ledgers that the previous leader had not deleted yet.
+    return parts.space.isLow()
+        && (!hasTakenSnapshot || freedBytes > parts.space.totalBytes() / 100)
+        && !obsolete.hasDeletable(selector.ledgersOfDeletedFiles());
+  }
+
+  /** Keeps the limits in force during work that takes longer than the interval. */
+  private void whileBusy() throws IOException {
+    parts.lifecycle.check();
+    if (measure()) {
+      parts.store.evict();
+      // Producers must not outrun the archiver, or the cache would fill its volume.
+      parts.log.throttle(parts.store.needsArchiving());
+    }
+  }
+
+  /** Measures the free space if that is due, and returns whether it was. */
+  private boolean measure() {
+    long now = timers.nanoTime();
+    if (now - measureAtNanos < 0) {
+      return false;
+    }
+    attempt("measure the space on the storage nodes", parts.space::measure);
+    measureAtNanos = timers.nanoTime() + INTERVAL_NANOS;
+    return true;
+  }
+}

@@ -1,0 +1,82 @@
+package io.minikafka.cluster.snapshot;
+
+import io.minikafka.cluster.disk.FileCopy;
+import io.minikafka.cluster.disk.FileSelector;
+import io.minikafka.cluster.disk.FileSelector.Capture;
+import io.minikafka.cluster.format.LogEntry;
+import io.minikafka.cluster.format.Operation;
+import io.minikafka.cluster.format.Root;
+import io.minikafka.cluster.ledger.LedgerWriter;
+import io.minikafka.cluster.ledger.Ledgers;
+import io.minikafka.cluster.log.SharedLog;
+import java.io.IOException;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * Replaces the shared log so far with a snapshot, while writes go on.
+ *
+ * <ol>
+ *   <li>List the cluster's ledgers.
+ *   <li>Roll the log, and capture names and lengths at exactly that position.
+ *   <li>Write the listing and the unarchived bytes to a ledger, and close it.
+ *   <li>Wait until the log is confirmed. The copy may show later overwrites and truncations, and
+ *       replay repeats those only if they are in the log.
+ *   <li>Publish the snapshot by compare-and-set. Until then, a crash leaves only unused ledgers.
+ * </ol>
+ *
+ * <p>A listed ledger that is not one of the snapshot's archives is never needed again. This leader
+ * is writing no other ledger. Another broker creates its first ledger after reading the record, so
+ * if that ledger is in the list, step 5 makes its takeover fail, or else fails itself.
+ */
+final class Snapshotter {
+  private final Ledgers ledgers;
+  private final SharedLog log;
+  private final FileSelector selector;
+  private final LedgerOutput.Progress progress;
+
+  Snapshotter(
+      Ledgers ledgers, SharedLog log, FileSelector selector, LedgerOutput.Progress progress) {
+    this.ledgers = ledgers;
+    this.log = log;
+    this.selector = selector;
+    this.progress = progress;
+  }
+
+  /** Takes a snapshot, and returns the ledgers that it has made obsolete. */
+  Set<Long> take(long nowMs) throws IOException {
+    Set<Long> obsolete = new TreeSet<>(ledgers.list());
+    LedgerWriter nextLog = ledgers.create();
+    try (Capture capture = log.roll(nextLog, selector::capture)) {
+      Root.Snapshot snapshot = write(capture, nowMs);
+      log.awaitConfirmed(log.end());
+      log.publish(snapshot);
+      obsolete.removeAll(capture.archiveLedgers());
+      return obsolete;
+    }
+  }
+
+  private Root.Snapshot write(Capture capture, long nowMs) throws IOException {
+    try (LedgerOutput out = new LedgerOutput(ledgers, progress)) {
+      LogEntry.Builder entry = new LogEntry.Builder(0);
+      for (Operation operation : capture.listing()) {
+        add(operation, entry, out);
+      }
+      for (FileCopy file : capture.contents()) {
+        file.readInto(
+            (at, bytes) -> add(new Operation.Write(file.fileId(), at, bytes), entry, out));
+        file.close();
+      }
+      out.append(entry.take());
+      return new Root.Snapshot(out.finish(), entry.end(), capture.logPosition(), nowMs);
+    }
+  }
+
+  private static void add(Operation operation, LogEntry.Builder entry, LedgerOutput out)
+      throws IOException {
+    entry.add(operation);
+    if (entry.isFull()) {
+      out.append(entry.take());
+    }
+  }
+}

@@ -1,0 +1,43 @@
+package io.minikafka.disk;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/**
+ * What the log needs to know about a {@link Disk} that other brokers can take over. Such a disk has
+ * no page cache that outlives the process, so an append counts only once it is fsynced. In return,
+ * everything found at startup is durable, and changes become durable in the order they were made.
+ */
+public interface Replication {
+  /** Fsyncs every change made so far, to all files and directories, at the cost of one fsync. */
+  void forceAll() throws IOException;
+
+  /** With more unflushed bytes than this, writes may block. */
+  long maxUnflushedBytes();
+
+  /** The limit for all active segments together, which a takeover has to scan. */
+  long maxActiveBytes();
+
+  /** Why produced records must be refused although there is free space, if they must. */
+  Optional<String> limitError();
+
+  /**
+   * Call before acting on a bad checksum in a file. If only this broker's copy is corrupt, this
+   * ends the process and throws, and the next leader serves the intact bytes. Reads the whole file.
+   */
+  void verifyLocalCopy(Path file) throws IOException;
+
+  /**
+   * Until the result is closed, a read that fails for lack of storage nodes ends the process.
+   * Recovery would otherwise take it for a broken file, and go on without a partition or its
+   * producer state.
+   */
+  Recovery beginRecovery();
+
+  /** See {@link #beginRecovery}. */
+  interface Recovery extends AutoCloseable {
+    @Override
+    void close();
+  }
+}

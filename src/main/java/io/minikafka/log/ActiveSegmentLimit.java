@@ -1,0 +1,73 @@
+package io.minikafka.log;
+
+import io.minikafka.Timers;
+import io.minikafka.log.state.LogContext;
+import java.io.IOException;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Supplier;
+
+/**
+ * Rolls the largest active segments while together they exceed a limit. Recovery scans them, so
+ * this limits the time of a takeover. Runs on the worker, once a second.
+ */
+final class ActiveSegmentLimit {
+  private static final long INTERVAL_MS = 1000;
+
+  private record Active(PartitionLog log, int bytes) {}
+
+  private final LogContext context;
+  private final Supplier<Collection<PartitionLog>> logs;
+  private final long maxBytes;
+
+  // Guarded by this.
+  private boolean ended;
+  private Timers.Timer timer = () -> {};
+
+  ActiveSegmentLimit(LogContext context, Supplier<Collection<PartitionLog>> logs, long maxBytes) {
+    this.context = context;
+    this.logs = logs;
+    this.maxBytes = maxBytes;
+  }
+
+  synchronized void start() {
+    if (!ended) {
+      timer = context.schedule(INTERVAL_MS, this::enforceAndRepeat);
+    }
+  }
+
+  synchronized void end() {
+    ended = true;
+    timer.cancel();
+  }
+
+  private void enforceAndRepeat() {
+    try {
+      enforce();
+    } finally {
+      start();
+    }
+  }
+
+  private void enforce() {
+    List<Active> largestFirst =
+        logs.get().stream()
+            .map(log -> new Active(log, log.openLog().state().content().endPosition()))
+            .sorted(Comparator.comparingInt(Active::bytes).reversed())
+            .toList();
+    long excess = largestFirst.stream().mapToLong(Active::bytes).sum() - maxBytes;
+    for (int i = 0; excess > 0 && i < largestFirst.size(); i++) {
+      Active active = largestFirst.get(i);
+      excess -= active.bytes;
+      try {
+        active.log.roll();
+      } catch (IOException e) {
+        context
+            .observer()
+            .onUpkeepFailed(
+                active.log.openLog().id(), "housekeeping", String.valueOf(e.getMessage()));
+      }
+    }
+  }
+}

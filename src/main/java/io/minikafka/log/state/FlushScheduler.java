@@ -1,0 +1,12 @@
+package io.minikafka.log.state;
+
+/** Decides how the logs of a data directory share fsyncs. */
+public interface FlushScheduler {
+  /**
+   * Requests a flush of everything written to a log so far. Any thread; never blocks.
+   *
+   * @param appends how many wait for it
+   * @param pendingBytes an estimate
+   */
+  void request(JournalCommitter.Member log, int appends, int pendingBytes);
+}

@@ -1,0 +1,93 @@
+package io.minikafka.storagenode;
+
+import io.minikafka.bookkeeper.peer.Peer;
+import io.minikafka.bookkeeper.peer.PeerTls;
+import io.minikafka.bookkeeper.peer.PeerTlsHandlers;
+import java.net.InetAddress;
+import java.util.Optional;
+import org.apache.bookkeeper.bookie.storage.ldb.DbLedgerStorage;
+import org.apache.bookkeeper.conf.ServerConfiguration;
+
+/** The bookie's configuration, for entries of about 256 KiB and a process of 1 GiB. */
+final class BookieSettings {
+  private static final int MIB = 1 << 20;
+
+  private BookieSettings() {}
+
+  static ServerConfiguration of(
+      NodeConfig config, NodeDirectory directory, InetAddress listen, Optional<PeerTls> tls) {
+    ServerConfiguration conf = new ServerConfiguration();
+    conf.setMetadataServiceUri(
+        "zk+hierarchical://"
+            + Peer.join(config.voters()).replace(',', ';')
+            + ClusterMetadata.LEDGERS);
+    conf.setZkTimeout(4_000);
+    conf.setZkRetryBackoffStartMs(100);
+    conf.setZkRetryBackoffMaxMs(1_000);
+    conf.setAdvertisedAddress(config.self().host());
+    conf.setBookiePort(config.self().bookiePort());
+    conf.setAllowLoopback(true);
+    if (!listen.isAnyLocalAddress()) {
+      // With any value here, the bookie listens only on its advertised address.
+      conf.setListeningInterface("advertised");
+    }
+    conf.setJournalDirName(directory.journal().toString());
+    conf.setLedgerDirNames(new String[] {directory.ledgers().toString()});
+    durability(conf);
+    memory(conf);
+    freeingSpace(conf);
+    if (tls.isPresent()) {
+      PeerTlsHandlers.enable(conf, tls.get());
+      conf.setBookieAuthProviderFactoryClass(RequireTls.class.getName());
+    }
+    config.overrides("bookie.").forEach(conf::setProperty);
+    return conf;
+  }
+
+  private static void durability(ServerConfiguration conf) {
+    conf.setJournalSyncData(true);
+    conf.setJournalFlushWhenQueueEmpty(true);
+    // A wiped bookie answers "unknown", not "no such entry", until it has copied its data back.
+    conf.setLedgerStorageClass(DbLedgerStorage.class.getName());
+    conf.setDataIntegrityCheckingEnabled(true);
+    conf.setDataIntegrityStampMissingCookiesEnabled(true);
+    // Seconds after which the other nodes replace the copies of a missing one.
+    conf.setLostBookieRecoveryDelay(600);
+    conf.setVerifyMetadataOnGc(true);
+  }
+
+  private static void memory(ServerConfiguration conf) {
+    conf.setProperty("dbStorage_writeCacheMaxSizeMb", 64);
+    conf.setProperty("dbStorage_readAheadCacheMaxSizeMb", 16);
+    conf.setProperty("dbStorage_readAheadCacheBatchSize", 4);
+    conf.setProperty("dbStorage_rocksDB_blockCacheSize", 16 * MIB);
+    conf.setProperty("dbStorage_rocksDB_writeBufferSizeMB", 8);
+    // Its setter writes another property.
+    conf.setProperty("allocatorPoolingConcurrency", 2);
+    conf.setServerNumIOThreads(2);
+    conf.setNumReadWorkerThreads(4);
+    conf.setNumHighPriorityWorkerThreads(2);
+    // Without it, responses to a slow reader, such as a refilling node, pile up without a limit.
+    conf.setWaitTimeoutOnResponseBackpressureMillis(1_000);
+    conf.setServerWriteBufferLowWaterMark(4 * MIB);
+    conf.setServerWriteBufferHighWaterMark(8 * MIB);
+    // For the clients that refill and re-replicate.
+    conf.setProperty("numIOThreads", 1);
+    conf.setProperty("numWorkerThreads", 1);
+    conf.setProperty("reorderReadSequenceEnabled", true);
+    conf.setRereplicationEntryBatchSize(16);
+  }
+
+  /** By default, deleted data can stay for a day and old journals take 10 GiB. */
+  private static void freeingSpace(ServerConfiguration conf) {
+    conf.setMaxJournalSizeMB(64);
+    conf.setMaxBackupJournals(1);
+    conf.setEntryLogSizeLimit(128L * MIB);
+    conf.setGcWaitTime(60_000);
+    conf.setMinorCompactionInterval(120);
+    conf.setMajorCompactionInterval(900);
+    conf.setIsThrottleByBytes(true);
+    conf.setCompactionRateByBytes(32 * MIB);
+    conf.setIsForceGCAllowWhenNoSpace(true);
+  }
+}

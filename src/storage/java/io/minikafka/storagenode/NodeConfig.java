@@ -1,0 +1,128 @@
+package io.minikafka.storagenode;
+
+import static java.util.stream.Collectors.toMap;
+
+import io.minikafka.bookkeeper.peer.Peer;
+import io.minikafka.bookkeeper.peer.PeerTls;
+import io.minikafka.cli.storage.StorageCommand;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The checked flags of a storage node.
+ *
+ * @param self this node's address
+ * @param voters the nodes that run ZooKeeper
+ */
+record NodeConfig(
+    int id,
+    Peer self,
+    List<Peer> voters,
+    Optional<String> host,
+    Path dataDir,
+    boolean bootstrap,
+    Optional<PeerTls.Sources> tls,
+    Map<String, String> overrides) {
+  private static final int VOTERS = 3;
+
+  /**
+   * @throws NodeFailure if a flag is wrong
+   */
+  static NodeConfig of(StorageCommand flags) {
+    List<Peer> peers = peers(flags.peers);
+    if (flags.id < 1 || flags.id > peers.size()) {
+      throw new NodeFailure(
+          "--id is %d, must be this node's position in --peers, 1 to %d; to add a node, append its address to --peers",
+          flags.id, peers.size());
+    }
+    for (String name : flags.overrides.keySet()) {
+      if (!name.matches("(bookie|zookeeper)\\..+")) {
+        throw new NodeFailure("-D %s must start with bookie. or zookeeper.", name);
+      }
+    }
+    return new NodeConfig(
+        flags.id,
+        peers.get(flags.id - 1),
+        peers.subList(0, VOTERS),
+        Optional.ofNullable(flags.host),
+        flags.dataDir.toAbsolutePath().normalize(),
+        flags.bootstrap,
+        tls(flags),
+        Map.copyOf(flags.overrides));
+  }
+
+  private static List<Peer> peers(String text) {
+    List<Peer> peers;
+    try {
+      peers = Peer.parseAll(text);
+    } catch (IllegalArgumentException e) {
+      throw new NodeFailure("--peers %s", String.valueOf(e.getMessage()));
+    }
+    if (peers.size() < VOTERS) {
+      throw new NodeFailure(
+          "--peers needs at least %d storage nodes to survive the loss of one, but has %d",
+          VOTERS, peers.size());
+    }
+    for (int i = 0; i < peers.size(); i++) {
+      Peer peer = peers.get(i);
+      for (Peer other : peers.subList(0, i)) {
+        if (peer.host().equals(other.host()) && Math.abs(peer.port() - other.port()) < Peer.PORTS) {
+          throw new NodeFailure(
+              "--peers has %s and %s, whose ports overlap: a node uses its port and the next three",
+              other, peer);
+        }
+      }
+    }
+    return peers;
+  }
+
+  private static Optional<PeerTls.Sources> tls(StorageCommand flags) {
+    if (flags.tlsCert != null && flags.tlsKey != null && flags.tlsCa != null) {
+      return Optional.of(new PeerTls.Sources(flags.tlsCert, flags.tlsKey, flags.tlsCa));
+    }
+    if (flags.tlsCert != null || flags.tlsKey != null || flags.tlsCa != null) {
+      throw new NodeFailure("--tls-cert, --tls-key and --tls-ca must be given together");
+    }
+    return Optional.empty();
+  }
+
+  boolean isVoter() {
+    return id <= VOTERS;
+  }
+
+  List<Peer> otherVoters() {
+    return voters.stream().filter(peer -> !peer.equals(self)).toList();
+  }
+
+  /** The overrides of one engine, without their prefix. */
+  Map<String, String> overrides(String prefix) {
+    return overrides.entrySet().stream()
+        .filter(entry -> entry.getKey().startsWith(prefix))
+        .collect(toMap(entry -> entry.getKey().substring(prefix.length()), Map.Entry::getValue));
+  }
+
+  /** A bookie can only listen on the address that it advertises, or on all. */
+  InetAddress listenAddress() {
+    InetAddress own = resolve("this node's address in --peers", self.host());
+    InetAddress listen = host.map(name -> resolve("--host", name)).orElse(own);
+    if (!listen.isAnyLocalAddress() && !listen.equals(own)) {
+      throw new NodeFailure(
+          "--host is %s, but node %d in --peers is %s; check --id, or use --host 0.0.0.0",
+          listen.getHostAddress(), id, self);
+    }
+    return listen;
+  }
+
+  private static InetAddress resolve(String what, String name) {
+    try {
+      return InetAddress.getByName(name);
+    } catch (UnknownHostException e) {
+      throw new NodeFailure(
+          "%s is \"%s\", which is not an address or a resolvable host name", what, name);
+    }
+  }
+}

@@ -1,0 +1,122 @@
+package io.minikafka.storagenode;
+
+import io.minikafka.bookkeeper.peer.Peer;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Properties;
+import java.util.function.Consumer;
+import javax.security.sasl.SaslException;
+import org.apache.zookeeper.server.DatadirCleanupManager;
+import org.apache.zookeeper.server.admin.AdminServer.AdminServerException;
+import org.apache.zookeeper.server.quorum.QuorumPeer;
+import org.apache.zookeeper.server.quorum.QuorumPeerConfig;
+import org.apache.zookeeper.server.quorum.QuorumPeerConfig.ConfigException;
+import org.apache.zookeeper.server.quorum.QuorumPeerMain;
+import org.jspecify.annotations.Nullable;
+
+/** This node's member of the ZooKeeper ensemble. */
+final class ZooKeeperPeer extends QuorumPeerMain {
+  private static final int SNAPSHOTS_KEPT = 3;
+  private static final int PURGE_INTERVAL_HOURS = 1;
+
+  private volatile @Nullable QuorumPeer peer;
+
+  /**
+   * @param newCluster whether the peer may vote although it is empty
+   * @param failed told if the peer ends
+   */
+  void start(
+      NodeConfig config, Path data, InetAddress listen, boolean newCluster, Consumer<String> failed)
+      throws IOException {
+    Files.createDirectories(data);
+    Files.writeString(data.resolve("myid"), config.id() + "\n");
+    // ZooKeeper deletes this file when it starts. One that a crash left must not grant a vote.
+    Path initialize = data.resolve("initialize");
+    Files.deleteIfExists(initialize);
+    if (newCluster) {
+      Files.createFile(initialize);
+    }
+    QuorumPeerConfig parsed = new QuorumPeerConfig();
+    try {
+      parsed.parseProperties(settings(config, data, listen));
+    } catch (ConfigException | IllegalArgumentException e) {
+      throw new NodeFailure("ZooKeeper rejects its settings: %s", NodeLog.rootCause(e));
+    }
+    new DatadirCleanupManager(data.toFile(), data.toFile(), SNAPSHOTS_KEPT, PURGE_INTERVAL_HOURS)
+        .start();
+    Thread.ofPlatform().name("minikafka-zookeeper").start(() -> run(parsed, failed));
+  }
+
+  private void run(QuorumPeerConfig parsed, Consumer<String> failed) {
+    try {
+      runFromConfig(parsed);
+      failed.accept("ZooKeeper has stopped");
+    } catch (IOException | AdminServerException | RuntimeException e) {
+      failed.accept("ZooKeeper failed: " + NodeLog.rootCause(e));
+    }
+  }
+
+  /** ZooKeeper turns the keys that it does not know into its system properties. */
+  private static Properties settings(NodeConfig config, Path data, InetAddress listen) {
+    Properties settings = new Properties();
+    settings.put("dataDir", data.toString());
+    for (int i = 0; i < config.voters().size(); i++) {
+      Peer voter = config.voters().get(i);
+      settings.put(
+          "server." + (i + 1),
+          "%s:%d:%d".formatted(voter.host(), voter.quorumPort(), voter.electionPort()));
+    }
+    String port = config.tls().isPresent() ? "secureClientPort" : "clientPort";
+    settings.put(port, String.valueOf(config.self().port()));
+    settings.put(port + "Address", listen.getHostAddress());
+    settings.put("quorumListenOnAllIPs", String.valueOf(listen.isAnyLocalAddress()));
+    // An empty peer gets no vote until it has copied the leader's database.
+    settings.put("db.autocreate", "false");
+    // A silent peer is noticed after 1.5 s.
+    settings.put("tickTime", "250");
+    settings.put("syncLimit", "6");
+    settings.put("initLimit", "40");
+    settings.put("cnxTimeout", "2000");
+    settings.put("fastleader.maxNotificationInterval", "1000");
+    // A follower tries five times. If the new leader's port opens later, it waits for initLimit.
+    settings.put("leaderConnectDelayDuringRetryMs", "300");
+    settings.put("tcpKeepAlive", "true");
+    settings.put("maxSessionTimeout", "120000");
+    settings.put("maxClientCnxns", "200");
+    settings.put("preAllocSize", "8192");
+    settings.put("admin.enableServer", "false");
+    settings.put("4lw.commands.whitelist", "ruok,srvr,mntr");
+    if (config.tls().isPresent()) {
+      settings.put("serverCnxnFactory", "org.apache.zookeeper.server.NettyServerCnxnFactory");
+      settings.put("sslQuorum", "true");
+      settings.put("sslQuorumReloadCertFiles", "true");
+      settings.put("client.certReload", "true");
+      // A connecting peer is known by its CA: its source address need not be in its certificate.
+      settings.put("ssl.quorum.clientHostnameVerification", "false");
+      // Closing a TLS socket to a silent peer blocks, and would delay the election.
+      settings.put("leader.closeSocketAsync", "true");
+      settings.put("learner.closeSocketAsync", "true");
+    }
+    settings.putAll(config.overrides("zookeeper."));
+    return settings;
+  }
+
+  @Override
+  protected QuorumPeer getQuorumPeer() throws SaslException {
+    QuorumPeer created = super.getQuorumPeer();
+    peer = created;
+    return created;
+  }
+
+  /** For the log. */
+  String role() {
+    QuorumPeer current = peer;
+    return switch (current == null ? QuorumPeer.ServerState.LOOKING : current.getPeerState()) {
+      case LEADING -> "is the leader";
+      case FOLLOWING, OBSERVING -> "is a follower";
+      case LOOKING -> "has no quorum";
+    };
+  }
+}

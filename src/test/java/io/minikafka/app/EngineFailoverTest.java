@@ -1,0 +1,243 @@
+package io.minikafka.app;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.minikafka.FreePorts;
+import io.minikafka.cluster.LedgerReplica;
+import io.minikafka.cluster.Replica;
+import io.minikafka.cluster.ReplicaSettings;
+import io.minikafka.cluster.ledger.MemoryStorage;
+import io.minikafka.disk.Disk;
+import io.minikafka.disk.LocalDisk;
+import io.vertx.core.Vertx;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Future;
+import java.util.logging.Level;
+import java.util.logging.Logger;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Whole engines with their threads and Kafka clients, on ledgers in memory. */
+@Timeout(120)
+class EngineFailoverTest {
+  private static final Logger KAFKA_LOG = Logger.getLogger("org.apache.kafka");
+  private static final TopicPartition PARTITION = new TopicPartition("t", 0);
+
+  /** Includes the reserve file of 1 MiB, which is never evicted. */
+  private static final long CACHE_BYTES = 1_500_000;
+
+  private final MemoryStorage storage = new MemoryStorage();
+  private final Vertx vertx = Vertx.vertx();
+  private final List<Node> nodes = new ArrayList<>();
+  private final int port = FreePorts.next();
+
+  @TempDir Path temporary;
+
+  private final class Node {
+    final Path data = temporary.resolve("broker" + nodes.size());
+    final MemoryStorage.Client client = storage.connect();
+    final List<String> fatal = new CopyOnWriteArrayList<>();
+    final NodeThreads threads = new NodeThreads(1, 1);
+    final Replica replica;
+    Engine engine;
+
+    Node() throws IOException {
+      nodes.add(this);
+      replica =
+          LedgerReplica.open(
+              new ReplicaSettings(data, CACHE_BYTES, 100_000, 5_000_000, 60_000, 60_000, 16 << 20),
+              new Replica.Surroundings(
+                  client,
+                  client,
+                  new LocalDisk(),
+                  InstantSource.system(),
+                  threads.timers(),
+                  threads.worker(),
+                  fatal::add));
+    }
+
+    Node serve(Disk disk) {
+      engine =
+          new Engine(
+              TestSettings.of(data, "port", "" + port, "shutdown.delay-ms", "0"),
+              new Assembly.Around(
+                  "test", vertx, disk, new SimpleMeterRegistry(), List.of(), Optional.empty()),
+              fatal::add);
+      assertTrue(engine.start());
+      return this;
+    }
+
+    /** Fences the old leader before it stops, so that it cannot shut down cleanly. */
+    Node depose(Node old) throws IOException {
+      Disk disk = replica.takeOver();
+      old.client.releaseAppends();
+      old.engine.stop();
+      assertFalse(old.engine.hasEndedClean());
+      return serve(disk);
+    }
+
+    void stop() throws IOException {
+      if (engine != null) {
+        engine.stop();
+      }
+      replica.close();
+      threads.close();
+    }
+  }
+
+  @BeforeEach
+  void quietClients() {
+    KAFKA_LOG.setLevel(Level.SEVERE);
+  }
+
+  @AfterEach
+  void stopAll() throws IOException {
+    for (Node node : nodes) {
+      node.client.releaseAppends();
+      node.stop();
+    }
+    vertx.close().toCompletionStage().toCompletableFuture().join();
+  }
+
+  private Node leadWithTopic(Map<String, String> configs) throws Exception {
+    Node first = new Node();
+    first.serve(first.replica.takeOver());
+    try (Admin admin = Admin.create(config())) {
+      admin.createTopics(List.of(new NewTopic("t", 1, (short) 1).configs(configs))).all().get();
+    }
+    return first;
+  }
+
+  @Test
+  void anIdempotentProducerContinuesAndANewBrokerServesTenTimesItsCache() throws Exception {
+    Node first = leadWithTopic(Map.of("flush.policy", "none"));
+    List<String> values = IntStream.range(0, 1600).mapToObj("%-10000d"::formatted).toList();
+    try (var producer = producer("linger.ms", "0");
+        Admin admin = Admin.create(config())) {
+      send(producer, values.subList(0, 1300)).get();
+      admin.alterConsumerGroupOffsets("g", Map.of(PARTITION, new OffsetAndMetadata(7))).all().get();
+      EngineBench.await(() -> first.replica.status().cachedBytes() <= CACHE_BYTES);
+      EngineBench.await(() -> first.replica.status().snapshotTimeMs() > 0);
+      Future<?> last = send(producer, values.subList(1300, 1600));
+      Node second = new Node().depose(first);
+      last.get();
+      assertEquals(values, consume());
+      assertEquals(
+          7,
+          admin
+              .listConsumerGroupOffsets("g")
+              .partitionsToOffsetAndMetadata()
+              .get()
+              .get(PARTITION)
+              .offset());
+      assertTrue(second.replica.status().storedBytes() > 10 * CACHE_BYTES);
+      EngineBench.await(() -> second.replica.status().cachedBytes() <= CACHE_BYTES);
+      assertEquals(List.of(), second.fatal);
+    }
+  }
+
+  @Test
+  void acksOneWaitsForTheStorageNodesAndUnconfirmedRecordsAreInvisible() throws Exception {
+    Node first = leadWithTopic(Map.of("flush.policy", "none"));
+    try (var producer = producer("acks", "1", "retries", "0")) {
+      send(producer, List.of("confirmed")).get();
+      long position = first.replica.status().position();
+      first.client.holdAppends();
+      Future<?> unconfirmed = send(producer, List.of("x".repeat(10_000)));
+      EngineBench.await(() -> first.replica.status().queuedBytes() > 10_000);
+      assertEquals(List.of("confirmed"), consume());
+      assertTrue(first.replica.status().position() < position + 10_000);
+      new Node().depose(first);
+      assertThrows(Exception.class, unconfirmed::get);
+    }
+    assertEquals(List.of("confirmed"), consume());
+  }
+
+  @Test
+  void aTransactionSpansAFailoverAndAHandover() throws Exception {
+    Node first = leadWithTopic(Map.of());
+    try (var producer = producer("transactional.id", "x")) {
+      producer.initTransactions();
+      producer.beginTransaction();
+      send(producer, List.of("aborted")).get();
+      producer.abortTransaction();
+      producer.beginTransaction();
+      send(producer, List.of("a")).get();
+      Node second = new Node().depose(first);
+      send(producer, List.of("b")).get();
+      Node third = new Node();
+      third.replica.catchUp();
+      second.stop();
+      assertTrue(second.engine.hasEndedClean());
+      assertEquals(List.of(), second.fatal);
+      third.serve(third.replica.takeOver());
+      producer.commitTransaction();
+      assertEquals(List.of("a", "b"), consume(2));
+    }
+  }
+
+  private Map<String, Object> config(String... pairs) {
+    Map<String, Object> all = new HashMap<>(Map.of("bootstrap.servers", "127.0.0.1:" + port));
+    for (int i = 0; i < pairs.length; i += 2) {
+      all.put(pairs[i], pairs[i + 1]);
+    }
+    return all;
+  }
+
+  private KafkaProducer<String, String> producer(String... pairs) {
+    return new KafkaProducer<>(config(pairs), new StringSerializer(), new StringSerializer());
+  }
+
+  private static Future<?> send(KafkaProducer<String, String> producer, List<String> values) {
+    return values.stream().map(v -> producer.send(new ProducerRecord<>("t", v))).toList().getLast();
+  }
+
+  private List<String> consume() {
+    return consume(0);
+  }
+
+  /** Reads the committed records to the end, and on until there are {@code atLeast}. */
+  private List<String> consume(int atLeast) {
+    try (var consumer =
+        new KafkaConsumer<>(
+            config("isolation.level", "read_committed", "fetch.max.wait.ms", "20"),
+            new StringDeserializer(),
+            new StringDeserializer())) {
+      consumer.assign(Set.of(PARTITION));
+      consumer.seek(PARTITION, 0);
+      long end = consumer.endOffsets(Set.of(PARTITION)).get(PARTITION);
+      List<String> values = new ArrayList<>();
+      while (consumer.position(PARTITION) < end || values.size() < atLeast) {
+        consumer.poll(Duration.ofMillis(50)).forEach(record -> values.add(record.value()));
+      }
+      return values;
+    }
+  }
+}

@@ -1,0 +1,315 @@
+package io.minikafka.cluster;
+
+import static io.minikafka.cluster.SimBroker.DATA;
+import static io.minikafka.cluster.SimBroker.afterCrash;
+import static io.minikafka.cluster.SimBroker.bytes;
+import static io.minikafka.cluster.SimBroker.contents;
+import static io.minikafka.cluster.SimBroker.put;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.minikafka.cluster.format.Root;
+import io.minikafka.cluster.ledger.EarlyConfirmation;
+import io.minikafka.cluster.ledger.LedgerReader;
+import io.minikafka.cluster.ledger.MemoryStorage;
+import io.minikafka.disk.Disk;
+import io.minikafka.sim.PowerOff;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Crashes, deposes or disturbs a leader before and after each of its calls to storage. Obsolete
+ * ledgers are deleted without delay, and every check reads every file from an empty cache, so
+ * deleting a ledger that is still needed fails it.
+ */
+class FailoverSimulationTest {
+  private static final int SMALL_WRITES = 300;
+
+  /** Makes snapshots and archives span several entries. */
+  private static final int LARGE_WRITES = 128 << 10;
+
+  private interface Brokers {
+    SimBroker on(MemoryStorage storage) throws IOException;
+  }
+
+  private interface Work {
+    void run() throws IOException;
+  }
+
+  @BeforeAll
+  static void hideExpectedWarnings() {
+    PowerOff.keepOutOfLogs();
+  }
+
+  static LongStream seeds() {
+    return LongStream.rangeClosed(1, Long.getLong("seeds", 2));
+  }
+
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void aCrashAtAnyStepLeavesAStateSinceTheLastFsync(long seed) throws IOException {
+    List<String> steps = crashAtEveryStep(SimBroker::new, seed, LARGE_WRITES);
+    for (String call : List.of("create", "close", "compareAndSet", "list", "delete")) {
+      assertTrue(steps.stream().filter(("after " + call)::equals).count() >= 4, call);
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void aLeaderDeposedAtAnyStepCanNeitherAcknowledgeNorDestroyAnything(long seed)
+      throws IOException {
+    deposeAtEveryStep(SimBroker::new, seed, true);
+    deposeAtEveryStep(SimBroker::new, seed, false);
+  }
+
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void aFailedOrUnansweredCallAtAnyStepLosesNothing(long seed) throws IOException {
+    int survived = 0;
+    for (int step = 0; ; step++) {
+      MemoryStorage storage = new MemoryStorage();
+      LeaderScript leader = new LeaderScript(new SimBroker(storage), seed, SMALL_WRITES);
+      AtomicInteger left = new AtomicInteger(step);
+      AtomicReference<String> failed = new AtomicReference<>();
+      leader.run(
+          name -> {
+            if (left.getAndDecrement() == 0) {
+              failed.set(name);
+              throw new IOException("connection loss");
+            }
+          });
+      if (failed.get() == null) {
+        break;
+      }
+      leader.assertRecoverable(afterCrash(storage));
+      assertTrue(leader.hasFinished() || failed.get().matches("\\w+ (append|close)"), failed::get);
+      survived += leader.hasFinished() ? 1 : 0;
+    }
+    assertTrue(survived > 50, "only " + survived);
+  }
+
+  @Test
+  void aTakeoverPausedAtAnyStepWhileTheLeaderMovesOnLosesNothing() throws IOException {
+    for (int step = 0; takeOverWithPause(step, false) && takeOverWithPause(step, true); step++) {
+      assertTrue(step < 100, "a takeover never ends");
+    }
+  }
+
+  /**
+   * During the pause the leader, or a third broker in its place, writes and takes a snapshot.
+   *
+   * @return whether the takeover has that many steps
+   */
+  private static boolean takeOverWithPause(int step, boolean third) throws IOException {
+    MemoryStorage storage = new MemoryStorage();
+    SimBroker first = new SimBroker(storage);
+    Disk firstDisk = first.replica.takeOver();
+    put(firstDisk, DATA.resolve("before"), bytes(1, 10));
+    List<String> acknowledged = new ArrayList<>(List.of("before"));
+    SimBroker paused = new SimBroker(storage);
+    AtomicInteger left = new AtomicInteger(step);
+    paused.client.observe(
+        _ -> {
+          if (left.getAndDecrement() == 0) {
+            SimBroker leader = third ? new SimBroker(storage) : first;
+            Disk disk = third ? leader.replica.takeOver() : firstDisk;
+            tryPut(disk, "during", acknowledged);
+            leader.snapshot();
+            tryPut(disk, "late", acknowledged);
+          }
+        });
+    try {
+      tryPut(paused.replica.takeOver(), "after", acknowledged);
+    } catch (IOException e) {
+      // It may have fallen behind the snapshot, and then needs a restart.
+      tryPut(retryOrRestart(paused, storage), "retried", acknowledged);
+    }
+    assertTrue(acknowledged.size() > 1, "nobody leads after a pause at step " + step);
+    assertTrue(afterCrash(storage).keySet().containsAll(acknowledged), "step " + step);
+    return left.get() < 0;
+  }
+
+  private static Disk retryOrRestart(SimBroker broker, MemoryStorage storage) throws IOException {
+    try {
+      return broker.replica.takeOver();
+    } catch (IOException e) {
+      assertTrue(broker.fatal.getFirst().contains("only needs a restart"), e::toString);
+      return new SimBroker(storage).replica.takeOver();
+    }
+  }
+
+  private static void tryPut(Disk disk, String name, List<String> acknowledged) {
+    try {
+      put(disk, DATA.resolve(name), bytes(2, 10));
+      acknowledged.add(name);
+    } catch (IOException e) {
+      assertTrue(e.getMessage().contains("another broker"), e::toString);
+    }
+  }
+
+  @Test
+  void acknowledgingBeforeConfirmationIsFound() {
+    Brokers buggy =
+        storage -> {
+          MemoryStorage.Client client = storage.connect();
+          return new SimBroker(client, EarlyConfirmation.of(client), SimBroker.settings());
+        };
+    assertFound("lost: ", () -> crashAtEveryStep(buggy, 1, SMALL_WRITES));
+  }
+
+  @Test
+  void aTakeoverWithoutFencingIsFound() {
+    Brokers buggy =
+        storage ->
+            broker(
+                storage.new Client() {
+                  @Override
+                  public LedgerReader fence(long id) throws IOException {
+                    return storage.copy().connect().fence(id);
+                  }
+                });
+    assertFound("it continues at position", () -> deposeAtEveryStep(buggy, 1, false));
+  }
+
+  /** The snapshot then includes operations that the log after it has too. */
+  @Test
+  void capturingAfterTheRollIsFound() {
+    Brokers buggy =
+        storage ->
+            broker(
+                storage.new Client() {
+                  @Override
+                  public boolean compareAndSet(long version, byte[] value) throws IOException {
+                    Root next = Root.decode(value);
+                    if (next.snapshot().exists() && next.logs().size() == 1) {
+                      Root.Snapshot late = next.snapshot();
+                      Root before = Root.decode(read().orElseThrow().value());
+                      long rolledAt = before.snapshot().logPosition();
+                      next =
+                          new Root(
+                              new Root.Snapshot(late.ledger(), late.bytes(), rolledAt, 0),
+                              before.logs());
+                    }
+                    return super.compareAndSet(version, next.encode());
+                  }
+                });
+    assertFound("cannot replay", () -> crashAtEveryStep(buggy, 1, SMALL_WRITES));
+  }
+
+  @Test
+  void deletingAListedArchiveIsFound() {
+    Brokers buggy =
+        storage ->
+            broker(
+                storage.new Client() {
+                  @Override
+                  public void delete(long id) throws IOException {
+                    Root root = Root.decode(read().orElseThrow().value());
+                    for (long other : list()) {
+                      if (other != root.snapshot().ledger() && !root.logs().contains(other)) {
+                        super.delete(other);
+                      }
+                    }
+                  }
+                });
+    assertFound("does not exist", () -> crashAtEveryStep(buggy, 1, SMALL_WRITES));
+  }
+
+  private static SimBroker broker(MemoryStorage.Client client) throws IOException {
+    return new SimBroker(client, client, SimBroker.settings());
+  }
+
+  private static void assertFound(String symptom, Executable simulation) {
+    String message = assertThrows(Throwable.class, simulation).getMessage();
+    assertTrue(message.contains(symptom), message);
+  }
+
+  private static List<String> crashAtEveryStep(Brokers brokers, long seed, int maxWriteBytes)
+      throws IOException {
+    MemoryStorage storage = new MemoryStorage();
+    LeaderScript leader = new LeaderScript(brokers.on(storage), seed, maxWriteBytes);
+    SimBroker standby = new SimBroker(storage);
+    List<String> steps = new ArrayList<>();
+    AtomicReference<AssertionError> first = new AtomicReference<>();
+    leader.run(
+        step -> {
+          steps.add(step);
+          // Kept for later, because a future would swallow it.
+          check(first, () -> leader.assertRecoverable(afterCrash(storage)));
+          check(first, standby::catchUp);
+        });
+    check(first, () -> leader.assertRecoverable(contents(standby.replica.takeOver(), DATA)));
+    if (first.get() != null) {
+      throw first.get();
+    }
+    assertTrue(leader.hasFinished());
+    return steps;
+  }
+
+  /**
+   * @param collect whether the new leader takes a snapshot and deletes ledgers before the old one
+   *     goes on
+   */
+  private static void deposeAtEveryStep(Brokers brokers, long seed, boolean collect)
+      throws IOException {
+    for (int step = 0; ; step++) {
+      MemoryStorage storage = new MemoryStorage();
+      LeaderScript old = new LeaderScript(brokers.on(storage), seed, SMALL_WRITES);
+      SimBroker next = brokers.on(storage);
+      AtomicInteger left = new AtomicInteger(step);
+      AtomicReference<Disk> disk = new AtomicReference<>();
+      AtomicReference<AssertionError> first = new AtomicReference<>();
+      Work takeOver =
+          () -> {
+            disk.set(next.replica.takeOver());
+            put(disk.get(), DATA.resolve("~new"), bytes(1, 10));
+            if (collect) {
+              next.snapshot();
+            }
+          };
+      old.run(
+          _ -> {
+            if (left.getAndDecrement() == 0) {
+              check(first, takeOver);
+            }
+          });
+      if (first.get() != null) {
+        throw first.get();
+      }
+      if (left.get() >= 0) {
+        assertTrue(step > 100, "the script does too little");
+        return;
+      }
+      Map<String, ByteBuffer> found = afterCrash(storage);
+      assertEquals(found, contents(disk.get(), DATA), "step " + step);
+      assertEquals(bytes(1, 10), found.remove("~new"), "step " + step);
+      old.assertRecoverable(found);
+      old.broker.snapshot();
+      assertFalse(old.broker.replica.status().leader(), "step " + step);
+      assertEquals(1, old.broker.fatal.size());
+      put(disk.get(), DATA.resolve("~later"), bytes(2, 10));
+      assertEquals(List.of(), next.fatal);
+    }
+  }
+
+  private static void check(AtomicReference<AssertionError> first, Work work) {
+    try {
+      work.run();
+    } catch (IOException | AssertionError e) {
+      first.compareAndSet(null, new AssertionError(e.getMessage(), e));
+    }
+  }
+}
