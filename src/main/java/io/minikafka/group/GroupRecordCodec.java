@@ -47,7 +47,14 @@ import java.util.Optional;
  *   6 consumer ConsumerMemberCodec
  * </pre>
  *
- * A tombstone is the key with a null value. A key of an unknown type or version, bytes left over
+ * <p>A group's kind is 0 native, 1 classic or 2 consumer; its {@code emptySince} is -1 while it has
+ * members. The opening number increases each time the log is loaded, and prefixes assignment
+ * numbers and version 0 member IDs. A classic group has no member records. Its record is written
+ * for each new generation, assignment and replaced static member; loaded during a rebalance, it
+ * rebalances again. A consumer group's generation is its epoch, and its target assignment is
+ * recomputed on load. A member epoch of -2 marks a departed static member.
+ *
+ * <p>A tombstone is the key with a null value. A key of an unknown type or version, bytes left over
  * and values out of their bounds are {@link MalformedException}.
  */
 public final class GroupRecordCodec {

@@ -19,7 +19,14 @@ import java.util.function.Function;
  * An immutable value, such as the set of users, that is read from memory and replaced durably. Any
  * thread.
  *
- * <p>It is one entry of the {@link MetaStore}, so a copy of that entry is always consistent.
+ * <p>It is one entry of the {@link MetaStore}, so a copy of that entry is always consistent. The
+ * entries need format version 2:
+ *
+ * <pre>
+ * users:  list(str name, list(str mechanism, u32 iterations, blob salt, blob storedKey, blob serverKey))
+ * acls:   list(str user, str host, str operation, str type, str name, u8 prefixed, u8 deny)
+ * quotas: list(str principal (empty: the default), i64 produceRate, i64 fetchRate (0: unset)), sorted
+ * </pre>
  */
 public final class StoredValue<T> {
   /** The start of the {@link MetaStore} names of all security state. */

@@ -15,7 +15,11 @@ import io.minikafka.codec.MalformedException;
 import io.minikafka.codec.Messages;
 import java.util.stream.Stream;
 
-/** The value of a transaction record in the offsets log; see docs/FORMAT.md. */
+/**
+ * The value of a transaction record in the offsets log. The batch with a prepare commit also holds
+ * the commit records of its pending offsets. The previous id and epoch (-1: none) identify a retry
+ * of the request that raised the epoch.
+ */
 public final class TransactionCodec {
   private static final Codec<ProducerEpoch> PRODUCER =
       Messages.of(

@@ -18,24 +18,24 @@ import org.junit.jupiter.api.io.TempDir;
 
 class KafkaDocumentTest {
   @Test
-  void apiTableMatchesWhatTheBrokerAdvertises(@TempDir Path directory) throws IOException {
+  void apiListMatchesWhatTheBrokerAdvertises(@TempDir Path directory) throws IOException {
     try (var broker = EmbeddedBroker.start(directory);
         var wire = new KafkaWire(broker.port())) {
       ApiVersionsResponseData response = wire.call(new ApiVersionsRequestData(), 0);
       assertEquals(
           response.apiKeys().stream()
               .sorted(Comparator.comparingInt(ApiVersion::apiKey))
-              .map(KafkaDocumentTest::row)
-              .collect(joining("\n")),
-          Files.readAllLines(Path.of("docs/KAFKA.md")).stream()
-              .filter(line -> line.matches("\\| \\d+ \\|.*"))
-              .collect(joining("\n")));
+              .map(KafkaDocumentTest::entry)
+              .collect(joining(", ")),
+          Files.readString(Path.of("docs/KAFKA.md"))
+              .replace('\n', ' ')
+              .replaceAll(".*## APIs and versions.*```text (.*?) ```.*", "$1"));
     }
   }
 
-  private static String row(ApiVersion api) {
+  private static String entry(ApiVersion api) {
     String versions =
         api.minVersion() + (api.maxVersion() > api.minVersion() ? "-" + api.maxVersion() : "");
-    return "| %d | %s | %s |".formatted(api.apiKey(), ApiKeys.forId(api.apiKey()).name, versions);
+    return ApiKeys.forId(api.apiKey()).name + " " + versions;
   }
 }

@@ -7,10 +7,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /** The topic settings in docs/SETTINGS.md match the code. */
 class SettingTableTest {
+  private static final String NO_EFFECT = "No effect.";
+
   @Test
   void tableInTheDocsIsTheOneInTheCode() throws IOException {
     List<String> documented =
@@ -21,8 +24,20 @@ class SettingTableTest {
             .toList();
     List<String> coded =
         Arrays.stream(SettingKey.values())
+            .filter(key -> !key.doc().equals(NO_EFFECT))
             .map(key -> "| `%s` | %s | %s |".formatted(key.key(), key.bounds(), key.doc()))
             .toList();
     assertEquals(coded, documented);
+  }
+
+  @Test
+  void theOtherSettingsAreListedByName() throws IOException {
+    String page = Files.readString(Path.of("docs/SETTINGS.md")).replace('\n', ' ');
+    assertEquals(
+        Arrays.stream(SettingKey.values())
+            .filter(key -> key.doc().equals(NO_EFFECT))
+            .map(key -> "`" + key.key() + "`")
+            .collect(Collectors.joining(", ")),
+        page.replaceAll(".*Also without effect: (.*?`)\\. .*", "$1"));
   }
 }

@@ -2,6 +2,23 @@
  * The gRPC admin services. They translate between messages and calls of the broker, which they
  * reach through {@link io.minikafka.frontend.grpc.BrokerAccess}. Calls start on event loops; disk
  * access and long listings run on workers.
+ *
+ * <p>To add a call, after the common steps in docs/HACKING.md:
+ *
+ * <ol>
+ *   <li>Declare and comment it in {@code proto/}, with its own request and response messages, named
+ *       like {@code TopicServiceCreateRequest}. Unless its name starts with List, Describe, Watch,
+ *       Verify, Tail or Plan, it counts as a change and needs {@code validate_only}.
+ *   <li>Implement it in the service's class in {@code frontend.grpc}, through {@code Calls}, which
+ *       reaches the broker's {@code ControlPlane}. {@code TransactionGrpcService} is a short
+ *       example.
+ *   <li>Add a case to {@code GrpcRules}. List the fields that name its target in {@code
+ *       RequiredFields}, and all required fields in {@code EveryServiceTest.NEEDED}.
+ *   <li>Log a change with its caller, and add it to {@code AuditTest}.
+ *   <li>Describe it in ADMIN.md. A new service also needs a {@code @GrpcService} class, a line in
+ *       that page's list of services and, if the CLI prints its fields, an entry in {@code
+ *       JsonNamesTest}.
+ * </ol>
  */
 @NullMarked
 package io.minikafka.frontend.grpc;

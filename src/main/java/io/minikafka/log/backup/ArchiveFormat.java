@@ -9,7 +9,22 @@ import io.minikafka.partition.Backup.Manifest;
 import io.minikafka.partition.Backup.Problem;
 import java.util.regex.Pattern;
 
-/** The constants and payloads of an archive; see docs/BACKUP.md. */
+/**
+ * The constants and payloads of an archive. Integers are little-endian.
+ *
+ * <pre>
+ * archive: "MKA1", frames
+ * frame:   u8 type, u32 length, payload, u32 crc32c
+ * </pre>
+ *
+ * <p>The manifest is the first frame, and the empty end frame the last. A file frame has a {@code
+ * str} path, and data frames continue that file. Problems may be anywhere in between. Each checksum
+ * covers the type, length and payload of its own frame and of all earlier ones, so it also detects
+ * missing and reordered frames.
+ *
+ * <p>Restore first writes an empty checkpoint with format version 65535, which every broker
+ * refuses. It renames the archive's checkpoint over it once all other files are durable.
+ */
 final class ArchiveFormat {
   /** "MKA1" in little-endian order. */
   static final int MAGIC = 0x31414b4d;

@@ -3,7 +3,7 @@ package io.minikafka.log.file;
 import io.minikafka.PartitionId;
 
 /**
- * What a checkpoint says of one log; docs/FORMAT.md draws it.
+ * What a checkpoint says of one log; {@link Checkpoint} has the layout.
  *
  * @param logEpoch the epoch the log is written in
  * @param start log start offset

@@ -25,6 +25,10 @@ import java.util.Optional;
  * run: u64 to · i64 firstMs · i64 lastMs · u64 tombstones
  * </pre>
  *
+ * <p>File times would not survive a restore, and batch headers cannot hold these times because
+ * different compactions may see parts of one batch. The times are never before the newest append
+ * time.
+ *
  * <p>Without it, or if it cannot be read, everything counts as never seen: tombstones stay longer
  * and the log is compacted from its start, and nothing else is lost. Stateless.
  */

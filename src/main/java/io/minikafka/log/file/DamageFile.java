@@ -27,7 +27,9 @@ import java.util.Optional;
  * range: u64 from · u64 to · u64 segmentBase · u32 fromPosition · u32 toPosition · str what · i64 foundMs
  * </pre>
  *
- * <p>In version 1, which is still read, ranges end before {@code foundMs}.
+ * <p>Ranges are in offset order, and {@code to} is exclusive. Equal positions mean that the bytes
+ * are missing. {@code foundMs} is 0 if unknown. In version 1, which is still read, ranges end
+ * before {@code foundMs}.
  *
  * <p>A damaged one is no loss: whoever cannot read it reads the whole log again. Stateless.
  */

@@ -17,7 +17,14 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/** The file with the producer state of all partitions; see docs/FORMAT.md. One writer at a time. */
+/**
+ * The file with the producer state of all partitions. One writer at a time.
+ *
+ * <p>It is replaced before the first idempotent batch, 10 s after a change, at shutdown, and before
+ * batches that can still be retried are deleted. Recovery replays the batch headers from {@code
+ * end} on. If the log is shorter than that, the missing batches are dropped and the file is
+ * replaced before the next append. Without the file, no producer is remembered.
+ */
 public record ProducerSnapshotFile(Disk disk, Path data) {
   private static final MetadataEnvelope ENVELOPE = new MetadataEnvelope("MKP1", 1);
   private static final Codec<Batch> BATCH =

@@ -17,7 +17,19 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** The transaction index files of a partition; see docs/FORMAT.md. One writer at a time. */
+/**
+ * The transaction index files of a partition. One writer at a time.
+ *
+ * <p>The snapshot describes the log below {@code end}, which is never above the durable offset. It
+ * is saved after 32 aborts or 10,000 batches, before compaction, and at shutdown if 100 batches are
+ * unsaved. If {@code end} lies outside the log, the index is rebuilt.
+ *
+ * <p>An {@code .aborted} file is named after the {@code lastOffset} (the control batch) of its
+ * first entry. It is replaced by a longer one until it has 2,048 entries, is read on demand, and is
+ * deleted by the first snapshot after the log start has passed it. Compaction also deletes it, once
+ * every segment up to its last entry is durably cleaned. A committed read that overlaps this
+ * deletion is repeated, because it may hold aborted records of a replaced segment.
+ */
 public record TransactionFiles(Disk disk, Path directory) {
   private static final String FLAG = "transactional";
   private static final String SNAPSHOT = "transactions";

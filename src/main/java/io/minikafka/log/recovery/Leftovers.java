@@ -26,6 +26,10 @@ import java.util.Optional;
  * range, those stay the log that lack fewer offsets, its originals if in doubt, and the others are
  * set aside, never removed.
  *
+ * <p>A swap is also set aside if a segment straddles either of its ends. If a segment starts at its
+ * end, missing offsets are corruption, because only durable data is compacted. Any swap triggers a
+ * recovery scan, but nothing is truncated after a clean shutdown.
+ *
  * <p>Used once, by one thread. Everything is read before anything is touched.
  *
  * <p><b>Errors.</b> An {@link IOException} is a read error, a newer broker's batch, or something
