@@ -1,7 +1,7 @@
 package io.minikafka.app;
 
 import io.minikafka.app.settings.BrokerSettings;
-import io.minikafka.protocol.Metadata;
+import io.minikafka.broker.api.BrokerIdentity;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -14,12 +14,12 @@ import java.util.regex.Pattern;
 record AdvertisedAddress(BrokerSettings settings) {
   private static final Pattern LOOPBACK = Pattern.compile("(?i)localhost|127\\.[0-9.]+|::1");
 
-  Metadata.Node forConnection(InetSocketAddress local, InetSocketAddress remote) {
+  BrokerIdentity.Node forConnection(InetSocketAddress local, InetSocketAddress remote) {
     String host = settings.advertisedHost();
     int port = EngineSettings.advertisedPort(settings, local::getPort).getAsInt();
     if (EngineSettings.EVERY_ADDRESS.contains(host)) {
       // This client has just reached this address, while the host name often does not resolve.
-      return new Metadata.Node(settings.nodeId(), literal(local), port);
+      return new BrokerIdentity.Node(settings.nodeId(), literal(local), port);
     }
     // kubectl port-forward connects over loopback, from where a Service name does not resolve.
     // Both ends are checked because service mesh sidecars connect from loopback to the pod's IP.
@@ -29,8 +29,8 @@ record AdvertisedAddress(BrokerSettings settings) {
             && remote.getAddress().isLoopbackAddress()
             && !LOOPBACK.matcher(host).matches();
     return forwarded
-        ? new Metadata.Node(settings.nodeId(), literal(local), local.getPort())
-        : new Metadata.Node(settings.nodeId(), host, port);
+        ? new BrokerIdentity.Node(settings.nodeId(), literal(local), local.getPort())
+        : new BrokerIdentity.Node(settings.nodeId(), host, port);
   }
 
   private static String literal(InetSocketAddress socket) {

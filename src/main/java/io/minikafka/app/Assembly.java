@@ -6,6 +6,7 @@ import io.minikafka.app.settings.TopicDefaults;
 import io.minikafka.broker.BrokerAdministration;
 import io.minikafka.broker.BrokerFacts;
 import io.minikafka.broker.BrokerFacts.ChangedSetting;
+import io.minikafka.broker.BrokerFacts.Recovery;
 import io.minikafka.broker.ControlPlane;
 import io.minikafka.broker.HttpUse;
 import io.minikafka.broker.api.BrokerIdentity;
@@ -39,8 +40,8 @@ import io.minikafka.monitoring.BrokerObserver;
 import io.minikafka.monitoring.EngineGauges;
 import io.minikafka.monitoring.EventLog;
 import io.minikafka.monitoring.GroupGauges;
+import io.minikafka.monitoring.GroupMeters;
 import io.minikafka.monitoring.PartitionMeters;
-import io.minikafka.monitoring.RecoveryStats.Recovery;
 import io.minikafka.monitoring.ScrubMeters;
 import io.minikafka.monitoring.TopicMeters;
 import io.minikafka.monitoring.TransactionGauges;
@@ -50,7 +51,6 @@ import io.minikafka.net.WireProtocol;
 import io.minikafka.net.http.HttpConnections;
 import io.minikafka.net.memory.NetMemory;
 import io.minikafka.partition.Partition;
-import io.minikafka.protocol.Metadata;
 import io.minikafka.security.Security;
 import io.minikafka.time.PeriodicTask;
 import io.minikafka.topic.Topic;
@@ -342,7 +342,7 @@ final class Assembly {
                 threads.timers(),
                 threads.groups(),
                 new GroupTopics(topics, EngineSettings.offsetsLog(settings)),
-                observers,
+                new GroupMeters(around.registry),
                 logs.meta()::requireFormat));
     coordinator = Optional.of(made);
     return made;
@@ -366,7 +366,9 @@ final class Assembly {
             metered("metrics.max-group-partitions", settings.metrics().maxGroupPartitions()));
     transactions.sample();
     PeriodicTask.async(
-            threads.timers(), GROUP_LOOK_MS, () -> groups.look(made).thenRun(transactions::sample))
+            threads.timers(),
+            GROUP_LOOK_MS,
+            () -> groups.refresh(made).thenRun(transactions::sample))
         .start();
     return made;
   }
@@ -487,7 +489,7 @@ final class Assembly {
     return new BrokerIdentity(
         settings.clusterId(),
         around.version,
-        () -> new Metadata.Node(settings.nodeId(), host, told.getAsInt()));
+        () -> new BrokerIdentity.Node(settings.nodeId(), host, told.getAsInt()));
   }
 
   /** Of a broker that has just opened its port. */
@@ -504,7 +506,8 @@ final class Assembly {
             identity(() -> port),
             "%s %s".formatted(process.getVmName(), Runtime.version()),
             Instant.ofEpochMilli(process.getStartTime()),
-            recovery.asPartOf(TimeUnit.MILLISECONDS.toNanos(process.getUptime())),
+            TimeUnit.MILLISECONDS.toNanos(process.getUptime()),
+            recovery,
             settings.log().flushPolicy(),
             around.changedSettings);
     return new BrokerAdministration(

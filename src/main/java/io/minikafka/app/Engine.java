@@ -4,6 +4,7 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import io.minikafka.app.settings.BrokerSettings;
+import io.minikafka.broker.BrokerFacts.Recovery;
 import io.minikafka.broker.ControlPlane;
 import io.minikafka.broker.HttpUse;
 import io.minikafka.broker.api.StopSignal;
@@ -14,7 +15,6 @@ import io.minikafka.disk.Disk;
 import io.minikafka.log.LogDirectory;
 import io.minikafka.monitoring.EngineGauges;
 import io.minikafka.monitoring.NodeState;
-import io.minikafka.monitoring.RecoveryStats.Recovery;
 import io.minikafka.net.DataServer;
 import io.minikafka.net.http.HttpConnections;
 import io.minikafka.topic.Topics;

@@ -1,8 +1,8 @@
 package io.minikafka.app;
 
 import io.minikafka.Counted;
+import io.minikafka.broker.BrokerFacts.Recovery;
 import io.minikafka.coordinator.Status;
-import io.minikafka.monitoring.RecoveryStats.Recovery;
 import java.nio.file.Path;
 import java.util.Locale;
 
@@ -29,7 +29,7 @@ record StartLine(
             "recovered %s with %s in %.3f s, %s checked",
             Counted.of(recovery.topics(), "topic"),
             Counted.of(recovery.partitions(), "partition"),
-            recovery.seconds(),
+            recovery.nanos() / 1e9,
             Counted.of(recovery.scannedBytes(), "byte")));
     if (recovery.cutBytes() > 0) {
       line.append(", ").append(Counted.of(recovery.cutBytes(), "byte")).append(" of torn tail cut");

@@ -73,7 +73,7 @@ public final class BrokerAdministration {
     this.madeNanos = around.timers.nanoTime();
   }
 
-  public CompletableFuture<Result<BrokerDescription>> describe(Caller caller) {
+  public CompletableFuture<Result<BrokerDescription>> describe() {
     Status groups = coordinator.status();
     return groupCount(groups)
         .thenCombineAsync(
@@ -104,7 +104,7 @@ public final class BrokerAdministration {
 
   /** By the monotonic clock: the other one may have been set since. */
   private Duration uptime() {
-    return Duration.ofNanos(facts.start().nanos() + around.timers.nanoTime() - madeNanos);
+    return Duration.ofNanos(facts.startNanos() + around.timers.nanoTime() - madeNanos);
   }
 
   private BrokerDescription.Counts counts(OptionalInt groups) {
@@ -133,8 +133,7 @@ public final class BrokerAdministration {
    * @param pageSize see {@link Paging#size}
    * @param after only those with a higher number
    */
-  public CompletableFuture<Result<ConnectionPage>> connections(
-      Caller caller, int pageSize, long after) {
+  public CompletableFuture<Result<ConnectionPage>> connections(int pageSize, long after) {
     return Paging.size(pageSize).compose(size -> page(size, after));
   }
 

@@ -10,6 +10,7 @@ import java.util.List;
  *
  * @param javaVersion name and version of the virtual machine
  * @param startedAt the process, wall clock
+ * @param startNanos from the start of the process until it accepted clients
  * @param flushPolicy of topics that say nothing themselves
  * @param changed settings that are not as they are by default, by name
  */
@@ -17,7 +18,8 @@ public record BrokerFacts(
     BrokerIdentity identity,
     String javaVersion,
     Instant startedAt,
-    Start start,
+    long startNanos,
+    Recovery recovery,
     FlushPolicy flushPolicy,
     List<ChangedSetting> changed) {
   public BrokerFacts {
@@ -25,23 +27,20 @@ public record BrokerFacts(
   }
 
   /**
-   * How the start went.
+   * The result of recovery.
    *
-   * @param nanos from the start of the process until clients were let in
-   * @param recoveryNanos of that, bringing back the logs
-   * @param checkedBytes read by recovery; 0 after a clean end
-   * @param cutBytes of torn tails
-   * @param offline partitions that serve nothing
+   * @param scannedBytes bytes read and verified; 0 after a clean shutdown
+   * @param cutBytes bytes of torn writes that were truncated
+   * @param offline the number of partitions that reject appends
    */
-  public record Start(
-      long nanos,
-      long recoveryNanos,
+  public record Recovery(
       int topics,
       int partitions,
-      long checkedBytes,
+      long scannedBytes,
       long cutBytes,
       int damagedRanges,
-      int offline) {}
+      int offline,
+      long nanos) {}
 
   /** Where the value of a setting comes from. */
   public enum Source {

@@ -11,6 +11,7 @@ import io.minikafka.group.Groups;
 import io.minikafka.group.GroupsPart;
 import io.minikafka.partition.Partition;
 import io.minikafka.result.BrokerError;
+import io.minikafka.result.Futures;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
 import java.lang.System.Logger.Level;
@@ -65,24 +66,16 @@ public final class Coordinator {
       this.failed = failed;
     }
 
-    public Refusal refusal() {
-      return Refusal.of(failed.error(), failed.message());
-    }
-
     /**
-     * What {@link #look} failed with, however it was passed on.
+     * Why {@link #look} failed, however the exception was wrapped.
      *
-     * @throws CompletionException if it is anything else
+     * @throws CompletionException if it is any other failure
      */
-    public static RefusedException of(Throwable failure) {
-      Throwable cause =
-          failure instanceof CompletionException && failure.getCause() != null
-              ? failure.getCause()
-              : failure;
-      if (cause instanceof RefusedException refused) {
-        return refused;
+    public static Refusal refusal(Throwable failure) {
+      if (Futures.cause(failure) instanceof RefusedException refused) {
+        return Refusal.of(refused.failed.error(), refused.failed.message());
       }
-      throw new CompletionException(cause);
+      throw new CompletionException(Futures.cause(failure));
     }
   }
 

@@ -8,6 +8,7 @@ import io.minikafka.group.GroupSummary;
 import io.minikafka.group.Groups;
 import io.minikafka.partition.Partition;
 import io.minikafka.partition.admin.LogCheck;
+import io.minikafka.text.Listing;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.time.Instant;
@@ -125,16 +126,6 @@ final class Loader implements Replay.Sink {
                     damage.sinceMs() == 0
                         ? "the log start"
                         : Instant.ofEpochMilli(damage.sinceMs()).toString(),
-                    named(names)));
-  }
-
-  private static String named(List<String> names) {
-    if (names.isEmpty()) {
-      return "none known";
-    }
-    String first = String.join(", ", names.subList(0, Math.min(NAMED_GROUPS, names.size())));
-    return names.size() <= NAMED_GROUPS
-        ? first
-        : "%s and %d more".formatted(first, names.size() - NAMED_GROUPS);
+                    names.isEmpty() ? "none known" : Listing.of(names, NAMED_GROUPS)));
   }
 }

@@ -21,7 +21,7 @@ final class NewsDesk {
   void publish(GroupNews news) {
     switch (news) {
       case GroupNews.TransactionAborted(String id, String reason) ->
-          LOG.log(Level.WARNING, "Aborted transaction '%s': %s".formatted(printable(id), reason));
+          LOG.log(Level.WARNING, "Aborted transaction '%s': %s".formatted(id, reason));
       case GroupNews.GroupEvicted(String group, int offsets, long lastUsedMs) -> {
         if (offsets > 0) {
           observer.onGroupEvicted();
@@ -29,16 +29,13 @@ final class NewsDesk {
               Level.INFO,
               "Deleted group '%s' with %s to make space; it was last used at %s"
                   .formatted(
-                      printable(group),
-                      Counted.of(offsets, "offset"),
-                      Instant.ofEpochMilli(lastUsedMs)));
+                      group, Counted.of(offsets, "offset"), Instant.ofEpochMilli(lastUsedMs)));
         }
       }
       case GroupNews.TransactionalIdEvicted(String id) -> {
         observer.onTransactionalIdEvicted();
         LOG.log(
-            Level.DEBUG,
-            () -> "Deleted idle transactional id '%s' to make space".formatted(printable(id)));
+            Level.DEBUG, () -> "Deleted idle transactional id '%s' to make space".formatted(id));
       }
       case GroupNews.Granted granted ->
           LOG.log(
@@ -77,7 +74,7 @@ final class NewsDesk {
             () ->
                 "group '%s': committed offset of %s at %d expired; the group is empty and past its retention"
                     .formatted(
-                        printable(expired.group()),
+                        expired.group(),
                         named(expired.topic(), expired.partition()),
                         expired.offset()));
       }
@@ -95,10 +92,6 @@ final class NewsDesk {
                         Counted.of(rebalance.partitionsMoved(), "partition")));
       }
     }
-  }
-
-  private static String printable(String name) {
-    return name.replaceAll("\\p{Cc}", "?");
   }
 
   /** As people know it, and where its files are; by its id alone if its topic is gone. */

@@ -1,6 +1,7 @@
 package io.minikafka.coordinator;
 
 import io.minikafka.codec.Bytes;
+import io.minikafka.coordinator.GroupReply.Failed;
 import io.minikafka.partition.AppendResult;
 import io.minikafka.partition.AppendResult.Appended;
 import io.minikafka.partition.AppendResult.Refused;
@@ -15,6 +16,7 @@ import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -94,7 +96,7 @@ final class OffsetsLog {
    * @param done gets nothing once it is on stable storage, or why it is not; then the next append
    *     may follow
    */
-  void append(Consumer<Outcome> done) {
+  void append(Consumer<Optional<Failed>> done) {
     append(
         batch,
         result -> {
@@ -108,11 +110,11 @@ final class OffsetsLog {
         });
   }
 
-  private void appendNext(AppendResult result, Consumer<Outcome> done) {
+  private void appendNext(AppendResult result, Consumer<Optional<Failed>> done) {
     BatchBuilder next = result instanceof Appended ? behind.poll() : null;
     if (next == null) {
       behind.clear();
-      done.accept(outcome(result));
+      done.accept(failure(result));
     } else {
       append(next, later -> appendNext(later, done));
     }
@@ -126,23 +128,12 @@ final class OffsetsLog {
     }
   }
 
-  /** What came of an append. */
-  sealed interface Outcome {}
-
-  record Durable() implements Outcome {}
-
-  record NotDurable(BrokerError error, String message) implements Outcome {}
-
-  private static Outcome outcome(AppendResult result) {
-    return switch (result) {
-      case Appended appended -> new Durable();
-      case Refused(BrokerError error, String message) ->
-          new NotDurable(
-              error == BrokerError.DISK_FULL || error == BrokerError.SHUTTING_DOWN
-                  ? error
-                  : BrokerError.COORDINATOR_UNAVAILABLE,
-              message);
-    };
+  private static Optional<Failed> failure(AppendResult result) {
+    if (!(result instanceof Refused(BrokerError error, String message))) {
+      return Optional.empty();
+    }
+    boolean passedOn = error == BrokerError.DISK_FULL || error == BrokerError.SHUTTING_DOWN;
+    return Optional.of(new Failed(passedOn ? error : BrokerError.COORDINATOR_UNAVAILABLE, message));
   }
 
   private static byte[] array(ByteBuffer bytes) {

@@ -1,8 +1,6 @@
 package io.minikafka.coordinator;
 
 import io.minikafka.coordinator.GroupReply.Failed;
-import io.minikafka.coordinator.OffsetsLog.Durable;
-import io.minikafka.coordinator.OffsetsLog.NotDurable;
 import io.minikafka.group.Answer;
 import io.minikafka.group.GroupEvent;
 import io.minikafka.group.GroupRecord;
@@ -13,6 +11,7 @@ import io.minikafka.group.Step;
 import io.minikafka.partition.FormatVersion;
 import io.minikafka.partition.Partition;
 import io.minikafka.result.BrokerError;
+import io.minikafka.result.Futures;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;
@@ -105,7 +104,7 @@ final class Runner implements Mailbox.Handler<Mail> {
     this.news = new NewsDesk(around.observer());
     this.deadline = new Alarm(around.timers(), () -> outbox.post(new Mail.Due()));
     this.sweep = new Alarm(around.timers(), () -> outbox.post(new Mail.Sweep()));
-    this.groups = new Groups(GroupProtocols.ALL, settings.limits());
+    this.groups = new Groups(GroupProtocols.ALL, settings.limits(), settings.transactions());
   }
 
   Status status() {
@@ -185,7 +184,7 @@ final class Runner implements Mailbox.Handler<Mail> {
       }
       case Mail.Load load -> open();
       case Mail.Opened(Partition offsetsLog) -> load(offsetsLog, round);
-      case Mail.NotOpened(String reason) -> unavailable(reason);
+      case Mail.NotOpened(Throwable cause) -> unavailable(String.valueOf(cause.getMessage()));
       case Mail.Stop stop -> {
         stop();
         stop.done().complete(null);
@@ -275,27 +274,23 @@ final class Runner implements Mailbox.Handler<Mail> {
     }
     append(
         round,
-        outcome -> {
+        failure -> {
           try {
-            switch (outcome) {
-              case Durable durable -> letOut(round);
-              case NotDurable failed -> notDurable(failed, round);
-            }
+            failure.ifPresentOrElse(failed -> notDurable(failed, round), () -> letOut(round));
           } finally {
             ended.run();
           }
         });
   }
 
-  private void append(Round round, Consumer<OffsetsLog.Outcome> done) {
+  private void append(Round round, Consumer<Optional<Failed>> done) {
     if (round.needsKafkaFormat) {
       try {
         around.format().require(FormatVersion.KAFKA);
       } catch (IOException e) {
         // Handled like a full disk, its usual cause: nothing was appended, and writes back off.
-        done.accept(
-            new NotDurable(
-                BrokerError.DISK_FULL, "cannot upgrade the data format: " + e.getMessage()));
+        String message = "cannot upgrade the data format: " + e.getMessage();
+        done.accept(Optional.of(new Failed(BrokerError.DISK_FULL, message)));
         return;
       }
     }
@@ -317,7 +312,7 @@ final class Runner implements Mailbox.Handler<Mail> {
     round.looks.forEach(look -> look.look().accept(groups));
   }
 
-  private void notDurable(NotDurable failed, Round round) {
+  private void notDurable(Failed failed, Round round) {
     String message = "the offsets log could not be written: " + failed.message();
     if (stopping && failed.error() == BrokerError.SHUTTING_DOWN) {
       LOG.log(Level.DEBUG, message);
@@ -376,7 +371,7 @@ final class Runner implements Mailbox.Handler<Mail> {
       log.drop();
     }
     log = null;
-    groups = new Groups(GroupProtocols.ALL, settings.limits());
+    groups = new Groups(GroupProtocols.ALL, settings.limits(), settings.transactions());
     refusal = failed;
     noRoom.forgetRun();
     status = new Status.Loading();
@@ -398,7 +393,7 @@ final class Runner implements Mailbox.Handler<Mail> {
                 outbox.post(
                     failure == null
                         ? new Mail.Opened(partition)
-                        : Mail.NotOpened.because(failure)));
+                        : new Mail.NotOpened(Futures.cause(failure))));
   }
 
   private void load(Partition partition, Round round) {

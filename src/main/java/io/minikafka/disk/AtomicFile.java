@@ -20,7 +20,7 @@ public final class AtomicFile {
   /**
    * The content is durable when this returns. After an exception, either content may survive.
    *
-   * @throws ForceFailedException if the new content is visible but may be lost in a power failure;
+   * @throws FsyncFailedException if the new content is visible but may be lost in a power failure;
    *     a retry cannot make it durable
    */
   public static void replace(Disk disk, Path file, ByteBuffer content) throws IOException {

@@ -62,7 +62,7 @@ public interface Disk {
   /**
    * Creates a directory and any missing parents, and fsyncs each parent that gained an entry.
    *
-   * @throws ForceFailedException if an fsync failed; it must not be retried
+   * @throws FsyncFailedException if an fsync failed; it must not be retried
    */
   void createDirectories(Path directory) throws IOException;
 
@@ -111,7 +111,7 @@ public interface Disk {
    * Like {@link #forceDirectory}, for directory entries that later writes depend on. A failed fsync
    * is reported so that callers neither retry it nor mistake it for a full disk.
    *
-   * @throws ForceFailedException if the fsync failed
+   * @throws FsyncFailedException if the fsync failed
    * @throws OpenFileLimitException if no fsync was attempted; the call may be retried
    * @throws AccessDeniedException if no fsync was attempted
    */
@@ -121,7 +121,7 @@ public interface Disk {
     } catch (OpenFileLimitException | AccessDeniedException e) {
       throw e;
     } catch (IOException e) {
-      throw new ForceFailedException(
+      throw new FsyncFailedException(
           "fsync of %s failed: %s".formatted(directory, e.getMessage()), e);
     }
   }

@@ -3,10 +3,10 @@ package io.minikafka.group;
 import io.minikafka.Counted;
 import io.minikafka.group.GroupResult.Refused;
 import io.minikafka.result.BrokerError;
+import io.minikafka.text.Listing;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
 
 /** Whether what a request says is within bounds, and of whom it speaks. */
 public final class Checks {
@@ -108,17 +108,13 @@ public final class Checks {
       return Optional.empty();
     }
     List<String> ids = group.memberIds();
-    String named =
-        ids.stream()
-            .limit(NAMED_MEMBERS)
-            .map(id -> id.substring(0, Math.min(id.length(), NAMED_CHARS)))
-            .collect(Collectors.joining(", "));
-    String more =
-        ids.size() > NAMED_MEMBERS ? " and %d more".formatted(ids.size() - NAMED_MEMBERS) : "";
+    var shortIds =
+        ids.stream().map(id -> id.substring(0, Math.min(id.length(), NAMED_CHARS))).toList();
     return refuse(
         BrokerError.GROUP_IN_USE,
-        "group %s has %s: %s%s"
-            .formatted(group.name, Counted.of(ids.size(), "member"), named, more));
+        "group %s has %s: %s"
+            .formatted(
+                group.name, Counted.of(ids.size(), "member"), Listing.of(shortIds, NAMED_MEMBERS)));
   }
 
   /** Answers the request if there is something against it. */

@@ -30,58 +30,10 @@ public record GroupLimits(
     long maxBytes,
     boolean strictRetention) {
 
-  /** What applies when nothing is set. */
-  public static final GroupLimits DEFAULTS =
-      new GroupLimits(
-          10_000,
-          1_000,
-          1_000,
-          200,
-          4096,
-          100,
-          30 * 60 * 1000,
-          50,
-          7L * 24 * 3600 * 1000,
-          20,
-          1L << 30);
-
-  public GroupLimits(
-      int maxGroups,
-      int maxMembers,
-      int maxTopics,
-      int maxNameLength,
-      int maxMetadataBytes,
-      int minSessionMs,
-      int maxSessionMs,
-      int joinWindowMs,
-      long offsetsRetentionMs,
-      int maxRebalances,
-      long maxBytes) {
-    this(
-        maxGroups,
-        maxMembers,
-        maxTopics,
-        maxNameLength,
-        maxMetadataBytes,
-        minSessionMs,
-        maxSessionMs,
-        joinWindowMs,
-        offsetsRetentionMs,
-        maxRebalances,
-        maxBytes,
-        false);
-  }
-
   public GroupLimits {
     if (minSessionMs < 3 || maxSessionMs < minSessionMs) {
       throw new IllegalArgumentException(
           "invalid session timeout range: %d to %d ms".formatted(minSessionMs, maxSessionMs));
-    }
-    if (maxGroups < 1 || maxMembers < 1 || maxTopics < 1 || maxNameLength < 1) {
-      throw new IllegalArgumentException("a count limit is below 1");
-    }
-    if (maxMetadataBytes < 0 || joinWindowMs < 0 || offsetsRetentionMs < 0 || maxRebalances < 0) {
-      throw new IllegalArgumentException("a limit is negative");
     }
   }
 }

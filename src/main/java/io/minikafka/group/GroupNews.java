@@ -13,12 +13,11 @@ public sealed interface GroupNews {
   String group();
 
   /** A partition was put into an answer: it is the member's. */
-  record Granted(String group, PartitionId partition, String member, long grant, long atMs)
+  record Granted(String group, PartitionId partition, String member, long grant)
       implements GroupNews {}
 
   /** A partition is nobody's any more, or is the same member's under a new grant. */
-  record Ended(
-      String group, PartitionId partition, String member, long grant, EndReason reason, long atMs)
+  record Ended(String group, PartitionId partition, String member, long grant, EndReason reason)
       implements GroupNews {}
 
   /** Why an ownership ended. */

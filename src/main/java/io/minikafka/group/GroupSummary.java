@@ -20,12 +20,6 @@ public record GroupSummary(
   /** The protocol type of Kafka consumers. */
   public static final String CONSUMER_PROTOCOL_TYPE = "consumer";
 
-  /** A native group. */
-  public GroupSummary(
-      String group, State state, long generation, String assignor, int members, int commits) {
-    this(group, state, generation, assignor, members, commits, Kind.NATIVE, "");
-  }
-
   /** The membership protocol. */
   public enum Kind {
     NATIVE,

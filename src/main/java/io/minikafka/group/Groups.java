@@ -26,10 +26,6 @@ public final class Groups {
   private final GroupTable table;
   private boolean open;
 
-  public Groups(List<GroupProtocol> protocols, GroupLimits limits) {
-    this(protocols, limits, TransactionLimits.DEFAULTS);
-  }
-
   public Groups(
       List<GroupProtocol> protocols, GroupLimits limits, TransactionLimits transactionLimits) {
     this.table = new GroupTable(protocols, limits, transactionLimits);
@@ -52,19 +48,10 @@ public final class Groups {
    *
    * @param nowMs monotonic
    * @param wallMs wall clock, ms since the epoch
+   * @param run the {@link #run} of discarded groups whose last records were certainly not written.
+   *     Ids and numbers then continue from it, so opening needs no write. Otherwise empty.
    * @return a step like any other; its records come before those of all events
    * @throws IllegalStateException if the records contradict each other
-   */
-  public Step opened(TopicsView topics, long nowMs, long wallMs) {
-    return opened(topics, Optional.empty(), nowMs, wallMs);
-  }
-
-  /**
-   * The same, going on with a run of this process whose last records were not written for certain:
-   * ids and numbers follow those it made, so that nothing must be written only to begin.
-   *
-   * @param run what {@link #run} said of the groups that are thrown away; empty at a start, or when
-   *     nobody knows what was written
    */
   public Step opened(TopicsView topics, Optional<Run> run, long nowMs, long wallMs) {
     if (open) {

@@ -46,15 +46,9 @@ public final class BatchExpansion {
    *
    * @param in whole entries from index 0 to the limit
    * @param atLeastOne whether the first record may exceed {@code maxBytes}
+   * @param aborted these batches become gaps, as control batches do
    * @return the offset after the output
    */
-  public static long expand(
-      ByteBuffer in, long fromOffset, int maxBytes, boolean atLeastOne, OutputBuffer out)
-      throws IOException {
-    return expand(in, fromOffset, maxBytes, atLeastOne, _ -> false, out);
-  }
-
-  /** The same for a log with transactions. Aborted batches and control batches become gaps. */
   public static long expand(
       ByteBuffer in,
       long fromOffset,

@@ -9,9 +9,6 @@ package io.minikafka.kafkabatch;
  * @param afterMaxMs how far a timestamp may lie in the future
  */
 public record TimestampPolicy(boolean logAppendTime, long beforeMaxMs, long afterMaxMs) {
-  /** Keeps every timestamp as the producer set it. */
-  public static final TimestampPolicy ANY =
-      new TimestampPolicy(false, Long.MAX_VALUE, Long.MAX_VALUE);
 
   private static final long NO_TIMESTAMP = -1;
 

@@ -3,7 +3,6 @@ package io.minikafka.log;
 /**
  * One data directory as it stands, for metrics.
  *
- * @param logs open logs
  * @param bytes of all their segments
  * @param unflushedBytes written and not yet forced, as far as they count against the bound
  * @param pinnedBytes handed to readers that have not given them back
@@ -12,7 +11,6 @@ package io.minikafka.log;
  * @param journalBytes what a restart after a crash would replay
  */
 public record DirectoryStats(
-    int logs,
     long bytes,
     long unflushedBytes,
     long pinnedBytes,

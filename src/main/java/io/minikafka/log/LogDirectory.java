@@ -440,7 +440,6 @@ public final class LogDirectory implements PartitionStores {
       bytes += log.openLog().state().content().bytes();
     }
     return new DirectoryStats(
-        logs.size(),
         bytes,
         context.unflushed().bytes(),
         context.pins().bytes(),

@@ -4,7 +4,10 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.minikafka.PartitionId;
 import java.util.function.Consumer;
 
-/** Passes engine events to the metrics, the event log and the recovery statistics. Any thread. */
+/**
+ * Passes engine events to the metrics, the event log and the recovery statistics. The coordinator's
+ * events go to {@link GroupMeters}. Any thread.
+ */
 public final class BrokerObserver extends MetricsObserver {
   private final EventLog log;
   private final TopicMeters traffic;

@@ -1,7 +1,6 @@
 package io.minikafka.monitoring;
 
 import io.micrometer.core.instrument.MeterRegistry;
-import io.minikafka.Caller;
 import io.minikafka.broker.groups.GroupInspection;
 import io.minikafka.broker.groups.GroupLag;
 import io.minikafka.coordinator.Coordinator;
@@ -49,16 +48,16 @@ public final class GroupGauges {
    *
    * @return completes when sampling ends, never exceptionally; a failure removes the lag series
    */
-  public CompletableFuture<Void> look(GroupInspection inspection) {
+  public CompletableFuture<Void> refresh(GroupInspection inspection) {
     var _ = coordinator.usage().thenAccept(sampled -> usage = sampled);
-    Looking looking = new Looking();
+    Sample sample = new Sample();
     lags.begin();
     return inspection
-        .forEach(Caller.BROKER, looking::add)
+        .forEach(sample::add)
         .handle(
             (refusal, failure) -> {
               if (failure == null && refusal.isEmpty()) {
-                totals = looking.seen;
+                totals = sample.seen;
                 lags.end();
               } else {
                 lags.forget();
@@ -68,7 +67,7 @@ public final class GroupGauges {
   }
 
   /** Accumulates one sample. One thread at a time. */
-  private final class Looking {
+  private final class Sample {
     private volatile Totals seen = new Totals(0, 0, 0);
 
     void add(GroupLag lag) {

@@ -3,10 +3,12 @@ package io.minikafka.monitoring;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
+import io.minikafka.EngineObserver;
 
-/** Counts what happens to groups. Any thread; never blocks. */
-final class GroupMeters {
+/** Counts the coordinator's events. Any thread; never blocks. */
+public final class GroupMeters implements EngineObserver {
   private static final double MS_PER_SECOND = 1e3;
   private static final double NANOS_PER_SECOND = 1e9;
 
@@ -24,7 +26,8 @@ final class GroupMeters {
   private volatile double loadSeconds = Double.NaN;
   private volatile long loadedRecords;
 
-  GroupMeters(Meters meters) {
+  public GroupMeters(MeterRegistry registry) {
+    Meters meters = new Meters(registry);
     commits = meters.counter(MeterNames.COMMITS);
     clamped = meters.counter(MeterNames.COMMITS_CLAMPED);
     expired = meters.counter(MeterNames.COMMITS_EXPIRED);
@@ -39,30 +42,33 @@ final class GroupMeters {
     meters.gauge(MeterNames.GROUPS_LOADED_RECORDS, () -> loadedRecords);
   }
 
-  void committed(int partitions) {
+  @Override
+  public void onCommits(int partitions) {
     commits.increment(partitions);
   }
 
-  void clamped() {
+  @Override
+  public void onCommitClamped() {
     clamped.increment();
   }
 
-  void expired() {
+  @Override
+  public void onCommitExpired() {
     expired.increment();
   }
 
-  void groupEvicted() {
+  @Override
+  public void onGroupEvicted() {
     evictedGroups.increment();
   }
 
-  void transactionalIdEvicted() {
+  @Override
+  public void onTransactionalIdEvicted() {
     evictedIds.increment();
   }
 
-  /**
-   * @param durationMs −1 if the next rebalance began before this one ended
-   */
-  void rebalanced(int partitionsMoved, long durationMs) {
+  @Override
+  public void onRebalanced(int partitionsMoved, long durationMs) {
     moved.increment(partitionsMoved);
     if (durationMs < 0) {
       overtaken.increment();
@@ -71,16 +77,19 @@ final class GroupMeters {
     }
   }
 
-  void loaded(long records, long nanos) {
+  @Override
+  public void onGroupsLoaded(long records, long bytes, long nanos) {
     loadedRecords = records;
     loadSeconds = nanos / NANOS_PER_SECOND;
   }
 
-  void failed() {
+  @Override
+  public void onGroupsFailed() {
     failures.increment();
   }
 
-  void stalled(long ms) {
+  @Override
+  public void onGroupsStalled(long ms) {
     stalls.increment(ms / MS_PER_SECOND);
   }
 }

@@ -8,8 +8,6 @@ import io.micrometer.core.instrument.Timer;
 import io.minikafka.EngineObserver;
 import io.minikafka.PartitionId;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -37,7 +35,6 @@ public class MetricsObserver implements EngineObserver {
   private final Counter fetchedBytes;
   private final Counter skippedOffsets;
   private final RequestMeters requests;
-  private final GroupMeters groups;
   private final Counter connectionsOpened;
   private final Counter rolls;
   private final Counter trims;
@@ -57,12 +54,6 @@ public class MetricsObserver implements EngineObserver {
   private final AtomicLong httpConnections = new AtomicLong();
   private final AtomicLong scannedBytes = new AtomicLong();
   private final AtomicLong cutBytes = new AtomicLong();
-
-  /** Keyed by reason; the reasons are a small fixed set. */
-  private final Map<String, Counter> refused = new ConcurrentHashMap<>();
-
-  /** The same, for the HTTP port. */
-  private final Map<String, Counter> httpRefused = new ConcurrentHashMap<>();
 
   public MetricsObserver(MeterRegistry registry) {
     meters = new Meters(registry);
@@ -87,7 +78,6 @@ public class MetricsObserver implements EngineObserver {
     fetchedBytes = meters.counter(MeterNames.FETCHED_BYTES);
     skippedOffsets = meters.counter(MeterNames.FETCH_LOST_OFFSETS);
     requests = new RequestMeters(meters);
-    groups = new GroupMeters(meters);
     connectionsOpened = meters.counter(MeterNames.CONNECTIONS_OPENED);
     rolls = meters.counter(MeterNames.ROLLS);
     trims = meters.counter(MeterNames.TRIMS);
@@ -233,9 +223,7 @@ public class MetricsObserver implements EngineObserver {
 
   @Override
   public void onConnectionRefused(String reason) {
-    refused
-        .computeIfAbsent(reason, r -> meters.counter(MeterNames.CONNECTIONS_REFUSED, r))
-        .increment();
+    meters.counter(MeterNames.CONNECTIONS_REFUSED, reason).increment();
   }
 
   @Override
@@ -245,53 +233,6 @@ public class MetricsObserver implements EngineObserver {
 
   @Override
   public void onHttpConnectionRefused(String reason, boolean full) {
-    httpRefused
-        .computeIfAbsent(reason, r -> meters.counter(MeterNames.HTTP_CONNECTIONS_REFUSED, r))
-        .increment();
-  }
-
-  @Override
-  public void onCommits(int partitions) {
-    groups.committed(partitions);
-  }
-
-  @Override
-  public void onCommitClamped() {
-    groups.clamped();
-  }
-
-  @Override
-  public void onCommitExpired() {
-    groups.expired();
-  }
-
-  @Override
-  public void onGroupEvicted() {
-    groups.groupEvicted();
-  }
-
-  @Override
-  public void onTransactionalIdEvicted() {
-    groups.transactionalIdEvicted();
-  }
-
-  @Override
-  public void onRebalanced(int partitionsMoved, long durationMs) {
-    groups.rebalanced(partitionsMoved, durationMs);
-  }
-
-  @Override
-  public void onGroupsLoaded(long records, long bytes, long nanos) {
-    groups.loaded(records, nanos);
-  }
-
-  @Override
-  public void onGroupsFailed() {
-    groups.failed();
-  }
-
-  @Override
-  public void onGroupsStalled(long ms) {
-    groups.stalled(ms);
+    meters.counter(MeterNames.HTTP_CONNECTIONS_REFUSED, reason).increment();
   }
 }

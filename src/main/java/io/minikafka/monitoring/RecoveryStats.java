@@ -2,7 +2,7 @@ package io.minikafka.monitoring;
 
 import io.minikafka.EngineObserver;
 import io.minikafka.PartitionId;
-import io.minikafka.broker.BrokerFacts;
+import io.minikafka.broker.BrokerFacts.Recovery;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -31,40 +31,11 @@ public final class RecoveryStats implements EngineObserver {
         scannedBytes.get(),
         cutBytes.get(),
         damagedRanges.get(),
-        offline,
-        seconds);
+        (int) offline,
+        nanos);
   }
 
   public double seconds() {
     return seconds;
-  }
-
-  /**
-   * The result of recovery.
-   *
-   * @param scannedBytes bytes read and verified; 0 after a clean shutdown
-   * @param cutBytes bytes of torn writes that were truncated
-   * @param offline the number of partitions that reject appends
-   */
-  public record Recovery(
-      int topics,
-      int partitions,
-      long scannedBytes,
-      long cutBytes,
-      int damagedRanges,
-      long offline,
-      double seconds) {
-    /** Combines this result with the duration of the whole startup. */
-    public BrokerFacts.Start asPartOf(long startNanos) {
-      return new BrokerFacts.Start(
-          startNanos,
-          (long) (seconds * 1e9),
-          topics,
-          partitions,
-          scannedBytes,
-          cutBytes,
-          damagedRanges,
-          (int) offline);
-    }
   }
 }

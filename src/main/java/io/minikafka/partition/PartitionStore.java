@@ -153,10 +153,6 @@ public interface PartitionStore extends Closeable {
       long lastAppendTime,
       String offline,
       boolean readable) {
-    public Snapshot(
-        int epoch, long start, long durable, long end, long lastAppendTime, String offline) {
-      this(epoch, start, durable, end, lastAppendTime, offline, true);
-    }
 
     public boolean isOffline() {
       return !offline.isEmpty();

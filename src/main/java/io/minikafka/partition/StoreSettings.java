@@ -26,27 +26,6 @@ public record StoreSettings(
     long flushIntervalMs,
     Cleanup cleanup,
     boolean internal) {
-  /** For a topic that clients write. */
-  public StoreSettings(
-      int segmentBytes,
-      long segmentMs,
-      int indexIntervalBytes,
-      long retentionBytes,
-      long retentionMs,
-      FlushPolicy flushPolicy,
-      long flushIntervalMs,
-      Cleanup cleanup) {
-    this(
-        segmentBytes,
-        segmentMs,
-        indexIntervalBytes,
-        retentionBytes,
-        retentionMs,
-        flushPolicy,
-        flushIntervalMs,
-        cleanup,
-        false);
-  }
 
   /** With the usual {@link Cleanup#DEFAULT}. */
   public StoreSettings(
@@ -65,7 +44,8 @@ public record StoreSettings(
         retentionMs,
         flushPolicy,
         flushIntervalMs,
-        Cleanup.DEFAULT);
+        Cleanup.DEFAULT,
+        false);
   }
 
   public StoreSettings withCleanup(Cleanup changed) {

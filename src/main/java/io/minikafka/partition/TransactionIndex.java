@@ -8,68 +8,44 @@ import java.util.function.Predicate;
 
 /** What a store knows about the transactions in its log. Any thread. */
 public interface TransactionIndex {
-  /** For a log that has never held a transaction. */
-  TransactionIndex NONE = new TransactionIndex() {};
 
   /** Whether the log has held a transactional batch. Appending the first one may block. */
-  default boolean inUse() {
-    return false;
-  }
+  boolean inUse();
 
   /** The start of the oldest transaction without a durable outcome, or {@code Long.MAX_VALUE}. */
-  default long firstUnstableOffset() {
-    return Long.MAX_VALUE;
-  }
+  long firstUnstableOffset();
 
   /** Follows the durable offset. Returns whether {@link #firstUnstableOffset} rose. */
-  default boolean advance() {
-    return false;
-  }
+  boolean advance();
 
   /** Oldest first. */
-  default List<OpenTransaction> open() {
-    return List.of();
-  }
+  List<OpenTransaction> open();
 
-  default Optional<OpenTransaction> open(long producerId) {
-    return Optional.empty();
-  }
+  Optional<OpenTransaction> open(long producerId);
 
   /** From this offset on there are only control batches and aborted or open records. */
-  default long committedRecordsEnd() {
-    return Long.MAX_VALUE;
-  }
+  long committedRecordsEnd();
 
   /** Whether aborted records may lie at or after the offset. */
-  default boolean hasAbortedFrom(long offset) {
-    return false;
-  }
+  boolean hasAbortedFrom(long offset);
 
   /**
    * Identifies the aborted batches in a range of stable offsets. May block if {@link
    * #hasAbortedFrom}. Valid only if the log start has not passed {@code from} when this returns.
    */
-  default Predicate<BatchMarker> aborted(long from, long to) throws IOException {
-    return _ -> false;
-  }
+  Predicate<BatchMarker> aborted(long from, long to) throws IOException;
 
   /**
    * Changes when the index drops transactions that compaction has removed. {@link #aborted} is not
    * valid for batches that were read before the change.
    */
-  default long generation() {
-    return 0;
-  }
+  long generation();
 
   /** The first range in doubt that ends after the offset. */
-  default Optional<InDoubt> inDoubt(long offset) {
-    return Optional.empty();
-  }
+  Optional<InDoubt> inDoubt(long offset);
 
   /** Whether acknowledged batches may have been lost before the log was opened. */
-  default boolean mayHaveLostWrites() {
-    return false;
-  }
+  boolean mayHaveLostWrites();
 
   /** Records from {@code firstOffset} on whose control batch may lie in unrepaired corruption. */
   record InDoubt(long firstOffset, long corruptFrom, long corruptTo) {}

@@ -30,11 +30,7 @@ public final class Security {
       boolean enabled,
       Set<String> superUsers,
       boolean useCommonName,
-      long authenticationTimeoutMs) {
-    public static Options defaults(boolean enabled) {
-      return new Options(enabled, Set.of(), false, 10_000);
-    }
-  }
+      long authenticationTimeoutMs) {}
 
   /**
    * @param worker runs what may block

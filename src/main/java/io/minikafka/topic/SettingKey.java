@@ -330,11 +330,6 @@ public enum SettingKey {
     return unit;
   }
 
-  /** Smallest effective value; 0 for a choice. */
-  public long min() {
-    return min;
-  }
-
   /** Smallest value in the broker's startup settings, and in the initial data format. */
   public long staticMin() {
     return switch (this) {

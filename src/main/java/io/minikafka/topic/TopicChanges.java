@@ -7,6 +7,7 @@ import io.minikafka.partition.Partition;
 import io.minikafka.partition.PartitionSettings;
 import io.minikafka.partition.PartitionStores;
 import io.minikafka.result.BrokerError;
+import io.minikafka.result.Futures;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
 import java.util.ArrayList;
@@ -14,7 +15,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -248,14 +248,14 @@ final class TopicChanges {
   }
 
   private static Refusal openError(Throwable failure) {
-    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+    Throwable cause = Futures.cause(failure);
     BrokerError code =
         switch (cause) {
           case OpenFileLimitException e -> BrokerError.LIMIT_REACHED;
           case DiskFullException e -> BrokerError.DISK_FULL;
-          case null, default -> BrokerError.STORAGE_FAILED;
+          default -> BrokerError.STORAGE_FAILED;
         };
-    String reason = cause == null ? "unknown" : String.valueOf(cause.getMessage());
+    String reason = String.valueOf(cause.getMessage());
     return Refusal.of(
         code, "the partitions could not be opened (%s); nothing was changed".formatted(reason));
   }

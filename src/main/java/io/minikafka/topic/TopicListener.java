@@ -8,7 +8,6 @@ import io.minikafka.partition.Partition;
  * already.
  */
 public interface TopicListener {
-  TopicListener NONE = new TopicListener() {};
 
   /** The high watermark of a partition rose. */
   default void onVisible(Partition partition) {}

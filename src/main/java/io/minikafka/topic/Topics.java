@@ -12,6 +12,7 @@ import io.minikafka.partition.PartitionSettings;
 import io.minikafka.partition.PartitionStores;
 import io.minikafka.partition.StoreSettings;
 import io.minikafka.result.BrokerError;
+import io.minikafka.result.Futures;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
 import java.io.IOException;
@@ -20,7 +21,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -58,7 +58,6 @@ public final class Topics {
 
   private final PartitionStores stores;
   private final PartitionSettings defaults;
-  private final Partition.Surroundings around;
   private final Supplier<UUID> ids;
   private final TopicListener listener;
   private final PartitionOpener opener;
@@ -95,7 +94,6 @@ public final class Topics {
       TopicListener listener) {
     this.stores = stores;
     this.defaults = defaults;
-    this.around = around;
     this.ids = ids;
     this.listener = listener;
     this.opener = new PartitionOpener(stores, around, listener::onVisible, start.parallelOpens);
@@ -116,12 +114,7 @@ public final class Topics {
    * @param maxBatchBytes the largest batch that a request can carry; caps max.message.bytes
    */
   public record Start(
-      int parallelOpens, boolean acceptMissingCatalog, long metadataBytes, int maxBatchBytes) {
-    /** Without limits. */
-    public Start(int parallelOpens, boolean acceptMissingCatalog) {
-      this(parallelOpens, acceptMissingCatalog, Long.MAX_VALUE, Integer.MAX_VALUE);
-    }
-  }
+      int parallelOpens, boolean acceptMissingCatalog, long metadataBytes, int maxBatchBytes) {}
 
   /** How far {@link #start} has come. */
   public record Progress(int opened, int total) {}
@@ -378,7 +371,7 @@ public final class Topics {
               if (failure == null) {
                 answer.complete(outcome);
               } else {
-                answer.completeExceptionally(cause(failure));
+                answer.completeExceptionally(Futures.cause(failure));
               }
             });
     return answer;
@@ -437,12 +430,6 @@ public final class Topics {
           return CompletableFuture.allOf(
               Stream.concat(closing, deletions.underWay()).toArray(CompletableFuture<?>[]::new));
         });
-  }
-
-  private static Throwable cause(Throwable failure) {
-    return failure instanceof CompletionException && failure.getCause() != null
-        ? failure.getCause()
-        : failure;
   }
 
   /** Where changes become visible. */

@@ -5,7 +5,4 @@ package io.minikafka.transaction;
  *
  * @param idExpirationMs how long an id without an open transaction is kept
  */
-public record TransactionLimits(int maxIds, int maxTimeoutMs, long idExpirationMs) {
-  public static final TransactionLimits DEFAULTS =
-      new TransactionLimits(100_000, 900_000, 604_800_000);
-}
+public record TransactionLimits(int maxIds, int maxTimeoutMs, long idExpirationMs) {}

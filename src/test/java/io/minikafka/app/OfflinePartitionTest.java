@@ -177,7 +177,7 @@ class OfflinePartitionTest {
   @Test
   void tailFails() throws Exception {
     Tail tail = new Tail(new TailStart.At(50), false, 1, 1);
-    var feed = value(admin().logs().tail(BROKER, "t", UNREADABLE, tail));
+    var feed = value(admin().logs().tail("t", UNREADABLE, tail));
     assertNamesCause(feed.next().get());
     feed.close();
   }

@@ -2,8 +2,8 @@ package io.minikafka.app;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.minikafka.broker.BrokerFacts.Recovery;
 import io.minikafka.coordinator.Status;
-import io.minikafka.monitoring.RecoveryStats.Recovery;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -16,7 +16,7 @@ class StartLineTest {
             + " commit; recovered 1 topic with 3 partitions in 0.042 s, 0 bytes checked, no damage;"
             + " 2 groups from 17 records in 0.003 s",
         line(
-            new Recovery(1, 3, 0, 0, 0, 0, 0.0421),
+            new Recovery(1, 3, 0, 0, 0, 0, 42_100_000),
             new Status.Serving(new Status.Loaded(2, 17, 1000, 3_000_000, List.of()))));
   }
 
@@ -26,7 +26,9 @@ class StartLineTest {
         "minikafka 1.2 serves: data port 9092, HTTP port 8080, data directory /d, flush policy"
             + " commit; recovered 2 topics with 1 partition in 61.500 s, 123456 bytes checked, 1 byte"
             + " of torn tail cut, 2 damaged ranges, 1 partition offline; groups are not served: no room",
-        line(new Recovery(2, 1, 123456, 1, 2, 1, 61.5), new Status.Unavailable("no room")));
+        line(
+            new Recovery(2, 1, 123456, 1, 2, 1, 61_500_000_000L),
+            new Status.Unavailable("no room")));
   }
 
   private static String line(Recovery recovery, Status groups) {

@@ -24,7 +24,6 @@ import io.minikafka.partition.FlushPolicy;
 import io.minikafka.partition.Partition;
 import io.minikafka.partition.PartitionSettings;
 import io.minikafka.partition.StoreSettings;
-import io.minikafka.protocol.Metadata;
 import io.minikafka.result.Result;
 import io.minikafka.security.TestSecurity;
 import io.minikafka.topic.Topic;
@@ -80,7 +79,7 @@ public final class TestBroker implements AutoCloseable {
             new PartitionSettings(store, 1 << 20),
             around,
             UUID::randomUUID,
-            new Topics.Start(1, false),
+            new Topics.Start(1, false, Long.MAX_VALUE, Integer.MAX_VALUE),
             new TopicListener() {
               @Override
               public void onVisible(Partition partition) {
@@ -130,7 +129,8 @@ public final class TestBroker implements AutoCloseable {
         new RequestDispatcher(
             data,
             administration,
-            new BrokerIdentity(CLUSTER, "test", () -> new Metadata.Node(NODE, "localhost", port)));
+            new BrokerIdentity(
+                CLUSTER, "test", () -> new BrokerIdentity.Node(NODE, "localhost", port)));
   }
 
   public List<WireProtocol> protocols() {

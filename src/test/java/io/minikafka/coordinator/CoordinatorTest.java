@@ -251,8 +251,8 @@ class CoordinatorTest {
     rig.commit("g", 2, 700);
     PartitionId offline = new PartitionId(Rig.ORDERS, 1);
     rig.topics.log(
-        new PartitionId(Rig.ORDERS, 0), new PartitionStore.Snapshot(2, 0, 40, 40, 0, ""));
-    rig.topics.log(offline, new PartitionStore.Snapshot(2, 0, 50, 50, 0, "damaged"));
+        new PartitionId(Rig.ORDERS, 0), new PartitionStore.Snapshot(2, 0, 40, 40, 0, "", true));
+    rig.topics.log(offline, new PartitionStore.Snapshot(2, 0, 50, 50, 0, "damaged", true));
     Rig next = rig.restarted();
     assertEquals(40, next.committed("g", 0));
     assertEquals(800, next.committed("g", 1));

@@ -10,12 +10,12 @@ import io.minikafka.group.GroupDescription;
 import io.minikafka.group.GroupEvent;
 import io.minikafka.group.GroupLimits;
 import io.minikafka.group.GroupResult;
+import io.minikafka.group.TestLimits;
 import io.minikafka.group.nativeprotocol.NativeRequest;
 import io.minikafka.group.nativeprotocol.NativeRequest.CommitPart;
 import io.minikafka.group.nativeprotocol.NativeResult;
 import io.minikafka.partition.FakeStore;
 import io.minikafka.result.BrokerError;
-import io.minikafka.transaction.TransactionLimits;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -135,11 +135,12 @@ class GroupMemoryTest {
   }
 
   private Rig rig(long maxBytes, long maxLoadBytes) {
-    var limits = new GroupLimits(1000, 1000, 10, 200, 4096, 100, 60_000, 50, 60_000, 20, maxBytes);
+    var limits =
+        new GroupLimits(1000, 1000, 10, 200, 4096, 100, 60_000, 50, 60_000, 20, maxBytes, false);
     return new Rig(
         store,
         new Rig.FakeTopics(store),
-        new CoordinatorSettings(limits, 600_000, maxLoadBytes, TransactionLimits.DEFAULTS));
+        new CoordinatorSettings(limits, 600_000, maxLoadBytes, TestLimits.TRANSACTIONS));
   }
 
   private void growTopic(int partitions) {

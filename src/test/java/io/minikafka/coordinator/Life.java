@@ -79,15 +79,23 @@ final class Life {
                 disk, clock, clock, worker, forcer, EngineObserver.NONE, reason -> {}));
     StoreSettings store =
         new StoreSettings(
-            1 << 20, Long.MAX_VALUE, 4096, -1, -1, FlushPolicy.COMMIT, 1000, Cleanup.DEFAULT);
+            1 << 20,
+            Long.MAX_VALUE,
+            4096,
+            -1,
+            -1,
+            FlushPolicy.COMMIT,
+            1000,
+            Cleanup.DEFAULT,
+            false);
     topics =
         new Topics(
             logs,
             new PartitionSettings(store, 1 << 20),
             new Partition.Surroundings(clock, clock, worker, EngineObserver.NONE),
             () -> new UUID(7, IDS.incrementAndGet()),
-            new Topics.Start(3, false),
-            TopicListener.NONE);
+            new Topics.Start(3, false, Long.MAX_VALUE, Integer.MAX_VALUE),
+            new TopicListener() {});
     coordinator =
         TestCoordinators.create(
             clock, clock, worker, new GroupTopics(topics, offsetsLog), EngineObserver.NONE);

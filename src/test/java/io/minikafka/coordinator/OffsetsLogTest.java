@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.codec.Bytes;
 import io.minikafka.codec.MalformedException;
-import io.minikafka.coordinator.OffsetsLog.Outcome;
 import io.minikafka.partition.FakeStore;
 import io.minikafka.partition.NoRoomException;
 import io.minikafka.partition.ReadResult;
@@ -21,7 +20,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class OffsetsLogTest {
-  private final List<Outcome> outcomes = new ArrayList<>();
+  private final List<Optional<GroupReply.Failed>> outcomes = new ArrayList<>();
 
   private static void gather(TestLog log, String... keysAndValues) {
     for (String pair : keysAndValues) {
@@ -87,7 +86,7 @@ class OffsetsLogTest {
       assertEquals(batches, log.store.batches.size());
       log.store.force();
     }
-    assertEquals(List.of(new OffsetsLog.Durable()), outcomes);
+    assertEquals(List.of(Optional.empty()), outcomes);
     assertEquals(21, replay(log).size());
     append(log, "a=1");
     log.store.force();
@@ -100,7 +99,7 @@ class OffsetsLogTest {
     append(log, "a=1");
     assertEquals(List.of(), outcomes);
     log.store.force();
-    assertEquals(List.of(new OffsetsLog.Durable()), outcomes);
+    assertEquals(List.of(Optional.empty()), outcomes);
   }
 
   @Test
@@ -135,9 +134,7 @@ class OffsetsLogTest {
     append(log, "a=1");
     log.store.appendFault = Optional.empty();
     append(log, "b=2");
-    assertTrue(
-        outcomes.getFirst() instanceof OffsetsLog.NotDurable refused
-            && refused.error() == BrokerError.DISK_FULL);
+    assertEquals(BrokerError.DISK_FULL, outcomes.getFirst().orElseThrow().error());
     assertEquals(List.of("b=2"), replay(log));
   }
 

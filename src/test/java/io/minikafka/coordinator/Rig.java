@@ -75,7 +75,7 @@ final class Rig {
       all.add(new TopicView(name, id, count, false));
       views = List.copyOf(all);
       for (int i = 0; i < count; i++) {
-        log(new PartitionId(id, i), new PartitionStore.Snapshot(1, 0, end, end, 0, ""));
+        log(new PartitionId(id, i), new PartitionStore.Snapshot(1, 0, end, end, 0, "", true));
       }
     }
 

@@ -2,8 +2,7 @@ package io.minikafka.coordinator;
 
 import io.minikafka.EngineObserver;
 import io.minikafka.Timers;
-import io.minikafka.group.GroupLimits;
-import io.minikafka.transaction.TransactionLimits;
+import io.minikafka.group.TestLimits;
 import java.time.InstantSource;
 import java.util.concurrent.Executor;
 
@@ -13,7 +12,7 @@ public final class TestCoordinators {
 
   public static CoordinatorSettings settings(long sweepIntervalMs) {
     return new CoordinatorSettings(
-        GroupLimits.DEFAULTS, sweepIntervalMs, Long.MAX_VALUE, TransactionLimits.DEFAULTS);
+        TestLimits.GROUPS, sweepIntervalMs, Long.MAX_VALUE, TestLimits.TRANSACTIONS);
   }
 
   public static Coordinator create(

@@ -50,7 +50,15 @@ final class TestLog {
   static PartitionSettings settings() {
     StoreSettings settings =
         new StoreSettings(
-            1 << 20, Long.MAX_VALUE, 4096, -1, -1, FlushPolicy.COMMIT, 1000, Cleanup.DEFAULT);
+            1 << 20,
+            Long.MAX_VALUE,
+            4096,
+            -1,
+            -1,
+            FlushPolicy.COMMIT,
+            1000,
+            Cleanup.DEFAULT,
+            false);
     return new PartitionSettings(settings, 60 << 20);
   }
 

@@ -97,7 +97,7 @@ class AtomicFileTest {
       return true;
     } catch (ForgetfulDisk.PowerFailure e) {
       return false;
-    } catch (ForceFailedException e) {
+    } catch (FsyncFailedException e) {
       assertInstanceOf(ForgetfulDisk.PowerFailure.class, e.getCause());
       return false;
     }

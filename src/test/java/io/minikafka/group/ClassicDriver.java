@@ -33,7 +33,7 @@ final class ClassicDriver {
   static final int WINDOW_MS = 50;
   static final PartitionId PARTITION = new PartitionId(new UUID(1, 1), 0);
   static final GroupLimits LIMITS =
-      new GroupLimits(10, 5, 10, 200, 4096, 100, 60_000, WINDOW_MS, 1_000, 20, 65_536);
+      new GroupLimits(10, 5, 10, 200, 4096, 100, 60_000, WINDOW_MS, 1_000, 20, 65_536, false);
   private static final TopicsView TOPICS =
       TopicsView.of(List.of(new TopicsView.TopicView("t", PARTITION.topicId(), 1, false)));
 
@@ -53,13 +53,13 @@ final class ClassicDriver {
     waiting.values().forEach(response -> response.complete("disconnected"));
     waiting.clear();
     groups = replay(true);
-    keep(groups.opened(topics, nowMs, nowMs));
+    keep(groups.opened(topics, Optional.empty(), nowMs, nowMs));
   }
 
   Groups replay(boolean compacted) {
     var latest = new LinkedHashMap<GroupRecord.Key, GroupRecord>();
     log.forEach(record -> latest.putLast(record.key(), record));
-    Groups replayed = new Groups(GroupProtocols.ALL, LIMITS);
+    Groups replayed = new Groups(GroupProtocols.ALL, LIMITS, TestLimits.TRANSACTIONS);
     (compacted ? latest.values() : log).forEach(replayed::replay);
     return replayed;
   }

@@ -53,9 +53,7 @@ final class GroupWorld {
     this.assignor = pick(List.of("range", "round-robin", "sticky"));
     broker =
         new SimBroker(
-            SimBroker.limits(chance(2) ? GroupLimits.DEFAULTS.joinWindowMs() : 0),
-            fault,
-            this::route);
+            SimBroker.limits(chance(2) ? TestLimits.GROUPS.joinWindowMs() : 0), fault, this::route);
     topics = new WorldTopics(random);
     promises = new Promises(broker, topics, members);
     operator = new Operator(this, broker, topics, this::event, this::overrule);

@@ -14,6 +14,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
@@ -22,7 +23,8 @@ class LargeGroupTest {
   private static final int MEMBERS = 1000;
   private static final int PARTITIONS = 10_000;
 
-  private final Groups groups = new Groups(GroupProtocols.ALL, GroupLimits.DEFAULTS);
+  private final Groups groups =
+      new Groups(GroupProtocols.ALL, TestLimits.GROUPS, TestLimits.TRANSACTIONS);
   private final Map<Long, String> tickets = new HashMap<>();
   private final Map<String, List<PartitionId>> lists = new HashMap<>();
   private final Map<String, Long> numbers = new HashMap<>();
@@ -33,7 +35,10 @@ class LargeGroupTest {
   @Test
   void thousandMembersShareTenThousandPartitions() {
     groups.opened(
-        TopicsView.of(List.of(new TopicView("a", new UUID(0, 1), PARTITIONS, false))), 0, 0);
+        TopicsView.of(List.of(new TopicView("a", new UUID(0, 1), PARTITIONS, false))),
+        Optional.empty(),
+        0,
+        0);
     for (int i = 0; i < MEMBERS; i++) {
       join("m" + i);
       nowMs++;

@@ -33,7 +33,7 @@ final class Script {
   private final List<GroupRecord> log = new ArrayList<>();
   private final Map<String, Long> connections = new HashMap<>();
   private Groups groups;
-  private GroupLimits limits = GroupLimits.DEFAULTS;
+  private GroupLimits limits = TestLimits.GROUPS;
   private long nowMs;
   private long deadlineMs = Long.MAX_VALUE;
   private long tickets;
@@ -52,8 +52,8 @@ final class Script {
   }
 
   Script() {
-    groups = new Groups(GroupProtocols.ALL, limits);
-    groups.opened(TopicsView.EMPTY, 0, 0).records().forEach(log::add);
+    groups = new Groups(GroupProtocols.ALL, limits, TestLimits.TRANSACTIONS);
+    groups.opened(TopicsView.EMPTY, Optional.empty(), 0, 0).records().forEach(log::add);
   }
 
   List<String> play(List<String> lines) {
@@ -130,7 +130,7 @@ final class Script {
   }
 
   private void limits(Words words) {
-    GroupLimits d = GroupLimits.DEFAULTS;
+    GroupLimits d = TestLimits.GROUPS;
     limits =
         new GroupLimits(
             (int) words.number("groups", d.maxGroups()),
@@ -143,7 +143,8 @@ final class Script {
             (int) words.number("window", d.joinWindowMs()),
             words.number("retention", d.offsetsRetentionMs()),
             (int) words.number("rebalances", d.maxRebalances()),
-            words.number("bytes", d.maxBytes()));
+            words.number("bytes", d.maxBytes()),
+            false);
     restart();
   }
 
@@ -316,12 +317,12 @@ final class Script {
 
   private void restart() {
     List<GroupRecord> before = groups.snapshot();
-    groups = new Groups(GroupProtocols.ALL, limits);
+    groups = new Groups(GroupProtocols.ALL, limits, TestLimits.TRANSACTIONS);
     log.forEach(groups::replay);
     if (!groups.snapshot().equals(before)) {
       throw new AssertionError("replayed " + groups.snapshot() + "\nlive was " + before);
     }
-    take(groups.opened(TopicsView.of(topics.values()), nowMs, nowMs));
+    take(groups.opened(TopicsView.of(topics.values()), Optional.empty(), nowMs, nowMs));
   }
 
   private void event(GroupEvent event) {

@@ -56,11 +56,11 @@ final class SimBroker {
     this.limits = limits;
     this.fault = fault;
     this.network = network;
-    this.groups = new Groups(GroupProtocols.ALL, limits);
+    this.groups = new Groups(GroupProtocols.ALL, limits, TestLimits.TRANSACTIONS);
   }
 
   static GroupLimits limits(int joinWindowMs) {
-    GroupLimits usual = GroupLimits.DEFAULTS;
+    GroupLimits usual = TestLimits.GROUPS;
     return new GroupLimits(
         usual.maxGroups(),
         usual.maxMembers(),
@@ -72,7 +72,8 @@ final class SimBroker {
         joinWindowMs,
         usual.offsetsRetentionMs(),
         usual.maxRebalances(),
-        usual.maxBytes());
+        usual.maxBytes(),
+        false);
   }
 
   Groups groups() {
@@ -131,13 +132,13 @@ final class SimBroker {
           .filter(record -> !(record instanceof GroupRecord.Tombstone))
           .forEach(log::add);
     }
-    groups = new Groups(GroupProtocols.ALL, limits);
+    groups = new Groups(GroupProtocols.ALL, limits, TestLimits.TRANSACTIONS);
     log.stream().map(SimBroker::throughBytes).forEach(groups::replay);
     List<GroupRecord> after = groups.snapshot();
     if (comparable && !before.equals(after)) {
       throw new AssertionError("replayed " + after + "\nlive was " + before);
     }
-    take(groups.opened(topics, nowMs, wallMs));
+    take(groups.opened(topics, Optional.empty(), nowMs, wallMs));
   }
 
   private static GroupRecord throughBytes(GroupRecord record) {

@@ -48,7 +48,7 @@ class BatchFuzzTest {
       batch =
           KafkaBatches.validate(
               wire.limit() < KafkaBatch.RECORDS ? wire : KafkaBatches.seal(wire),
-              TimestampPolicy.ANY,
+              KafkaBatches.ANY_TIMESTAMP,
               0);
     } catch (InvalidBatchException rejected) {
       assertNotEquals(InvalidBatchException.Reason.UNSUPPORTED_COMPRESSION_TYPE, rejected.reason());

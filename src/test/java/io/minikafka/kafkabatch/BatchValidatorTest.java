@@ -48,7 +48,8 @@ class BatchValidatorTest {
   }
 
   private static Reason rejection(ByteBuffer wire) {
-    return assertThrows(InvalidBatchException.class, () -> validate(wire, TimestampPolicy.ANY, 0))
+    return assertThrows(
+            InvalidBatchException.class, () -> validate(wire, KafkaBatches.ANY_TIMESTAMP, 0))
         .reason();
   }
 
@@ -59,7 +60,7 @@ class BatchValidatorTest {
     CheckedBatch batch =
         validate(
             seal(wire(codec, RECORDS).putLong(KafkaBatch.MAX_TIMESTAMP, -1)),
-            TimestampPolicy.ANY,
+            KafkaBatches.ANY_TIMESTAMP,
             0);
 
     assertEquals(wire(codec, RECORDS), KafkaBatch.unwrap(batch.buffer(), batch.entriesAt()));
@@ -87,7 +88,7 @@ class BatchValidatorTest {
         List.of(
             around(Compression.SNAPPY, 3, Snappy.compress(plain)),
             around(Compression.LZ4, 3, lz4.toByteArray()))) {
-      assertEquals(3000, validate(wire, TimestampPolicy.ANY, 0).maxTimestamp());
+      assertEquals(3000, validate(wire, KafkaBatches.ANY_TIMESTAMP, 0).maxTimestamp());
     }
   }
 
@@ -150,7 +151,7 @@ class BatchValidatorTest {
         batch.buffer(),
         KafkaBatch.PREFIX_BYTES,
         batch.bytes() - KafkaBatch.PREFIX_BYTES,
-        TimestampPolicy.ANY,
+        KafkaBatches.ANY_TIMESTAMP,
         0,
         false);
     long allocated = threads.getCurrentThreadAllocatedBytes() - before;

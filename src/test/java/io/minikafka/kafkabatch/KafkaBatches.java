@@ -10,6 +10,9 @@ import org.apache.kafka.common.record.internal.SimpleRecord;
 
 /** Builds batches with kafka-clients, as an independent encoder. */
 public final class KafkaBatches {
+  static final TimestampPolicy ANY_TIMESTAMP =
+      new TimestampPolicy(false, Long.MAX_VALUE, Long.MAX_VALUE);
+
   private KafkaBatches() {}
 
   /** The batch as a producer sends it. */
@@ -22,7 +25,7 @@ public final class KafkaBatches {
 
   public static CheckedBatch checked(Compression codec, SimpleRecord... records) {
     try {
-      return validate(wire(codec, records), TimestampPolicy.ANY, 0);
+      return validate(wire(codec, records), ANY_TIMESTAMP, 0);
     } catch (InvalidBatchException e) {
       throw new AssertionError(e);
     }
@@ -40,7 +43,7 @@ public final class KafkaBatches {
   /** What a native reader receives for these log entries. */
   public static ByteBuffer expand(ByteBuffer entries, long from, int maxBytes) throws IOException {
     try (OutputBuffer out = new OutputBuffer(16)) {
-      BatchExpansion.expand(entries, from, maxBytes, true, out);
+      BatchExpansion.expand(entries, from, maxBytes, true, _ -> false, out);
       return out.toHeap();
     }
   }

@@ -168,8 +168,7 @@ class StoredKafkaBatchesTest {
         assertThrows(
             DamagedRangeException.class, () -> NativeReader.read(broker.address(), topic, 1, 1));
       }
-      case "verify" ->
-          drain(broker.controls().logs().verify(Caller.BROKER, topic, OptionalInt.empty()));
+      case "verify" -> drain(broker.controls().logs().verify(topic, OptionalInt.empty()));
       default -> assertEquals(List.of("2:c=3"), tail(new TailStart.Since(0)));
     }
     done(
@@ -251,10 +250,7 @@ class StoredKafkaBatchesTest {
     List<String> records = new ArrayList<>();
     for (TailItem item :
         drain(
-            broker
-                .controls()
-                .logs()
-                .tail(Caller.BROKER, topic, 0, new Tail(start, false, 100, Tail.MAX_RATE)))) {
+            broker.controls().logs().tail(topic, 0, new Tail(start, false, 100, Tail.MAX_RATE)))) {
       if (item instanceof TailItem.Record record) {
         records.add(
             NativeReader.describe(

@@ -37,7 +37,7 @@ public final class TransactionalBatches {
           MemoryRecords.withTransactionalRecords(
                   Compression.NONE, producer, (short) epoch, sequence, all)
               .buffer(),
-          TimestampPolicy.ANY,
+          KafkaBatches.ANY_TIMESTAMP,
           1);
     } catch (IOException e) {
       throw new UncheckedIOException(e);

@@ -10,7 +10,7 @@ import io.minikafka.EngineObserver;
 import io.minikafka.PartitionId;
 import io.minikafka.disk.AlreadyLockedException;
 import io.minikafka.disk.DiskFullException;
-import io.minikafka.disk.ForceFailedException;
+import io.minikafka.disk.FsyncFailedException;
 import io.minikafka.disk.NewerVersionException;
 import io.minikafka.log.file.Checkpoint;
 import io.minikafka.log.file.CheckpointEntry;
@@ -163,7 +163,7 @@ class LogDirectoryTest {
           }
         };
 
-    assertThrows(ForceFailedException.class, () -> store.trimTo(1));
+    assertThrows(FsyncFailedException.class, () -> store.trimTo(1));
 
     assertTrue(store.snapshot().isOffline());
   }

@@ -15,12 +15,15 @@ class BrokerObserverTest {
   /** A report that nobody passes on would be lost without a trace. */
   @Test
   void everyReportOfTheEngineIsPassedOn() {
-    assertEquals(methods(EngineObserver.class), overriddenBy(BrokerObserver.class));
+    assertEquals(
+        methods(EngineObserver.class),
+        overriddenBy(BrokerObserver.class, MetricsObserver.class, GroupMeters.class));
   }
 
-  private static Set<String> overriddenBy(Class<?> type) {
+  private static Set<String> overriddenBy(Class<?>... types) {
     Set<String> reports = methods(EngineObserver.class);
-    return Stream.concat(methods(type).stream(), methods(type.getSuperclass()).stream())
+    return Stream.of(types)
+        .flatMap(type -> methods(type).stream())
         .filter(reports::contains)
         .collect(Collectors.toCollection(TreeSet::new));
   }

@@ -16,7 +16,7 @@ class EngineGaugesTest {
     List<Topic> topics =
         List.of(
             StillTopics.of("a", 2),
-            StillTopics.of("b", 3, new Snapshot(1, 0, 0, 0, 0, "a force failed")));
+            StillTopics.of("b", 3, new Snapshot(1, 0, 0, 0, 0, "a force failed", true)));
     OneOfEach.gauges().register(registry, () -> topics);
     assertEquals(2, value("minikafka.topics"));
     assertEquals(5, value("minikafka.partitions"));

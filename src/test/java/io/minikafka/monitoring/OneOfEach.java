@@ -26,6 +26,7 @@ final class OneOfEach {
     new TopicMeters(registry, 10).onCreated(topic);
     new ScrubMeters(() -> 1, () -> 2, () -> 3).register(registry);
     new TransactionGauges(registry, StillCoordinator.make(), InstantSource.system());
+    new GroupMeters(registry);
     new GroupGauges(registry, StillCoordinator.make(), 10);
     LagMeters lags = new LagMeters(registry, 10);
     lags.begin();

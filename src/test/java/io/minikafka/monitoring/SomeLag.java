@@ -37,14 +37,23 @@ final class SomeLag {
             7,
             "range",
             0,
-            lag.partitions().size());
+            lag.partitions().size(),
+            GroupSummary.Kind.NATIVE,
+            "");
     return new GroupLag(summary, 0, 0, 0, OptionalLong.empty(), lag.partitions());
   }
 
   static GroupLag group(String group, int uncommitted, List<PartitionLag> partitions) {
     return new GroupLag(
         new GroupSummary(
-            group, GroupSummary.State.EMPTY, 7, "range", 2, partitions.size() - uncommitted),
+            group,
+            GroupSummary.State.EMPTY,
+            7,
+            "range",
+            2,
+            partitions.size() - uncommitted,
+            GroupSummary.Kind.NATIVE,
+            ""),
         0,
         0,
         uncommitted,

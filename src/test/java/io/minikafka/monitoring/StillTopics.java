@@ -22,7 +22,7 @@ import java.util.stream.IntStream;
  * segments.
  */
 final class StillTopics {
-  static final Snapshot SNAPSHOT = new Snapshot(1, 3, 5, 9, 0, "");
+  static final Snapshot SNAPSHOT = new Snapshot(1, 3, 5, 9, 0, "", true);
   static final LogStats STATS = new LogStats(700, 2);
 
   private static final PartitionSettings SETTINGS =

@@ -135,7 +135,8 @@ public abstract class DataPortHarness {
 
   @BeforeEach
   void startPort() throws Exception {
-    memory = new NetMemory(settings().totalInFlightBytes(), requestHeapBytes());
+    memory =
+        new NetMemory(settings().totalInFlightBytes(), requestHeapBytes(), _ -> Optional.empty());
     broker = new TestBroker(directory, policy(), limits(), timers, worker, memory, observed);
     server = new DataServer(vertx, settings(), memory, broker.data, protocols(), CLOCK, () -> 8123);
     if (usesTls()) {

@@ -3,7 +3,7 @@ package io.minikafka.net;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.minikafka.group.GroupLimits;
+import io.minikafka.group.TestLimits;
 import io.minikafka.net.GroupWire.Joined0;
 import io.minikafka.net.GroupWire.List1;
 import io.minikafka.net.GroupWire.Owned;
@@ -165,7 +165,7 @@ class GroupBadInputTest extends GroupPortHarness {
 
   @Test
   void moreMembersThanTheBound() throws Exception {
-    int bound = GroupLimits.DEFAULTS.maxMembers();
+    int bound = TestLimits.GROUPS.maxMembers();
     joinMany(bound, i -> GroupWire.join1("g", "m" + i, 600_000, "orders"));
     assertRefused(
         GroupWire.join1("g", "one-more", 600_000, "orders"),
@@ -175,7 +175,7 @@ class GroupBadInputTest extends GroupPortHarness {
 
   @Test
   void moreGroupsThanTheBound() throws Exception {
-    int bound = GroupLimits.DEFAULTS.maxGroups();
+    int bound = TestLimits.GROUPS.maxGroups();
     // The neighbour's is one of them.
     joinMany(bound - 1, i -> GroupWire.join1("g" + i, "m", 600_000, "orders"));
     assertRefused(

@@ -9,6 +9,7 @@ import io.minikafka.partition.FlushPolicy;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
@@ -39,7 +40,7 @@ final class PortProcess {
     NetSettings settings =
         new NetSettings(
             "127.0.0.1", 0, 2, 1 << 20, 10_000, 0, 10_000, 10_000, 1 << 20, 8 << 20, 1 << 14, 0);
-    NetMemory memory = new NetMemory(settings.totalInFlightBytes(), 1 << 20);
+    NetMemory memory = new NetMemory(settings.totalInFlightBytes(), 1 << 20, _ -> Optional.empty());
     TestBroker broker =
         new TestBroker(
             Path.of(args[0]),

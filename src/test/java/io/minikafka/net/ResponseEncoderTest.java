@@ -34,6 +34,7 @@ import java.nio.channels.Channels;
 import java.nio.channels.WritableByteChannel;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -51,7 +52,7 @@ class ResponseEncoderTest {
 
   @TempDir Path directory;
 
-  private final NetMemory memory = new NetMemory(64 << 20, 1 << 20);
+  private final NetMemory memory = new NetMemory(64 << 20, 1 << 20, _ -> Optional.empty());
   private final EmbeddedChannel channel = new EmbeddedChannel(new ChannelInboundHandlerAdapter());
   private final ChannelHandlerContext socket = channel.pipeline().firstContext();
   private final ResponseEncoder encoder =

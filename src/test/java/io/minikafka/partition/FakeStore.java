@@ -72,7 +72,7 @@ public class FakeStore implements PartitionStore {
   private long size;
 
   public FakeStore() {
-    this(new Snapshot(1, 0, 0, 0, Long.MIN_VALUE, ""));
+    this(new Snapshot(1, 0, 0, 0, Long.MIN_VALUE, "", true));
   }
 
   public FakeStore(Snapshot opened) {
@@ -111,7 +111,7 @@ public class FakeStore implements PartitionStore {
 
   @Override
   public TransactionIndex transactions() {
-    return TransactionIndex.NONE;
+    return new NoTransactions();
   }
 
   @Override
@@ -175,7 +175,8 @@ public class FakeStore implements PartitionStore {
       }
       size += batch.bytes();
     }
-    snapshot = new Snapshot(was.epoch(), was.start(), was.durable(), end, time, was.offline());
+    snapshot =
+        new Snapshot(was.epoch(), was.start(), was.durable(), end, time, was.offline(), true);
   }
 
   /** Override together with {@link #readBytes} to keep the bytes elsewhere. */
@@ -232,7 +233,8 @@ public class FakeStore implements PartitionStore {
   private synchronized void publish(long start, long durable) {
     Snapshot was = snapshot;
     snapshot =
-        new Snapshot(was.epoch(), start, durable, was.end(), was.lastAppendTime(), was.offline());
+        new Snapshot(
+            was.epoch(), start, durable, was.end(), was.lastAppendTime(), was.offline(), true);
   }
 
   public void goOffline(String reason) {
@@ -376,7 +378,8 @@ public class FakeStore implements PartitionStore {
             Math.min(was.durable(), end),
             end,
             was.lastAppendTime(),
-            "");
+            "",
+            true);
   }
 
   @Override

@@ -212,7 +212,7 @@ public final class FakeStores implements PartitionStores {
     private @Nullable DiskFile file;
 
     OpenStore(PartitionId id, long end) {
-      super(new Snapshot(1, 0, end, end, Long.MIN_VALUE, ""));
+      super(new Snapshot(1, 0, end, end, Long.MIN_VALUE, "", true));
       this.id = id;
       forceOnFlush = true;
     }

@@ -153,6 +153,6 @@ class PartitionRefusalsTest {
 
   private static PartitionStore.Snapshot opened(
       int epoch, long start, long durable, long end, long lastAppendTime) {
-    return new PartitionStore.Snapshot(epoch, start, durable, end, lastAppendTime, "");
+    return new PartitionStore.Snapshot(epoch, start, durable, end, lastAppendTime, "", true);
   }
 }

@@ -323,7 +323,7 @@ class PartitionTest {
 
   private static PartitionStore.Snapshot opened(
       int epoch, long start, long durable, long end, long lastAppendTime) {
-    return new PartitionStore.Snapshot(epoch, start, durable, end, lastAppendTime, "");
+    return new PartitionStore.Snapshot(epoch, start, durable, end, lastAppendTime, "", true);
   }
 
   private static BatchMarker marker(ByteBuffer bytes) {

@@ -4,6 +4,7 @@ import io.minikafka.EngineObserver;
 import io.minikafka.Timers;
 import io.minikafka.partition.FakeStores;
 import io.minikafka.partition.MetaStore;
+import java.util.Set;
 
 /** Security for test brokers. Changes and hashing run on the calling thread. */
 public final class TestSecurity {
@@ -11,7 +12,7 @@ public final class TestSecurity {
 
   public static Security of(boolean enabled, MetaStore meta, Timers timers) {
     return new Security(
-        Security.Options.defaults(enabled),
+        new Security.Options(enabled, Set.of(), false, 10_000),
         new Security.Surroundings(
             meta, Runnable::run, Runnable::run, timers, new EngineObserver() {}));
   }

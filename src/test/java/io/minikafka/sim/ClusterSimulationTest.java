@@ -95,6 +95,7 @@ class ClusterSimulationTest {
     steps.addAll(List.of(Step.WAIT, Step.SETTLE, Step.WAIT, Step.SETTLE, Step.APPEND, Step.SETTLE));
     Cleanup cleanup = new Cleanup(policy, 5_000, 0, 0);
     return new Script(
-        new StoreSettings(1500, 3_000, 200, 6_000, -1, FlushPolicy.NONE, 500, cleanup), steps);
+        new StoreSettings(1500, 3_000, 200, 6_000, -1, FlushPolicy.NONE, 500, cleanup, false),
+        steps);
   }
 }

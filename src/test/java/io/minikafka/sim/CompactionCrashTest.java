@@ -46,7 +46,8 @@ class CompactionCrashTest {
     }
     Cleanup cleanup = new Cleanup(CleanupPolicy.COMPACT, 5_000, 0, 0);
     return new Script(
-        new StoreSettings(SEGMENT_BYTES, SEGMENT_MS, 200, -1, -1, policy, 500, cleanup), steps);
+        new StoreSettings(SEGMENT_BYTES, SEGMENT_MS, 200, -1, -1, policy, 500, cleanup, false),
+        steps);
   }
 
   @ParameterizedTest

@@ -14,7 +14,7 @@ final class EarlyStore extends ForwardingStore {
   public Snapshot snapshot() {
     Snapshot now = to.snapshot();
     return new Snapshot(
-        now.epoch(), now.start(), now.end(), now.end(), now.lastAppendTime(), now.offline());
+        now.epoch(), now.start(), now.end(), now.end(), now.lastAppendTime(), now.offline(), true);
   }
 
   @Override

@@ -75,7 +75,7 @@ final class ModelLog {
   private int lastEpochKept;
 
   /** The last state seen in this life. */
-  private Snapshot last = new Snapshot(0, 0, 0, 0, Long.MIN_VALUE, "");
+  private Snapshot last = new Snapshot(0, 0, 0, 0, Long.MIN_VALUE, "", true);
 
   private long lastHighWatermark;
 
@@ -295,7 +295,7 @@ final class ModelLog {
   /** A new process has opened the partition; {@link #observe} of all its records follows. */
   void walkBegins() {
     walk = Optional.of(new HashMap<>());
-    last = new Snapshot(0, 0, 0, 0, Long.MIN_VALUE, "");
+    last = new Snapshot(0, 0, 0, 0, Long.MIN_VALUE, "", true);
     lastHighWatermark = 0;
   }
 

@@ -11,6 +11,7 @@ import io.minikafka.partition.AppendTimeLookup;
 import io.minikafka.partition.FakeMaintenance;
 import io.minikafka.partition.FlushPolicy;
 import io.minikafka.partition.NoRoomException;
+import io.minikafka.partition.NoTransactions;
 import io.minikafka.partition.PartitionStore;
 import io.minikafka.partition.ProducerStates;
 import io.minikafka.partition.ReadResult;
@@ -44,7 +45,7 @@ final class PlainStore implements PartitionStore {
   private StoreSettings settings;
   private @Nullable DiskFile file;
   private @Nullable Listener listener;
-  private Snapshot snapshot = new Snapshot(1, 0, 0, 0, Long.MIN_VALUE, "");
+  private Snapshot snapshot = new Snapshot(1, 0, 0, 0, Long.MIN_VALUE, "", true);
   private int size;
   private boolean flushing;
   private boolean closed;
@@ -85,7 +86,7 @@ final class PlainStore implements PartitionStore {
     file.write(in.slice(0, size), 0);
     file.force();
     // A start above the end: what lies between was trimmed and need not have survived.
-    snapshot = new Snapshot(lastEpoch + 1, Math.min(start, end), end, end, appendTime, "");
+    snapshot = new Snapshot(lastEpoch + 1, Math.min(start, end), end, end, appendTime, "", true);
     writeState(snapshot.start());
   }
 
@@ -168,7 +169,8 @@ final class PlainStore implements PartitionStore {
             snapshot.durable(),
             last.nextOffset(),
             last.appendTime(),
-            "");
+            "",
+            true);
     if (settings.flushPolicy() == FlushPolicy.INTERVAL) {
       stores.timers.after(settings.flushIntervalMs() * INTERVAL_NANOS_PER_MS, () -> flush(1));
     }
@@ -226,7 +228,8 @@ final class PlainStore implements PartitionStore {
             snapshot.durable(),
             snapshot.end(),
             snapshot.lastAppendTime(),
-            reason);
+            reason,
+            true);
     if (listener != null) {
       listener.onOffline(reason);
     }
@@ -273,7 +276,8 @@ final class PlainStore implements PartitionStore {
               to,
               snapshot.end(),
               snapshot.lastAppendTime(),
-              "");
+              "",
+              true);
       if (listener != null) {
         listener.onDurable(to);
       }
@@ -368,7 +372,8 @@ final class PlainStore implements PartitionStore {
               before.durable(),
               before.end(),
               before.lastAppendTime(),
-              before.offline());
+              before.offline(),
+              true);
       if (listener != null) {
         listener.onStart(offset);
       }
@@ -403,7 +408,7 @@ final class PlainStore implements PartitionStore {
 
   @Override
   public TransactionIndex transactions() {
-    return TransactionIndex.NONE;
+    return new NoTransactions();
   }
 
   @Override

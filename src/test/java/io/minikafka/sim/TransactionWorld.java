@@ -110,15 +110,15 @@ final class TransactionWorld {
     var stores = stack.open(process);
     var defaults =
         new StoreSettings(
-            2048, Long.MAX_VALUE, 256, -1, -1, FlushPolicy.COMMIT, 1000, Cleanup.DEFAULT);
+            2048, Long.MAX_VALUE, 256, -1, -1, FlushPolicy.COMMIT, 1000, Cleanup.DEFAULT, false);
     Topics topics =
         new Topics(
             stores,
             new PartitionSettings(defaults, 1 << 20),
             process.surroundings(),
             () -> new UUID(7, ++ids),
-            new Topics.Start(3, false),
-            TopicListener.NONE);
+            new Topics.Start(3, false, Long.MAX_VALUE, Integer.MAX_VALUE),
+            new TopicListener() {});
     await(topics.start());
     if (partitions == null) {
       await(topics.create("flushed", 1, List.of(), false));

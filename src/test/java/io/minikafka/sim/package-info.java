@@ -1,12 +1,10 @@
 /**
- * A world that can be replayed by its seed: a disk that loses what was not forced, a clock moved by
- * hand, executors that run in a seeded order, and a model of what a partition promises.
+ * Deterministic simulation: a seed fixes the order of all tasks, the clock and what a crash loses.
  *
- * <p>Doors: {@link io.minikafka.sim.SimDisk}, {@link io.minikafka.sim.SimClock}, {@link
- * io.minikafka.sim.SimExecutor} (the seams of the engine, for any test), {@link
- * io.minikafka.sim.World} (random lives of partitions, compared with {@link
- * io.minikafka.sim.ModelLog}), {@link io.minikafka.sim.PartitionStoreContract} (what every store
- * must do). Everything runs on the test's one thread.
+ * <p>Any test can give the engine a {@link io.minikafka.sim.SimDisk}, {@link
+ * io.minikafka.sim.SimClock} and {@link io.minikafka.sim.SimExecutor}. {@link
+ * io.minikafka.sim.World} runs random operations and compares them with {@link
+ * io.minikafka.sim.ModelLog}. Everything runs on the test's thread.
  */
 @NullMarked
 package io.minikafka.sim;

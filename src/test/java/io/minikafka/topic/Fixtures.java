@@ -31,7 +31,8 @@ public final class Fixtures {
               64 << 20, 604_800_000, 4096, 1_000_000, 86_400_000, FlushPolicy.NONE, 1000),
           32 << 20);
 
-  public static final Topics.Start START = new Topics.Start(4, false);
+  public static final Topics.Start START =
+      new Topics.Start(4, false, Long.MAX_VALUE, Integer.MAX_VALUE);
 
   private Fixtures() {}
 
@@ -41,7 +42,7 @@ public final class Fixtures {
   }
 
   public static Topics topics(FakeStores stores, Executor worker) {
-    return topics(stores, worker, TopicListener.NONE);
+    return topics(stores, worker, new TopicListener() {});
   }
 
   public static Topics topics(FakeStores stores, Executor worker, TopicListener listener) {

@@ -45,8 +45,8 @@ class MissingCatalogTest {
         Fixtures.DEFAULTS,
         Fixtures.surroundings(Runnable::run),
         () -> new UUID(8, 1),
-        new Topics.Start(1, /* acceptMissingCatalog= */ true),
-        TopicListener.NONE);
+        new Topics.Start(1, /* acceptMissingCatalog= */ true, Long.MAX_VALUE, Integer.MAX_VALUE),
+        new TopicListener() {});
   }
 
   @Test

@@ -59,8 +59,8 @@ final class SimBroker {
             Fixtures.DEFAULTS,
             new Partition.Surroundings(clock, clock, worker, EngineObserver.NONE),
             () -> new UUID(7, IDS.incrementAndGet()),
-            new Topics.Start(3, false),
-            TopicListener.NONE);
+            new Topics.Start(3, false, Long.MAX_VALUE, Integer.MAX_VALUE),
+            new TopicListener() {});
   }
 
   /**

@@ -246,7 +246,7 @@ class TopicSettingsTest {
     Cleanup cleanup = new Cleanup(CleanupPolicy.COMPACT_DELETE, 12, 0.25, 13, 14);
     assertEquals(
         new PartitionSettings(
-            new StoreSettings(2048, 7, 8, 9, 10, FlushPolicy.INTERVAL, 11, cleanup),
+            new StoreSettings(2048, 7, 8, 9, 10, FlushPolicy.INTERVAL, 11, cleanup, false),
             4096,
             new TimestampPolicy(true, 15, 16)),
         own.over(DEFAULTS));

@@ -55,8 +55,8 @@ class TopicsStartTest {
             Fixtures.DEFAULTS,
             Fixtures.surroundings(worker),
             () -> new UUID(1, 1),
-            new Topics.Start(1, false),
-            TopicListener.NONE);
+            new Topics.Start(1, false, Long.MAX_VALUE, Integer.MAX_VALUE),
+            new TopicListener() {});
     CompletableFuture<Void> started = topics.start();
     assertEquals(new Topics.Progress(0, 0), topics.progress());
     worker.runNext();
@@ -238,7 +238,7 @@ class TopicsStartTest {
             Fixtures.surroundings(Runnable::run),
             () -> new UUID(7, stores.lastId.incrementAndGet()),
             new Topics.Start(1, false, 64 << 10, Integer.MAX_VALUE),
-            TopicListener.NONE);
+            new TopicListener() {});
     topics.start().join();
 
     assertEquals(30, topics.topic("t").orElseThrow().partitions().size());

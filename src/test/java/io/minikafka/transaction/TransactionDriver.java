@@ -19,6 +19,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongFunction;
@@ -53,12 +54,13 @@ final class TransactionDriver {
     groups =
         new Groups(
             GroupProtocols.ALL,
-            new GroupLimits(10, 5, 10, 200, 4096, 100, 60_000, 0, 1_000, 20, 65_536),
+            new GroupLimits(10, 5, 10, 200, 4096, 100, 60_000, 0, 1_000, 20, 65_536, false),
             new TransactionLimits(2, TIMEOUT_MS, EXPIRATION_MS));
     log.forEach(groups::replay);
     keep(
         groups.opened(
             TopicsView.of(List.of(new TopicsView.TopicView("t", PARTITION.topicId(), 1, false))),
+            Optional.empty(),
             nowMs,
             nowMs));
     tell(new GroupEvent.RecoverTransactions(_ -> lostWrites));

@@ -1,12 +1,13 @@
 package io.minikafka.broker.api;
 
-import io.minikafka.protocol.Metadata;
 import java.util.function.Supplier;
 
 /**
- * Who this broker says it is.
+ * What the broker tells clients about itself.
  *
- * @param node where clients reach it; asked for each answer, because the port may only be known
- *     once it is bound
+ * @param node read for each response, because the port may be known only once it is bound
  */
-public record BrokerIdentity(String clusterId, String version, Supplier<Metadata.Node> node) {}
+public record BrokerIdentity(String clusterId, String version, Supplier<Node> node) {
+  /** A node id and its advertised address. */
+  public record Node(int id, String host, int port) {}
+}

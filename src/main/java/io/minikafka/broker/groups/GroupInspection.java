@@ -17,6 +17,7 @@ import io.minikafka.group.GroupDescription.MemberView;
 import io.minikafka.group.GroupsPart;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Echo;
+import io.minikafka.result.Futures;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
 import io.minikafka.security.Access;
@@ -124,7 +125,7 @@ public final class GroupInspection {
   }
 
   /** All there is to say about one group. */
-  public CompletableFuture<Result<GroupReport>> describe(Caller caller, String group) {
+  public CompletableFuture<Result<GroupReport>> describe(String group) {
     return coordinator
         .describe(group)
         .thenCompose(
@@ -222,7 +223,7 @@ public final class GroupInspection {
    * @param each told of each group, in order, one at a time, on any thread
    * @return why not all were looked at; empty if they were
    */
-  public CompletableFuture<Optional<Refusal>> forEach(Caller caller, Consumer<GroupLag> each) {
+  public CompletableFuture<Optional<Refusal>> forEach(Consumer<GroupLag> each) {
     return forEach(choice(Optional.empty(), _ -> true), each);
   }
 
@@ -271,13 +272,10 @@ public final class GroupInspection {
    * @throws CompletionException if the failure is none that is expected
    */
   public static <T> Result<T> refused(Throwable failure) {
-    Throwable cause =
-        failure instanceof CompletionException && failure.getCause() != null
-            ? failure.getCause()
-            : failure;
+    Throwable cause = Futures.cause(failure);
     if (cause instanceof RejectedExecutionException) {
       return Result.refused(BrokerError.SHUTTING_DOWN, "the broker is shutting down");
     }
-    return Result.refused(Coordinator.RefusedException.of(cause).refusal());
+    return Result.refused(Coordinator.RefusedException.refusal(cause));
   }
 }

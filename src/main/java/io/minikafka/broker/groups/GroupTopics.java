@@ -9,7 +9,6 @@ import io.minikafka.partition.Partition;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
 import io.minikafka.topic.SettingChange;
-import io.minikafka.topic.Topic;
 import io.minikafka.topic.TopicEntry;
 import io.minikafka.topic.Topics;
 import java.io.IOException;
@@ -84,8 +83,7 @@ public final class GroupTopics implements Surroundings.Topics {
 
   private CompletableFuture<Partition> found() {
     return topics
-        .topic(OFFSETS_LOG.topic())
-        .flatMap((Topic topic) -> topic.partition(OFFSETS_LOG.partition()))
+        .partition(OFFSETS_LOG)
         .map(CompletableFuture::completedFuture)
         .orElseGet(
             () ->

@@ -155,7 +155,6 @@ public record TransactionAdministration(
   private <T> CompletableFuture<Result<T>> read(Function<TransactionTable, Result<T>> query) {
     return coordinator
         .look(groups -> query.apply(groups.transactions()))
-        .exceptionally(
-            failure -> Result.refused(Coordinator.RefusedException.of(failure).refusal()));
+        .exceptionally(failure -> Result.refused(Coordinator.RefusedException.refusal(failure)));
   }
 }

@@ -89,7 +89,7 @@ public final class LogAdministration {
    * @param topic empty for all
    * @param partition empty for all of the topic
    */
-  public Result<Feed<VerifyReport>> verify(Caller caller, String topic, OptionalInt partition) {
+  public Result<Feed<VerifyReport>> verify(String topic, OptionalInt partition) {
     return acquire(
             targets.select(topic, partition), verifications, MAX_VERIFICATIONS + " verifications")
         .map(
@@ -107,7 +107,7 @@ public final class LogAdministration {
    *
    * @param tail its numbers in their bounds
    */
-  public Result<Feed<TailItem>> tail(Caller caller, String topic, int partition, Tail tail) {
+  public Result<Feed<TailItem>> tail(String topic, int partition, Tail tail) {
     return acquire(targets.locate(topic, partition), tails, MAX_TAILS + " tails")
         .map(
             target ->
@@ -183,7 +183,7 @@ public final class LogAdministration {
    * @param from none whose base offset is below it
    */
   public CompletableFuture<Result<SegmentPage>> segments(
-      Caller caller, String topic, int partition, int pageSize, long from) {
+      String topic, int partition, int pageSize, long from) {
     return Paging.size(pageSize)
         .compose(
             size ->

@@ -1,9 +1,9 @@
 package io.minikafka.broker.offsets;
 
 import io.minikafka.Caller;
+import io.minikafka.text.Listing;
 import java.lang.System.Logger.Level;
 import java.util.List;
-import java.util.function.Supplier;
 
 /** Logs the changes that operators make to groups. Stateless. */
 final class GroupAudit {
@@ -20,22 +20,9 @@ final class GroupAudit {
    * @param what for example {@code "offsets of group 'g' were set"}
    */
   static void log(Caller caller, String what, List<String> partitions) {
-    Supplier<String> line =
-        () ->
-            "%s by %s at %s: %s%s"
-                .formatted(
-                    what,
-                    caller.principal(),
-                    caller.host().isEmpty() ? "the broker" : caller.host(),
-                    partitions.isEmpty()
-                        ? "no partition"
-                        : String.join(
-                            ", ",
-                            partitions.subList(0, Math.min(NAMED_PARTITIONS, partitions.size()))),
-                    partitions.size() > NAMED_PARTITIONS
-                        ? " and %d more".formatted(partitions.size() - NAMED_PARTITIONS)
-                        : "");
-    LOG.log(Level.INFO, line);
+    String host = caller.host().isEmpty() ? "the broker" : caller.host();
+    String named = partitions.isEmpty() ? "no partition" : Listing.of(partitions, NAMED_PARTITIONS);
+    LOG.log(Level.INFO, "%s by %s at %s: %s".formatted(what, caller.principal(), host, named));
   }
 
   static String inWords(PartitionReset reset) {

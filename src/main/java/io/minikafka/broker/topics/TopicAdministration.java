@@ -90,7 +90,7 @@ public final class TopicAdministration {
             : new TopicPage(found.subList(0, size), found.get(size - 1).name()));
   }
 
-  public Result<TopicDescription> describe(Caller caller, String name) {
+  public Result<TopicDescription> describe(String name) {
     return new Locator(topics).topic(name).map(this::describe);
   }
 

@@ -12,6 +12,7 @@ import io.minikafka.cli.option.PartitionsConverter;
 import io.minikafka.cli.output.Formats;
 import io.minikafka.cli.output.JsonObject;
 import io.minikafka.cli.output.ShellCommand;
+import io.minikafka.text.Listing;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -113,14 +114,8 @@ final class GroupResetCommand extends ChangeCommand {
   }
 
   private String inUse(List<String> members) {
-    return "group %s has %s: %s%s; use --force to reset it anyway"
-        .formatted(
-            group,
-            Counted.of(members.size(), "member"),
-            String.join(", ", members.subList(0, Math.min(NAMED_MEMBERS, members.size()))),
-            members.size() > NAMED_MEMBERS
-                ? " and %d more".formatted(members.size() - NAMED_MEMBERS)
-                : "");
+    return "group %s has %s: %s; use --force to reset it anyway"
+        .formatted(group, Counted.of(members.size(), "member"), Listing.of(members, NAMED_MEMBERS));
   }
 
   private JsonObject json(GroupServicePlanOffsetResetResponse plan, int changed) {

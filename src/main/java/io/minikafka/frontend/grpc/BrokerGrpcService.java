@@ -36,7 +36,7 @@ public class BrokerGrpcService implements BrokerService {
   }
 
   private Uni<BrokerServiceDescribeResponse> describeFor(Access access) {
-    return ask(BrokerAdministration::describe, BrokerMessages::description)
+    return ask((broker, _) -> broker.describe(), BrokerMessages::description)
         .map(
             all ->
                 access.allowsCluster(DESCRIBE_CONFIGS)
@@ -51,7 +51,7 @@ public class BrokerGrpcService implements BrokerService {
         (broker, caller) ->
             CONNECTIONS
                 .number(request.getPageToken())
-                .compose(after -> broker.connections(caller, request.getPageSize(), after)),
+                .compose(after -> broker.connections(request.getPageSize(), after)),
         page ->
             BrokerServiceListConnectionsResponse.newBuilder()
                 .addAllConnections(

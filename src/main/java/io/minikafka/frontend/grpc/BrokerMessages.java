@@ -14,9 +14,9 @@ import io.minikafka.admin.v1.GroupsState;
 import io.minikafka.broker.BrokerDescription;
 import io.minikafka.broker.BrokerFacts;
 import io.minikafka.broker.DiskUse;
+import io.minikafka.broker.api.BrokerIdentity;
 import io.minikafka.broker.api.ConnectionDescription;
 import io.minikafka.coordinator.Status;
-import io.minikafka.protocol.Metadata;
 import java.time.Instant;
 
 /** Converts broker information to gRPC messages. Stateless. */
@@ -26,7 +26,7 @@ final class BrokerMessages {
   static BrokerServiceDescribeResponse description(BrokerDescription told) {
     return BrokerServiceDescribeResponse.newBuilder()
         .setBroker(broker(told))
-        .setStart(start(told.facts().start()))
+        .setStart(start(told.facts()))
         .setFlushPolicy(told.facts().flushPolicy().text())
         .addAllChangedSettings(
             told.facts().changed().stream().map(BrokerMessages::setting).toList())
@@ -38,9 +38,9 @@ final class BrokerMessages {
 
   private static Broker broker(BrokerDescription told) {
     BrokerFacts facts = told.facts();
-    Metadata.Node node = facts.identity().node().get();
+    BrokerIdentity.Node node = facts.identity().node().get();
     return Broker.newBuilder()
-        .setNodeId(node.node())
+        .setNodeId(node.id())
         .setClusterId(facts.identity().clusterId())
         .setVersion(facts.identity().version())
         .setJavaVersion(facts.javaVersion())
@@ -50,16 +50,17 @@ final class BrokerMessages {
         .build();
   }
 
-  private static BrokerStart start(BrokerFacts.Start start) {
+  private static BrokerStart start(BrokerFacts facts) {
+    BrokerFacts.Recovery recovery = facts.recovery();
     return BrokerStart.newBuilder()
-        .setDuration(duration(java.time.Duration.ofNanos(start.nanos())))
-        .setRecoveryDuration(duration(java.time.Duration.ofNanos(start.recoveryNanos())))
-        .setTopicCount(start.topics())
-        .setPartitionCount(start.partitions())
-        .setCheckedBytes(start.checkedBytes())
-        .setCutBytes(start.cutBytes())
-        .setDamagedRangeCount(start.damagedRanges())
-        .setOfflinePartitionCount(start.offline())
+        .setDuration(duration(java.time.Duration.ofNanos(facts.startNanos())))
+        .setRecoveryDuration(duration(java.time.Duration.ofNanos(recovery.nanos())))
+        .setTopicCount(recovery.topics())
+        .setPartitionCount(recovery.partitions())
+        .setCheckedBytes(recovery.scannedBytes())
+        .setCutBytes(recovery.cutBytes())
+        .setDamagedRangeCount(recovery.damagedRanges())
+        .setOfflinePartitionCount(recovery.offline())
         .build();
   }
 

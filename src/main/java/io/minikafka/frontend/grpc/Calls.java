@@ -64,18 +64,19 @@ final class Calls {
    * Runs a unary call. Cancellation or an expired deadline cancels the broker operation if it has
    * not started.
    *
-   * @param question invokes the broker; called immediately, on this thread
+   * @param operation invokes the broker; called immediately, on this thread
    * @param path maps the broker's name of a field to its path in the request
-   * @param answer converts the result to the response
+   * @param toResponse converts the result to the response
    */
   <T, A> Uni<A> ask(
-      BiFunction<ControlPlane, Caller, CompletableFuture<Result<T>>> question,
+      BiFunction<ControlPlane, Caller, CompletableFuture<Result<T>>> operation,
       UnaryOperator<String> path,
-      Function<T, A> answer) {
+      Function<T, A> toResponse) {
     return switch (enter()) {
       case Entry.Refused(StatusRuntimeException why) -> Uni.createFrom().failure(why);
       case Entry.Admitted(ControlPlane controls, CallContext.Call call) -> {
-        CompletableFuture<Result<T>> asking = asking(() -> question.apply(controls, call.caller()));
+        CompletableFuture<Result<T>> asking =
+            asking(() -> operation.apply(controls, call.caller()));
         call.cancelled().thenRun(() -> asking.cancel(false));
         Uni<A> asked =
             Uni.createFrom()
@@ -83,7 +84,7 @@ final class Calls {
                 .map(
                     outcome ->
                         switch (outcome) {
-                          case Result.Done<T>(T done) -> answer.apply(done);
+                          case Result.Done<T>(T done) -> toResponse.apply(done);
                           case Result.Refused<T>(Refusal refusal) ->
                               throw Statuses.of(refusal, path);
                         });
@@ -94,9 +95,9 @@ final class Calls {
 
   /** For requests whose fields have the names that the broker uses. */
   <T, A> Uni<A> ask(
-      BiFunction<ControlPlane, Caller, CompletableFuture<Result<T>>> question,
-      Function<T, A> answer) {
-    return ask(question, field -> field, answer);
+      BiFunction<ControlPlane, Caller, CompletableFuture<Result<T>>> operation,
+      Function<T, A> toResponse) {
+    return ask(operation, field -> field, toResponse);
   }
 
   /**
@@ -104,17 +105,17 @@ final class Calls {
    * stream ends when the broker has no more data, when the call is cancelled, disconnected or past
    * its deadline, or when shutdown begins.
    *
-   * @param question invokes the broker; called immediately, on this thread
-   * @param answer converts one element to a message
+   * @param operation invokes the broker; called immediately, on this thread
+   * @param toResponse converts one element to a message
    */
   <T, A> Multi<A> stream(
-      BiFunction<ControlPlane, Caller, Result<Feed<T>>> question, Function<T, A> answer) {
+      BiFunction<ControlPlane, Caller, Result<Feed<T>>> operation, Function<T, A> toResponse) {
     return switch (enter()) {
       case Entry.Refused(StatusRuntimeException why) -> Multi.createFrom().failure(why);
       case Entry.Admitted(ControlPlane controls, CallContext.Call call) -> {
         Result<Feed<T>> asked;
         try {
-          asked = question.apply(controls, call.caller());
+          asked = operation.apply(controls, call.caller());
         } catch (RuntimeException e) {
           yield Multi.createFrom().failure(status(e));
         }
@@ -127,7 +128,7 @@ final class Calls {
                       out -> {
                         StreamingResponse<T, A> flow =
                             new StreamingResponse<>(
-                                feed, answer, Statuses::of, this::status, call.outlet(), out);
+                                feed, toResponse, Statuses::of, this::status, call.outlet(), out);
                         bind(flow, call, controls);
                         endWhenRevoked(flow, call, controls);
                         flow.begin();
@@ -138,9 +139,9 @@ final class Calls {
   }
 
   /** Turns a synchronous exception into a failed future. */
-  private static <R> CompletableFuture<R> asking(Supplier<CompletableFuture<R>> question) {
+  private static <R> CompletableFuture<R> asking(Supplier<CompletableFuture<R>> operation) {
     try {
-      return question.get();
+      return operation.get();
     } catch (RuntimeException e) {
       return CompletableFuture.failedFuture(e);
     }

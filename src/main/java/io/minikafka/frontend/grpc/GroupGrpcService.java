@@ -60,7 +60,7 @@ public class GroupGrpcService implements GroupService {
   private Uni<GroupServiceDescribeResponse> describe(
       GroupServiceDescribeRequest request, Access access) {
     return calls.ask(
-        (controls, caller) -> controls.groups().describe(caller, request.getGroup()),
+        (controls, caller) -> controls.groups().describe(request.getGroup()),
         report -> GroupMessages.described(report.visibleTo(access)));
   }
 

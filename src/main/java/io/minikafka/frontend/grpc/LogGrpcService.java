@@ -62,7 +62,6 @@ public class LogGrpcService implements LogService {
                 .compose(
                     from ->
                         logs.segments(
-                            caller,
                             request.getTopic(),
                             request.getPartition(),
                             request.getPageSize(),
@@ -164,7 +163,6 @@ public class LogGrpcService implements LogService {
             controls
                 .logs()
                 .verify(
-                    caller,
                     request.getTopic(),
                     request.hasPartition()
                         ? OptionalInt.of(request.getPartition())
@@ -204,10 +202,7 @@ public class LogGrpcService implements LogService {
         (controls, caller) ->
             TailMessages.tail(request)
                 .flatMap(
-                    tail ->
-                        controls
-                            .logs()
-                            .tail(caller, request.getTopic(), request.getPartition(), tail))
+                    tail -> controls.logs().tail(request.getTopic(), request.getPartition(), tail))
                 .<Feed<LogServiceTailResponse>>map(
                     feed ->
                         new ThrottledFeed<>(

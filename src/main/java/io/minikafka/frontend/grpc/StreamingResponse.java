@@ -1,13 +1,13 @@
 package io.minikafka.frontend.grpc;
 
 import io.minikafka.broker.api.Feed;
+import io.minikafka.result.Futures;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
 import io.smallrye.mutiny.subscription.MultiEmitter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 
 /**
@@ -75,7 +75,7 @@ final class StreamingResponse<T, A> {
         .thenAccept(this::take)
         .exceptionally(
             failure -> {
-              fail(failed.apply(cause(failure)));
+              fail(failed.apply(Futures.cause(failure)));
               return null;
             });
   }
@@ -127,11 +127,5 @@ final class StreamingResponse<T, A> {
 
   private synchronized boolean hasEnded() {
     return ended;
-  }
-
-  private static Throwable cause(Throwable failure) {
-    return failure instanceof CompletionException && failure.getCause() != null
-        ? failure.getCause()
-        : failure;
   }
 }

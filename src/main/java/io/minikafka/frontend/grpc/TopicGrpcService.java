@@ -106,8 +106,7 @@ public class TopicGrpcService implements TopicService {
   private Uni<TopicServiceDescribeResponse> describe(
       TopicServiceDescribeRequest request, Access access) {
     return ask(
-        (topics, caller) ->
-            CompletableFuture.completedFuture(topics.describe(caller, request.getName())),
+        (topics, caller) -> CompletableFuture.completedFuture(topics.describe(request.getName())),
         field -> field,
         topic ->
             TopicServiceDescribeResponse.newBuilder()

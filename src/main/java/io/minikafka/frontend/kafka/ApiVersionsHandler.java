@@ -61,7 +61,7 @@ final class ApiVersionsHandler implements KafkaHandler<ApiVersionsRequestData> {
     boolean expected =
         request.clusterId() == null
             || (request.clusterId().equals(table.broker().identity().clusterId())
-                && request.nodeId() == call.node().node());
+                && request.nodeId() == call.node().id());
     return expected ? Errors.NONE : Errors.REBOOTSTRAP_REQUIRED;
   }
 

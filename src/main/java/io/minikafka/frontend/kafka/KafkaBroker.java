@@ -3,7 +3,6 @@ package io.minikafka.frontend.kafka;
 import io.minikafka.broker.ControlPlane;
 import io.minikafka.broker.api.BrokerIdentity;
 import io.minikafka.broker.data.DataPlane;
-import io.minikafka.protocol.Metadata;
 import io.minikafka.topic.Topic;
 import java.net.InetSocketAddress;
 import java.time.InstantSource;
@@ -22,7 +21,7 @@ public record KafkaBroker(
     DataPlane data,
     ControlPlane controls,
     BrokerIdentity identity,
-    BiFunction<InetSocketAddress, InetSocketAddress, Metadata.Node> advertised,
+    BiFunction<InetSocketAddress, InetSocketAddress, BrokerIdentity.Node> advertised,
     InstantSource clock,
     KafkaOptions options) {
 

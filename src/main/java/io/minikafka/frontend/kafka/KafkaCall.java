@@ -3,13 +3,13 @@ package io.minikafka.frontend.kafka;
 import static io.minikafka.security.ResourceType.TOPIC;
 
 import io.minikafka.Caller;
+import io.minikafka.broker.api.BrokerIdentity;
 import io.minikafka.broker.data.DataPlane;
 import io.minikafka.broker.data.Session;
 import io.minikafka.net.CloseReason;
 import io.minikafka.net.Request;
 import io.minikafka.net.Response;
 import io.minikafka.net.ResponseEncoder;
-import io.minikafka.protocol.Metadata;
 import io.minikafka.security.Access;
 import io.minikafka.security.Operation;
 import io.minikafka.topic.Topic;
@@ -107,7 +107,7 @@ public final class KafkaCall {
   }
 
   /** This broker, with the address to advertise to this client. */
-  public Metadata.Node node() {
+  public BrokerIdentity.Node node() {
     return connection.broker().advertised().apply(localAddress(), remoteAddress());
   }
 

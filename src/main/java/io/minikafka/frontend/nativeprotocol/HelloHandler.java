@@ -44,7 +44,7 @@ final class HelloHandler {
             new Hello.Response(
                 identity.clusterId(),
                 identity.version(),
-                identity.node().get().node(),
+                identity.node().get().id(),
                 limits.maxFrameBytes(),
                 session.authentication().isRequired(),
                 session.authentication().mechanisms(),

@@ -76,7 +76,8 @@ final class MetadataHandler {
                   .formatted(Math.max(names.size(), all.size()), bytes, limits.maxFrameBytes())));
       return;
     }
-    Metadata.Node node = identity.node().get();
+    BrokerIdentity.Node self = identity.node().get();
+    Metadata.Node node = new Metadata.Node(self.id(), self.host(), self.port());
     List<Metadata.Topic> answers = new ArrayList<>(Math.max(names.size(), all.size()));
     all.forEach(topic -> answers.add(answer(topic, node)));
     // A name may be repeated; its partitions are built once.

@@ -304,7 +304,14 @@ final class NativeGroup extends Group {
   protected GroupSummary summary() {
     State state = assignable == 0 ? State.EMPTY : settled() ? State.STABLE : State.REBALANCING;
     return new GroupSummary(
-        name, state, generation(), saved.assignor(), assignable, offsets.size());
+        name,
+        state,
+        generation(),
+        saved.assignor(),
+        assignable,
+        offsets.size(),
+        GroupSummary.Kind.NATIVE,
+        "");
   }
 
   @Override

@@ -196,9 +196,7 @@ final class Rebalancer {
     List<Owned> owned = new ArrayList<>(member.saved.owned());
     for (PartitionId partition : granted) {
       owned.add(new Owned(partition, group.generation()));
-      turn.tell(
-          new GroupNews.Granted(
-              group.name, partition, member.id(), group.generation(), turn.nowMs));
+      turn.tell(new GroupNews.Granted(group.name, partition, member.id(), group.generation()));
     }
     turn.write(member.saved.owning(owned));
     return granted;
@@ -228,12 +226,7 @@ final class Rebalancer {
     for (PartitionId partition : partitions) {
       turn.tell(
           new GroupNews.Ended(
-              member.group.name,
-              partition,
-              member.id(),
-              holding(member, partition).grant,
-              reason,
-              turn.nowMs));
+              member.group.name, partition, member.id(), holding(member, partition).grant, reason));
     }
   }
 
@@ -305,8 +298,7 @@ final class Rebalancer {
       turn.write(member.saved.owning(owned));
       grants.forEach(
           (partition, grant) ->
-              turn.tell(
-                  new GroupNews.Granted(group.name, partition, member.id(), grant, turn.nowMs)));
+              turn.tell(new GroupNews.Granted(group.name, partition, member.id(), grant)));
       member.listChanged = true;
       group.touched.add(member);
     }

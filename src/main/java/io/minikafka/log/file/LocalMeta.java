@@ -8,7 +8,7 @@ import io.minikafka.codec.MalformedException;
 import io.minikafka.codec.Messages;
 import io.minikafka.disk.AtomicFile;
 import io.minikafka.disk.Disk;
-import io.minikafka.disk.ForceFailedException;
+import io.minikafka.disk.FsyncFailedException;
 import io.minikafka.partition.FormatVersion;
 import io.minikafka.partition.MetaStore;
 import java.io.IOException;
@@ -114,7 +114,7 @@ public final class LocalMeta implements MetaStore {
     ByteBuffer content = ENVELOPE.withVersion(format).encode(0, BODY, value);
     try {
       way.run(() -> AtomicFile.replace(disk, file(name), content.duplicate()));
-    } catch (ForceFailedException e) {
+    } catch (FsyncFailedException e) {
       onForceFailure.accept(file(name).toString(), e);
       throw e;
     }

@@ -3,7 +3,7 @@ package io.minikafka.log.state;
 import io.minikafka.EngineObserver;
 import io.minikafka.Timers;
 import io.minikafka.disk.Disk;
-import io.minikafka.disk.ForceFailedException;
+import io.minikafka.disk.FsyncFailedException;
 import io.minikafka.log.file.DirectorySettings;
 import io.minikafka.log.file.FreeSpace;
 import io.minikafka.log.file.Quarantine;
@@ -57,7 +57,7 @@ public record LogContext(
   public void forceDirectory(Path directory, String what) throws IOException {
     try {
       reserve.run(() -> disk.forceNames(directory));
-    } catch (ForceFailedException e) {
+    } catch (FsyncFailedException e) {
       throw failed(what, e);
     }
   }
@@ -69,7 +69,7 @@ public record LogContext(
     } catch (NoSuchFileException e) {
       committer.fail(what, e);
       throw e;
-    } catch (ForceFailedException e) {
+    } catch (FsyncFailedException e) {
       throw failed(what, e);
     }
   }
@@ -80,7 +80,7 @@ public record LogContext(
     try {
       // The lock of createDirectories would serialize the fsyncs of all new partitions.
       disk.createDirectory(directory);
-    } catch (ForceFailedException e) {
+    } catch (FsyncFailedException e) {
       throw failed(what, e);
     }
   }
@@ -93,7 +93,7 @@ public record LogContext(
   /** Whoever gets this must not take it for want of room, which could be tried again. */
   private IOException failed(String what, IOException cause) {
     committer.fail(what, cause);
-    return new ForceFailedException(
+    return new FsyncFailedException(
         "fsync of %s failed: %s".formatted(what, cause.getMessage()), cause);
   }
 

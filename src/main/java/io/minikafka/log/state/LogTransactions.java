@@ -1,6 +1,6 @@
 package io.minikafka.log.state;
 
-import io.minikafka.disk.ForceFailedException;
+import io.minikafka.disk.FsyncFailedException;
 import io.minikafka.kafkabatch.TransactionFlags;
 import io.minikafka.log.file.TransactionFiles;
 import io.minikafka.log.file.TransactionFiles.Aborted;
@@ -202,7 +202,7 @@ public final class LogTransactions implements TransactionIndex {
       if (pruned) {
         files().retainChunks(chunks);
       }
-    } catch (ForceFailedException e) {
+    } catch (FsyncFailedException e) {
       log.context().committer().fail(log.id().toString(), e);
     } catch (IOException e) {
       log.context()

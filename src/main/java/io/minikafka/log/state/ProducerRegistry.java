@@ -2,7 +2,7 @@ package io.minikafka.log.state;
 
 import io.minikafka.PartitionId;
 import io.minikafka.Timers;
-import io.minikafka.disk.ForceFailedException;
+import io.minikafka.disk.FsyncFailedException;
 import io.minikafka.log.file.DirectorySettings;
 import io.minikafka.log.file.ProducerSnapshotFile;
 import io.minikafka.log.file.ProducerSnapshotFile.Entry;
@@ -151,7 +151,7 @@ public final class ProducerRegistry {
         });
     try {
       file.write(content);
-    } catch (ForceFailedException e) {
+    } catch (FsyncFailedException e) {
       committer.fail(file.path().toString(), e);
       throw e;
     }

@@ -1,7 +1,7 @@
 package io.minikafka.log.state;
 
 import io.minikafka.PartitionId;
-import io.minikafka.disk.ForceFailedException;
+import io.minikafka.disk.FsyncFailedException;
 import io.minikafka.log.file.JournalManifest.Fence;
 import io.minikafka.log.journal.Journal;
 import io.minikafka.log.segment.SegmentFile;
@@ -80,7 +80,7 @@ public final class SegmentSync {
 
   private void throwIfFailed() throws IOException {
     if (failure != null) {
-      throw new ForceFailedException(
+      throw new FsyncFailedException(
           "fsync of %s failed: %s".formatted(id, failure.getMessage()), failure);
     }
   }

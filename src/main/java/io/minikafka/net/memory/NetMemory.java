@@ -100,11 +100,6 @@ public final class NetMemory implements BufferPool {
     this.large = new FrameQueue(this::takeWithin, largeLimitBytes, sixteenths(LARGE_UNPROVEN));
   }
 
-  /** Without temporary files. */
-  public NetMemory(long limitBytes, long heapLimitBytes) {
-    this(limitBytes, heapLimitBytes, _ -> Optional.empty());
-  }
-
   private long sixteenths(int count) {
     return limitBytes - limitBytes * (16 - count) / 16;
   }

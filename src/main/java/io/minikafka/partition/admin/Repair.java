@@ -30,10 +30,6 @@ public record Repair(
     removed = List.copyOf(removed);
   }
 
-  public long lostOffsets() {
-    return lostTo - lostFrom;
-  }
-
   /** The same, with where the copies are. */
   public Repair withCopies(List<String> made) {
     return new Repair(

@@ -47,7 +47,15 @@ class LagFeedTest {
             .mapToObj(
                 n ->
                     GroupLag.of(
-                        new GroupSummary("g" + n, GroupSummary.State.EMPTY, 1, "range", 0, 0),
+                        new GroupSummary(
+                            "g" + n,
+                            GroupSummary.State.EMPTY,
+                            1,
+                            "range",
+                            0,
+                            0,
+                            GroupSummary.Kind.NATIVE,
+                            ""),
                         IntStream.range(0, partitions[n]).mapToObj(LagFeedTest::lag).toList()))
             .toList();
     return CompletableFuture.completedFuture(Result.done(new GroupPage(groups, next)));

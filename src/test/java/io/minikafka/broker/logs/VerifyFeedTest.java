@@ -31,7 +31,15 @@ class VerifyFeedTest {
   private static final PartitionSettings SETTINGS =
       new PartitionSettings(
           new StoreSettings(
-              1 << 20, Long.MAX_VALUE, 4096, -1, -1, FlushPolicy.COMMIT, 1000, Cleanup.DEFAULT),
+              1 << 20,
+              Long.MAX_VALUE,
+              4096,
+              -1,
+              -1,
+              FlushPolicy.COMMIT,
+              1000,
+              Cleanup.DEFAULT,
+              false),
           1 << 20);
 
   private final HandTimers timers = new HandTimers();
@@ -39,7 +47,7 @@ class VerifyFeedTest {
   private static Partition partition(int number, String offline) {
     return new Partition(
         new PartitionId(TOPIC, number),
-        new FakeStore(new PartitionStore.Snapshot(1, 0, 5, 5, 0, offline)),
+        new FakeStore(new PartitionStore.Snapshot(1, 0, 5, 5, 0, offline, true)),
         SETTINGS,
         new Partition.Surroundings(
             InstantSource.fixed(Instant.EPOCH), () -> 0, Runnable::run, EngineObserver.NONE),

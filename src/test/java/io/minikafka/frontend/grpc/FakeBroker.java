@@ -30,7 +30,6 @@ import io.minikafka.log.LogDirectory;
 import io.minikafka.partition.FakeStores;
 import io.minikafka.partition.FlushPolicy;
 import io.minikafka.partition.Partition;
-import io.minikafka.protocol.Metadata;
 import io.minikafka.security.TestSecurity;
 import io.minikafka.topic.Fixtures;
 import io.minikafka.topic.SettingChange;
@@ -72,10 +71,11 @@ public class FakeBroker implements BrokerAccess {
   static final BrokerFacts FACTS =
       new BrokerFacts(
           new BrokerIdentity(
-              "cluster", "1.2.3", () -> new Metadata.Node(7, "broker.example", 9092)),
+              "cluster", "1.2.3", () -> new BrokerIdentity.Node(7, "broker.example", 9092)),
           "A machine 25",
           Instant.ofEpochSecond(100),
-          new BrokerFacts.Start(2_500_000_000L, 1_500_000_000L, 3, 12, 4096, 17, 2, 1),
+          2_500_000_000L,
+          new BrokerFacts.Recovery(3, 12, 4096, 17, 2, 1, 1_500_000_000L),
           FlushPolicy.COMMIT,
           List.of(
               new BrokerFacts.ChangedSetting(

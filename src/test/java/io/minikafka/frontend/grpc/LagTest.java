@@ -249,7 +249,7 @@ class LagTest {
 
   private Map<String, String> measured() {
     SimpleMeterRegistry registry = new SimpleMeterRegistry();
-    new GroupGauges(registry, broker.groups(), 100).look(broker.inspection()).join();
+    new GroupGauges(registry, broker.groups(), 100).refresh(broker.inspection()).join();
     Map<String, String> measured = new TreeMap<>();
     registry
         .find("minikafka.group.lag.records")
@@ -272,7 +272,7 @@ class LagTest {
 
   private double uncommitted() {
     SimpleMeterRegistry registry = new SimpleMeterRegistry();
-    new GroupGauges(registry, broker.groups(), 100).look(broker.inspection()).join();
+    new GroupGauges(registry, broker.groups(), 100).refresh(broker.inspection()).join();
     return registry.get("minikafka.group.uncommitted.partitions").gauge().value();
   }
 

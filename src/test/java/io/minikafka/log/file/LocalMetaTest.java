@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.disk.Disk;
 import io.minikafka.disk.DiskFullException;
-import io.minikafka.disk.ForceFailedException;
+import io.minikafka.disk.FsyncFailedException;
 import io.minikafka.disk.LocalDisk;
 import io.minikafka.log.WatchedDisk;
 import io.minikafka.partition.MetaStore;
@@ -76,7 +76,7 @@ class LocalMetaTest {
         };
 
     assertThrows(
-        ForceFailedException.class, () -> meta(disk).replaceFromReserve("catalog", bytes("a"), 0));
+        FsyncFailedException.class, () -> meta(disk).replaceFromReserve("catalog", bytes("a"), 0));
 
     assertEquals(List.of(data.resolve("meta/catalog").toString()), unforced);
   }

@@ -99,7 +99,7 @@ class RepairEndTest {
     assertTrue(store.snapshot().isOffline());
     assertEquals(BrokerError.NOT_DAMAGED, refused(store, RepairAction.CUT, 39).error());
     Repair done = repaired(store, RepairAction.CUT, 40);
-    assertEquals(0, done.lostOffsets());
+    assertEquals(0, done.lostTo() - done.lostFrom());
     assertEquals(777, done.bytesSetAside());
     assertEquals(offsets(0, 40), served(store));
     store = rig.reopened(store);

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.PartitionId;
 import io.minikafka.disk.DiskFullException;
-import io.minikafka.disk.ForceFailedException;
+import io.minikafka.disk.FsyncFailedException;
 import io.minikafka.log.LogBench;
 import io.minikafka.log.WatchedDisk;
 import io.minikafka.log.file.LogFiles;
@@ -153,7 +153,7 @@ class FailedAppendTest {
           };
 
       // Not for want of room: that would be tried again.
-      assertThrows(ForceFailedException.class, () -> bench.append(store, "refused"));
+      assertThrows(FsyncFailedException.class, () -> bench.append(store, "refused"));
 
       assertFinal(store);
     }
@@ -165,11 +165,11 @@ class FailedAppendTest {
     bench.disk.fault =
         (action, path) -> {
           if (action.equals("make")) {
-            throw new ForceFailedException("injected", new IOException("injected"));
+            throw new FsyncFailedException("injected", new IOException("injected"));
           }
         };
 
-    assertThrows(ForceFailedException.class, () -> bench.append(store, "refused"));
+    assertThrows(FsyncFailedException.class, () -> bench.append(store, "refused"));
 
     assertFinal(store);
   }

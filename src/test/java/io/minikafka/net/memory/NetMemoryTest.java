@@ -9,6 +9,7 @@ import io.minikafka.it.BufferLeaks;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -21,7 +22,7 @@ class NetMemoryTest {
   private static final int LIMIT = 16_000;
   private static final int MOST_BYTES = 9_000;
 
-  private final NetMemory memory = new NetMemory(LIMIT, 1 << 20);
+  private final NetMemory memory = new NetMemory(LIMIT, 1 << 20, _ -> Optional.empty());
   private final List<Integer> granted = new ArrayList<>();
 
   private static IncomingFrame proven(int bytes) {
@@ -113,7 +114,7 @@ class NetMemoryTest {
 
   @Test
   void oneAnswerLeavesRoomForOthers() {
-    NetMemory large = new NetMemory(8 << 20, 1 << 20);
+    NetMemory large = new NetMemory(8 << 20, 1 << 20, _ -> Optional.empty());
     assertEquals(512 << 10, large.room());
     large.addAnswers(2 << 20);
     assertEquals(256 << 10, large.room());
@@ -388,7 +389,7 @@ class NetMemoryTest {
 
   @Test
   void backlogIsLimitedToHalfAndReleased() {
-    NetMemory limited = new NetMemory(1000, 1000);
+    NetMemory limited = new NetMemory(1000, 1000, _ -> Optional.empty());
     assertTrue(limited.tryReserveBacklog(500));
     assertFalse(limited.tryReserveBacklog(1));
     limited.releaseBacklog(500);

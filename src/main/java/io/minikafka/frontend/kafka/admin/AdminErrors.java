@@ -62,7 +62,7 @@ final class AdminErrors {
 
   /** Checks that a config resource exists. The empty broker name means the cluster defaults. */
   static ApiError checkResource(KafkaBroker broker, byte type, String name) {
-    int node = broker.identity().node().get().node();
+    int node = broker.identity().node().get().id();
     return switch (ConfigResource.Type.forId(type)) {
       case TOPIC ->
           broker.topic(name).isPresent()

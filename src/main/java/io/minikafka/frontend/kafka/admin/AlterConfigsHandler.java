@@ -1,9 +1,9 @@
 package io.minikafka.frontend.kafka.admin;
 
+import io.minikafka.broker.api.BrokerIdentity;
 import io.minikafka.broker.topics.TopicAdministration;
 import io.minikafka.frontend.kafka.KafkaBroker;
 import io.minikafka.frontend.kafka.KafkaCall;
-import io.minikafka.protocol.Metadata;
 import io.minikafka.result.Echo;
 import io.minikafka.topic.DynamicDefaults;
 import io.minikafka.topic.SettingChange;
@@ -138,7 +138,7 @@ record AlterConfigsHandler(KafkaBroker broker, Configs configs) {
                     : outcome);
   }
 
-  private ApiError check(Resource resource, Metadata.Node node) {
+  private ApiError check(Resource resource, BrokerIdentity.Node node) {
     Set<String> seen = new HashSet<>();
     for (Edit edit : resource.edits) {
       Optional<String> problem =
@@ -153,7 +153,7 @@ record AlterConfigsHandler(KafkaBroker broker, Configs configs) {
     return AdminErrors.checkResource(broker, resource.type, resource.name);
   }
 
-  private Optional<String> problem(Resource resource, Edit edit, Metadata.Node node) {
+  private Optional<String> problem(Resource resource, Edit edit, BrokerIdentity.Node node) {
     if (edit.operation < SET || edit.operation > SUBTRACT) {
       return Optional.of("has the unknown operation " + edit.operation);
     }

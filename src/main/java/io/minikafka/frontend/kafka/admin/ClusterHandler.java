@@ -1,9 +1,9 @@
 package io.minikafka.frontend.kafka.admin;
 
+import io.minikafka.broker.api.BrokerIdentity;
 import io.minikafka.frontend.kafka.AuthorizedOperations;
 import io.minikafka.frontend.kafka.KafkaBroker;
 import io.minikafka.frontend.kafka.KafkaCall;
-import io.minikafka.protocol.Metadata;
 import java.util.List;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.DescribeClusterRequestData;
@@ -31,18 +31,18 @@ record ClusterHandler(KafkaBroker broker) {
               .setErrorMessage("This is a broker endpoint; connect with bootstrap.servers"));
       return;
     }
-    Metadata.Node node = call.node();
+    BrokerIdentity.Node node = call.node();
     response
         .brokers()
         .add(
             new DescribeClusterBroker()
-                .setBrokerId(node.node())
+                .setBrokerId(node.id())
                 .setHost(node.host())
                 .setPort(node.port()));
     if (request.includeClusterAuthorizedOperations()) {
       response.setClusterAuthorizedOperations(AuthorizedOperations.cluster(call.access()));
     }
-    call.respond(response.setClusterId(broker.identity().clusterId()).setControllerId(node.node()));
+    call.respond(response.setClusterId(broker.identity().clusterId()).setControllerId(node.id()));
   }
 
   void listConfigResources(ListConfigResourcesRequestData request, KafkaCall call) {
@@ -58,7 +58,7 @@ record ClusterHandler(KafkaBroker broker) {
     if (all || types.contains(ConfigResource.Type.BROKER)) {
       response
           .configResources()
-          .add(resource(ConfigResource.Type.BROKER, String.valueOf(call.node().node())));
+          .add(resource(ConfigResource.Type.BROKER, String.valueOf(call.node().id())));
     }
     if (all || types.contains(ConfigResource.Type.TOPIC)) {
       broker.topics().stream()

@@ -1,8 +1,8 @@
 package io.minikafka.frontend.kafka.admin;
 
+import io.minikafka.broker.api.BrokerIdentity;
 import io.minikafka.broker.api.BrokerLimits;
 import io.minikafka.kafkabatch.KafkaBatch;
-import io.minikafka.protocol.Metadata;
 import io.minikafka.topic.DynamicDefaults;
 import io.minikafka.topic.SettingKey;
 import io.minikafka.topic.TopicSettings;
@@ -107,7 +107,7 @@ final class Configs {
   }
 
   /** The value of a read-only broker config; empty for any other name. */
-  Optional<String> readOnlyValue(String name, Metadata.Node node) {
+  Optional<String> readOnlyValue(String name, BrokerIdentity.Node node) {
     return readOnly(node)
         .filter(config -> config.name().equals(name))
         .map(config -> config.text())
@@ -159,7 +159,7 @@ final class Configs {
     return configs;
   }
 
-  List<Config> ofBroker(Metadata.Node node) {
+  List<Config> ofBroker(BrokerIdentity.Node node) {
     List<Config> configs = new ArrayList<>();
     for (SettingKey key : SettingKey.values()) {
       dynamicName(key)
@@ -170,7 +170,7 @@ final class Configs {
     return configs;
   }
 
-  private Stream<AdminOptions.ReadOnly> readOnly(Metadata.Node node) {
+  private Stream<AdminOptions.ReadOnly> readOnly(BrokerIdentity.Node node) {
     String protocol =
         options.readOnly().stream()
             .filter(config -> config.name().equals("listeners"))

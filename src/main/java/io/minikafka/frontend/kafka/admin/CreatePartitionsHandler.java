@@ -49,7 +49,7 @@ record CreatePartitionsHandler(KafkaBroker broker)
     ApiError error =
         broker
             .topic(topic.name())
-            .map(found -> check(topic, found.partitions().size(), call.node().node()))
+            .map(found -> check(topic, found.partitions().size(), call.node().id()))
             .orElseGet(() -> AdminErrors.unknownTopic(topic.name()));
     return error.isFailure()
         ? CompletableFuture.completedFuture(error)

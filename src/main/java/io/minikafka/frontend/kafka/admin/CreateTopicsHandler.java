@@ -82,7 +82,7 @@ record CreateTopicsHandler(KafkaBroker broker, Configs configs, int maxReplicati
         call.access()
             .checkTopicOrCluster(CREATE, topic.name())
             .map(AdminErrors::denied)
-            .orElseGet(() -> check(topic, call.node().node()));
+            .orElseGet(() -> check(topic, call.node().id()));
     if (error.isFailure()) {
       return CompletableFuture.completedFuture(result(topic, error, call));
     }

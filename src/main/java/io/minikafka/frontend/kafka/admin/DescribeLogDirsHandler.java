@@ -27,7 +27,7 @@ record DescribeLogDirsHandler(KafkaBroker broker)
         broker
             .controls()
             .broker()
-            .describe(call.caller())
+            .describe()
             .thenApply(
                 outcome -> {
                   var result =

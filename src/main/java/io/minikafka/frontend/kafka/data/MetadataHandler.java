@@ -5,13 +5,13 @@ import static io.minikafka.security.Operation.DESCRIBE;
 import static io.minikafka.security.ResourceType.TOPIC;
 
 import io.minikafka.Names;
+import io.minikafka.broker.api.BrokerIdentity;
 import io.minikafka.frontend.kafka.AuthorizedOperations;
 import io.minikafka.frontend.kafka.KafkaBroker;
 import io.minikafka.frontend.kafka.KafkaCall;
 import io.minikafka.frontend.kafka.KafkaHandler;
 import io.minikafka.net.CloseReason;
 import io.minikafka.partition.Partition;
-import io.minikafka.protocol.Metadata;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
@@ -146,7 +146,7 @@ final class MetadataHandler implements KafkaHandler<MetadataRequestData> {
   }
 
   private MetadataResponseTopic describe(Topic topic) {
-    int node = broker.identity().node().get().node();
+    int node = broker.identity().node().get().id();
     List<Integer> replicas = List.of(node);
     var described =
         new MetadataResponseTopic().setName(topic.name()).setTopicId(KafkaBroker.uuid(topic.id()));
@@ -170,16 +170,16 @@ final class MetadataHandler implements KafkaHandler<MetadataRequestData> {
 
   private MetadataResponseData response(
       MetadataRequestData request, KafkaCall call, Stream<MetadataResponseTopic> topics) {
-    Metadata.Node node = call.node();
+    BrokerIdentity.Node node = call.node();
     var response =
         new MetadataResponseData()
             .setClusterId(broker.identity().clusterId())
-            .setControllerId(node.node());
+            .setControllerId(node.id());
     response
         .brokers()
         .add(
             new MetadataResponseBroker()
-                .setNodeId(node.node())
+                .setNodeId(node.id())
                 .setHost(node.host())
                 .setPort(node.port()));
     if (request.includeClusterAuthorizedOperations()) {

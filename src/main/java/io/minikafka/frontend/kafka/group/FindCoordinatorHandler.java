@@ -78,7 +78,7 @@ record FindCoordinatorHandler(KafkaBroker broker) {
       return failed(Errors.INVALID_REQUEST, call).setErrorMessage("Share groups are not supported");
     }
     var node = call.node();
-    return new Coordinator().setNodeId(node.node()).setHost(node.host()).setPort(node.port());
+    return new Coordinator().setNodeId(node.id()).setHost(node.host()).setPort(node.port());
   }
 
   private static Coordinator failed(Errors error, KafkaCall call) {

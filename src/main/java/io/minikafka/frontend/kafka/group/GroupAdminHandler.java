@@ -137,6 +137,6 @@ final class GroupAdminHandler {
   }
 
   static Errors unavailable(Throwable failure) {
-    return KafkaErrors.ofCoordinator(Coordinator.RefusedException.of(failure).refusal().error());
+    return KafkaErrors.ofCoordinator(Coordinator.RefusedException.refusal(failure).error());
   }
 }

@@ -3,7 +3,6 @@ package io.minikafka.frontend.kafka.admin;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.minikafka.Caller;
 import io.minikafka.app.EmbeddedBroker;
 import io.minikafka.topic.Fixtures;
 import io.minikafka.topic.SettingKey;
@@ -49,7 +48,7 @@ class MessageLimitTest {
         assertEquals("" + limit, value(admin, CLUSTER, "message.max.bytes"));
       }
       assertTrue(
-          Fixtures.done(broker.controls().topics().describe(Caller.BROKER, "t"))
+          Fixtures.done(broker.controls().topics().describe("t"))
               .settings()
               .contains(new InForce(SettingKey.MAX_MESSAGE_BYTES, "" + limit, Source.TOPIC)));
       assertEquals(Errors.NONE, produce(broker, limit));

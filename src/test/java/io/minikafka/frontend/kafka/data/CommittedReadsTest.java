@@ -229,17 +229,11 @@ class CommittedReadsTest {
   }
 
   private long lag() {
-    return value(broker.controls().groups().describe(Caller.BROKER, "g").join())
-        .lag()
-        .totalRecords();
+    return value(broker.controls().groups().describe("g").join()).lag().totalRecords();
   }
 
   private List<Long> tail(TailStart start) {
-    return drain(
-            broker
-                .controls()
-                .logs()
-                .tail(Caller.BROKER, "t", 0, new Tail(start, false, 100, Tail.MAX_RATE)))
+    return drain(broker.controls().logs().tail("t", 0, new Tail(start, false, 100, Tail.MAX_RATE)))
         .stream()
         .map(item -> ((TailItem.Record) item).offset())
         .toList();

@@ -294,7 +294,7 @@ class ConsumerGroupTest {
   }
 
   private static GroupReport describe(String group) {
-    return done(broker.controls().groups().describe(Caller.BROKER, group));
+    return done(broker.controls().groups().describe(group));
   }
 
   private static <T> T done(CompletableFuture<Result<T>> result) {

@@ -82,8 +82,7 @@ class TransactionRepairTest {
   @Test
   void repairIsRefusedIfTheAbortCannotBeStored() throws IOException {
     var offsets =
-        (Result.Done<TopicDescription>)
-            broker.controls().topics().describe(Caller.BROKER, "__consumer_offsets");
+        (Result.Done<TopicDescription>) broker.controls().topics().describe("__consumer_offsets");
     broker.stop();
     Files.write(segment, new byte[0]);
     Files.write(firstSegment(offsets.value().entry().id()), new byte[0]);
