@@ -1,6 +1,7 @@
 package io.minikafka.main;
 
 import io.minikafka.app.Descriptors;
+import io.minikafka.app.DirectoryKind;
 import io.minikafka.app.Ending;
 import io.minikafka.app.HttpAddress;
 import io.minikafka.app.ListenAddress;
@@ -124,6 +125,7 @@ record ServeArguments(Map<ServeFlag, String> flags, Map<String, String> properti
   private static Optional<String> machineError(
       BrokerSettings settings, Optional<HttpAddress> http) {
     return Descriptors.error(settings)
+        .or(() -> DirectoryKind.error(settings.dataDir(), settings.cluster().peers().isPresent()))
         .or(() -> ListenAddress.error(settings))
         .or(() -> http.flatMap(address -> address.error(settings.dataDir())));
   }

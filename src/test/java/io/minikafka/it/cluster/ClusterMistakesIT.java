@@ -57,6 +57,24 @@ class ClusterMistakesIT {
     assertArrayEquals(new String[] {"checkpoint"}, data.toFile().list());
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          cluster-cache      | serve                 | add --cluster
+          storage.properties | serve                 | data directory of a storage node
+          storage.lock       | serve --cluster PEERS | data directory of a storage node
+          checkpoint         | serve --cluster PEERS | data of a single broker
+          """)
+  void aBrokerLeavesAnotherKindOfDirectoryAlone(String file, String command, String error)
+      throws Exception {
+    Path data = Files.createDirectory(root.resolve("data"));
+    Files.createFile(data.resolve(file));
+    assertRefused(command + " --host 127.0.0.1 --port 0 --http-port 0", 1, error);
+    assertArrayEquals(new String[] {file}, data.toFile().list());
+  }
+
   @Test
   void aBrokerNamesTheStorageNodeThatItCannotReach() throws Exception {
     String peer = "127.0.0.1:" + FreePorts.next();
