@@ -14,6 +14,8 @@ import io.minikafka.cluster.log.SharedLog;
 import io.minikafka.cluster.snapshot.Maintenance;
 import io.minikafka.disk.Disk;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,6 +54,8 @@ public final class LedgerReplica implements Replica {
 
   /** Set by the takeover. */
   private volatile @Nullable SharedLog log;
+
+  private volatile @Nullable Maintenance maintenance;
 
   /**
    * Locks the local data directory and empties its cache. Does not contact the storage nodes.
@@ -103,6 +107,11 @@ public final class LedgerReplica implements Replica {
   }
 
   @Override
+  public synchronized ByteBuffer peek(String name, int maxBytes) throws IOException {
+    return store.peek(name, maxBytes);
+  }
+
+  @Override
   public synchronized Disk takeOver() throws IOException {
     requireStandby();
     if (!root.refresh()) {
@@ -149,15 +158,21 @@ public final class LedgerReplica implements Replica {
             settings.dataDir(), store, started, space, settings.activeBytes(), maxFiles);
     log = started;
     started.start();
-    new Maintenance(
+    maintenance =
+        new Maintenance(
             new Maintenance.Settings(
                 settings.snapshotBytes(), settings.snapshotIntervalMs(), settings.deleteDelayMs()),
             new Maintenance.Parts(around.ledgers(), root, started, store, space, lifecycle),
             around.wallClock(),
             around.timers(),
-            around.background())
-        .start();
+            around.background());
+    maintenance.start();
     return disk;
+  }
+
+  @Override
+  public void shrinkCache() throws IOException {
+    Objects.requireNonNull(maintenance, "this replica has not taken over").shrinkCache();
   }
 
   private void requireStandby() throws IOException {

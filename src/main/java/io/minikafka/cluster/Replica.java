@@ -6,6 +6,7 @@ import io.minikafka.cluster.ledger.RootStore;
 import io.minikafka.disk.Disk;
 import java.io.Closeable;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.time.InstantSource;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -49,6 +50,9 @@ public interface Replica extends Closeable {
    */
   boolean catchUp() throws IOException;
 
+  /** The first bytes of a file as far as it has been replayed; none if there is no such file. */
+  ByteBuffer peek(String name, int maxBytes) throws IOException;
+
   /**
    * Fences the previous leader, replays the rest of its log and starts a new ledger. Creates the
    * cluster's root record if there is none.
@@ -57,6 +61,12 @@ public interface Replica extends Closeable {
    *     The log recognizes it and fsyncs every append, so the engine needs no other settings.
    */
   Disk takeOver() throws IOException;
+
+  /**
+   * Blocks until the leader's cache fits its limit and its volume. It may archive active segments,
+   * so it is for a restore, between two files, and not for an engine.
+   */
+  void shrinkCache() throws IOException;
 
   /** Any thread; never blocks. */
   ReplicaStatus status();

@@ -1,5 +1,11 @@
 package io.minikafka.main;
 
+import io.minikafka.app.ClusterRestore;
+import io.minikafka.cli.backup.RestoreTarget;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
 import picocli.CommandLine.Command;
 
 /** What stands before the name of a command. */
@@ -9,4 +15,10 @@ import picocli.CommandLine.Command;
     synopsisSubcommandLabel = "COMMAND",
     description = "A single-node event log: broker and command-line tools.",
     footer = {"", "Run 'minikafka help COMMAND' or 'minikafka COMMAND --help' for details."})
-final class RootCommand {}
+final class RootCommand implements RestoreTarget.Clusters {
+  @Override
+  public RestoreTarget cluster(
+      String peers, Map<String, String> settings, Optional<Path> cache, Consumer<String> warnings) {
+    return ClusterRestore.configure(peers, settings, cache, warnings)::run;
+  }
+}

@@ -83,7 +83,9 @@ public final class CallFailedException extends IOException {
 
   /** The leader's admin address, if the refusal is a standby's. */
   static Optional<String> leader(StatusRuntimeException refusal) {
-    return Optional.ofNullable(errorInfo(refusal).getMetadataMap().get("leader"));
+    return Optional.ofNullable(errorInfo(refusal).getMetadataMap().get("leader"))
+        // A restore also leads, but has no address.
+        .filter(address -> address.matches(".+:[0-9]+"));
   }
 
   private static ErrorInfo errorInfo(StatusRuntimeException refusal) {

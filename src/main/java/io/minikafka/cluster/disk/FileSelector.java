@@ -82,14 +82,23 @@ public final class FileSelector {
    * segment is sealed if its directory has a later one. A wrong guess costs only a download.
    */
   public List<FileCopy> sealed() {
+    return segments(false);
+  }
+
+  /** Like {@link #sealed}, with the active segments. */
+  public List<FileCopy> sealedAndActive() {
+    return segments(true);
+  }
+
+  private List<FileCopy> segments(boolean withActive) {
     synchronized (tree) {
       Set<FileNode> files = new LinkedHashSet<>();
-      tree.names().forEachDirectory((_, directory) -> addSealed(directory, files));
+      tree.names().forEachDirectory((_, directory) -> addSegments(directory, withActive, files));
       return files.stream().map(file -> new FileCopy(store, file)).toList();
     }
   }
 
-  private static void addSealed(Directory directory, Set<FileNode> files) {
+  private static void addSegments(Directory directory, boolean withActive, Set<FileNode> files) {
     String active = null;
     for (String name : directory.children.descendingKeySet()) {
       if (LogFiles.baseOffset(name, LogFiles.LOG).isPresent()) {
@@ -100,9 +109,7 @@ public final class FileSelector {
     if (active == null) {
       return;
     }
-    directory
-        .children
-        .headMap(active)
+    (withActive ? directory.children : directory.children.headMap(active))
         .forEach(
             (name, node) -> {
               if (node instanceof FileNode file

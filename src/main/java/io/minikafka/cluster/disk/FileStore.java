@@ -110,6 +110,25 @@ public final class FileStore {
     archives.close();
   }
 
+  /** The first bytes of a file; none if there is no such file. */
+  public ByteBuffer peek(String name, int maxBytes) throws IOException {
+    ByteBuffer bytes = ByteBuffer.allocate(maxBytes);
+    FileNode file;
+    synchronized (tree) {
+      if (!(tree.find(name) instanceof FileNode found)) {
+        return bytes.flip();
+      }
+      file = found;
+      tree.opened(file);
+    }
+    try {
+      read(file, bytes, 0);
+      return bytes.flip();
+    } finally {
+      close(file);
+    }
+  }
+
   /** Reads like {@link DiskFile#read}. The caller keeps the file open. */
   int read(FileNode file, ByteBuffer target, long position) throws IOException {
     while (true) {

@@ -13,10 +13,15 @@ import io.minikafka.cluster.log.Lifecycle;
 import io.minikafka.cluster.log.RootRecord;
 import io.minikafka.cluster.log.SharedLog;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.lang.System.Logger.Level;
 import java.time.InstantSource;
+import java.util.Objects;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides, once a second, what the leader archives, snapshots, evicts and deletes. Archives and
@@ -78,6 +83,37 @@ public final class Maintenance {
   /** Runs until the replica ends. */
   public void start() {
     executor.execute(this::runAndRepeat);
+  }
+
+  /** Archives and evicts until the cache fits, and waits for that. Nothing else may write. */
+  public void shrinkCache() throws IOException {
+    if (parts.store.needsArchiving()) {
+      FutureTask<@Nullable Void> archiving =
+          new FutureTask<>(
+              () -> {
+                archiveForSpace();
+                return null;
+              });
+      executor.execute(archiving);
+      try {
+        archiving.get();
+      } catch (ExecutionException e) {
+        Throwable cause = Objects.requireNonNullElse(e.getCause(), e);
+        throw new IOException("cannot archive segments: " + cause.getMessage(), cause);
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        throw new InterruptedIOException("interrupted while archiving segments");
+      }
+    }
+    parts.store.evict();
+  }
+
+  private void archiveForSpace() throws IOException {
+    archiver.archive(selector.sealed(), 0);
+    if (parts.store.needsArchiving()) {
+      // The last resort, because the next append to such a segment must download it.
+      archiver.archive(selector.sealedAndActive(), 0);
+    }
   }
 
   private void runAndRepeat() {

@@ -14,8 +14,8 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,11 +43,16 @@ public final class Restore {
   public boolean isIncomplete() throws IOException {
     Path checkpoint = LogFiles.checkpoint(data);
     return disk.isRegularFile(checkpoint)
-        && AtomicFile.read(disk, checkpoint).equals(Optional.of(placeholder()));
+        && AtomicFile.read(disk, checkpoint).filter(Restore::isPlaceholder).isPresent();
+  }
+
+  /** Whether these bytes of a checkpoint mark an incomplete restore. */
+  public static boolean isPlaceholder(ByteBuffer checkpoint) {
+    return checkpoint.equals(placeholder());
   }
 
   /** Durable when this returns. On failure, everything extracted is removed. */
-  public void run(InputStream archive, ArchiveReader.Listener progress) throws IOException {
+  public void run(InputStream archive, ArchiveReader.Listener... progress) throws IOException {
     if (disk.exists(data) && !disk.isDirectory(data)) {
       throw new IOException(data + " is not a directory");
     }
@@ -74,14 +79,18 @@ public final class Restore {
     for (String name : disk.list(data)) {
       if (!IGNORED.contains(name) && !(retry && (isExtracted(name) || name.equals("checkpoint")))) {
         throw new IOException(
-            "%s is not empty: it contains '%s'; nothing was changed".formatted(data, name));
+            "%s is not empty: it contains '%s'; nothing was changed"
+                .formatted(disk.replication().isPresent() ? "the cluster" : data, name));
       }
     }
   }
 
-  private void extract(InputStream archive, ArchiveReader.Listener progress) throws IOException {
+  private void extract(InputStream archive, ArchiveReader.Listener... progress) throws IOException {
     try (Extractor extractor = new Extractor()) {
-      ArchiveReader reader = new ArchiveReader(extractor, progress);
+      ArchiveReader reader =
+          new ArchiveReader(
+              Stream.concat(Stream.of(extractor), Stream.of(progress))
+                  .toArray(ArchiveReader.Listener[]::new));
       reader.read(archive);
       reader.finish();
       extractor.finish();
@@ -103,8 +112,11 @@ public final class Restore {
   private void rollBack(Exception cause) {
     try {
       deleteExtracted();
-      disk.delete(LogFiles.checkpoint(data));
-      disk.delete(LogFiles.lock(data));
+      // Without the placeholder, a standby would take over at once and serve an empty cluster.
+      if (disk.replication().isEmpty()) {
+        disk.delete(LogFiles.checkpoint(data));
+        disk.delete(LogFiles.lock(data));
+      }
     } catch (IOException e) {
       cause.addSuppressed(e);
     }

@@ -1,0 +1,29 @@
+package io.minikafka.cli.backup;
+
+import io.minikafka.log.backup.ArchiveReader;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** Where {@code backup restore} puts an archive: a directory or a cluster. */
+public interface RestoreTarget {
+  /** Durable when this returns. */
+  void restore(InputStream archive, ArchiveReader.Listener progress) throws IOException;
+
+  /** Implemented by the root command, because commands may not import the server's packages. */
+  interface Clusters {
+    /**
+     * Does not connect yet.
+     *
+     * @throws IllegalArgumentException if a setting is wrong
+     */
+    RestoreTarget cluster(
+        String peers,
+        Map<String, String> settings,
+        Optional<Path> cache,
+        Consumer<String> warnings);
+  }
+}
