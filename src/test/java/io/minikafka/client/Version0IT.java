@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The client's version 0 against the real broker, which would rather be spoken to in version 1. */
 @Timeout(120)
-class Version0IT {
+public class Version0IT {
   private static final TopicPartition T0 = new TopicPartition("t", 0);
 
   @TempDir Path dir;

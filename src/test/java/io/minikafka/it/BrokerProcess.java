@@ -3,6 +3,7 @@ package io.minikafka.it;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
 import io.minikafka.FreePorts;
+import io.minikafka.it.cluster.SharedStorage;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -93,6 +94,7 @@ public final class BrokerProcess implements AutoCloseable {
     command.addAll(List.of(Launcher.path().toString(), "serve"));
     command.addAll(List.of("--data-dir", dataDir.toString(), "--host", "127.0.0.1"));
     command.addAll(List.of("--port", "" + port, "--http-port", "" + httpPort));
+    command.addAll(SharedStorage.flags(dataDir));
     command.addAll(List.of(flags));
     Path log = dataDir.resolveSibling(dataDir.getFileName() + ".out");
     int logStart = Files.exists(log) ? Files.readString(log).length() : 0;

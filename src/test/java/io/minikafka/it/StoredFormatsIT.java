@@ -34,7 +34,7 @@ class StoredFormatsIT {
   @ParameterizedTest
   @MethodSource("fixtures")
   void opensWholeAndAcceptsWrites(Path fixture) throws Exception {
-    Launcher.Result unpacked = unpack(fixture);
+    Launcher.Result unpacked = unpack(fixture, dir);
     assertEquals(0, unpacked.exitCode(), unpacked::err);
 
     try (CommandLineRig rig = new CommandLineRig(dir)) {
@@ -54,7 +54,10 @@ class StoredFormatsIT {
     }
   }
 
-  private Launcher.Result unpack(Path fixture) throws Exception {
+  /**
+   * Makes {@code dir/data} a single broker's directory. A backup stays as {@code archive.backup}.
+   */
+  static Launcher.Result unpack(Path fixture, Path dir) throws Exception {
     if (fixture.toString().endsWith(".tar.gz")) {
       return Launcher.runCommand(
           Map.of(), List.of("tar", "-xzf", fixture.toString(), "-C", dir.toString()));
@@ -73,7 +76,7 @@ class StoredFormatsIT {
   }
 
   /** Compares only the recorded fields, because later builds may print more. */
-  private static void assertTranscript(CommandLineRig rig, Path transcript) throws Exception {
+  static void assertTranscript(CommandLineRig rig, Path transcript) throws Exception {
     for (String step : Files.readString(transcript).substring(2).split("\n\\$ ", -1)) {
       List<String> expected = step.lines().toList();
       String command = expected.getFirst();
