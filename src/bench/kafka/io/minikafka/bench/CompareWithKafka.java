@@ -1,132 +1,260 @@
 package io.minikafka.bench;
 
-import io.minikafka.bench.load.ApiProduce;
-import io.minikafka.bench.model.Conditions;
+import io.minikafka.bench.Results.Figure;
+import io.minikafka.bench.load.Subject;
+import io.minikafka.bench.model.Column;
 import io.minikafka.bench.model.Effort;
+import io.minikafka.bench.model.Limit;
 import io.minikafka.bench.model.Point;
-import io.minikafka.bench.output.RowFile;
-import io.minikafka.client.ClientSettings;
-import io.minikafka.client.ServerAddress;
-import io.minikafka.interop.KafkaNode;
+import io.minikafka.bench.model.Row;
+import io.minikafka.bench.run.PartitionsRun;
+import io.minikafka.it.smallpod.MemoryCgroup;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.time.InstantSource;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Starts both brokers, compares them, writes the settings of both beside the rows. */
+/** Alternates workloads between brokers that all keep their default settings. */
 @Command(
     name = "compare",
-    description = "Compare minikafka with Apache Kafka, each through its own Java client.")
+    description = "Compare rates, broker CPU, disk writes and latency with Apache Kafka.")
 final class CompareWithKafka implements Callable<Integer> {
-  private static final long BYTES_PER_REP = 512_000_000;
-  private static final long QUICK_BYTES_PER_REP = 8_000_000;
+  /** Also the partition count of the TLS rows. */
+  private static final int WARM_UP_PARTITIONS = 16;
 
-  /** What is listed does not depend on the address. */
-  private static final ClientSettings ANYWHERE =
-      ClientSettings.of(new ServerAddress("localhost", 9092));
+  private static final long CLIENT_BURST_BYTES = 256_000_000;
 
-  @Option(names = "--out", description = "Directory for results and temporary data.")
-  Path out = Path.of("bench-results");
+  enum Broker {
+    KAFKA("kafka"),
+    MINIKAFKA("minikafka"),
+    LIMITED("minikafka-256MiB"),
+    BASELINE("baseline");
 
-  @Option(names = "--program", description = "The minikafka launcher.")
-  Path program = Path.of("target/minikafka");
+    final String title;
 
-  @Option(names = "--quick", description = "Smoke test; the figures are not meaningful.")
-  boolean quick;
+    Broker(String title) {
+      this.title = title;
+    }
+  }
 
-  @Option(names = "--reps", description = "Repetitions per broker and point.")
-  int reps = 3;
+  enum Rows {
+    CLIENTS,
+    SATURATION,
+    TLS
+  }
 
   @Option(
-      names = "--warm-up-seconds",
-      description = "Warm-up per broker before produce, consume and latency.")
-  int warmUpSeconds = 10;
+      names = "--rows",
+      split = ",",
+      description =
+          "clients: latency and top rate with client libraries. saturation: pre-encoded produce"
+              + " and fetch requests. tls: the same over TLS, at 16 partitions.")
+  List<Rows> rows = List.of(Rows.values());
 
-  @Option(names = "--heap", description = "Heap options of minikafka.")
-  String heap = "-Xmx1g";
+  @Option(names = "--partitions", split = ",", description = "Partition counts.")
+  List<Integer> partitions = Point.Partitions.COUNTS;
 
-  @Option(names = "--kafka-heap", description = "Heap options of Kafka.")
-  String kafkaHeap = KafkaSide.DEFAULT_HEAP;
+  @Option(
+      names = "--sides",
+      split = ",",
+      description =
+          "Any of kafka, minikafka, limited (minikafka in a 256 MiB cgroup) and baseline. Without"
+              + " it: the first two, limited for saturation and any --baseline for clients.")
+  List<Broker> sides = List.of();
+
+  @Option(names = "--program", description = "The minikafka launcher; it inherits JAVA_OPTS.")
+  Path program = Path.of("target/minikafka");
+
+  @Option(names = "--baseline", description = "The launcher of another minikafka build.")
+  Optional<Path> baseline = Optional.empty();
+
+  @Option(names = "--reps", description = "Repetitions per row and side.")
+  int reps = 3;
+
+  @Option(names = "--warm-up-ms", description = "Warm-up per broker and kind of row.")
+  long warmUpMs = 12_000;
+
+  @Option(names = "--produce-ms", description = "Time limit of a saturating produce phase.")
+  long produceMs = 8_000;
+
+  @Option(names = "--produce-mb", description = "Size limit of that phase.")
+  long produceMb = 3_000;
+
+  @Option(names = "--fetch-ms", description = "Time of a saturating fetch phase; 0 skips it.")
+  long fetchMs = 1_500;
+
+  @Option(names = "--client-ms", description = "Time of a latency phase and of a top rate phase.")
+  long clientMs = 1_000;
+
+  @Option(names = "--out", description = "Directory for results, logs and temporary data.")
+  Path out = Path.of("bench-results");
+
+  private final Results results = new Results();
+  private final Map<Broker, Side> running = new EnumMap<>(Broker.class);
+  private Optional<Certificate> tls = Optional.empty();
+  private Optional<MemoryCgroup> cgroup = Optional.empty();
 
   @Override
   public Integer call() throws Exception {
-    Files.createDirectories(out);
-    InstantSource clock = InstantSource.system();
-    String run = clock.instant().truncatedTo(ChronoUnit.SECONDS).toString();
-    Effort effort = quick ? effort(1, 50, 20, 300, QUICK_BYTES_PER_REP) : full();
-    Path home = program.toAbsolutePath().getParent();
-    Conditions conditions =
-        Conditions.of(run, effort, Conditions.revisionAt(home == null ? out : home));
-    Files.write(out.resolve("compare-settings.md"), settings());
-    RowFile rows = RowFile.open(out);
-    try (OurSide ours = OurSide.start(program.toAbsolutePath(), out, heap);
-        KafkaSide kafka = KafkaSide.start(out, kafkaHeap)) {
-
-      new Comparison(effort, conditions, clock, rows, ours, kafka).run();
+    if (reps < 1 || partitions.stream().anyMatch(count -> count < 1)) {
+      System.err.println("--reps and --partitions must be at least 1");
+      return 2;
     }
-    System.err.println("rows of run %s: %s".formatted(run, out.resolve("rows.csv")));
+    if (sides.contains(Broker.BASELINE) && baseline.isEmpty()) {
+      System.err.println("the side baseline needs --baseline");
+      return 2;
+    }
+    Files.createDirectories(out);
+    try {
+      if (rows.contains(Rows.CLIENTS)) {
+        measureClients(start(baseline.map(_ -> Broker.BASELINE)));
+      }
+      if (rows.contains(Rows.SATURATION)) {
+        saturate(start(Optional.of(Broker.LIMITED)), partitions);
+      }
+      if (rows.contains(Rows.TLS)) {
+        stopBrokers();
+        tls = Optional.of(Certificate.create(out.resolve("tls")));
+        saturate(start(Optional.empty()), List.of(WARM_UP_PARTITIONS));
+      }
+    } finally {
+      // A failure late in a long run keeps the earlier figures.
+      System.out.print(results.markdown());
+      Files.writeString(out.resolve("comparison.md"), results.markdown());
+      Files.writeString(out.resolve("comparison.svg"), results.svg());
+      stopBrokers();
+    }
     return 0;
   }
 
-  private Effort full() {
-    return effort(reps, 1_000, 1_000 * warmUpSeconds, 2_000, BYTES_PER_REP);
-  }
-
-  private static Effort effort(int reps, int timeMs, int warmUpMs, int latencyMs, long bytes) {
-    return Effort.of(
-        reps,
-        Duration.ofMillis(timeMs).toNanos(),
-        Duration.ofMillis(warmUpMs).toNanos(),
-        Duration.ofMillis(latencyMs).toNanos(),
-        bytes);
-  }
-
-  /** All that differs from the defaults of either. */
-  private List<String> settings() {
-    List<String> lines = new ArrayList<>();
-    lines.add("# Settings of the comparison");
-    lines.add("");
-    lines.add("- minikafka, JVM: the launcher's options and " + heap);
-    lines.add("- Kafka, JVM: %s %s; log level INFO".formatted(kafkaHeap, KafkaSide.GC_OPTIONS));
-    lines.add("- Kafka, broker: %s %s".formatted(KafkaNode.SINGLE_NODE_CONFIG, KafkaSide.CONFIG));
-    lines.add("");
-    for (Point point : Comparison.points()) {
-      lines.add("- " + point.inWords());
-      switch (point) {
-        case Point.Produce produce -> {
-          lines.add("  - Kafka, topic: " + KafkaClients.topicSettings(produce.policy()));
-          lines.add("  - Kafka, producer: " + KafkaProduce.settings(produce.shape()));
-          lines.add("  - minikafka, topic: flush.policy=" + produce.policy().title());
-          lines.add("  - minikafka, producer: " + ApiProduce.settings(ANYWHERE, produce.shape()));
-        }
-        case Point.Consume consume -> {
-          lines.add(
-              "  - Kafka, consumer: "
-                  + KafkaClients.consumerSettings(
-                      consume.fetchBytes(), KafkaClients.NO_FETCH_WAIT));
-          lines.add(
-              "  - minikafka, consumer: fetchMaxBytes=partitionMaxBytes=" + consume.fetchBytes());
-        }
-        case Point.Latency latency -> {
-          lines.add("  - Kafka, producer: " + KafkaClients.pipeSettings(latency.shape()));
-          lines.add("  - minikafka, topic: flush.policy=" + latency.policy().title());
-          lines.add("  - minikafka, producer: " + OurSide.pipeSettings(ANYWHERE, latency.shape()));
-        }
-        case Point.Floor _,
-            Point.Idle _,
-            Point.Parked _,
-            Point.Tail _,
-            Point.Start _,
-            Point.Partitions _ ->
-            throw new AssertionError(point);
+  /** The selected sides, or else Kafka, minikafka and {@code third}. Running ones are reused. */
+  private List<Side> start(Optional<Broker> third) throws IOException, InterruptedException {
+    List<Broker> wanted = new ArrayList<>(sides);
+    if (wanted.isEmpty()) {
+      wanted.addAll(List.of(Broker.KAFKA, Broker.MINIKAFKA));
+      third.ifPresent(wanted::add);
+    }
+    for (Broker broker : wanted) {
+      if (!running.containsKey(broker)) {
+        running.put(broker, launch(broker));
       }
     }
-    return lines;
+    return wanted.stream().map(running::get).toList();
+  }
+
+  private Side launch(Broker broker) throws IOException, InterruptedException {
+    Path parent = tls.isPresent() ? out.resolve("tls") : out;
+    if (broker == Broker.KAFKA) {
+      return KafkaSide.startWithDefaults(parent, tls);
+    }
+    List<String> command = new ArrayList<>();
+    if (broker == Broker.LIMITED) {
+      cgroup = Optional.of(new MemoryCgroup(256 << 20));
+      command.addAll(cgroup.get().prefix());
+    }
+    Path launcher = broker == Broker.BASELINE ? baseline.orElseThrow() : program;
+    command.add(launcher.toAbsolutePath().toString());
+    return OurSide.start(broker.title, command, parent, tls);
+  }
+
+  private void stopBrokers() throws IOException {
+    running.values().forEach(Side::close);
+    running.clear();
+    if (cgroup.isPresent()) {
+      cgroup.get().close();
+    }
+  }
+
+  private void measureClients(List<Side> brokers) throws IOException, InterruptedException {
+    long nanos = nanos(clientMs);
+    Effort effort = Effort.of(reps, nanos, nanos, nanos, CLIENT_BURST_BYTES);
+    List<Subject> subjects = new ArrayList<>();
+    for (Side side : brokers) {
+      List<Subject> own = side.subjects();
+      subjects.addAll(own);
+      for (long end = System.nanoTime() + nanos(warmUpMs); end - System.nanoTime() > 0; ) {
+        for (Subject subject : own) {
+          PartitionsRun.warmUp(new Point.Partitions(WARM_UP_PARTITIONS), effort, subject);
+        }
+      }
+    }
+    for (int count : partitions) {
+      var measured = PartitionsRun.measure(new Point.Partitions(count), effort, subjects);
+      for (int i = 0; i < subjects.size(); i++) {
+        Subject subject = subjects.get(i);
+        String column =
+            subject.system()
+                + (subject.client().equals(KafkaClients.NAME) ? "" : ", " + subject.client());
+        Row latency = measured.get(2 * i).build();
+        double rate = measured.get(2 * i + 1).build().number(Column.RECORDS_PER_S).orElseThrow();
+        double p50 = latency.number(Column.SCHEDULED_P50_US).orElseThrow() / 1e3;
+        double p99 = latency.number(Column.SCHEDULED_P99_US).orElseThrow() / 1e3;
+        results.add(Figure.TOP_RATE, row(count), column, rate);
+        results.add(Figure.P50, row(count), column, p50);
+        results.add(Figure.P99, row(count), column, p99);
+        System.err.printf(
+            "%s, %s: %.0f records/s, p50 %.2f ms, p99 %.1f ms%n",
+            row(count), column, rate, p50, p99);
+      }
+    }
+  }
+
+  private void saturate(List<Side> brokers, List<Integer> counts) throws Exception {
+    for (Side side : brokers) {
+      // Short rounds, so that the JIT also sees connections and topics come and go.
+      long round = nanos(warmUpMs) / 4;
+      for (long end = System.nanoTime() + nanos(warmUpMs); end - System.nanoTime() > 0; ) {
+        new Saturation(side, tls, WARM_UP_PARTITIONS)
+            .run(new Limit(round, produceMb * 1_000_000), fetchMs > 0 ? round / 2 : 0);
+      }
+    }
+    Limit produce = new Limit(nanos(produceMs), produceMb * 1_000_000);
+    for (int count : counts) {
+      for (int rep = 0; rep < reps; rep++) {
+        for (int i = 0; i < brokers.size(); i++) {
+          // Rotate the order, so that no side is always first.
+          Side side = brokers.get((rep + i) % brokers.size());
+          add(row(count), side, new Saturation(side, tls, count).run(produce, nanos(fetchMs)));
+        }
+      }
+    }
+  }
+
+  private void add(String row, Side side, Saturation.Result result) {
+    Saturation.Phase produce = result.produce();
+    results.add(Figure.PRODUCE, row, side.system(), produce.mbPerSecond());
+    results.add(Figure.PRODUCE_CPU, row, side.system(), produce.cpuSecondsPerGb());
+    results.add(Figure.DISK, row, side.system(), result.diskBytesPerByte());
+    System.err.printf(
+        "%s, %s: produce %.0f MB/s, %.2f s/GB, disk %.2f",
+        row,
+        side.system(),
+        produce.mbPerSecond(),
+        produce.cpuSecondsPerGb(),
+        result.diskBytesPerByte());
+    if (result.fetch().isPresent()) {
+      Saturation.Phase fetch = result.fetch().get();
+      results.add(Figure.FETCH, row, side.system(), fetch.mbPerSecond());
+      results.add(Figure.FETCH_CPU, row, side.system(), fetch.cpuSecondsPerGb());
+      System.err.printf(
+          "; fetch %.0f MB/s, %.2f s/GB", fetch.mbPerSecond(), fetch.cpuSecondsPerGb());
+    }
+    System.err.println();
+  }
+
+  private String row(int count) {
+    return String.format(Locale.ROOT, "%,d%s", count, tls.isPresent() ? ", TLS" : "");
+  }
+
+  private static long nanos(long millis) {
+    return millis * 1_000_000;
   }
 }

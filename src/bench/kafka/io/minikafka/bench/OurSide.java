@@ -4,116 +4,57 @@ import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
 import io.minikafka.admin.v1.TopicServiceDeleteRequest;
 import io.minikafka.admin.v1.TopicServiceGrpc;
-import io.minikafka.bench.load.ApiConsume;
-import io.minikafka.bench.load.ClientPipe;
-import io.minikafka.bench.load.Crew;
-import io.minikafka.bench.load.Filled;
-import io.minikafka.bench.load.Load;
-import io.minikafka.bench.load.Pipe;
-import io.minikafka.bench.load.Seats;
-import io.minikafka.bench.model.Effort;
-import io.minikafka.bench.model.Lane;
-import io.minikafka.bench.model.Point;
-import io.minikafka.bench.model.Policy;
-import io.minikafka.bench.model.ProduceShape;
-import io.minikafka.bench.model.Row;
+import io.minikafka.bench.load.Subject;
 import io.minikafka.bench.model.Usage;
 import io.minikafka.bench.process.OwnBroker;
 import io.minikafka.bench.process.Target;
-import io.minikafka.bench.run.ProduceRun;
-import io.minikafka.client.ClientSettings;
-import io.minikafka.client.ProducerSettings;
+import io.minikafka.bench.run.PartitionsRun;
 import io.minikafka.client.ServerAddress;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** minikafka, as packaged, with its Java client. */
-final class OurSide implements Side {
-  private final OwnBroker broker;
-
-  private final ClientSettings client;
-  private final Target target;
-
-  private final List<List<Lane>> made = new ArrayList<>();
-
-  private OurSide(OwnBroker broker) {
-    this.broker = broker;
-
-    this.client = ClientSettings.of(broker.data());
-    this.target = Target.of(broker, OurSide::remove);
-  }
-
+/** A packaged minikafka with default settings. */
+record OurSide(String system, OwnBroker broker) implements Side {
   /**
-   * @param program {@code target/minikafka}
+   * @param program the launcher, after any command that wraps it
+   * @param parent receives the data directory and the log
    */
-  static OurSide start(Path program, Path parent, String heap)
+  static OurSide start(String system, List<String> program, Path parent, Optional<Certificate> tls)
       throws IOException, InterruptedException {
-    OwnBroker.Command command =
-        new OwnBroker.Command(List.of(program.toString()), List.of(), Optional.of(heap));
-    return new OurSide(OwnBroker.start(command, parent, parent.resolve("broker.log")));
+    List<String> flags = tls.map(Certificate::serveFlags).orElse(List.of());
+    var command = new OwnBroker.Command(program, flags, Optional.empty());
+    Path log = parent.resolve(system + ".log");
+    return new OurSide(system, OwnBroker.start(command, parent, log, tls.map(Certificate::trust)));
   }
 
   @Override
-  public String system() {
-    return "minikafka";
+  public String bootstrap() {
+    return broker.data().toString();
   }
 
   @Override
-  public Crew producers(Point.Produce point, Effort effort) throws IOException {
-    return new Crew(ProduceRun.loads(point, create(point.partitions(), point.policy()), client));
+  public Path dataDirectory() {
+    return broker.directory();
   }
 
   @Override
-  public Crew consumers(Point.Consume point, Effort effort) throws IOException {
-    Filled filled =
-        Filled.of(
-            target.client(),
-            create(1, Policy.NONE),
-            point.recordBytes(),
-            effort.perRep().wireBytes() / Comparison.PARTS_OF_A_REPETITION);
-    Load load =
-        new ApiConsume(
-            client,
-            filled.lanes().getFirst(),
-            Optional.empty(),
-            new Seats(1),
-            point.fetchBytes(),
-            point.recordBytes(),
-            filled.ends());
-    return new Crew(List.of(load));
+  public Usage usage() {
+    return Usage.ofProcess(broker.pid());
   }
 
   @Override
-  public Pipe pipe(Point.Latency point) throws IOException {
-    Lane lane = create(1, point.policy()).getFirst();
-    return new ClientPipe(client, lane, pipeSettings(client, point.shape()));
+  public List<Subject> subjects() {
+    Subject own = PartitionsRun.nativeSubject(Target.of(broker, OurSide::remove), this::usage);
+    return List.of(
+        new KafkaClients(bootstrap()).subject(system, this::usage),
+        new Subject(system, "native", own.topics(), own.usage()));
   }
 
-  /** A lone record is sent at once, and what comes while the window is full goes in one batch. */
-  static ProducerSettings pipeSettings(ClientSettings client, ProduceShape shape) {
-    return ProducerSettings.builder(client)
-        .batchBytes(KafkaClients.PIPE_BATCH_BYTES)
-        .lingerMs(0)
-        .maxInFlight(shape.inFlight())
-        .build();
-  }
-
-  private List<Lane> create(int partitions, Policy policy) throws IOException {
-    List<Lane> lanes = target.createTopic(partitions, policy);
-    made.add(lanes);
-    return lanes;
-  }
-
+  /** minikafka starts to delete the files at once. */
   @Override
-  public void removeTopics() throws IOException {
-    for (List<Lane> lanes : made) {
-      target.deleteTopic(lanes);
-    }
-    made.clear();
-  }
+  public void awaitNoTopics() {}
 
   static void remove(ServerAddress http, String topic) {
     ManagedChannel channel =
@@ -125,16 +66,6 @@ final class OurSide implements Side {
     } finally {
       channel.shutdownNow();
     }
-  }
-
-  @Override
-  public Usage usage() throws IOException {
-    return target.usage();
-  }
-
-  @Override
-  public Row.Builder processRow() {
-    return broker.processRow();
   }
 
   @Override

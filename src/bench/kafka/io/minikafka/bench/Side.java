@@ -1,38 +1,28 @@
 package io.minikafka.bench;
 
-import io.minikafka.bench.load.Crew;
-import io.minikafka.bench.load.Pipe;
-import io.minikafka.bench.model.Effort;
-import io.minikafka.bench.model.Point;
-import io.minikafka.bench.model.Row;
+import io.minikafka.bench.load.Subject;
 import io.minikafka.bench.model.Usage;
 import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
 
-/**
- * One of the two brokers that are compared, with its clients. One thread; {@link #close} ends the
- * broker.
- */
+/** A running broker under comparison. {@link #close} stops it and deletes its data. */
 interface Side extends AutoCloseable {
-  /** As a row's {@code system} has it. */
+  /** Its name in the results. */
   String system();
 
-  /** Producers on a fresh topic. */
-  Crew producers(Point.Produce point, Effort effort) throws IOException, InterruptedException;
+  String bootstrap();
 
-  /** A consumer of a fresh topic that was filled before. */
-  Crew consumers(Point.Consume point, Effort effort) throws IOException, InterruptedException;
+  Path dataDirectory();
 
-  /** Through a fresh topic. */
-  Pipe pipe(Point.Latency point) throws IOException, InterruptedException;
+  /** What the broker's process has used so far. */
+  Usage usage();
 
-  /** Deletes the topics that were made. */
-  void removeTopics() throws IOException, InterruptedException;
+  /** The broker with each client library that it serves, without TLS. */
+  List<Subject> subjects();
 
-  /** What the broker has used so far. */
-  Usage usage() throws IOException;
-
-  /** The broker's heap options, start-up time and memory. */
-  Row.Builder processRow();
+  /** Waits until deleted topics have left the disk, so that their page cache is reused. */
+  void awaitNoTopics() throws IOException, InterruptedException;
 
   @Override
   void close();

@@ -3,9 +3,6 @@ package io.minikafka.interop;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.minikafka.bench.model.Column;
-import io.minikafka.bench.model.Row;
-import io.minikafka.bench.output.RowFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -22,10 +19,13 @@ class KafkaComparisonIT {
   @TempDir Path dir;
 
   @Test
-  void comparisonUsesNormalLoggingStatesBothHeapsAndRunsPerfTools() throws Exception {
+  void comparisonFillsEveryTableWithKafkaLoggingNormally() throws Exception {
     Path output = dir.resolve("output");
+    String command =
+        "src/bench/kafka/run compare --sides kafka,minikafka --partitions 3 --reps 1"
+            + " --warm-up-ms 0 --produce-mb 8 --fetch-ms 50 --client-ms 100 --out \"$0\"";
     Process run =
-        new ProcessBuilder("src/bench/kafka/run", "compare", "--quick", "--out", dir.toString())
+        new ProcessBuilder("sh", "-c", "exec " + command, dir.toString())
             .redirectErrorStream(true)
             .redirectOutput(output.toFile())
             .start();
@@ -40,15 +40,9 @@ class KafkaComparisonIT {
     assertTrue(log.stream().anyMatch(line -> line.contains("] INFO ")));
     assertEquals(
         List.of(), log.stream().filter(line -> line.matches(".*] (DEBUG|TRACE) .*")).toList());
-    List<Row> rows = RowFile.read(dir);
-    assertEquals(7, rows.stream().filter(row -> !row.text(Column.KAFKA_RATIO).isEmpty()).count());
-    assertEquals(
-        4, rows.stream().filter(row -> row.text(Column.CLIENT).equals("perf-tools")).count());
-    assertEquals(
-        List.of("kafka -Xms1g -Xmx1g", "minikafka -Xmx1g"),
-        rows.stream()
-            .filter(row -> row.text(Column.EXPERIMENT).equals("process"))
-            .map(row -> row.text(Column.SYSTEM) + " " + row.text(Column.VARIANT))
-            .toList());
+    String tables = Files.readString(dir.resolve("comparison.md"));
+    assertEquals(8, tables.lines().filter(line -> line.startsWith("| 3 |")).count(), tables);
+    assertEquals(5, tables.lines().filter(line -> line.startsWith("| 16, TLS |")).count(), tables);
+    assertTrue(Files.readString(dir.resolve("comparison.svg")).contains(">16, TLS<"));
   }
 }

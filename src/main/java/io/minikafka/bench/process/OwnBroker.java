@@ -2,6 +2,7 @@ package io.minikafka.bench.process;
 
 import io.minikafka.bench.model.Row;
 import io.minikafka.client.ServerAddress;
+import io.minikafka.client.Tls;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
@@ -89,6 +90,12 @@ public final class OwnBroker implements AutoCloseable {
    */
   public static OwnBroker start(Command command, Path parent, Path log)
       throws IOException, InterruptedException {
+    return start(command, parent, log, Optional.empty());
+  }
+
+  /** The same for a command that may enable TLS, which the readiness probe then needs. */
+  public static OwnBroker start(Command command, Path parent, Path log, Optional<Tls> tls)
+      throws IOException, InterruptedException {
     Files.createDirectories(parent);
     Path directory = Files.createTempDirectory(parent, "bench-broker-");
     List<String> words = new ArrayList<>(command.program());
@@ -113,7 +120,7 @@ public final class OwnBroker implements AutoCloseable {
     }
     try {
       Runtime.getRuntime().addShutdownHook(broker.hook);
-      broker.awaitReady();
+      broker.awaitReady(tls);
       broker.readyNanos = System.nanoTime() - began;
       broker.readyCpuNanos =
           broker.process.info().totalCpuDuration().stream()
@@ -135,7 +142,7 @@ public final class OwnBroker implements AutoCloseable {
   }
 
   /** Where its topics are. */
-  Path directory() {
+  public Path directory() {
     return directory;
   }
 
@@ -158,10 +165,10 @@ public final class OwnBroker implements AutoCloseable {
     return process.pid();
   }
 
-  private void awaitReady() throws IOException {
+  private void awaitReady(Optional<Tls> tls) throws IOException {
     long deadline = System.nanoTime() + READY_LIMIT_NANOS;
     long seenBytes = logBytesBefore;
-    while (ports.http == 0 || !Scrape.isReady(http())) {
+    while (ports.http == 0 || !Scrape.isReady(http(), tls)) {
       if (!process.isAlive()) {
         throw new IOException(
             "the broker exited with code %d: %s (see %s)"

@@ -35,9 +35,9 @@ final class Scrape {
     return value(metrics(http, tls), name);
   }
 
-  static boolean isReady(ServerAddress http) {
+  static boolean isReady(ServerAddress http, Optional<Tls> tls) {
     try {
-      get(http, "/q/health/ready");
+      get(http, tls, "/q/health/ready");
       return true;
     } catch (IOException e) {
       // Not open yet, or not ready.
@@ -46,8 +46,12 @@ final class Scrape {
   }
 
   private static String metrics(ServerAddress http, Optional<Tls> tls) throws IOException {
+    return get(http, tls, "/q/metrics");
+  }
+
+  private static String get(ServerAddress http, Optional<Tls> tls, String path) throws IOException {
     if (tls.isEmpty()) {
-      return get(http, "/q/metrics");
+      return get(http, path);
     }
     // HttpsURLConnection would ignore the configured server name.
     try (Socket tcp = new Socket(http.host(), http.port())) {
@@ -56,9 +60,13 @@ final class Scrape {
       secure
           .getOutputStream()
           .write(
-              ("GET /q/metrics HTTP/1.0\r\nHost: " + http + "\r\n\r\n")
+              ("GET " + path + " HTTP/1.0\r\nHost: " + http + "\r\n\r\n")
                   .getBytes(StandardCharsets.UTF_8));
-      return new String(secure.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+      String response = new String(secure.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+      if (!response.startsWith(" 200", "HTTP/1.0".length())) {
+        throw new IOException(path + ": " + response.lines().findFirst().orElse("no response"));
+      }
+      return response;
     }
   }
 

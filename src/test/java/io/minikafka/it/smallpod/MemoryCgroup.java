@@ -1,23 +1,21 @@
 package io.minikafka.it.smallpod;
 
-import static org.junit.jupiter.api.Assumptions.abort;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
 /** A child of this process's cgroup (v1 or v2) with a memory limit and no swap. */
-final class MemoryCgroup implements AutoCloseable {
+public final class MemoryCgroup implements AutoCloseable {
   private static final Path ROOT = Path.of("/sys/fs/cgroup");
 
   private final boolean v1 = Files.isDirectory(ROOT.resolve("memory"));
   private final Path dir;
 
-  /** Skips the test if this user cannot create one. */
-  MemoryCgroup(long limitBytes) throws IOException {
+  /** Throws if this user cannot create one. */
+  public MemoryCgroup(long limitBytes) throws IOException {
     if (!Files.isDirectory(ROOT)) {
-      abort("needs Linux cgroups");
+      throw new IOException("a memory limit needs Linux cgroups");
     }
     dir = ownCgroup().resolve("minikafka-test-" + ProcessHandle.current().pid());
     try {
@@ -29,7 +27,7 @@ final class MemoryCgroup implements AutoCloseable {
       }
     } catch (IOException e) {
       close();
-      abort("cannot create a memory cgroup: " + e);
+      throw new IOException("cannot create a memory cgroup: " + e, e);
     }
   }
 
@@ -43,11 +41,11 @@ final class MemoryCgroup implements AutoCloseable {
         return Files.isDirectory(own) ? own : ROOT.resolve(controller);
       }
     }
-    return abort("this process has no memory cgroup");
+    throw new IOException("this process has no memory cgroup");
   }
 
   /** A prefix that runs a command in this cgroup, with the launcher's own JVM options. */
-  List<String> prefix() {
+  public List<String> prefix() {
     String join = "echo $$ >\"$0\" && exec env -u JAVA_OPTS \"$@\"";
     return List.of("sh", "-c", join, dir.resolve("cgroup.procs").toString());
   }

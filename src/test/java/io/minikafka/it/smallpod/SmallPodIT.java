@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import io.minikafka.it.BrokerProcess;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -16,6 +17,7 @@ import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -38,9 +40,17 @@ class SmallPodIT {
 
   private final Workload load = new Workload();
 
+  private static MemoryCgroup cgroupOrSkip() {
+    try {
+      return new MemoryCgroup(256 << 20);
+    } catch (IOException e) {
+      return Assumptions.abort(e.getMessage());
+    }
+  }
+
   @Test
   void staysUpAndKeepsServing(@TempDir Path dir) throws Exception {
-    try (var cgroup = new MemoryCgroup(256 << 20);
+    try (var cgroup = cgroupOrSkip();
         var broker = BrokerProcess.startBy(cgroup.prefix(), dir.resolve("data"))) {
       ManagedChannel admin =
           NettyChannelBuilder.forAddress("127.0.0.1", broker.httpPort()).usePlaintext().build();

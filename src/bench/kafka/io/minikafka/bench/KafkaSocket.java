@@ -1,0 +1,97 @@
+package io.minikafka.bench;
+
+import io.minikafka.client.ServerAddress;
+import java.io.EOFException;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.StandardSocketOptions;
+import java.nio.ByteBuffer;
+import java.nio.channels.SocketChannel;
+import java.util.Optional;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.ByteBufferAccessor;
+import org.apache.kafka.common.requests.RequestHeader;
+import org.apache.kafka.common.requests.RequestUtils;
+import org.apache.kafka.common.requests.ResponseHeader;
+
+/** A blocking connection that sends encoded Kafka requests. Without TLS, it copies nothing. */
+final class KafkaSocket implements AutoCloseable {
+  /** The last version of both Produce and Fetch that names its topics. */
+  static final short VERSION = 12;
+
+  private static final short RESPONSE_HEADER_VERSION = 1;
+  private static final int HANDSHAKE_TIMEOUT_MS = 30_000;
+
+  private final SocketChannel channel;
+  private final Optional<Socket> secure;
+  private final ByteBuffer response;
+
+  KafkaSocket(String bootstrap, Optional<Certificate> tls, int maxResponseBytes)
+      throws IOException {
+    ServerAddress server = ServerAddress.parse(bootstrap);
+    channel = SocketChannel.open(new InetSocketAddress(server.host(), server.port()));
+    channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
+    secure =
+        tls.isPresent()
+            ? Optional.of(
+                tls.get().trust().handshake(channel.socket(), server, HANDSHAKE_TIMEOUT_MS))
+            : Optional.empty();
+    response = allocate(maxResponseBytes, tls);
+  }
+
+  /** A whole frame, which any number of connections may send. */
+  static ByteBuffer encode(ApiMessage request, Optional<Certificate> tls) {
+    var header = new RequestHeader(ApiKeys.forId(request.apiKey()), VERSION, "bench", 0);
+    ByteBuffer body =
+        RequestUtils.serialize(header.data(), header.headerVersion(), request, VERSION);
+    return allocate(Integer.BYTES + body.remaining(), tls)
+        .putInt(body.remaining())
+        .put(body)
+        .flip();
+  }
+
+  private static ByteBuffer allocate(int bytes, Optional<Certificate> tls) {
+    return tls.isPresent() ? ByteBuffer.allocate(bytes) : ByteBuffer.allocateDirect(bytes);
+  }
+
+  void send(ByteBuffer frame) throws IOException {
+    if (secure.isPresent()) {
+      secure.get().getOutputStream().write(frame.array(), frame.arrayOffset(), frame.limit());
+      return;
+    }
+    for (ByteBuffer rest = frame.duplicate(); rest.hasRemaining(); ) {
+      channel.write(rest);
+    }
+  }
+
+  /** The body of the next response, valid until the next call. */
+  ByteBufferAccessor receive() throws IOException {
+    read(read(Integer.BYTES).getInt());
+    ResponseHeader.parse(response, RESPONSE_HEADER_VERSION);
+    return new ByteBufferAccessor(response);
+  }
+
+  private ByteBuffer read(int bytes) throws IOException {
+    response.clear().limit(bytes);
+    if (secure.isPresent()) {
+      response.position(
+          secure
+              .get()
+              .getInputStream()
+              .readNBytes(response.array(), response.arrayOffset(), bytes));
+    }
+    while (response.hasRemaining()) {
+      if (secure.isPresent() || channel.read(response) < 0) {
+        throw new EOFException("the broker closed the connection");
+      }
+    }
+    return response.flip();
+  }
+
+  @Override
+  public void close() throws IOException {
+    channel.close();
+  }
+}

@@ -1,0 +1,138 @@
+package io.minikafka.bench;
+
+import static java.util.stream.Collectors.toMap;
+
+import io.minikafka.bench.load.Crew;
+import io.minikafka.bench.load.Load;
+import io.minikafka.bench.model.Limit;
+import io.minikafka.bench.model.Work;
+import io.minikafka.bench.process.Writeback;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.common.TopicPartition;
+
+/** One repetition of the saturation workload: fills a new topic, reads it and deletes it. */
+record Saturation(Side side, Optional<Certificate> tls, int partitions) {
+  private static final int CONNECTIONS = 4;
+  private static final int SECTOR_BYTES = 512;
+
+  /** A rate in MB/s, with the broker's CPU seconds per GB. Both count the bytes of batches. */
+  record Phase(double mbPerSecond, double cpuSecondsPerGb, long bytes) {}
+
+  /** A fetch time of 0 skips the fetch phase. */
+  record Result(Phase produce, double diskBytesPerByte, Optional<Phase> fetch) {}
+
+  Result run(Limit produce, long fetchNanos)
+      throws IOException, InterruptedException, ExecutionException {
+    Map<String, Object> config = new HashMap<>(Map.of("bootstrap.servers", side.bootstrap()));
+    tls.ifPresent(certificate -> config.putAll(certificate.kafkaClientConfig()));
+    String topic = "bench-" + System.currentTimeMillis();
+    try (Admin admin = Admin.create(config)) {
+      admin.createTopics(List.of(new NewTopic(topic, partitions, (short) 1))).all().get();
+      while (!admin.listTopics().names().get().contains(topic)) {
+        Thread.sleep(10);
+      }
+      // Waits until Kafka has a leader for each partition.
+      endOffsets(admin, topic);
+      Phase produced;
+      double diskBytes;
+      List<ByteBuffer> requests = EncodedProduce.requests(topic, partitions, tls);
+      try (Crew producers = producers(requests)) {
+        // Kafka creates files with the topic and minikafka with the first batch. Neither is timed.
+        long once = requests.stream().mapToLong(ByteBuffer::limit).sum();
+        producers.run(new Limit(produce.nanos(), once));
+        double before = diskBytesAfterSync();
+        produced = measure(producers, produce);
+        diskBytes = diskBytesAfterSync() - before;
+      }
+      Optional<Phase> fetched = Optional.empty();
+      if (fetchNanos > 0) {
+        loadPageCache();
+        try (Crew readers = readers(topic, endOffsets(admin, topic))) {
+          fetched = Optional.of(measure(readers, new Limit(fetchNanos, Long.MAX_VALUE)));
+        }
+      }
+      admin.deleteTopics(List.of(topic)).all().get();
+      side.awaitNoTopics();
+      return new Result(produced, diskBytes / produced.bytes(), fetched);
+    }
+  }
+
+  private long[] endOffsets(Admin admin, String topic)
+      throws InterruptedException, ExecutionException {
+    List<TopicPartition> all =
+        IntStream.range(0, partitions).mapToObj(i -> new TopicPartition(topic, i)).toList();
+    var ends =
+        admin
+            .listOffsets(all.stream().collect(toMap(p -> p, _ -> OffsetSpec.latest())))
+            .all()
+            .get();
+    return all.stream().mapToLong(partition -> ends.get(partition).offset()).toArray();
+  }
+
+  private Crew producers(List<ByteBuffer> requests) throws IOException {
+    List<Load> loads = new ArrayList<>();
+    for (int i = 0; i < CONNECTIONS; i++) {
+      var socket = new KafkaSocket(side.bootstrap(), tls, EncodedProduce.MAX_RESPONSE_BYTES);
+      loads.add(new EncodedProduce(socket, requests, i * requests.size() / CONNECTIONS));
+    }
+    return new Crew(loads);
+  }
+
+  private Crew readers(String topic, long[] ends) throws IOException {
+    List<Load> loads = new ArrayList<>();
+    for (int i = 0; i < CONNECTIONS; i++) {
+      var socket = new KafkaSocket(side.bootstrap(), tls, EncodedFetch.MAX_RESPONSE_BYTES);
+      loads.add(new EncodedFetch(socket, tls, topic, ends, (double) i / CONNECTIONS));
+    }
+    return new Crew(loads);
+  }
+
+  private Phase measure(Crew crew, Limit limit) throws IOException, InterruptedException {
+    var before = side.usage();
+    Work work = crew.run(limit);
+    double cpuNanos = side.usage().since(before).cpuNanos().orElse(Double.NaN);
+    return new Phase(work.wireMbPerSecond(), cpuNanos / work.wireBytes(), work.wireBytes());
+  }
+
+  /** What the data directory's block device has written, for any process; NaN if unknown. */
+  private double diskBytesAfterSync() throws IOException {
+    Writeback.finish();
+    long device = (Long) Files.getAttribute(side.dataDirectory(), "unix:dev");
+    long major = (device >> 8) & 0xfff;
+    long minor = (device & 0xff) | ((device >> 12) & 0xfff00);
+    Path stat = Path.of("/sys/dev/block/" + major + ":" + minor, "stat");
+    return Files.exists(stat)
+        ? SECTOR_BYTES * Double.parseDouble(Files.readString(stat).strip().split(" +", -1)[6])
+        : Double.NaN;
+  }
+
+  /** Reads the broker's files from this process, because a memory limit would evict them. */
+  private void loadPageCache() throws IOException {
+    ByteBuffer buffer = ByteBuffer.allocateDirect(1 << 20);
+    try (Stream<Path> files = Files.walk(side.dataDirectory())) {
+      for (Path file : files.filter(path -> path.toString().endsWith(".log")).toList()) {
+        try (FileChannel channel = FileChannel.open(file)) {
+          while (channel.read(buffer.clear()) > 0) {}
+        } catch (NoSuchFileException e) {
+          // The broker has deleted it.
+        }
+      }
+    }
+  }
+}
