@@ -2,6 +2,7 @@ package io.minikafka.bookkeeper;
 
 import io.minikafka.bookkeeper.peer.Peer;
 import io.minikafka.bookkeeper.peer.PeerTlsHandlers;
+import io.minikafka.bookkeeper.peer.ZooKeeperSession;
 import io.minikafka.cluster.ledger.Ledgers;
 import io.minikafka.cluster.ledger.RootStore;
 import java.io.Closeable;
@@ -10,8 +11,6 @@ import org.apache.bookkeeper.client.BKException;
 import org.apache.bookkeeper.client.BookKeeper;
 import org.apache.bookkeeper.common.allocator.OutOfMemoryPolicy;
 import org.apache.bookkeeper.conf.ClientConfiguration;
-import org.apache.bookkeeper.zookeeper.RetryPolicy;
-import org.apache.bookkeeper.zookeeper.ZooKeeperClient;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.ZooDefs;
@@ -24,8 +23,6 @@ import org.apache.zookeeper.ZooKeeper;
  * to BookKeeper. That client retries requests and replaces an expired session.
  */
 public final class StorageClient implements Closeable {
-  private static final long RETRY_PAUSE_MS = 50;
-
   private final StorageOptions options;
   private final ZooKeeper zk;
   private final BookKeeper bookKeeper;
@@ -55,28 +52,12 @@ public final class StorageClient implements Closeable {
 
   private static ZooKeeper connectZooKeeper(StorageOptions options) throws IOException {
     try {
-      return ZooKeeperClient.newBuilder()
-          .connectString(Peer.join(options.peers()))
-          .sessionTimeoutMs(options.sessionTimeoutMs())
-          .operationRetryPolicy(new RetryWithin(3L * options.sessionTimeoutMs()))
-          .build();
+      int timeoutMs = options.sessionTimeoutMs();
+      return ZooKeeperSession.open(Peer.join(options.peers()), timeoutMs, 3L * timeoutMs);
     } catch (KeeperException e) {
       throw new IOException(Peer.diagnose(options.peers(), options.tls()), e);
     } catch (InterruptedException e) {
       throw Calls.failure(e);
-    }
-  }
-
-  /** BookKeeper's own policy pauses for a whole session timeout. */
-  private record RetryWithin(long limitMs) implements RetryPolicy {
-    @Override
-    public boolean allowRetry(int attempts, long elapsedMs) {
-      return elapsedMs < limitMs;
-    }
-
-    @Override
-    public long nextRetryWaitTime(int attempts, long elapsedMs) {
-      return RETRY_PAUSE_MS;
     }
   }
 
@@ -153,7 +134,7 @@ public final class StorageClient implements Closeable {
     return new Leadership(zk, options.shardPath(), address, System::nanoTime);
   }
 
-  /** Ends the session first, which lets a standby take over at once. */
+  /** Ends the session first, which lets a standby take over. */
   @Override
   public void close() throws IOException {
     close(zk);

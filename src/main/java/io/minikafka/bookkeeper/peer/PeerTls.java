@@ -66,6 +66,11 @@ public final class PeerTls {
    * @param keyStore where to write ZooKeeper's copy of the key
    */
   public static PeerTls install(Sources sources, Path keyStore) throws IOException {
+    // ZooKeeper decrypts the file for every connection, within a timeout of about a second.
+    // Stretching a random password would only slow that down.
+    for (String use : List.of("keyPbe", "certPbe", "mac")) {
+      System.setProperty("keystore.pkcs12.%sIterationCount".formatted(use), "1");
+    }
     PeerTls tls = new PeerTls(sources, keyStore.toAbsolutePath());
     System.setProperty("zookeeper.client.secure", "true");
     System.setProperty("zookeeper.clientCnxnSocket", "org.apache.zookeeper.ClientCnxnSocketNetty");
