@@ -245,6 +245,11 @@ public class BrokerNode implements NodeStatus, BrokerAccess {
   }
 
   @Override
+  public boolean holdsLease() {
+    return cluster.map(ClusterMember::holdsLease).orElse(true);
+  }
+
+  @Override
   public Optional<HttpUse> http() {
     return engine.map(Engine::httpUse);
   }

@@ -212,6 +212,10 @@ final class ClusterMember {
           LOG.log(Level.WARNING, "Not serving until the lease is renewed: " + e.getMessage());
         }
         pause(POLL_MS);
+      } catch (RuntimeException | Error e) {
+        // The session would keep the other brokers out, while this one serves nothing.
+        fail("cannot renew the lease: " + e);
+        throw e;
       }
     }
   }
@@ -263,6 +267,8 @@ final class ClusterMember {
     }
     closed = true;
     Leadership election = leadership;
+    // Without a lease, ZooKeeper may be unreachable, and resigning would only delay the exit.
+    boolean hadLease = election != null && election.holdsLease();
     if (election != null) {
       election.endLease();
     }
@@ -271,6 +277,9 @@ final class ClusterMember {
       // A standby has nothing to hand over, and its replica may be waiting for a storage node.
       if (opened != null && opened.status().leader()) {
         opened.close();
+      }
+      if (election != null && hadLease) {
+        resign(election);
       }
     } catch (IOException e) {
       LOG.log(Level.WARNING, "The next leader will recover the log: " + e.getMessage());

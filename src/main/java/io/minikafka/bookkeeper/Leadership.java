@@ -5,7 +5,6 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -26,9 +25,11 @@ import org.apache.zookeeper.data.Stat;
  * A renewal repeats it, so it also works in a new session. A leader therefore outlasts a ZooKeeper
  * outage, unless another broker has won in the meantime.
  *
- * <p>ZooKeeper keeps {@code leader} for a session timeout after it last heard from the broker. The
- * lease lasts two thirds of that from <i>sending</i> a renewal that succeeds. The last third covers
- * clock drift and the delay with which ZooKeeper's followers report activity.
+ * <p>The lease lasts two thirds of the session timeout from <i>sending</i> a renewal that succeeds.
+ * The session does not protect it: ZooKeeper can expire one just after a write. So a broker
+ * replaces another only after it has itself seen {@code term} unchanged for longer than the lease
+ * stored there. A standby has usually waited that long when the session expires. A leader that
+ * resigns empties {@code term}, and its successor need not wait.
  *
  * <p>{@link #holdsLease} and {@link #leader} never block; the other methods do. Any thread.
  */
@@ -39,13 +40,20 @@ public final class Leadership {
   private final String termPath;
   private final String leaderPath;
   private final byte[] address;
-  private final byte[] token = UUID.randomUUID().toString().getBytes(UTF_8);
+  private final String token = UUID.randomUUID().toString();
   private final LongSupplier nanoClock;
+
+  // Guarded by this.
+  private int seenVersion = -1;
+  private long seenNanos;
 
   private volatile boolean elected;
   private volatile boolean ended;
   private volatile long leaseEndNanos;
   private volatile Optional<String> leader = Optional.empty();
+
+  /** The content of {@code term}: empty, or the lease in milliseconds, a space and the winner. */
+  private record Term(String winner, long leaseMs, int version) {}
 
   Leadership(ZooKeeper zk, String shardPath, String address, LongSupplier nanoClock) {
     this.zk = zk;
@@ -72,16 +80,18 @@ public final class Leadership {
 
   private boolean claim(boolean mayReplace) throws IOException {
     try {
-      Stat term = new Stat();
-      boolean own = Arrays.equals(token, zk.getData(termPath, false, term));
+      Term term = readTerm();
+      boolean own = term.winner.equals(token);
+      boolean mayBeLeased = mayBeLeased(term);
       Optional<String> holder = readLeader();
       leader = own ? Optional.empty() : holder;
-      if (!own && (holder.isPresent() || !mayReplace)) {
+      if (!own && (holder.isPresent() || mayBeLeased || !mayReplace)) {
         elected = false;
         return false;
       }
+      long leaseMs = zk.getSessionTimeout() * 2L / 3;
       List<Op> transaction = new ArrayList<>();
-      transaction.add(Op.setData(termPath, token, term.getVersion()));
+      transaction.add(Op.setData(termPath, (leaseMs + " " + token).getBytes(UTF_8), term.version));
       if (holder.isPresent()) {
         // It may belong to an earlier session of this broker, which is about to expire.
         transaction.add(Op.delete(leaderPath, -1));
@@ -90,7 +100,7 @@ public final class Leadership {
           Op.create(leaderPath, address, ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL));
       long sentNanos = nanoClock.getAsLong();
       zk.multi(transaction);
-      leaseEndNanos = sentNanos + MILLISECONDS.toNanos(zk.getSessionTimeout()) * 2 / 3;
+      leaseEndNanos = sentNanos + MILLISECONDS.toNanos(leaseMs);
       elected = true;
       return true;
     } catch (KeeperException.BadVersionException | KeeperException.NodeExistsException e) {
@@ -104,6 +114,24 @@ public final class Leadership {
     }
   }
 
+  private Term readTerm() throws KeeperException, InterruptedException {
+    Stat stat = new Stat();
+    String[] fields = new String(zk.getData(termPath, false, stat), UTF_8).split(" ", 2);
+    return fields.length < 2
+        ? new Term("", 0, stat.getVersion())
+        : new Term(fields[1], Long.parseLong(fields[0]), stat.getVersion());
+  }
+
+  /** Adds a tenth for clocks that run at different rates. */
+  private boolean mayBeLeased(Term term) {
+    long now = nanoClock.getAsLong();
+    if (term.version != seenVersion) {
+      seenVersion = term.version;
+      seenNanos = now;
+    }
+    return now - seenNanos < MILLISECONDS.toNanos(term.leaseMs + term.leaseMs / 10);
+  }
+
   private Optional<String> readLeader() throws KeeperException, InterruptedException {
     try {
       return Optional.of(new String(zk.getData(leaderPath, false, null), UTF_8));
@@ -112,16 +140,17 @@ public final class Leadership {
     }
   }
 
-  /** Lets another broker try, after a takeover has failed. */
+  /** Lets another broker win at once, after a handover or a failed takeover. */
   public synchronized void resign() throws IOException {
     elected = false;
     try {
-      Stat term = new Stat();
-      if (Arrays.equals(token, zk.getData(termPath, false, term))) {
-        zk.multi(List.of(Op.check(termPath, term.getVersion()), Op.delete(leaderPath, -1)));
+      Term term = readTerm();
+      if (term.winner.equals(token)) {
+        zk.multi(
+            List.of(Op.setData(termPath, new byte[0], term.version), Op.delete(leaderPath, -1)));
       }
     } catch (KeeperException.NoNodeException | KeeperException.BadVersionException _) {
-      // The session has expired, which has the same effect.
+      // The session has expired, so the others only wait for the lease.
     } catch (KeeperException | InterruptedException e) {
       throw Calls.failure(e);
     }

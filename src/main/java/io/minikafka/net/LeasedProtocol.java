@@ -2,6 +2,7 @@ package io.minikafka.net;
 
 import io.minikafka.broker.data.Session;
 import java.net.SocketAddress;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
@@ -10,7 +11,10 @@ import java.util.function.Consumer;
  * lead, and an answer such as "offset out of range" could be stale. The connection is closed
  * instead, which every client retries.
  *
- * @param lease called on the event loop before each request
+ * <p>The lease is checked again for the response. A request can wait for longer than the lease, and
+ * storage nodes confirm a deposed leader's write if its fenced ledger has been deleted since.
+ *
+ * @param lease called on any thread, before each request and each response
  */
 public record LeasedProtocol(WireProtocol protocol, BooleanSupplier lease) implements WireProtocol {
   @Override
@@ -42,9 +46,37 @@ public record LeasedProtocol(WireProtocol protocol, BooleanSupplier lease) imple
         if (refused) {
           request.respond(Response.close(CloseReason.NO_LEASE));
         } else {
+          request.leased = LeasedProtocol.this;
           handler.accept(request);
         }
       }
     };
+  }
+
+  /** The response itself, or without a lease one that closes the connection. */
+  Response ifLeased(Response response) {
+    return lease.getAsBoolean() ? response : new Withheld(response);
+  }
+
+  private record Withheld(Response response) implements Response {
+    @Override
+    public void encode(ResponseEncoder out) {
+      discard();
+    }
+
+    @Override
+    public void discard() {
+      response.discard();
+    }
+
+    @Override
+    public Optional<CloseReason> closes() {
+      return Optional.of(CloseReason.NO_LEASE);
+    }
+
+    @Override
+    public long heapBytes() {
+      return response.heapBytes();
+    }
   }
 }

@@ -32,6 +32,9 @@ public final class Request {
   boolean largeResponse;
   boolean ordered;
 
+  /** Set by {@link LeasedProtocol} before the request is handled. */
+  @Nullable LeasedProtocol leased;
+
   /** Set once, by the responding thread, before the event loop is told. */
   @Nullable Response response;
 
@@ -115,6 +118,6 @@ public final class Request {
 
   /** Exactly once, on any thread, even after the connection has closed. */
   public void respond(Response response) {
-    connection.answers.settle(this, response);
+    connection.answers.settle(this, leased == null ? response : leased.ifLeased(response));
   }
 }

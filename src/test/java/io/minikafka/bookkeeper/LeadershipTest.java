@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.minikafka.bookkeeper.peer.ZooKeeperSession;
 import io.minikafka.it.cluster.Node;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -14,8 +15,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
-import org.apache.bookkeeper.zookeeper.BoundExponentialBackoffRetryPolicy;
-import org.apache.bookkeeper.zookeeper.ZooKeeperClient;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
@@ -94,11 +93,27 @@ class LeadershipTest {
 
   @Test
   void aLeaderIsDeposedEvenIfItsSuccessorHasLeftAgain() throws Exception {
+    assertFalse(second.tryAcquire());
     expireTheFirstSession();
     assertTrue(second.tryAcquire());
     second.resign();
     assertFalse(first.renew());
     assertFalse(first.holdsLease());
+  }
+
+  /** ZooKeeper can expire a session just after a write, if a follower has not reported it yet. */
+  @Test
+  void nobodyWinsDuringTheLeaseEvenIfTheSessionEndsEarly() throws Exception {
+    assertFalse(second.tryAcquire());
+    nanos.addAndGet(MILLISECONDS.toNanos(SESSION_MS));
+    assertTrue(first.renew());
+    endTheFirstSession();
+    while (first.holdsLease()) {
+      assertFalse(second.tryAcquire());
+      nanos.addAndGet(MILLISECONDS.toNanos(SESSION_MS / 10));
+    }
+    nanos.addAndGet(MILLISECONDS.toNanos(SESSION_MS / 10));
+    assertTrue(second.tryAcquire());
   }
 
   @Test
@@ -119,20 +134,20 @@ class LeadershipTest {
   }
 
   private long expireTheFirstSession() throws Exception {
-    long session = firstClient.getSessionId();
-    server.expire(session);
-    Node.await("the session to expire", () -> server.getZKDatabase().getNode("/leader") == null);
+    long session = endTheFirstSession();
     nanos.addAndGet(MILLISECONDS.toNanos(SESSION_MS));
     return session;
   }
 
+  private long endTheFirstSession() throws Exception {
+    long session = firstClient.getSessionId();
+    server.expire(session);
+    Node.await("the session to expire", () -> server.getZKDatabase().getNode("/leader") == null);
+    return session;
+  }
+
   private ZooKeeper connect() throws Exception {
-    clients.add(
-        ZooKeeperClient.newBuilder()
-            .connectString("127.0.0.1:" + port.getLocalPort())
-            .sessionTimeoutMs(SESSION_MS)
-            .operationRetryPolicy(new BoundExponentialBackoffRetryPolicy(10, 50, 1_000))
-            .build());
+    clients.add(ZooKeeperSession.open("127.0.0.1:" + port.getLocalPort(), SESSION_MS, SESSION_MS));
     return clients.getLast();
   }
 }

@@ -20,6 +20,11 @@ public interface BrokerAccess {
     return state() instanceof State.Serving(ControlPlane controls) && controls.security().enabled();
   }
 
+  /** False if another broker of the cluster may be the leader. Never blocks. */
+  default boolean holdsLease() {
+    return true;
+  }
+
   /** Whether the broker is available. */
   sealed interface State {
     record Serving(ControlPlane controls) implements State {}

@@ -13,6 +13,7 @@ import io.smallrye.mutiny.Multi;
 import io.smallrye.mutiny.Uni;
 import io.smallrye.mutiny.subscription.Cancellable;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
@@ -81,6 +82,7 @@ final class Calls {
         Uni<A> asked =
             Uni.createFrom()
                 .completionStage(asking)
+                .map(this::ifLeased)
                 .map(
                     outcome ->
                         switch (outcome) {
@@ -128,12 +130,42 @@ final class Calls {
                       out -> {
                         StreamingResponse<T, A> flow =
                             new StreamingResponse<>(
-                                feed, toResponse, Statuses::of, this::status, call.outlet(), out);
+                                leased(feed),
+                                toResponse,
+                                Statuses::of,
+                                this::status,
+                                call.outlet(),
+                                out);
                         bind(flow, call, controls);
                         endWhenRevoked(flow, call, controls);
                         flow.begin();
                       });
         };
+      }
+    };
+  }
+
+  /** The lease can end while a call waits, and its result would then be stale. */
+  private <R> R ifLeased(R result) {
+    if (!broker.holdsLease()) {
+      throw Statuses.of(
+          new BrokerAccess.State.Unavailable(
+              BrokerAccess.Why.NOT_LEADER,
+              "this broker lost its lease during the call; a change may have been applied"));
+    }
+    return result;
+  }
+
+  private <T> Feed<T> leased(Feed<T> feed) {
+    return new Feed<>() {
+      @Override
+      public CompletableFuture<Result<Optional<T>>> next() {
+        return feed.next().thenApply(Calls.this::ifLeased);
+      }
+
+      @Override
+      public void close() {
+        feed.close();
       }
     };
   }
