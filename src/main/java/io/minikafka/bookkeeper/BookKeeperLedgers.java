@@ -61,8 +61,9 @@ final class BookKeeperLedgers implements Ledgers {
             .withPassword(PASSWORD)
             .withCustomMetadata(Map.of(TAG, tag))
             .execute();
+    WriteHandle handle = Calls.await(created, timeoutMs, BookKeeperReader::release);
     return new BookKeeperWriter(
-        Calls.await(created, timeoutMs, BookKeeperReader::release), timeoutMs);
+        handle, client.getMainWorkerPool().chooseThread(handle.getId()), timeoutMs);
   }
 
   @Override

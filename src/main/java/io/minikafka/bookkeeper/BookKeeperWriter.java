@@ -5,19 +5,27 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import io.minikafka.cluster.ledger.LedgerWriter;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import org.apache.bookkeeper.client.api.WriteHandle;
 import org.jspecify.annotations.Nullable;
 
 /** Appends to a ledger. BookKeeper confirms in order, and replaces a bookie that fails. */
 final class BookKeeperWriter implements LedgerWriter {
   private final WriteHandle handle;
+  private final Executor ledgerThread;
   private final long timeoutMs;
 
   /** BookKeeper does not know about a timeout here, and would confirm later entries. */
   private volatile @Nullable IOException failure;
 
-  BookKeeperWriter(WriteHandle handle, long timeoutMs) {
+  /**
+   * @param ledgerThread runs the handle's callbacks. An append from another thread can miss the
+   *     replacement of a bookie; it then goes to the old one, or never completes.
+   */
+  BookKeeperWriter(WriteHandle handle, Executor ledgerThread, long timeoutMs) {
     this.handle = handle;
+    this.ledgerThread = ledgerThread;
     this.timeoutMs = timeoutMs;
   }
 
@@ -29,9 +37,18 @@ final class BookKeeperWriter implements LedgerWriter {
   @Override
   public CompletableFuture<Void> append(byte[] entry) {
     CompletableFuture<Void> confirmed = new CompletableFuture<>();
+    try {
+      ledgerThread.execute(() -> send(entry, confirmed));
+    } catch (RejectedExecutionException e) {
+      settle(confirmed, e);
+    }
+    return confirmed;
+  }
+
+  private void send(byte[] entry, CompletableFuture<Void> confirmed) {
     if (failure != null) {
       settle(confirmed, null);
-      return confirmed;
+      return;
     }
     try {
       var _ =
@@ -42,7 +59,6 @@ final class BookKeeperWriter implements LedgerWriter {
     } catch (RuntimeException | OutOfMemoryError e) {
       settle(confirmed, e);
     }
-    return confirmed;
   }
 
   private void settle(CompletableFuture<Void> confirmed, @Nullable Throwable error) {
