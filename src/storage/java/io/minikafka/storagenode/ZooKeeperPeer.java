@@ -80,8 +80,10 @@ final class ZooKeeperPeer extends QuorumPeerMain {
     settings.put("initLimit", "40");
     settings.put("cnxTimeout", "2000");
     settings.put("fastleader.maxNotificationInterval", "1000");
-    // A follower tries five times. If the new leader's port opens later, it waits for initLimit.
-    settings.put("leaderConnectDelayDuringRetryMs", "300");
+    // A follower tries the new leader's port five times, then starts another election. Without the
+    // second setting, the leader stays out of that election until initLimit has passed.
+    settings.put("leaderConnectDelayDuringRetryMs", "150");
+    settings.put("leader.maxTimeToWaitForEpoch", "500");
     settings.put("tcpKeepAlive", "true");
     settings.put("maxSessionTimeout", "120000");
     settings.put("maxClientCnxns", "200");
