@@ -9,7 +9,7 @@ import org.apache.kafka.streams.state.Stores;
 
 /**
  * Applies topic "transfers" (key "FROM TO", value the amount) and writes every new balance to
- * "balances". Arguments: broker address, state directory.
+ * "balances". Arguments: broker address, state directory, further settings as NAME=VALUE.
  */
 public final class Transfers {
   public static void main(String[] args) {
@@ -44,6 +44,10 @@ public final class Transfers {
     config.put("consumer.fetch.max.wait.ms", 100);
     config.put("reconnect.backoff.max.ms", 200);
     config.put("retry.backoff.max.ms", 200);
+    for (int i = 2; i < args.length; i++) {
+      String[] setting = args[i].split("=", 2);
+      config.put(setting[0], setting[1]);
+    }
     // There is no exception handler: an error that Streams treats as fatal must fail the test.
     new KafkaStreams(builder.build(), config).start();
   }

@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.time.Instant;
+import java.util.List;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.Assumptions;
 
@@ -27,8 +28,14 @@ public record TestCertificate(Path cert, Path key) {
 
   /** Valid for localhost and 127.0.0.1; with 0 days it has expired. */
   public TestCertificate issue(String name, int days) throws IOException {
+    return issue(name, days, List.of("127.0.0.1"));
+  }
+
+  /** Valid for localhost and these IP addresses. */
+  public TestCertificate issue(String name, int days, List<String> addresses) throws IOException {
     Path dir = cert.getParent();
-    Files.writeString(dir.resolve("names"), "subjectAltName=DNS:localhost,IP:127.0.0.1");
+    Files.writeString(
+        dir.resolve("names"), "subjectAltName=DNS:localhost,IP:" + String.join(",IP:", addresses));
     openssl(
         dir,
         "req -nodes -newkey %2$s -subj /CN=%1$s -keyout %1$s.key -out request".formatted(name, EC));

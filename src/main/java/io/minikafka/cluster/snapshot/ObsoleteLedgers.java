@@ -2,6 +2,7 @@ package io.minikafka.cluster.snapshot;
 
 import io.minikafka.cluster.ledger.Ledgers;
 import java.io.IOException;
+import java.lang.System.Logger.Level;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -12,6 +13,8 @@ import java.util.Set;
  * list is not stored: after a failover, the next snapshot finds them again.
  */
 final class ObsoleteLedgers {
+  private static final System.Logger LOG = System.getLogger(ObsoleteLedgers.class.getName());
+
   private final Ledgers ledgers;
 
   /** When each became obsolete, oldest first. */
@@ -40,7 +43,9 @@ final class ObsoleteLedgers {
       }
       if (!inUse.contains(next.getKey())) {
         progress.advance();
+        LOG.log(Level.DEBUG, () -> "Deleting ledger " + next.getKey());
         ledgers.delete(next.getKey());
+        LOG.log(Level.DEBUG, () -> "Deleted ledger " + next.getKey());
         all.remove();
       }
     }

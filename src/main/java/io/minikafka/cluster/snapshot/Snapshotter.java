@@ -10,6 +10,7 @@ import io.minikafka.cluster.ledger.LedgerWriter;
 import io.minikafka.cluster.ledger.Ledgers;
 import io.minikafka.cluster.log.SharedLog;
 import java.io.IOException;
+import java.lang.System.Logger.Level;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -30,6 +31,8 @@ import java.util.TreeSet;
  * if that ledger is in the list, step 5 makes its takeover fail, or else fails itself.
  */
 final class Snapshotter {
+  private static final System.Logger LOG = System.getLogger(Snapshotter.class.getName());
+
   private final Ledgers ledgers;
   private final SharedLog log;
   private final FileSelector selector;
@@ -46,11 +49,13 @@ final class Snapshotter {
   /** Takes a snapshot, and returns the ledgers that it has made obsolete. */
   Set<Long> take(long nowMs) throws IOException {
     Set<Long> obsolete = new TreeSet<>(ledgers.list());
+    LOG.log(Level.DEBUG, "Taking a snapshot");
     LedgerWriter nextLog = ledgers.create();
     try (Capture capture = log.roll(nextLog, selector::capture)) {
       Root.Snapshot snapshot = write(capture, nowMs);
       log.awaitConfirmed(log.end());
       log.publish(snapshot);
+      LOG.log(Level.DEBUG, () -> "Published a snapshot in ledger " + snapshot.ledger());
       obsolete.removeAll(capture.archiveLedgers());
       return obsolete;
     }

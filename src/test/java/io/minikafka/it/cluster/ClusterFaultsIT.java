@@ -7,12 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.minikafka.bookkeeper.peer.Peer;
 import io.minikafka.it.cluster.TestCluster.Broker;
 import io.minikafka.security.TestCertificate;
-import java.io.DataInputStream;
-import java.io.EOFException;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.Socket;
-import java.net.SocketException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,33 +16,38 @@ import java.util.List;
 import org.apache.bookkeeper.proto.BookieProtocol;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
-import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Faults and mistakes that need a running cluster, one scenario each. */
+/** Faults that {@link ClusterChaosIT} does not make, and mistakes that need a running cluster. */
 @EnabledIfSystemProperty(named = "chaos", matches = "true")
 class ClusterFaultsIT {
   @TempDir Path root;
 
+  /**
+   * A follower gives up if the elected leader opens its port late, which short retries provoke. The
+   * leader must then not wait for it until {@code initLimit}, which here never ends.
+   */
   @Test
-  void dataSurvivesWipingEveryStorageNodeInTurnOverTls() throws Exception {
+  void electionsOverTlsEndAlthoughAFollowerGivesUpOnTheirWinner() throws Exception {
+    String[] flags = {
+      "-Dzookeeper.leaderConnectDelayDuringRetryMs=10", "-Dzookeeper.initLimit=4000"
+    };
     TestCertificate ca = TestCertificate.ca(root, "ca", TestCertificate.EC);
-    try (TestCluster cluster =
-        new TestCluster(root).patient().tls(ca, ca.issue("node", 1)).bootstrap()) {
+    try (TestCluster cluster = new TestCluster(root).patient().tls(ca, ca.issue("node", 1))) {
+      for (int i = 0; i < 3; i++) {
+        cluster.addStorage().start("--bootstrap", flags[0], flags[1]);
+      }
+      for (Node node : cluster.storage()) {
+        node.awaitOutput(" serves: ");
+      }
       assertBookieRefusesPlaintext(cluster.voters().getFirst());
-      Node broker = cluster.addBroker().node();
-      broker.start().awaitOutput(" serves: ");
-      try (Traffic traffic = new Traffic(cluster.dataAddresses())) {
-        for (Node node : cluster.storage()) {
-          traffic.awaitProgress();
-          node.wipe();
-          traffic.awaitProgress();
-          node.start().awaitOutput("Refilled");
-        }
-        broker.wipe();
-        broker.start();
-        traffic.awaitProgress();
-        traffic.stopAndVerify();
+      cluster.storage().forEach(Node::kill);
+      List<Node> majority = cluster.storage().subList(0, 2);
+      for (Node node : majority) {
+        node.start(flags);
+      }
+      for (Node node : majority) {
+        node.awaitOutput(" serves: ");
       }
     }
   }
@@ -59,52 +60,6 @@ class ClusterFaultsIT {
       socket.getOutputStream().write(ByteBuffer.allocate(24).putInt(20).putInt(header).array());
       assertEquals(
           BookieProtocol.EUA, ByteBuffer.wrap(socket.getInputStream().readNBytes(12)).getInt(8));
-    }
-  }
-
-  @Test
-  void aPausedLeaderIsReplacedAndAnswersNothingWhenItWakes() throws Throwable {
-    // A paused process keeps its port, so the brokers need an address each.
-    try (TestCluster cluster =
-        new TestCluster(
-                root,
-                name ->
-                    new TestCluster.Machine(
-                        name.equals("broker2") ? "127.0.0.2" : "127.0.0.1", List.of()))
-            .patient()
-            .bootstrap()) {
-      Broker leader = cluster.addBroker();
-      Node paused = leader.node();
-      Node standby = cluster.addBroker().node();
-      paused.start().awaitOutput(" serves: ");
-      standby.start().awaitOutput(" stands by: ");
-      try (Traffic traffic = new Traffic(cluster.dataAddresses())) {
-        traffic.awaitProgress();
-        int port = Integer.parseInt(leader.dataAddress().replaceFirst(".*:", ""));
-        try (Socket client = new Socket(InetAddress.getLoopbackAddress(), port)) {
-          assertTrue(isAnswered(client, () -> {}));
-          paused.suspend();
-          standby.awaitOutput(" serves: ");
-          traffic.awaitProgress();
-          assertFalse(isAnswered(client, paused::resume), "it answered without a lease");
-        }
-        paused.assertRefused(1, "this broker left its cluster");
-        traffic.stopAndVerify();
-      }
-    }
-  }
-
-  /** Sends Kafka's ApiVersions request, and waits for the response or the connection's end. */
-  private static boolean isAnswered(Socket socket, Executable afterSending) throws Throwable {
-    socket.setSoTimeout(Node.LIMIT_S * 1000);
-    socket.getOutputStream().write(ByteBuffer.allocate(14).putInt(10).putShort((short) 18).array());
-    afterSending.execute();
-    try {
-      DataInputStream in = new DataInputStream(socket.getInputStream());
-      in.skipNBytes(in.readInt());
-      return true;
-    } catch (EOFException | SocketException closed) {
-      return false;
     }
   }
 

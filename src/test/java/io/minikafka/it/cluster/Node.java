@@ -26,6 +26,7 @@ public final class Node implements AutoCloseable {
   private Process process;
   private Path log;
   private int starts;
+  private String javaOptions = "";
 
   /**
    * @param command without {@code --data-dir}
@@ -50,6 +51,12 @@ public final class Node implements AutoCloseable {
     }
   }
 
+  /** Sets further JVM options for the processes that start from now on. */
+  Node javaOptions(String options) {
+    javaOptions = options;
+    return this;
+  }
+
   /** Starts a process and does not wait for it. */
   public Node start(String... moreFlags) throws IOException {
     assertFalse(isAlive(), this + " is still running");
@@ -57,8 +64,9 @@ public final class Node implements AutoCloseable {
     words.addAll(List.of("--data-dir", dataDir.toString()));
     words.addAll(List.of(moreFlags));
     log = dataDir.resolveSibling("%s.%d.out".formatted(dataDir.getFileName(), ++starts));
-    process =
-        new ProcessBuilder(words).redirectErrorStream(true).redirectOutput(log.toFile()).start();
+    ProcessBuilder builder = new ProcessBuilder(words);
+    builder.environment().merge("JAVA_OPTS", javaOptions, (own, more) -> own + " " + more);
+    process = builder.redirectErrorStream(true).redirectOutput(log.toFile()).start();
     return this;
   }
 
@@ -133,7 +141,7 @@ public final class Node implements AutoCloseable {
     signal("-CONT");
   }
 
-  private void signal(String name) throws Exception {
+  void signal(String name) throws Exception {
     assertEquals(0, new ProcessBuilder("kill", name, "" + process.pid()).start().waitFor());
   }
 

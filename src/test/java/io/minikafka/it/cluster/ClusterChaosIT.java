@@ -1,0 +1,287 @@
+package io.minikafka.it.cluster;
+
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
+import static java.util.stream.Collectors.counting;
+import static java.util.stream.Collectors.groupingBy;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.minikafka.it.cluster.Fault.Action;
+import io.minikafka.it.cluster.Fault.Moment;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.LocalTime;
+import java.time.ZoneId;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Seeded faults under idempotent, transactional, compacted and Streams traffic. After each fault
+ * all traffic must go on and the cluster must become whole again. At the end, brokers with empty
+ * disks must serve exactly what was acknowledged.
+ *
+ * <p>The properties {@code seed}, {@code faults}, {@code faults.skip} and {@code tls} change a run.
+ * The seed decides the faults, but not the timing of the processes.
+ */
+@EnabledIfSystemProperty(
+    named = "chaos",
+    matches = "true",
+    disabledReason = "takes about 15 minutes; enable with -Pchaos")
+@Timeout(7200)
+class ClusterChaosIT {
+  private static final long SEED = Long.getLong("seed", 1);
+  private static final int FAULTS = Integer.getInteger("faults", 50);
+  private static final int SKIPPED = Integer.getInteger("faults.skip", 0);
+  private static final boolean TLS = Boolean.parseBoolean(System.getProperty("tls", "true"));
+
+  @TempDir Path root;
+
+  private final List<Workload> topics = new ArrayList<>();
+  private final List<Workload> workloads = new ArrayList<>();
+  private PrivateNetwork network;
+  private SupervisedCluster cluster;
+
+  @AfterEach
+  void stop() throws IOException {
+    try (var _ = network;
+        var _ = cluster) {
+      workloads.forEach(Workload::close);
+    }
+  }
+
+  @Test
+  void nothingAcknowledgedIsLostDuplicatedOrReordered() throws Exception {
+    long began = System.nanoTime();
+    start();
+    List<Fault> faults = Fault.schedule(SEED, SKIPPED + FAULTS).subList(SKIPPED, SKIPPED + FAULTS);
+    for (int i = 0; i < faults.size(); i++) {
+      log("fault %d: %s", SKIPPED + i + 1, faults.get(i));
+      inject(faults.get(i));
+    }
+    awaitWhole();
+    awaitAll("the end of the traffic", workloads, Workload::finish);
+    for (Node broker : cluster.brokers()) {
+      cluster.keepDown(broker);
+      cluster.wipe(broker);
+    }
+    cluster.restart();
+    awaitWhole();
+    for (Workload workload : workloads) {
+      log("%s", workload.verify());
+    }
+    log(
+        "seed %d, TLS %s, %d faults in %d s, %d broker exits; %s %s %s",
+        SEED,
+        TLS,
+        faults.size(),
+        millisSince(began) / 1000,
+        cluster.brokerExits(),
+        count(faults, Fault::action),
+        count(faults, Fault::target),
+        count(faults, Fault::moment));
+  }
+
+  private void start() throws Exception {
+    network = new PrivateNetwork(SupervisedCluster.NODES);
+    cluster = new SupervisedCluster(root, network, TLS);
+    cluster.bootstrap();
+    awaitWhole();
+    Map<String, Object> config =
+        Map.of(
+            "bootstrap.servers", cluster.dataAddresses(),
+            "request.timeout.ms", 3_000,
+            "socket.connection.setup.timeout.ms", 1_000,
+            "socket.connection.setup.timeout.max.ms", 1_000,
+            "reconnect.backoff.max.ms", 300,
+            "retry.backoff.max.ms", 300,
+            "delivery.timeout.ms", Integer.MAX_VALUE,
+            "max.block.ms", Integer.MAX_VALUE);
+    for (CheckedTopic.Kind kind : CheckedTopic.Kind.values()) {
+      topics.add(new CheckedTopic(kind, config));
+      workloads.add(topics.getLast());
+    }
+    workloads.add(new StreamsTotals(config, Files.createDirectory(root.resolve("streams"))));
+    awaitAll("the first records", workloads, Workload::progress);
+  }
+
+  private void inject(Fault fault) throws Exception {
+    Leaders leaders = awaitMoment(fault);
+    List<Node> victims = victims(fault, leaders);
+    long began = System.nanoTime();
+    strike(fault, victims, leaders);
+    log("  struck %s", victims);
+    if (!fault.brief()) {
+      awaitAll("progress without " + victims, topics, Workload::progress);
+      log("  progress after %d ms", millisSince(began));
+    }
+    await("the fault's end", () -> millisSince(began) >= fault.durationMs());
+    switch (fault.action()) {
+      case KILL, WIPE, SIGTERM -> cluster.restart();
+      case PARTITION, CUT_LINK -> network.heal();
+      case SIGSTOP -> {
+        for (Node victim : victims) {
+          victim.resume();
+        }
+      }
+    }
+    awaitAll("progress after " + fault, workloads, Workload::progress);
+    log("  all traffic after %d ms", millisSince(began));
+  }
+
+  private record Leaders(Node broker, Node zooKeeper) {}
+
+  private Leaders awaitWhole() throws Exception {
+    AtomicReference<Leaders> found = new AtomicReference<>();
+    await(
+        "a whole cluster",
+        () -> {
+          Thread.sleep(200);
+          Optional<Node> broker = cluster.leader();
+          Optional<Node> zooKeeper = broker.isEmpty() ? broker : cluster.zooKeeperLeader();
+          zooKeeper.ifPresent(node -> found.set(new Leaders(broker.orElseThrow(), node)));
+          return zooKeeper.isPresent();
+        });
+    return found.get();
+  }
+
+  /** Unless any moment will do, returns with the leader suspended in the middle of that work. */
+  private Leaders awaitMoment(Fault fault) throws Exception {
+    AtomicReference<Leaders> leaders = new AtomicReference<>(awaitWhole());
+    if (fault.moment() != Moment.ANY) {
+      int[] delayMs = {fault.moment() == Moment.SNAPSHOT ? fault.delayMs() : 0};
+      await(
+          "the leader's next " + fault.moment(),
+          () -> {
+            if (suspendDuring(fault.moment(), leaders.get().broker(), delayMs[0])) {
+              return true;
+            }
+            delayMs[0] /= 2;
+            leaders.set(awaitWhole());
+            return false;
+          });
+    }
+    return leaders.get();
+  }
+
+  /** The log of the suspended process proves that the work has begun and has not ended. */
+  private static boolean suspendDuring(Moment moment, Node leader, int delayMs) throws Exception {
+    int from = leader.output().length();
+    long began = System.nanoTime();
+    while (!leader.output().substring(from).contains(moment.begin)) {
+      if (!leader.isAlive() || millisSince(began) > 15_000) {
+        return false;
+      }
+      MILLISECONDS.sleep(1);
+    }
+    MILLISECONDS.sleep(delayMs);
+    leader.suspend();
+    String output = leader.output();
+    String since = output.substring(output.lastIndexOf(moment.begin));
+    if (since.contains(moment.end) || since.contains("will retry")) {
+      leader.resume();
+      return false;
+    }
+    return true;
+  }
+
+  private List<Node> victims(Fault fault, Leaders leaders) {
+    return switch (fault.target()) {
+      case LEADER -> List.of(leaders.broker());
+      case STANDBY -> without(cluster.brokers(), List.of(leaders.broker()));
+      case STORAGE_NODE -> List.of(cluster.storage().get(fault.storageNode()));
+      case ZOOKEEPER_LEADER -> List.of(leaders.zooKeeper());
+      case BOTH_LEADERS -> List.of(leaders.broker(), leaders.zooKeeper());
+      case ALL_NODES -> cluster.nodes();
+    };
+  }
+
+  private void strike(Fault fault, List<Node> victims, Leaders leaders) throws Exception {
+    switch (fault.action()) {
+      case PARTITION -> network.partition(victims, without(cluster.nodes(), victims));
+      case CUT_LINK -> {
+        List<Node> others = without(cluster.storage(), victims);
+        network.partition(victims, List.of(others.get(fault.storageNode() % others.size())));
+      }
+      case SIGSTOP -> {
+        for (Node victim : victims) {
+          victim.suspend();
+        }
+      }
+      case KILL, WIPE -> {
+        victims.forEach(cluster::keepDown);
+        victims.forEach(Node::kill);
+      }
+      case SIGTERM -> {
+        victims.forEach(cluster::keepDown);
+        victims.getFirst().signal("-TERM");
+      }
+    }
+    boolean staysSuspended = fault.action() == Action.SIGSTOP && victims.contains(leaders.broker());
+    if (fault.moment() != Moment.ANY && leaders.broker().isAlive() && !staysSuspended) {
+      leaders.broker().resume();
+    }
+    for (Node victim : victims) {
+      if (fault.action() == Action.WIPE) {
+        cluster.wipe(victim);
+      } else if (fault.action() == Action.SIGTERM) {
+        assertEquals(143, victim.exitCode(), victim.output());
+      }
+    }
+  }
+
+  private void awaitAll(String what, List<Workload> some, Function<Workload, BooleanSupplier> goal)
+      throws Exception {
+    List<BooleanSupplier> goals = some.stream().map(goal).toList();
+    await(what, () -> goals.stream().allMatch(BooleanSupplier::getAsBoolean));
+  }
+
+  private void await(String what, Callable<Boolean> condition) throws Exception {
+    try {
+      Node.await(
+          what,
+          () -> {
+            cluster.supervise();
+            workloads.forEach(Workload::check);
+            return condition.call();
+          });
+    } catch (AssertionError e) {
+      log("failed: %s%n%s%n%s", e.getMessage(), workloads, cluster.describe());
+      throw e;
+    }
+  }
+
+  private static List<Node> without(List<Node> nodes, List<Node> excluded) {
+    return nodes.stream().filter(node -> !excluded.contains(node)).toList();
+  }
+
+  private static Map<String, Long> count(List<Fault> faults, Function<Fault, Enum<?>> by) {
+    return faults.stream()
+        .collect(groupingBy(fault -> by.apply(fault).name(), TreeMap::new, counting()));
+  }
+
+  private static long millisSince(long nanos) {
+    return NANOSECONDS.toMillis(System.nanoTime() - nanos);
+  }
+
+  @SuppressWarnings("AnnotateFormatMethod")
+  static void log(String format, Object... arguments) {
+    System.out.printf(
+        "%s chaos: %s%n",
+        LocalTime.now(ZoneId.systemDefault()).truncatedTo(ChronoUnit.MILLIS),
+        format.formatted(arguments));
+  }
+}

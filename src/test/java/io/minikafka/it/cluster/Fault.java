@@ -1,0 +1,111 @@
+package io.minikafka.it.cluster;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Random;
+
+/**
+ * One step of {@link ClusterChaosIT}.
+ *
+ * @param brief whether the fault ends after {@code durationMs}, perhaps in the middle of the
+ *     failover. Otherwise it also lasts until the cluster has made progress without its victims.
+ * @param storageNode the index of the victim, for the targets that need one
+ * @param delayMs how far into its moment the fault strikes
+ */
+record Fault(
+    Action action,
+    Target target,
+    Moment moment,
+    boolean brief,
+    int durationMs,
+    int storageNode,
+    int delayMs) {
+
+  enum Action {
+    KILL,
+    WIPE,
+    SIGSTOP,
+    /** Separates the victims from the other nodes, but not from each other or from clients. */
+    PARTITION,
+    /** Separates the victim from one storage node only. */
+    CUT_LINK,
+    SIGTERM
+  }
+
+  enum Target {
+    LEADER,
+    STANDBY,
+    STORAGE_NODE,
+    ZOOKEEPER_LEADER,
+    BOTH_LEADERS,
+    ALL_NODES
+  }
+
+  /** What the leader is doing, and the lines that it logs before and after. */
+  enum Moment {
+    ANY("", ""),
+    SNAPSHOT("Taking a snapshot", "Published a snapshot"),
+    DELETION("Deleting ledger", "Deleted ledger");
+
+    final String begin;
+    final String end;
+
+    Moment(String begin, String end) {
+      this.begin = begin;
+      this.end = end;
+    }
+  }
+
+  /** Each 50 faults have the same mix, in an order and with details that the seed decides. */
+  static List<Fault> schedule(long seed, int count) {
+    Random random = new Random(seed);
+    List<Fault> faults = new ArrayList<>();
+    while (faults.size() < count) {
+      List<Fault> mix = mix(random);
+      Collections.shuffle(mix, random);
+      faults.addAll(mix);
+    }
+    return faults.subList(0, count);
+  }
+
+  private static List<Fault> mix(Random random) {
+    List<Fault> mix = new ArrayList<>();
+    for (Action action : List.of(Action.KILL, Action.WIPE, Action.SIGSTOP, Action.PARTITION)) {
+      for (Target target : List.of(Target.LEADER, Target.STORAGE_NODE, Target.BOTH_LEADERS)) {
+        Moment briefOne = Moment.values()[random.nextInt(Moment.values().length)];
+        for (Moment moment : Moment.values()) {
+          mix.add(of(action, target, moment, moment == briefOne, random));
+        }
+      }
+      mix.add(of(action, Target.STANDBY, Moment.ANY, false, random));
+      mix.add(of(action, Target.ZOOKEEPER_LEADER, Moment.ANY, false, random));
+    }
+    mix.add(of(Action.CUT_LINK, Target.LEADER, Moment.SNAPSHOT, false, random));
+    mix.add(of(Action.CUT_LINK, Target.ZOOKEEPER_LEADER, Moment.ANY, false, random));
+    mix.add(of(Action.SIGTERM, Target.LEADER, Moment.SNAPSHOT, false, random));
+    mix.add(of(Action.SIGTERM, Target.ZOOKEEPER_LEADER, Moment.ANY, false, random));
+    mix.add(of(Action.KILL, Target.ALL_NODES, Moment.SNAPSHOT, true, random));
+    mix.add(of(Action.KILL, Target.ALL_NODES, Moment.DELETION, true, random));
+    return mix;
+  }
+
+  private static Fault of(
+      Action action, Target target, Moment moment, boolean brief, Random random) {
+    // Around the ends of the lease and of the sessions. A dead process is restarted at once.
+    boolean silent = List.of(Action.SIGSTOP, Action.PARTITION, Action.CUT_LINK).contains(action);
+    int durationMs = silent ? random.nextInt(1_500, brief ? 4_500 : 7_000) : 0;
+    return new Fault(
+        action, target, moment, brief, durationMs, random.nextInt(3), random.nextInt(100));
+  }
+
+  @Override
+  public String toString() {
+    return "%s %s%s%s"
+        .formatted(
+            action,
+            target,
+            moment == Moment.ANY ? "" : " during " + moment,
+            brief ? " for " + durationMs + " ms" : "");
+  }
+}
