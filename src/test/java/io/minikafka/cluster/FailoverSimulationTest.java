@@ -1,5 +1,7 @@
 package io.minikafka.cluster;
 
+import java.util.TreeMap;
+import java.util.Collections;
 import static io.minikafka.cluster.SimBroker.DATA;
 import static io.minikafka.cluster.SimBroker.afterCrash;
 import static io.minikafka.cluster.SimBroker.bytes;
@@ -45,6 +47,11 @@ class FailoverSimulationTest {
     SimBroker on(MemoryStorage storage) throws IOException;
   }
 
+  /**
+   * @param lateDeletions ledgers that a leader deleted after it was deposed
+   */
+  private record Deposals(int steps, int lateDeletions) {}
+
   private interface Work {
     void run() throws IOException;
   }
@@ -62,6 +69,9 @@ class FailoverSimulationTest {
   @MethodSource("seeds")
   void aCrashAtAnyStepLeavesAStateSinceTheLastFsync(long seed) throws IOException {
     List<String> steps = crashAtEveryStep(SimBroker::new, seed, LARGE_WRITES);
+    System.out.printf(
+        "seed %d: %d crash points, %d deletions%n",
+        seed, steps.size(), Collections.frequency(steps, "after delete"));
     for (String call : List.of("create", "close", "compareAndSet", "list", "delete")) {
       assertTrue(steps.stream().filter(("after " + call)::equals).count() >= 4, call);
     }
@@ -71,8 +81,11 @@ class FailoverSimulationTest {
   @MethodSource("seeds")
   void aLeaderDeposedAtAnyStepCanNeitherAcknowledgeNorDestroyAnything(long seed)
       throws IOException {
-    deposeAtEveryStep(SimBroker::new, seed, true);
-    deposeAtEveryStep(SimBroker::new, seed, false);
+    Deposals busy = deposeAtEveryStep(SimBroker::new, seed, true);
+    Deposals idle = deposeAtEveryStep(SimBroker::new, seed, false);
+
+    System.out.printf("seed %d: %s, %s%n", seed, busy, idle);
+    assertTrue(idle.lateDeletions > 0, "a deposed leader never deleted anything");
   }
 
   @ParameterizedTest
@@ -167,7 +180,7 @@ class FailoverSimulationTest {
           MemoryStorage.Client client = storage.connect();
           return new SimBroker(client, EarlyConfirmation.of(client), SimBroker.settings());
         };
-    assertFound("lost: ", () -> crashAtEveryStep(buggy, 1, SMALL_WRITES));
+    assertFound("lost: .*", () -> crashAtEveryStep(buggy, 1, SMALL_WRITES));
   }
 
   @Test
@@ -181,7 +194,28 @@ class FailoverSimulationTest {
                     return storage.copy().connect().fence(id);
                   }
                 });
-    assertFound("it continues at position", () -> deposeAtEveryStep(buggy, 1, false));
+    assertFound("lost: .*", () -> deposeAtEveryStep(buggy, 1, false));
+  }
+
+  /** It believes that its snapshot was published, and deletes what that would have replaced. */
+  @Test
+  void aDeposedLeaderThatIgnoresTheConflictIsFound() {
+    Brokers buggy =
+        storage ->
+            broker(
+                storage.new Client() {
+                  @Override
+                  public boolean compareAndSet(long version, byte[] value) throws IOException {
+                    return super.compareAndSet(version, value) || isPublication(value);
+                  }
+                });
+
+    assertFound(
+        "cannot replay ledger .* does not exist", () -> deposeAtEveryStep(buggy, 1, false));
+  }
+
+  private static boolean isPublication(byte[] root) {
+    return Root.decode(root).snapshot().exists() && Root.decode(root).logs().size() == 1;
   }
 
   /** The snapshot then includes operations that the log after it has too. */
@@ -194,7 +228,7 @@ class FailoverSimulationTest {
                   @Override
                   public boolean compareAndSet(long version, byte[] value) throws IOException {
                     Root next = Root.decode(value);
-                    if (next.snapshot().exists() && next.logs().size() == 1) {
+                    if (isPublication(value)) {
                       Root.Snapshot late = next.snapshot();
                       Root before = Root.decode(read().orElseThrow().value());
                       long rolledAt = before.snapshot().logPosition();
@@ -206,7 +240,7 @@ class FailoverSimulationTest {
                     return super.compareAndSet(version, next.encode());
                   }
                 });
-    assertFound("cannot replay", () -> crashAtEveryStep(buggy, 1, SMALL_WRITES));
+    assertFound("cannot replay .*(is in use|does not apply).*", () -> crashAtEveryStep(buggy, 1, SMALL_WRITES));
   }
 
   @Test
@@ -225,7 +259,7 @@ class FailoverSimulationTest {
                     }
                   }
                 });
-    assertFound("does not exist", () -> crashAtEveryStep(buggy, 1, SMALL_WRITES));
+    assertFound("cannot read \\d+\\.log from ledger .* does not exist", () -> crashAtEveryStep(buggy, 1, SMALL_WRITES));
   }
 
   private static SimBroker broker(MemoryStorage.Client client) throws IOException {
@@ -234,7 +268,7 @@ class FailoverSimulationTest {
 
   private static void assertFound(String symptom, Executable simulation) {
     String message = assertThrows(Throwable.class, simulation).getMessage();
-    assertTrue(message.contains(symptom), message);
+    assertTrue(message.matches(symptom), message);
   }
 
   private static List<String> crashAtEveryStep(Brokers brokers, long seed, int maxWriteBytes)
@@ -263,8 +297,9 @@ class FailoverSimulationTest {
    * @param collect whether the new leader takes a snapshot and deletes ledgers before the old one
    *     goes on
    */
-  private static void deposeAtEveryStep(Brokers brokers, long seed, boolean collect)
+  private static Deposals deposeAtEveryStep(Brokers brokers, long seed, boolean collect)
       throws IOException {
+    AtomicInteger lateDeletions = new AtomicInteger();
     for (int step = 0; ; step++) {
       MemoryStorage storage = new MemoryStorage();
       LeaderScript old = new LeaderScript(brokers.on(storage), seed, SMALL_WRITES);
@@ -280,8 +315,20 @@ class FailoverSimulationTest {
               next.snapshot();
             }
           };
+      old.broker.client.hideFencingFromHeartbeats(true);
+      Work crash = () -> old.assertRecoverable(withoutNew(afterCrash(storage)));
+      next.client.observe(
+          name -> {
+            if (name.matches("after (compareAndSet|delete)")) {
+              check(first, crash);
+            }
+          });
       old.run(
-          _ -> {
+          name -> {
+            if (left.get() < 0 && name.equals("after delete")) {
+              lateDeletions.incrementAndGet();
+              check(first, crash);
+            }
             if (left.getAndDecrement() == 0) {
               check(first, takeOver);
             }
@@ -291,18 +338,25 @@ class FailoverSimulationTest {
       }
       if (left.get() >= 0) {
         assertTrue(step > 100, "the script does too little");
-        return;
+        return new Deposals(step, lateDeletions.get());
       }
-      Map<String, ByteBuffer> found = afterCrash(storage);
-      assertEquals(found, contents(disk.get(), DATA), "step " + step);
-      assertEquals(bytes(1, 10), found.remove("~new"), "step " + step);
-      old.assertRecoverable(found);
+      old.broker.client.hideFencingFromHeartbeats(false);
       old.broker.snapshot();
+      Map<String, ByteBuffer> served = contents(disk.get(), DATA);
+      old.assertRecoverable(withoutNew(served));
+      assertEquals(bytes(1, 10), served.get("~new"), "step " + step);
+      assertEquals(served, afterCrash(storage), "step " + step);
       assertFalse(old.broker.replica.status().leader(), "step " + step);
       assertEquals(1, old.broker.fatal.size());
       put(disk.get(), DATA.resolve("~later"), bytes(2, 10));
       assertEquals(List.of(), next.fatal);
     }
+  }
+
+  private static Map<String, ByteBuffer> withoutNew(Map<String, ByteBuffer> files) {
+    Map<String, ByteBuffer> old = new TreeMap<>(files);
+    old.remove("~new");
+    return old;
   }
 
   private static void check(AtomicReference<AssertionError> first, Work work) {

@@ -34,6 +34,13 @@ class ClusterSimulationTest {
         12, seed -> new World(seed, new ClusterStack()).withKafkaBatches().run(Seeds.steps(400)));
   }
 
+  @Test
+  void transactionsStayAtomicThroughFailovers() {
+    Seeds.each(
+        2,
+        seed -> assertTrue(new TransactionWorld(seed, new ClusterStack(), false).run().committed() > 0));
+  }
+
   @ParameterizedTest
   @EnumSource(names = {"DELETE", "COMPACT"})
   void aCrashAtEveryEntryAndSnapshotStepLosesNothing(CleanupPolicy policy) {

@@ -1,5 +1,6 @@
 package io.minikafka.cluster.ledger;
 
+import io.minikafka.cluster.format.LogEntry;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -17,6 +18,8 @@ import java.util.concurrent.CompletableFuture;
  * of an open ledger miss its last entry, and IDs do not increase. Any thread.
  */
 public final class MemoryStorage {
+  private static final int HEARTBEAT_BYTES = new LogEntry.Builder(0).take().length;
+
   /** Runs before and after every call of a {@link Client}, without locks. */
   public interface Observer {
     /**
@@ -96,6 +99,7 @@ public final class MemoryStorage {
   /** Appends complete before they return, unless {@link #holdAppends} was called. */
   public class Client implements Ledgers, RootStore {
     private volatile Observer observer = _ -> {};
+    private volatile boolean hidesFencing;
 
     // Guarded by itself.
     private final Queue<Runnable> held = new ArrayDeque<>();
@@ -103,6 +107,11 @@ public final class MemoryStorage {
 
     public void observe(Observer next) {
       observer = next;
+    }
+
+    /** Lets heartbeats to a fenced ledger seem to succeed, so a deposed leader runs on longer. */
+    public void hideFencingFromHeartbeats(boolean hide) {
+      hidesFencing = hide;
     }
 
     /** Appends stay in flight, neither stored nor confirmed, until they are released. */
@@ -257,6 +266,9 @@ public final class MemoryStorage {
           call(
               "append",
               () -> {
+                if (hidesFencing && ledger.closed && entry.length == HEARTBEAT_BYTES) {
+                  return true;
+                }
                 if (failed || ledger.closed || usedBytes + entry.length > totalBytes) {
                   throw new IOException(failed || ledger.closed ? "fenced" : "full");
                 }
