@@ -444,6 +444,8 @@ final class Assembly {
             EngineSettings.limits(settings),
             threads.timers(),
             threads.worker(),
+            // Reads from the storage nodes can take seconds, and appends need the workers.
+            disk.replication().isPresent() ? threads.reader() : threads.worker(),
             memory,
             groupClients,
             security.orElseThrow(),

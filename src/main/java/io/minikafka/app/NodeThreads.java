@@ -15,6 +15,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  *
  * <ul>
  *   <li>{@code minikafka-worker-n}: cold reads, segments, deletion, retention, changes of topics
+ *   <li>{@code minikafka-reader-n}: cold reads in a cluster
  *   <li>{@code minikafka-groups-1}: the rules of consumer groups, and their log
  *   <li>{@code minikafka-forcer-n}: fsync, and nothing else
  *   <li>{@code minikafka-hasher-1}: password hashing
@@ -32,6 +33,7 @@ final class NodeThreads implements AutoCloseable {
   private static final Duration IDLE = Duration.ofMinutes(1);
 
   private final ThreadPoolExecutor worker;
+  private final ThreadPoolExecutor reader;
   private final ThreadPoolExecutor groups;
   private final ThreadPoolExecutor forcer;
   private final ThreadPoolExecutor hasher = pool("minikafka-hasher-", 1);
@@ -39,6 +41,7 @@ final class NodeThreads implements AutoCloseable {
 
   NodeThreads(int workers, int forcers) {
     worker = pool("minikafka-worker-", workers);
+    reader = pool("minikafka-reader-", workers);
     groups = pool("minikafka-groups-", 1);
     forcer = pool("minikafka-forcer-", forcers);
     timers = new TimerThread(work -> daemon("minikafka-timer", work));
@@ -52,6 +55,10 @@ final class NodeThreads implements AutoCloseable {
   /** Sessions end while a heartbeat waits, so that it must not stand behind what others do. */
   ExecutorService groups() {
     return groups;
+  }
+
+  ExecutorService reader() {
+    return reader;
   }
 
   ExecutorService forcer() {
@@ -83,6 +90,7 @@ final class NodeThreads implements AutoCloseable {
   public void close() {
     timers.stop();
     worker.shutdown();
+    reader.shutdown();
     groups.shutdown();
     forcer.shutdown();
     hasher.shutdown();

@@ -16,6 +16,9 @@ public interface Replication {
   /** With more unflushed bytes than this, writes may block. */
   long maxUnflushedBytes();
 
+  /** Whether writing so many bytes now might have to wait for the storage nodes. Never blocks. */
+  boolean writeMayBlock(int bytes);
+
   /** The limit for all active segments together, which a takeover has to scan. */
   long maxActiveBytes();
 

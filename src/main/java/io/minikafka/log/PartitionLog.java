@@ -3,6 +3,7 @@ package io.minikafka.log;
 import io.minikafka.Pressure;
 import io.minikafka.disk.DiskFullException;
 import io.minikafka.disk.OpenFileLimitException;
+import io.minikafka.disk.Replication;
 import io.minikafka.kafkabatch.TransactionFlags;
 import io.minikafka.log.compact.LogCleaner;
 import io.minikafka.log.compact.LogCompactor;
@@ -48,6 +49,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The log of one partition in its directory.
@@ -74,6 +76,7 @@ public final class PartitionLog implements PartitionStore, LogMaintenance {
   private final LogCleaner cleaner;
   private final LogRepair repair;
   private final Runnable onClosed;
+  private final @Nullable Replication replication;
 
   /** Retention has been handed to the worker. */
   private final AtomicBoolean retaining = new AtomicBoolean();
@@ -94,6 +97,7 @@ public final class PartitionLog implements PartitionStore, LogMaintenance {
     this.times = new LogTimes(log);
     this.trimmer = new LogTrimmer(log);
     this.onClosed = onClosed;
+    this.replication = log.disk().replication().orElse(null);
     log.transactions().load(kafkaBatches.isSet(), new TransactionReplay(log));
     log.accountActiveIndexes();
   }
@@ -119,7 +123,7 @@ public final class PartitionLog implements PartitionStore, LogMaintenance {
 
   @Override
   public boolean requiresFsync() {
-    return log.disk().replication().isPresent();
+    return replication != null;
   }
 
   @Override
@@ -140,6 +144,7 @@ public final class PartitionLog implements PartitionStore, LogMaintenance {
   @Override
   public boolean appendMayBlock(int bytes) {
     return writer.mayBlock(bytes)
+        || (replication != null && (replication.writeMayBlock(bytes) || isActiveEvicted()))
         || trimmer.isOverdue()
         || log.context().producers().mustSaveBeforeAppend(log.producers(), false);
   }
@@ -203,6 +208,10 @@ public final class PartitionLog implements PartitionStore, LogMaintenance {
   }
 
   private void onSealedForced() {
+    if (replication != null && log.transactions().inUse()) {
+      // Otherwise a takeover would replay sealed segments, which may have been evicted.
+      log.context().schedule(0, log.transactions()::save);
+    }
     compactSoon();
     retainIfDue();
   }
@@ -267,7 +276,13 @@ public final class PartitionLog implements PartitionStore, LogMaintenance {
 
   @Override
   public boolean readMayBlock(long offset, int maxBytes) {
-    return reader.mayBlock(offset, maxBytes);
+    return reader.mayBlock(offset, maxBytes) || (replication != null && isActiveEvicted());
+  }
+
+  /** Happens after a restore or a truncation. The next append downloads the segment. */
+  private boolean isActiveEvicted() {
+    ActiveSegment active = log.state().content().active();
+    return active != null && !active.out().isLocal();
   }
 
   @Override

@@ -19,13 +19,17 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Future;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 import java.util.stream.IntStream;
@@ -86,7 +90,8 @@ class EngineFailoverTest {
     Node serve(Disk disk) {
       engine =
           new Engine(
-              TestSettings.of(data, "port", "" + port, "shutdown.delay-ms", "0"),
+              TestSettings.of(
+                  data, "port", "" + port, "shutdown.delay-ms", "0", "storage.workers", "1"),
               new Assembly.Around(
                   "test", vertx, disk, new SimpleMeterRegistry(), List.of(), Optional.empty()),
               fatal::add);
@@ -164,6 +169,30 @@ class EngineFailoverTest {
   }
 
   @Test
+  void aStalledReadOfEvictedDataDelaysNeitherProducersNorTailingConsumers() throws Exception {
+    Node leader = leadWithTopic(Map.of());
+    try (var producer = producer("linger.ms", "0")) {
+      send(producer, Collections.nCopies(300, "x".repeat(10_000))).get();
+    }
+    EngineBench.await(() -> leader.replica.status().cachedBytes() <= CACHE_BYTES);
+    Semaphore storageNode = new Semaphore(0);
+    leader.client.observe(
+        step -> storageNode.acquireUninterruptibly(step.equals("before read") ? 1 : 0));
+    var behind = CompletableFuture.supplyAsync(() -> consume(0, 301));
+    try (var producer = producer("compression.type", "gzip")) {
+      EngineBench.await(storageNode::hasQueuedThreads);
+
+      try {
+        send(producer, List.of("new")).get(20, TimeUnit.SECONDS);
+        assertEquals(List.of("new"), consume(300, 1));
+      } finally {
+        storageNode.release(1_000_000);
+      }
+    }
+    assertEquals(301, behind.get().size());
+  }
+
+  @Test
   void acksOneWaitsForTheStorageNodesAndUnconfirmedRecordsAreInvisible() throws Exception {
     Node first = leadWithTopic(Map.of("flush.policy", "none"));
     try (var producer = producer("acks", "1", "retries", "0")) {
@@ -199,7 +228,7 @@ class EngineFailoverTest {
       assertEquals(List.of(), second.fatal);
       third.serve(third.replica.takeOver());
       producer.commitTransaction();
-      assertEquals(List.of("a", "b"), consume(2));
+      assertEquals(List.of("a", "b"), consume(0, 2));
     }
   }
 
@@ -220,18 +249,18 @@ class EngineFailoverTest {
   }
 
   private List<String> consume() {
-    return consume(0);
+    return consume(0, 0);
   }
 
   /** Reads the committed records to the end, and on until there are {@code atLeast}. */
-  private List<String> consume(int atLeast) {
+  private List<String> consume(long from, int atLeast) {
     try (var consumer =
         new KafkaConsumer<>(
             config("isolation.level", "read_committed", "fetch.max.wait.ms", "20"),
             new StringDeserializer(),
             new StringDeserializer())) {
       consumer.assign(Set.of(PARTITION));
-      consumer.seek(PARTITION, 0);
+      consumer.seek(PARTITION, from);
       long end = consumer.endOffsets(Set.of(PARTITION)).get(PARTITION);
       List<String> values = new ArrayList<>();
       while (consumer.position(PARTITION) < end || values.size() < atLeast) {

@@ -121,6 +121,7 @@ public final class TestBroker implements AutoCloseable {
             limits,
             timers,
             worker,
+            worker,
             pool,
             clients,
             TestSecurity.disabled(timers),

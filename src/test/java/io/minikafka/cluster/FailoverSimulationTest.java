@@ -1,7 +1,5 @@
 package io.minikafka.cluster;
 
-import java.util.TreeMap;
-import java.util.Collections;
 import static io.minikafka.cluster.SimBroker.DATA;
 import static io.minikafka.cluster.SimBroker.afterCrash;
 import static io.minikafka.cluster.SimBroker.bytes;
@@ -21,8 +19,10 @@ import io.minikafka.sim.PowerOff;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.LongStream;
@@ -210,8 +210,7 @@ class FailoverSimulationTest {
                   }
                 });
 
-    assertFound(
-        "cannot replay ledger .* does not exist", () -> deposeAtEveryStep(buggy, 1, false));
+    assertFound("cannot replay ledger .* does not exist", () -> deposeAtEveryStep(buggy, 1, false));
   }
 
   private static boolean isPublication(byte[] root) {
@@ -240,7 +239,9 @@ class FailoverSimulationTest {
                     return super.compareAndSet(version, next.encode());
                   }
                 });
-    assertFound("cannot replay .*(is in use|does not apply).*", () -> crashAtEveryStep(buggy, 1, SMALL_WRITES));
+    assertFound(
+        "cannot replay .*(is in use|does not apply).*",
+        () -> crashAtEveryStep(buggy, 1, SMALL_WRITES));
   }
 
   @Test
@@ -259,7 +260,9 @@ class FailoverSimulationTest {
                     }
                   }
                 });
-    assertFound("cannot read \\d+\\.log from ledger .* does not exist", () -> crashAtEveryStep(buggy, 1, SMALL_WRITES));
+    assertFound(
+        "cannot read \\d+\\.log from ledger .* does not exist",
+        () -> crashAtEveryStep(buggy, 1, SMALL_WRITES));
   }
 
   private static SimBroker broker(MemoryStorage.Client client) throws IOException {

@@ -19,6 +19,7 @@ import io.minikafka.partition.FlushPolicy;
 import io.minikafka.partition.NoRoomException;
 import io.minikafka.partition.PartitionStore;
 import io.minikafka.partition.PartitionStores;
+import io.minikafka.partition.StoreSettings;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -29,6 +30,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
@@ -98,6 +100,49 @@ class ClusterLogTest {
     assertEquals(offsets(5), StoreBench.offsets(store.read(0, 1500, true, 5)));
     assertTrue(store.readMayBlock(0, 100));
     assertFalse(store.readMayBlock(99, 100));
+    // It may be evicted between the two calls.
+    assertEquals(Optional.empty(), store.readHere(0, 100, true, 5));
+  }
+
+  @Test
+  void anAppendThatCouldOverfillTheQueueLeavesTheEventLoop() throws IOException {
+    PartitionStore store =
+        bench.stores.open(
+            ID, new StoreSettings(1 << 30, Long.MAX_VALUE, 256, -1, -1, FlushPolicy.COMMIT, 50));
+    fill(store, 1);
+
+    assertFalse(store.appendMayBlock(100_000));
+    assertTrue(store.appendMayBlock(4 << 20));
+  }
+
+  @Test
+  void anEvictedActiveSegmentIsNeitherReadNorWrittenOnAnEventLoop() throws IOException {
+    PartitionStore store = bench.open();
+    appendToEach(List.of(store), 1);
+    // A restore may archive it. Here a later name makes it look sealed.
+    Path later = LogFiles.log(LogFiles.partition(DATA, ID), 1_000);
+    cluster.disk.open(later, Disk.Mode.CREATE).close();
+    pass(10);
+    cluster.disk.delete(later);
+
+    assertTrue(store.readMayBlock(0, 100));
+    assertTrue(store.appendMayBlock(100));
+    appendToEach(List.of(store), 1);
+    assertFalse(store.appendMayBlock(100));
+    assertEquals(offsets(2), all(store));
+  }
+
+  @Test
+  void theLagOfAConsumerReadsNoEarlierSegmentsAfterATakeover() throws IOException {
+    fill(bench.open(), 20);
+    pass(10);
+    bench.restart();
+    PartitionStore store =
+        bench.stores.open(
+            ID, new StoreSettings(2048, Long.MAX_VALUE, 256, -1, 1L << 40, FlushPolicy.COMMIT, 50));
+    cluster.failing = "before read";
+
+    assertTrue(store.maintenance().deletionOutlook(99).atMs().isPresent());
   }
 
   @Test
@@ -148,7 +193,7 @@ class ClusterLogTest {
   }
 
   @Test
-  void aTornWriteIsTruncatedWithoutACopyThatNobodyCouldRemove() throws IOException {
+  void aTornWriteIsTruncatedWithoutACopy() throws IOException {
     fill(bench.open(), 1);
     Path segment = LogFiles.log(LogFiles.partition(DATA, ID), 0);
     try (var file = cluster.disk.open(segment, Disk.Mode.WRITE)) {
@@ -157,7 +202,7 @@ class ClusterLogTest {
     }
     bench.restart();
     assertEquals(offsets(5), all(bench.open()));
-    assertFalse(cluster.disk.exists(LogFiles.quarantine(DATA)));
+    assertFalse(bench.disk.exists(LogFiles.quarantine(DATA)));
     assertEquals("", bench.process.fatal());
   }
 

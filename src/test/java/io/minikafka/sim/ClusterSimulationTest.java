@@ -38,7 +38,9 @@ class ClusterSimulationTest {
   void transactionsStayAtomicThroughFailovers() {
     Seeds.each(
         2,
-        seed -> assertTrue(new TransactionWorld(seed, new ClusterStack(), false).run().committed() > 0));
+        seed ->
+            assertTrue(
+                new TransactionWorld(seed, new ClusterStack(), false).run().committed() > 0));
   }
 
   @ParameterizedTest

@@ -7,7 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.minikafka.disk.DiskFile;
+import io.minikafka.disk.ForwardingDisk;
 import io.minikafka.log.LogDirectory;
+import io.minikafka.log.file.LogFiles;
 import io.minikafka.partition.AppendResult;
 import io.minikafka.partition.CleanupPolicy;
 import io.minikafka.partition.Durability;
@@ -20,6 +23,8 @@ import io.minikafka.record.CheckedBatch;
 import io.minikafka.result.BrokerError;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -117,6 +122,35 @@ class TransactionLogTest {
     assertEquals(4, log.partition.lastStableOffset());
     assertEquals(1, log.partition.transactionIndex().committedRecordsEnd());
     assertEquals(List.of("a=1"), committed(log.partition));
+  }
+
+  @Test
+  void aTakeoverInAClusterReplaysOnlyTheNewestSegments() {
+    List<Long> opened = new ArrayList<>();
+    ClusterStack cluster =
+        new ClusterStack(
+            ledgers -> ledgers,
+            replicated ->
+                new ForwardingDisk(replicated) {
+                  @Override
+                  public DiskFile open(Path file, Mode mode) throws IOException {
+                    LogFiles.baseOffset(file.getFileName().toString(), LogFiles.LOG)
+                        .ifPresent(opened::add);
+                    return super.open(file, mode);
+                  }
+                });
+    log = new ProducerFixture(1, FlushPolicy.COMMIT, CleanupPolicy.DELETE, -1);
+    log.stack = cluster;
+    log.start();
+    transactions(100, 1, "k=v", true);
+    housekeep();
+    log.crash(false);
+    opened.clear();
+
+    log.start();
+
+    assertEquals(200, log.partition.lastStableOffset());
+    assertTrue(Collections.min(opened) > 180, opened::toString);
   }
 
   @Test

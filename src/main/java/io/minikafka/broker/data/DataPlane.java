@@ -15,6 +15,7 @@ import java.util.concurrent.Executor;
  * What the requests of every wire protocol share. Any thread.
  *
  * @param worker runs what may block
+ * @param reader runs the fetches and offset lookups that may block
  * @param pool memory for records that are not sent straight from a file
  */
 public record DataPlane(
@@ -25,6 +26,7 @@ public record DataPlane(
     BrokerLimits limits,
     Timers timers,
     Executor worker,
+    Executor reader,
     BufferPool pool,
     GroupClients clients,
     Security security,

@@ -135,7 +135,7 @@ final class FetchRun<R> {
     }
     session.workerReadBegins();
     try {
-      data.worker()
+      data.reader()
           .execute(
               () -> {
                 Optional<FetchPlan.Attempt<R>> attempt = tryRead();

@@ -39,7 +39,7 @@ public final class OffsetLookup {
   public static void find(
       DataPlane data, List<Query> queries, Consumer<Reply<List<Offsets>>> done) {
     boolean blocks = queries.stream().anyMatch(one -> one.time >= 0 || one.time == MAX_TIMESTAMP);
-    Executor executor = blocks ? data.worker() : Runnable::run;
+    Executor executor = blocks ? data.reader() : Runnable::run;
     try {
       executor.execute(
           () -> done.accept(Reply.answer(queries.stream().map(one -> find(data, one)).toList())));

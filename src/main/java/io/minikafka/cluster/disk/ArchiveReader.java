@@ -10,6 +10,7 @@ import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SequencedMap;
+import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,12 +19,17 @@ import org.jspecify.annotations.Nullable;
  */
 final class ArchiveReader {
   private static final int MAX_ENTRIES_PER_READ = 16;
+
+  /** Limits the memory of responses, and how long they delay the shared log's confirmations. */
+  private static final int MAX_READS_IN_FLIGHT = 4;
+
   private static final int MAX_IDLE_READERS = 32;
 
   private record Key(long ledger, long entry) {}
 
   private final Ledgers ledgers;
   private final long maxEntries;
+  private final Semaphore reads = new Semaphore(MAX_READS_IN_FLIGHT, true);
 
   // Guarded by this, least recently used first.
   private final SequencedMap<Key, byte[]> entries = new LinkedHashMap<>(16, 0.75f, true);
@@ -73,12 +79,15 @@ final class ArchiveReader {
     }
     LedgerReader reader = takeReader(archive);
     List<byte[]> fetched;
+    reads.acquireUninterruptibly();
     try {
       fetched = reader.read(first, count);
     } catch (IOException | RuntimeException e) {
       // The next attempt opens the ledger again, and so learns where its copies are by then.
       reader.close();
       throw e;
+    } finally {
+      reads.release();
     }
     keep(archive.ledger(), reader, first, fetched);
     return fetched;

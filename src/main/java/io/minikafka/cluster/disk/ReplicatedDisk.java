@@ -218,6 +218,11 @@ public final class ReplicatedDisk implements Disk, Replication {
   }
 
   @Override
+  public boolean writeMayBlock(int bytes) {
+    return log.end() - log.confirmed() + bytes > log.maxQueuedBytes();
+  }
+
+  @Override
   public long maxActiveBytes() {
     return maxActiveBytes;
   }

@@ -183,6 +183,9 @@ public final class LogReader {
       DiskFile file = segment.file().lease();
       boolean kept = false;
       try {
+        if (!mayBlock && !file.isLocal()) {
+          throw new NoSuchFileException(file.toString(), null, "evicted from the cache");
+        }
         RangeFinder.Range range =
             new RangeFinder(view, state.damage(), file)
                 .find(next, remainingBytes, atLeastOne, limitIn(view, limit));

@@ -46,8 +46,7 @@ final class LogTruncator {
       int from = i == cut.ordinal() ? cut.position() : 0;
       if (from < segment.bytes()) {
         bytes += segment.bytes() - from;
-        // In a cluster, a torn tail is verified as written, and nobody could inspect or delete a
-        // copy.
+        // In a cluster, a torn tail is verified as written, so it cannot be corrupt records.
         if (disk.replication().isEmpty()) {
           try (DiskFile file = open(segment, Disk.Mode.READ)) {
             quarantine.copy(id, segment.baseOffset(), file, from, segment.bytes());

@@ -218,7 +218,9 @@ public final class LogTrimmer {
       throws IOException {
     for (int i = 0; i < ordinal; i++) {
       // A damaged segment of unknown age is kept, and so is all behind it.
-      if (now.content().sealed().get(i).lastAppendTime() == SealedSegment.TIME_NOT_KNOWN) {
+      SealedSegment earlier = now.content().sealed().get(i);
+      if (!now.damage().in(earlier.baseOffset()).isEmpty()
+          && earlier.lastAppendTime() == SealedSegment.TIME_NOT_KNOWN) {
         return OptionalLong.empty();
       }
     }
