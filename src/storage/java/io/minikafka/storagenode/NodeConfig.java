@@ -23,6 +23,7 @@ record NodeConfig(
     Peer self,
     List<Peer> voters,
     Optional<String> host,
+    Optional<Integer> httpPort,
     Path dataDir,
     boolean bootstrap,
     Optional<PeerTls.Sources> tls,
@@ -44,11 +45,15 @@ record NodeConfig(
         throw new NodeFailure("-D %s must start with bookie. or zookeeper.", name);
       }
     }
+    if (flags.httpPort != null && (flags.httpPort < 1 || flags.httpPort > 65_535)) {
+      throw new NodeFailure("--http-port is %d, must be 1 to 65535", flags.httpPort);
+    }
     return new NodeConfig(
         flags.id,
         peers.get(flags.id - 1),
         peers.subList(0, VOTERS),
         Optional.ofNullable(flags.host),
+        Optional.ofNullable(flags.httpPort),
         flags.dataDir.toAbsolutePath().normalize(),
         flags.bootstrap,
         tls(flags),
@@ -107,9 +112,14 @@ record NodeConfig(
 
   /** A bookie can only listen on the address that it advertises, or on all. */
   InetAddress listenAddress() {
+    Optional<InetAddress> given = host.map(name -> resolve("--host", name));
+    if (given.isPresent() && given.get().isAnyLocalAddress()) {
+      // The name of a new pod may not resolve yet.
+      return given.get();
+    }
     InetAddress own = resolve("this node's address in --peers", self.host());
-    InetAddress listen = host.map(name -> resolve("--host", name)).orElse(own);
-    if (!listen.isAnyLocalAddress() && !listen.equals(own)) {
+    InetAddress listen = given.orElse(own);
+    if (!listen.equals(own)) {
       throw new NodeFailure(
           "--host is %s, but node %d in --peers is %s; check --id, or use --host 0.0.0.0",
           listen.getHostAddress(), id, self);

@@ -25,6 +25,7 @@ final class StorageNode {
   private final NodeConfig config;
   private final Consumer<String> failed;
   private final ZooKeeperPeer zooKeeper = new ZooKeeperPeer();
+  private final HealthServer health = new HealthServer();
   private volatile @Nullable Bookie bookie;
   private volatile boolean stopping;
 
@@ -46,6 +47,7 @@ final class StorageNode {
     InetAddress listen = config.listenAddress();
     NodeDirectory directory = openDirectory();
     requireFreePorts(listen);
+    config.httpPort().ifPresent(port -> health.start(listen, port));
     Optional<PeerTls> tls = installTls(directory);
     ServerConfiguration settings = BookieSettings.of(config, directory, listen, tls);
     ClusterJoin join = new ClusterJoin(config, directory, tls);
@@ -144,6 +146,7 @@ final class StorageNode {
                 ? "The bookie is read-only; free space in " + config.dataDir()
                 : "The bookie is writable again");
       }
+      health.report(!role.contains("no quorum"), refilling, readOnly);
       Thread.sleep(WATCH_INTERVAL);
     }
   }

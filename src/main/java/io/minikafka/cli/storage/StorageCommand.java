@@ -62,6 +62,14 @@ public final class StorageCommand implements Callable<Integer> {
   public @Nullable String host;
 
   @Option(
+      names = "--http-port",
+      paramLabel = "PORT",
+      description =
+          "Serve /q/health/live and /q/health/ready in plain HTTP. A node is ready when it has a "
+              + "quorum and all its data, and is writable.")
+  public @Nullable Integer httpPort;
+
+  @Option(
       names = "--tls-cert",
       paramLabel = "FILE",
       description = "This node's PEM certificate chain. Turns on mutual TLS.")

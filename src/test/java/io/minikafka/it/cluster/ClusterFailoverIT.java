@@ -4,8 +4,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.minikafka.FreePorts;
 import io.minikafka.it.cluster.TestCluster.Broker;
+import java.io.IOException;
 import java.io.InputStream;
+import java.net.ConnectException;
+import java.net.HttpURLConnection;
 import java.net.URI;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -31,9 +35,11 @@ class ClusterFailoverIT {
         first.node().wipe();
         wiped.wipe();
         wiped.start("--bootstrap").assertRefused(1, "start without --bootstrap");
-        wiped.start();
+        int probes = FreePorts.next();
+        wiped.start("--http-port", "" + probes);
         first.node().start();
-        wiped.awaitOutput("Refilled");
+        Node.await("readiness", () -> status(probes, "ready") == 200);
+        assertTrue(wiped.output().contains("Refilled"), wiped.output());
         traffic.awaitProgress();
 
         // Either broker may have won. The other one has only what the storage nodes gave it.
@@ -43,6 +49,26 @@ class ClusterFailoverIT {
         traffic.awaitProgress();
         traffic.stopAndVerify();
       }
+    }
+  }
+
+  @Test
+  void storageNodeWithoutItsPeersIsLiveButNotReady() throws Exception {
+    try (TestCluster cluster = new TestCluster(root)) {
+      int probes = FreePorts.next();
+      cluster.addStorage().start("--bootstrap", "--http-port", "" + probes);
+      Node.await("liveness", () -> status(probes, "live") == 200);
+      assertEquals(503, status(probes, "ready"));
+    }
+  }
+
+  /** 0 while the port is closed. */
+  private static int status(int port, String probe) throws IOException {
+    URI uri = URI.create("http://127.0.0.1:%d/q/health/%s".formatted(port, probe));
+    try {
+      return ((HttpURLConnection) uri.toURL().openConnection()).getResponseCode();
+    } catch (ConnectException e) {
+      return 0;
     }
   }
 
