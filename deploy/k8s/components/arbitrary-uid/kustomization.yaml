@@ -4,7 +4,7 @@ kind: Component
 patches:
   - target:
       kind: StatefulSet
-      name: minikafka
+      name: minikafka(-storage)?
     patch: |-
       - op: remove
         path: /spec/template/spec/securityContext/runAsUser

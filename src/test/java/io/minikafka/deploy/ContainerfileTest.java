@@ -2,6 +2,7 @@ package io.minikafka.deploy;
 
 import static java.util.stream.Collectors.joining;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.PodSecurityContext;
@@ -42,6 +43,25 @@ class ContainerfileTest {
     String containerfile = Files.readString(CONTAINERFILE);
     assertEquals(
         List.of(), expected.stream().filter(line -> !containerfile.contains(line)).toList());
+  }
+
+  @Test
+  void theStorageImageHasTheBrokersVersionAndThePodsUserAndVolume() throws IOException {
+    String yaml = Files.readString(Path.of("deploy/k8s/components/cluster/storage.yaml"));
+    PodSpec pod = ((StatefulSet) Manifests.resources(yaml).getFirst()).getSpec().getTemplate().getSpec();
+    Container container = pod.getContainers().getFirst();
+    PodSecurityContext user = pod.getSecurityContext();
+    String version = container.getImage().replace("minikafka-storage:", "");
+    assertTrue(Files.readString(STATEFUL_SET).contains("image: minikafka:" + version + "\n"));
+    String containerfile = Files.readString(CONTAINERFILE.resolveSibling("Containerfile.storage"));
+    for (String line :
+        List.of(
+            " -t " + container.getImage() + " target\n",
+            "org.opencontainers.image.version=\"" + version + "\"\n",
+            "\nUSER " + user.getRunAsUser() + ":" + user.getRunAsGroup() + "\n",
+            "\nVOLUME " + mountOf("data", container) + "\n")) {
+      assertTrue(containerfile.contains(line), line);
+    }
   }
 
   private static String mountOf(String volume, Container container) {

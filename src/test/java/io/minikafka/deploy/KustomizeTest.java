@@ -7,7 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.fabric8.kubernetes.api.model.ConfigMap;
-import io.fabric8.kubernetes.api.model.EnvVar;
+import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.PodSpec;
+import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
+import org.junit.jupiter.params.provider.CsvSource;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
@@ -15,6 +18,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -25,6 +29,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** What kustomize makes of each directory is whole; skipped where there is no kubectl. */
 class KustomizeTest {
   private static final int LIMIT_S = 60;
+  private static final Path CLUSTER = Path.of("deploy/k8s/overlays/cluster");
 
   @TempDir Path dir;
 
@@ -42,18 +47,19 @@ class KustomizeTest {
 
   @ParameterizedTest
   @MethodSource("kustomizations")
-  void servicesSelectThePodsOfTheStatefulSet(Path directory) throws Exception {
+  void eachServiceSelectsThePodsOfOneStatefulSet(Path directory) throws Exception {
     List<HasMetadata> resources = Manifests.resources(build(directory));
-    StatefulSet set = only(StatefulSet.class, resources).getFirst();
-    Map<String, String> labels = set.getSpec().getTemplate().getMetadata().getLabels();
     List<Service> services = only(Service.class, resources);
     assertFalse(services.isEmpty());
     for (Service service : services) {
-      Map<String, String> selector = service.getSpec().getSelector();
-      assertFalse(selector.isEmpty());
-      assertTrue(labels.entrySet().containsAll(selector.entrySet()), service::toString);
+      String name = service.getMetadata().getName().replace("-headless", "");
+      assertEquals(List.of(name), selected(service.getSpec().getSelector(), resources));
     }
-    assertEquals(set.getSpec().getSelector().getMatchLabels(), labels);
+    for (StatefulSet set : only(StatefulSet.class, resources)) {
+      assertEquals(
+          List.of(set.getMetadata().getName()),
+          selected(set.getSpec().getSelector().getMatchLabels(), resources));
+    }
   }
 
   /** Arguments and {@code env} both take precedence over {@code envFrom}. */
@@ -74,7 +80,7 @@ class KustomizeTest {
     var pod = only(StatefulSet.class, resources).getFirst().getSpec().getTemplate().getSpec();
     var broker = pod.getContainers().getFirst();
     assertEquals(List.of(), broker.getArgs());
-    assertEquals(List.of("POD_NAMESPACE"), broker.getEnv().stream().map(EnvVar::getName).toList());
+    broker.getEnv().forEach(variable -> assertTrue(variable.getName().startsWith("POD_")));
     String name = broker.getEnvFrom().getFirst().getConfigMapRef().getName();
     assertEquals(
         List.of("events.example"),
@@ -105,6 +111,87 @@ class KustomizeTest {
         List.of(broker.getStartupProbe(), broker.getReadinessProbe(), broker.getLivenessProbe())) {
       assertEquals("HTTPS", probe.getHttpGet().getScheme());
     }
+  }
+
+  @Test
+  void aDrainOrTheLossOfAMachineTakesOnePodOfEachKind() throws Exception {
+    List<HasMetadata> resources = Manifests.resources(build(CLUSTER));
+    List<String> budgeted = new ArrayList<>();
+    for (PodDisruptionBudget budget : only(PodDisruptionBudget.class, resources)) {
+      assertEquals(1, budget.getSpec().getMaxUnavailable().getIntVal());
+      budgeted.addAll(selected(budget.getSpec().getSelector().getMatchLabels(), resources));
+    }
+    assertEquals(List.of("minikafka", "minikafka-storage"), budgeted);
+    for (StatefulSet set : only(StatefulSet.class, resources)) {
+      var apart =
+          pod(set).getAffinity().getPodAntiAffinity().getRequiredDuringSchedulingIgnoredDuringExecution().getFirst();
+      assertEquals("kubernetes.io/hostname", apart.getTopologyKey());
+      assertEquals(
+          List.of(set.getMetadata().getName()),
+          selected(apart.getLabelSelector().getMatchLabels(), resources));
+    }
+  }
+
+  @Test
+  void theClusterCombinesWithProductionAndAnAssignedUser() throws Exception {
+    Path root = dir.toRealPath().relativize(Path.of("deploy/k8s").toRealPath());
+    Files.writeString(
+        dir.resolve("kustomization.yaml"),
+        """
+        resources: ['%1$s/overlays/production']
+        components: ['%1$s/components/cluster', '%1$s/components/arbitrary-uid']
+        """
+            .formatted(root));
+    List<StatefulSet> sets = only(StatefulSet.class, Manifests.resources(build(dir)));
+    assertEquals(List.of(2, 3), sets.stream().map(set -> set.getSpec().getReplicas()).toList());
+    sets.forEach(set -> assertNull(pod(set).getSecurityContext().getRunAsUser()));
+    assertEquals(List.of(), sets.getFirst().getSpec().getVolumeClaimTemplates());
+  }
+
+  /** Runs the pod's command with a {@code minikafka} that prints its arguments. */
+  @ParameterizedTest
+  @CsvSource({
+    // pod, BOOTSTRAP, has joined, further peers, bootstraps
+    "0, true, false, '', true",
+    "1, true, true, '', false",
+    "2, , false, '', false",
+    "3, , false, ',minikafka-storage-3.minikafka-storage', false"
+  })
+  void storagePodFindsItsIdAndBootstrapsOnlyAnEmptyVolumeOnRequest(
+      int index, String bootstrap, boolean joined, String furtherPeers, boolean bootstraps)
+      throws Exception {
+    List<HasMetadata> resources = Manifests.resources(build(CLUSTER));
+    Container node = pod(only(StatefulSet.class, resources).getLast()).getContainers().getFirst();
+    Path stub = Files.writeString(dir.resolve("minikafka"), "#!/bin/sh\necho \"$@\"\n");
+    assertTrue(stub.toFile().setExecutable(true));
+    if (joined) {
+      Files.createFile(Files.createDirectory(dir.resolve("data")).resolve("storage.properties"));
+    }
+    ProcessBuilder shell = new ProcessBuilder(new ArrayList<>(node.getCommand())).directory(dir.toFile());
+    shell.command().addAll(node.getArgs());
+    shell.environment().put("PATH", dir + ":" + System.getenv("PATH"));
+    shell.environment().put("POD_NAME", "minikafka-storage-" + index);
+    if (bootstrap != null) {
+      shell.environment().put("BOOTSTRAP", bootstrap);
+    }
+    String peers = only(ConfigMap.class, resources).getFirst().getData().get("MINIKAFKA_CLUSTER_PEERS");
+    assertEquals(
+        "storage --id %d --peers %s --data-dir data %s%s\n"
+            .formatted(index + 1, peers + furtherPeers, bootstraps ? "--bootstrap " : "", String.join(" ", node.getArgs())),
+        new String(shell.redirectErrorStream(true).start().getInputStream().readAllBytes(), StandardCharsets.UTF_8));
+  }
+
+  private static PodSpec pod(StatefulSet set) {
+    return set.getSpec().getTemplate().getSpec();
+  }
+
+  /** The names of the StatefulSets whose pods a selector matches. */
+  private static List<String> selected(Map<String, String> selector, List<HasMetadata> resources) {
+    assertFalse(selector.isEmpty());
+    return only(StatefulSet.class, resources).stream()
+        .filter(set -> set.getSpec().getTemplate().getMetadata().getLabels().entrySet().containsAll(selector.entrySet()))
+        .map(set -> set.getMetadata().getName())
+        .toList();
   }
 
   private static <T> List<T> only(Class<T> type, List<HasMetadata> resources) {

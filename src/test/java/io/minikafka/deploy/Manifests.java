@@ -38,6 +38,7 @@ final class Manifests {
           "namespace",
           "labels",
           "resources",
+          "components",
           "patches",
           "images",
           "configMapGenerator");

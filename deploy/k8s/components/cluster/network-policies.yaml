@@ -1,0 +1,65 @@
+# Only brokers and storage nodes reach the storage nodes.
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: minikafka-storage
+spec:
+  podSelector:
+    matchLabels:
+      app.kubernetes.io/name: minikafka-storage
+  policyTypes:
+    - Ingress
+    - Egress
+  ingress:
+    - from:
+        - podSelector:
+            matchLabels:
+              app.kubernetes.io/name: minikafka-storage
+      ports:
+        - port: 2181
+        - port: 2182
+        - port: 2183
+        - port: 2184
+    - from:
+        - podSelector:
+            matchLabels:
+              app.kubernetes.io/name: minikafka
+      ports:
+        - port: 2181
+        - port: 2184
+  egress:
+    - to:
+        - podSelector:
+            matchLabels:
+              app.kubernetes.io/name: minikafka-storage
+    # DNS, wherever it runs.
+    - ports:
+        - port: 53
+          protocol: UDP
+        - port: 53
+          protocol: TCP
+---
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: minikafka-brokers
+spec:
+  podSelector:
+    matchLabels:
+      app.kubernetes.io/name: minikafka
+  policyTypes:
+    - Egress
+  egress:
+    # Commands run with kubectl exec go from the standby to the leader.
+    - to:
+        - podSelector:
+            matchLabels:
+              app.kubernetes.io/name: minikafka
+        - podSelector:
+            matchLabels:
+              app.kubernetes.io/name: minikafka-storage
+    - ports:
+        - port: 53
+          protocol: UDP
+        - port: 53
+          protocol: TCP

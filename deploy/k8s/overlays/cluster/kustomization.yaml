@@ -1,0 +1,8 @@
+# Three storage nodes and two brokers, with mutual TLS between them; see docs/CLUSTER.md.
+# To secure clients too, use the same component with overlays/production.
+apiVersion: kustomize.config.k8s.io/v1beta1
+kind: Kustomization
+resources:
+  - ../../base
+components:
+  - ../../components/cluster
