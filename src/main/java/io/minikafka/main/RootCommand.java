@@ -13,7 +13,7 @@ import picocli.CommandLine.Command;
     name = "minikafka",
     mixinStandardHelpOptions = true,
     synopsisSubcommandLabel = "COMMAND",
-    description = "A single-node event log: broker and command-line tools.",
+    description = "A Kafka-compatible event log: broker and command-line tools.",
     footer = {"", "Run 'minikafka help COMMAND' or 'minikafka COMMAND --help' for details."})
 final class RootCommand implements RestoreTarget.Clusters {
   @Override

@@ -48,7 +48,8 @@ class ContainerfileTest {
   @Test
   void theStorageImageHasTheBrokersVersionAndThePodsUserAndVolume() throws IOException {
     String yaml = Files.readString(Path.of("deploy/k8s/components/cluster/storage.yaml"));
-    PodSpec pod = ((StatefulSet) Manifests.resources(yaml).getFirst()).getSpec().getTemplate().getSpec();
+    PodSpec pod =
+        ((StatefulSet) Manifests.resources(yaml).getFirst()).getSpec().getTemplate().getSpec();
     Container container = pod.getContainers().getFirst();
     PodSecurityContext user = pod.getSecurityContext();
     String version = container.getImage().replace("minikafka-storage:", "");

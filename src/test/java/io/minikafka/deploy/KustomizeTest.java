@@ -8,12 +8,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.Container;
-import io.fabric8.kubernetes.api.model.PodSpec;
-import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
-import org.junit.jupiter.params.provider.CsvSource;
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -24,6 +23,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** What kustomize makes of each directory is whole; skipped where there is no kubectl. */
@@ -124,7 +124,11 @@ class KustomizeTest {
     assertEquals(List.of("minikafka", "minikafka-storage"), budgeted);
     for (StatefulSet set : only(StatefulSet.class, resources)) {
       var apart =
-          pod(set).getAffinity().getPodAntiAffinity().getRequiredDuringSchedulingIgnoredDuringExecution().getFirst();
+          pod(set)
+              .getAffinity()
+              .getPodAntiAffinity()
+              .getRequiredDuringSchedulingIgnoredDuringExecution()
+              .getFirst();
       assertEquals("kubernetes.io/hostname", apart.getTopologyKey());
       assertEquals(
           List.of(set.getMetadata().getName()),
@@ -167,18 +171,26 @@ class KustomizeTest {
     if (joined) {
       Files.createFile(Files.createDirectory(dir.resolve("data")).resolve("storage.properties"));
     }
-    ProcessBuilder shell = new ProcessBuilder(new ArrayList<>(node.getCommand())).directory(dir.toFile());
+    ProcessBuilder shell =
+        new ProcessBuilder(new ArrayList<>(node.getCommand())).directory(dir.toFile());
     shell.command().addAll(node.getArgs());
     shell.environment().put("PATH", dir + ":" + System.getenv("PATH"));
     shell.environment().put("POD_NAME", "minikafka-storage-" + index);
     if (bootstrap != null) {
       shell.environment().put("BOOTSTRAP", bootstrap);
     }
-    String peers = only(ConfigMap.class, resources).getFirst().getData().get("MINIKAFKA_CLUSTER_PEERS");
+    String peers =
+        only(ConfigMap.class, resources).getFirst().getData().get("MINIKAFKA_CLUSTER_PEERS");
     assertEquals(
         "storage --id %d --peers %s --data-dir data %s%s\n"
-            .formatted(index + 1, peers + furtherPeers, bootstraps ? "--bootstrap " : "", String.join(" ", node.getArgs())),
-        new String(shell.redirectErrorStream(true).start().getInputStream().readAllBytes(), StandardCharsets.UTF_8));
+            .formatted(
+                index + 1,
+                peers + furtherPeers,
+                bootstraps ? "--bootstrap " : "",
+                String.join(" ", node.getArgs())),
+        new String(
+            shell.redirectErrorStream(true).start().getInputStream().readAllBytes(),
+            StandardCharsets.UTF_8));
   }
 
   private static PodSpec pod(StatefulSet set) {
@@ -189,7 +201,14 @@ class KustomizeTest {
   private static List<String> selected(Map<String, String> selector, List<HasMetadata> resources) {
     assertFalse(selector.isEmpty());
     return only(StatefulSet.class, resources).stream()
-        .filter(set -> set.getSpec().getTemplate().getMetadata().getLabels().entrySet().containsAll(selector.entrySet()))
+        .filter(
+            set ->
+                set.getSpec()
+                    .getTemplate()
+                    .getMetadata()
+                    .getLabels()
+                    .entrySet()
+                    .containsAll(selector.entrySet()))
         .map(set -> set.getMetadata().getName())
         .toList();
   }

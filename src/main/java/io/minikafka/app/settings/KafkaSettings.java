@@ -30,9 +30,9 @@ public interface KafkaSettings {
   int consumerSessionMs();
 
   /**
-   * Highest replication factor accepted for a new topic. One copy is stored and reported in any
-   * case, and a factor above 1 logs a warning. Kafka Connect requests 3 by default. Set 1 to behave
-   * like a single Kafka broker.
+   * Highest replication factor accepted for a new topic. Only cluster mode replicates, whatever the
+   * factor; one above 1 logs a warning. Kafka Connect requests 3 by default. Set 1 to behave like a
+   * single Kafka broker.
    */
   @WithDefault("3")
   @Range(min = 1, max = Short.MAX_VALUE)

@@ -119,7 +119,7 @@ record CreateTopicsHandler(KafkaBroker broker, Configs configs, int maxReplicati
                 if (topic.replicationFactor() > 1 && !validateOnly) {
                   LOG.log(
                       System.Logger.Level.WARNING,
-                      "Topic '%s' was requested with replication factor %d, but only one copy is stored"
+                      "Topic '%s' was requested with replication factor %d, which has no effect; only cluster mode stores more than one copy"
                           .formatted(topic.name(), topic.replicationFactor()));
                 }
               }
@@ -149,7 +149,7 @@ record CreateTopicsHandler(KafkaBroker broker, Configs configs, int maxReplicati
         : new ApiError(
             Errors.INVALID_REPLICATION_FACTOR,
             ("Replication factor is %d, must be -1 or 1 to %d"
-                    + " (minikafka.kafka.max-replication-factor); this broker stores one copy")
+                    + " (minikafka.kafka.max-replication-factor); the factor has no effect")
                 .formatted(factor, maxReplicationFactor));
   }
 
