@@ -146,8 +146,7 @@ final class ComparePartitions implements Callable<Integer> {
   }
 
   /** Each broker gets the same time, however many columns it serves. */
-  private List<Subject> warmedUp(List<Subject> ofOneBroker)
-      throws IOException, InterruptedException {
+  List<Subject> warmedUp(List<Subject> ofOneBroker) throws IOException, InterruptedException {
     for (Subject subject : ofOneBroker) {
       System.err.printf("warming up %s on %s%n", subject.client(), subject.system());
       long end = System.nanoTime() + jitMs * NANOS_PER_MS / ofOneBroker.size();
@@ -167,7 +166,7 @@ final class ComparePartitions implements Callable<Integer> {
         maxMb * 1_000_000);
   }
 
-  private void measure(List<Subject> subjects) throws IOException, InterruptedException {
+  void measure(List<Subject> subjects) throws IOException, InterruptedException {
     Conditions conditions =
         Conditions.of(now(), effort(), Conditions.revisionAt(program.toAbsolutePath().getParent()));
     RowFile file = RowFile.open(out);

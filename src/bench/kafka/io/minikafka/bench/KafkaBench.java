@@ -16,6 +16,8 @@ import picocli.CommandLine.Command;
       CompareWithKafka.class,
       ComparePartitions.class,
       CompareTransactions.class,
+      CompareClusters.class,
+      RetainedData.class,
       PerfToolsCommand.class
     })
 final class KafkaBench {

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -114,7 +115,8 @@ final class KafkaClients {
   void create(String topic, int partitions, Map<String, String> config)
       throws InterruptedException, ExecutionException {
     try (Admin admin = admin()) {
-      NewTopic made = new NewTopic(topic, partitions, (short) 1).configs(config);
+      NewTopic made =
+          new NewTopic(topic, Optional.of(partitions), Optional.empty()).configs(config);
       admin.createTopics(List.of(made)).all().get();
       // Wait for the leaders, or the first produce request would pay for a retry.
       Map<TopicPartition, OffsetSpec> ends = new HashMap<>();
@@ -156,7 +158,7 @@ final class KafkaClients {
         });
   }
 
-  private Admin admin() {
+  Admin admin() {
     return Admin.create(Map.of("bootstrap.servers", bootstrap));
   }
 }
