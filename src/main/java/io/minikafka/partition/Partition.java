@@ -95,6 +95,11 @@ public final class Partition {
     }
   }
 
+  /** What this partition would make of these settings. */
+  public PartitionSettings effective(PartitionSettings wanted) {
+    return effective(wanted, store);
+  }
+
   private static PartitionSettings effective(PartitionSettings wanted, PartitionStore store) {
     return store.requiresFsync()
         ? new PartitionSettings(

@@ -269,7 +269,10 @@ public final class Topics {
 
   /** The settings that apply to a topic, after defaults and caps. */
   public List<TopicSettings.InForce> inForce(TopicEntry entry) {
-    return entry.own().inForce(settings(entry));
+    PartitionSettings wanted = settings(entry);
+    // A cluster's partitions fsync every append, whatever flush.policy says.
+    Optional<Partition> live = topic(entry.id()).flatMap(topic -> topic.partition(0));
+    return entry.own().inForce(live.map(first -> first.effective(wanted)).orElse(wanted));
   }
 
   /**

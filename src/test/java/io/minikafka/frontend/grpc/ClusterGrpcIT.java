@@ -1,12 +1,18 @@
 package io.minikafka.frontend.grpc;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.minikafka.admin.v1.TopicServiceDeleteRequest;
+import io.minikafka.admin.v1.TopicServiceDescribeRequest;
 import io.minikafka.it.BrokerProcess;
 import io.minikafka.it.cluster.OnCluster;
 import java.net.URI;
 import java.nio.file.Path;
+import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The gRPC contracts against a cluster's leader. */
@@ -24,6 +30,18 @@ class ClusterGrpcIT {
   @AfterAll
   static void stop() {
     leader.close();
+  }
+
+  @Test
+  void aTopicIsDescribedWithTheFlushPolicyInForce() {
+    try (ControlPlane client = new ControlPlane(address)) {
+      client.topics.create(client.request("lax", 1).putSettings("flush.policy", "none").build());
+      var described =
+          client.topics.describe(TopicServiceDescribeRequest.newBuilder().setName("lax").build());
+      client.topics.delete(TopicServiceDeleteRequest.newBuilder().setName("lax").build());
+      assertEquals(
+          Map.of("flush.policy", "commit"), TopicServiceBench.own(described.getSettingsList()));
+    }
   }
 
   @Nested
