@@ -100,6 +100,7 @@
             <include>io/minikafka/protocol/Pem.java</include>
             <include>io/minikafka/protocol/PemAlternative.java</include>
             <include>io/minikafka/text/Printable.java</include>
+            <include>io/minikafka/text/UserPath.java</include>
           </includes>
         </configuration>
       </plugin>

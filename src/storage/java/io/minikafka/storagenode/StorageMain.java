@@ -2,7 +2,9 @@ package io.minikafka.storagenode;
 
 import io.minikafka.cli.storage.StorageCommand;
 import io.minikafka.text.Printable;
+import io.minikafka.text.UserPath;
 import java.lang.System.Logger.Level;
+import java.nio.file.Path;
 import java.security.Security;
 import java.util.Arrays;
 import java.util.Objects;
@@ -22,6 +24,8 @@ public final class StorageMain {
   public static void main(String[] args) {
     StorageCommand flags = new StorageCommand();
     CommandLine command = new CommandLine(flags).setCommandName("minikafka storage");
+    // A shell does not expand the tilde in --data-dir=~/data.
+    command.registerConverter(Path.class, text -> Path.of(UserPath.expand(text)));
     command.getCommandSpec().version("minikafka " + VERSION);
     NodeConfig config;
     try {
