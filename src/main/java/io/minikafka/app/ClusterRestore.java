@@ -15,6 +15,7 @@ import io.minikafka.disk.Disk;
 import io.minikafka.disk.LocalDisk;
 import io.minikafka.log.backup.ArchiveReader;
 import io.minikafka.log.backup.Restore;
+import io.minikafka.text.Printable;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -112,12 +113,23 @@ public final class ClusterRestore {
               .normalize();
       Replica replica = openReplica(storage, data);
       deleteOnExit(cacheDir.isPresent() ? data.resolve(LedgerReplica.CACHE_DIRECTORY) : data);
+      Leadership election = storage.leadership(LEADER_NAME);
       try (replica) {
-        awaitElection(replica, storage.leadership(LEADER_NAME));
+        awaitElection(replica, election);
         extract(replica, data, whole, progress);
+      } finally {
+        resign(election);
       }
     } catch (StartRefused e) {
       throw new IOException(e.getMessage(), e);
+    }
+  }
+
+  private static void resign(Leadership election) {
+    try {
+      election.resign();
+    } catch (IOException _) {
+      // The next leader then waits for the session to expire.
     }
   }
 
@@ -179,26 +191,30 @@ public final class ClusterRestore {
   }
 
   private void awaitElection(Replica replica, Leadership election) throws IOException {
+    requireEmpty(replica);
     // A restore that was killed remains the leader until its session expires.
     long deadline = deadlineAfter(2L * settings.cluster().sessionTimeoutMs());
-    while (true) {
-      boolean caughtUp = replica.catchUp();
+    while (!election.tryAcquire()) {
+      Optional<String> leader = election.leader();
+      if (leader.isPresent() && System.nanoTime() - deadline > 0) {
+        throw new IOException(
+            "cluster '%s' has a leader (%s), and nothing was changed; stop it first"
+                .formatted(settings.clusterId(), Printable.of(leader.get())));
+      }
+      LockSupport.parkNanos(MILLISECONDS.toNanos(POLL_MS));
+      requireEmpty(replica);
+    }
+  }
+
+  /** Looks after every step of the replay, to avoid downloading a large cluster. */
+  private void requireEmpty(Replica replica) throws IOException {
+    for (boolean caughtUp = false; !caughtUp; ) {
+      caughtUp = replica.catchUp();
       ByteBuffer checkpoint = replica.peek("checkpoint", CHECKPOINT_PEEK_BYTES);
       if (checkpoint.hasRemaining() && !Restore.isPlaceholder(checkpoint)) {
         throw new IOException(
             "cluster '%s' is not empty, and nothing was changed; restore under a new -Dminikafka.cluster-id, before any broker starts with it"
                 .formatted(settings.clusterId()));
-      }
-      if (caughtUp) {
-        if (election.tryAcquire()) {
-          return;
-        }
-        if (System.nanoTime() - deadline > 0) {
-          throw new IOException(
-              "cluster '%s' has a leader (%s), and nothing was changed; stop it first"
-                  .formatted(settings.clusterId(), election.leader().orElse("unknown")));
-        }
-        LockSupport.parkNanos(MILLISECONDS.toNanos(POLL_MS));
       }
     }
   }

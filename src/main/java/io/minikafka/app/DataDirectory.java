@@ -1,5 +1,6 @@
 package io.minikafka.app;
 
+import io.minikafka.cluster.LedgerReplica;
 import io.minikafka.disk.Disk;
 import io.minikafka.log.DirectoryInUse;
 import java.io.IOException;
@@ -71,6 +72,9 @@ final class DataDirectory {
               .formatted(
                   directory, user(System.getProperty("user.name")), standing, mode(standing)),
           e);
+    }
+    if (Files.exists(directory.resolve(LedgerReplica.CACHE_DIRECTORY))) {
+      return new StartRefused("the cluster's data cannot be used: " + reason(e), e);
     }
     return new StartRefused(
         "the data directory %s cannot be used: %s (change it with --data-dir)"

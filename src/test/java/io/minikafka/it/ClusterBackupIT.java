@@ -172,7 +172,9 @@ class ClusterBackupIT {
 
   private static void assertRefusesTheIncompleteRestore(BrokerProcess broker) throws Exception {
     assertEquals(1, broker.exitCode());
-    assertTrue(broker.output().contains("an incomplete restore"), broker.output());
+    assertTrue(
+        broker.output().contains("cluster's data cannot be used: it holds an incomplete restore"),
+        broker.output());
     assertFalse(broker.output().contains(" serves: "), broker.output());
   }
 
