@@ -209,11 +209,12 @@ final class CompareWithKafka implements Callable<Integer> {
 
   private void saturate(List<Side> brokers, List<Integer> counts) throws Exception {
     for (Side side : brokers) {
-      // Short rounds, so that the JIT also sees connections and topics come and go.
-      long round = nanos(warmUpMs) / 4;
-      for (long end = System.nanoTime() + nanos(warmUpMs); end - System.nanoTime() > 0; ) {
-        new Saturation(side, tls, WARM_UP_PARTITIONS)
-            .run(new Limit(round, produceMb * 1_000_000), fetchMs > 0 ? round / 2 : 0);
+      // Small requests get the code per request compiled, and large ones the code per partition.
+      long nanos = nanos(warmUpMs) / 6;
+      long end = System.nanoTime() + nanos(warmUpMs);
+      for (int round = 0; end - System.nanoTime() > 0; round++) {
+        new Saturation(side, tls, round % 2 == 0 ? 1 : WARM_UP_PARTITIONS)
+            .run(new Limit(nanos, produceMb * 1_000_000), fetchMs > 0 ? nanos / 2 : 0);
       }
     }
     Limit produce = new Limit(nanos(produceMs), produceMb * 1_000_000);

@@ -17,8 +17,7 @@ import picocli.CommandLine.Command;
       ComparePartitions.class,
       CompareTransactions.class,
       CompareClusters.class,
-      RetainedData.class,
-      PerfToolsCommand.class
+      RetainedData.class
     })
 final class KafkaBench {
   private KafkaBench() {}

@@ -1,7 +1,6 @@
 package io.minikafka.bench;
 
 import io.minikafka.bench.load.Pipe;
-import io.minikafka.bench.model.ProduceShape;
 import io.minikafka.bench.model.RecordValues;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -9,7 +8,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
-import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -20,23 +18,12 @@ import org.apache.kafka.common.errors.WakeupException;
 /** A pipe through Kafka's clients. */
 final class KafkaPipe implements Pipe {
   private static final Duration POLL = Duration.ofSeconds(1);
-  private static final int FETCH_BYTES = 1 << 20;
 
   private final KafkaProducer<byte[], byte[]> producer;
   private final KafkaConsumer<byte[], byte[]> consumer;
   private final String topic;
   private final List<TopicPartition> partitions;
-  private final boolean keyed;
   private long sent;
-
-  /** One partition, with {@code linger.ms=0}. */
-  KafkaPipe(KafkaClients clients, String topic, ProduceShape shape) {
-    this.producer = clients.pipe(shape);
-    this.consumer = clients.consumer(FETCH_BYTES, ConsumerConfig.DEFAULT_FETCH_MAX_WAIT_MS);
-    this.topic = topic;
-    this.partitions = List.of(new TopicPartition(topic, 0));
-    this.keyed = false;
-  }
 
   /** Keyed records over all partitions, with default client settings. */
   KafkaPipe(KafkaClients clients, String topic, int partitions) {
@@ -45,7 +32,6 @@ final class KafkaPipe implements Pipe {
     this.topic = topic;
     this.partitions =
         IntStream.range(0, partitions).mapToObj(i -> new TopicPartition(topic, i)).toList();
-    this.keyed = true;
   }
 
   @Override
@@ -62,9 +48,7 @@ final class KafkaPipe implements Pipe {
   public void send(byte[] value, Answer answer) {
     var _ =
         producer.send(
-            keyed
-                ? new ProducerRecord<>(topic, RecordValues.key(sent++), value)
-                : new ProducerRecord<>(topic, 0, null, value),
+            new ProducerRecord<>(topic, RecordValues.key(sent++), value),
             (metadata, why) -> {
               if (why == null) {
                 answer.acknowledged();

@@ -42,10 +42,6 @@ final class KafkaSide implements Side {
     this.node = node;
   }
 
-  static KafkaSide start(Path parent, String heap) throws IOException, InterruptedException {
-    return start(parent, heap, CONFIG);
-  }
-
   static KafkaSide startWithDefaults(Path parent) throws IOException, InterruptedException {
     return startWithDefaults(parent, Optional.empty());
   }

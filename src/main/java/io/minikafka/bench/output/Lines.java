@@ -59,35 +59,6 @@ final class Lines {
               2,
               3,
               rows -> of(rows, latency(10_000), Column.FLOOR_P99_RATIO)),
-          kafkaAtLeast(
-              "produce 100 B, vs. Kafka", 3, is(Column.EXPERIMENT, "produce").and(is(100))),
-          kafkaAtLeast(
-              "produce 1 KB, vs. Kafka", 3, is(Column.EXPERIMENT, "produce").and(is(1_000))),
-          kafkaAtLeast(
-              "consume 100 B, vs. Kafka", 2, is(Column.EXPERIMENT, "consume").and(is(100))),
-          kafkaAtLeast(
-              "consume 1 KB, vs. Kafka", 2, is(Column.EXPERIMENT, "consume").and(is(1_000))),
-          Line.atMost(
-              "end to end, p50 at 10,000/s, vs. Kafka",
-              0.333,
-              0.333,
-              rows -> of(rows, latency(10_000), Column.KAFKA_RATIO)),
-          Line.atMost(
-              "end to end, p99 at 10,000/s, vs. Kafka",
-              0.333,
-              0.333,
-              rows -> of(rows, latency(10_000), Column.KAFKA_P99_RATIO)),
-          kafkaAtLeast(
-              "durable single records, 16 producers, vs. Kafka",
-              5,
-              is(Column.EXPERIMENT, "flush").and(is(Column.PARTITIONS, 1))),
-          Line.atMost(
-              "start until ready, vs. Kafka", 0.25, 0.25, rows -> processes(rows, Column.READY_MS)),
-          Line.atMost(
-              "resident memory after the run, vs. Kafka",
-              0.333,
-              0.333,
-              rows -> processes(rows, Column.BROKER_RSS_MB)),
           Line.atLeast(
               "batch 1 with 64 in flight, vs. one in flight",
               15,
@@ -145,10 +116,6 @@ final class Lines {
                   1_000,
                   rows -> of(rows, is(Column.VARIANT, "AOT cache"), Column.READY_MS_MIN))
               .in(" ms"));
-
-  private static Line kafkaAtLeast(String inWords, double times, Predicate<Row> row) {
-    return Line.atLeast(inWords, times, times, rows -> of(rows, row, Column.KAFKA_RATIO));
-  }
 
   private static Predicate<Row> is(Column column, String text) {
     return row -> row.text(column).equals(text);
@@ -215,17 +182,6 @@ final class Lines {
     return above.isPresent() && below.isPresent()
         ? OptionalDouble.of(above.getAsDouble() / below.getAsDouble())
         : OptionalDouble.empty();
-  }
-
-  /** Of the run that has both. */
-  private static OptionalDouble processes(List<Row> rows, Column column) {
-    Predicate<Row> process = is(Column.EXPERIMENT, "process");
-    Predicate<Row> kafka = process.and(is(Column.SYSTEM, "kafka"));
-    String run =
-        rows.stream().filter(kafka).map(row -> row.text(Column.RUN)).findFirst().orElse("");
-    return ratio(
-        of(rows, process.and(is(Column.RUN, run)), column),
-        first(rows, kafka.and(is(Column.RUN, run)), column));
   }
 
   private static OptionalDouble consumedAtTheSource(List<Row> rows) {

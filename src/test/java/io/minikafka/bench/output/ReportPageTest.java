@@ -69,13 +69,16 @@ class ReportPageTest {
 
   @Test
   void everyLineThatMattersStandsOnThePageWithItsBoundsAndWhetherItIsMet() {
-    Row row = consume("minikafka").measured(Column.KAFKA_RATIO, 2.5).build();
+    Row row = consume("minikafka").count(Column.FETCH_BYTES, 1 << 20).build();
     String page = ReportPage.render(List.of(row), List.of());
     for (Line line : Lines.ALL) {
       assertEquals(
           1, page.lines().filter(l -> l.startsWith("| " + line.inWords() + " | ")).count());
     }
-    assertTrue(page.contains("| consume 100 B, vs. Kafka | 2.5 | ≥ 2 | ≥ 2 | met |"), page);
+    assertTrue(
+        page.contains(
+            "| consume 100 B at 1 MiB, scaled to a 3.5 GB/s baseline | 13.7 M records/s | ≥ 10 M records/s | ≥ 7 M records/s | met |"),
+        page);
     assertTrue(
         page.contains("| memory of an idle connection |  | ≤ 20 KiB | ≤ 20 KiB | not measured |"),
         page);
