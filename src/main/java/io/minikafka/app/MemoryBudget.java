@@ -2,6 +2,7 @@ package io.minikafka.app;
 
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
+import org.eclipse.microprofile.config.ConfigProvider;
 
 /**
  * Divides the heap among everything that grows with data, metadata or requests. The engine receives
@@ -54,7 +55,10 @@ final class MemoryBudget {
   }
 
   static MemoryBudget ofThisProcess() {
-    return new MemoryBudget(Runtime.getRuntime().maxMemory());
+    return ofEngine(
+        ConfigProvider.getConfig()
+            .getOptionalValue("minikafka.cluster.peers", String.class)
+            .isPresent());
   }
 
   /** In a cluster, the engine divides what the replica leaves. */

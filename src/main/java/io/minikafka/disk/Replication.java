@@ -19,6 +19,9 @@ public interface Replication {
   /** Whether writing so many bytes now might have to wait for the storage nodes. Never blocks. */
   boolean writeMayBlock(int bytes);
 
+  /** This broker's own disk, for files that an operator must be able to read and remove. */
+  Disk localDisk();
+
   /** The limit for all active segments together, which a takeover has to scan. */
   long maxActiveBytes();
 

@@ -204,7 +204,11 @@ public final class LogDirectory implements PartitionStores {
     this.reserve = new Reserve(disk, LogFiles.reserve(data));
     this.strangers = new UnrecognizedFiles(disk, data, around.observer());
     Quarantine quarantine =
-        new Quarantine(disk, data, around.observer(), settings.quarantineBytes());
+        new Quarantine(
+            replication.map(Replication::localDisk).orElse(disk),
+            data,
+            around.observer(),
+            settings.quarantineBytes());
     this.recoverer =
         new LogRecovery(
             disk,

@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
@@ -383,6 +384,28 @@ class ReplicaTest {
       }
     }
     assertEquals(List.of(), leader.fatal);
+  }
+
+  @Test
+  void deletingOneTopicFreesFullStorageAlthoughItSharesEveryArchive() throws IOException {
+    storage.limitTotalBytes(200L * SEGMENT_BYTES);
+    lead(new ReplicaSettings(DATA, 0, 1 << 30, 2 << 20, 900_000, 10_000, 16 << 20));
+    for (int i = 0; i < 150; i++) {
+      put(disk, segment(i % 5 < 3 ? "gone/0" : "kept/0", i), bytes(i, SEGMENT_BYTES));
+      leader.advance(i % 5 == 4 ? 20_000 : 0);
+    }
+    Map<String, ByteBuffer> kept = contents(disk, DATA.resolve("kept"));
+    AtomicLong peakBytes = new AtomicLong();
+    leader.client.observe(_ -> peakBytes.accumulateAndGet(storage.usedBytes(), Math::max));
+
+    disk.deleteTree(DATA.resolve("gone"));
+    for (int minute = 0; minute < 200; minute++) {
+      leader.advance(60_000);
+    }
+
+    assertTrue(peakBytes.get() < 190L * SEGMENT_BYTES, "peak: " + peakBytes);
+    assertTrue(storage.usedBytes() < 65L * SEGMENT_BYTES, "used: " + storage.usedBytes());
+    assertEquals(kept, contents(new SimBroker(storage).replica.takeOver(), DATA.resolve("kept")));
   }
 
   @Test

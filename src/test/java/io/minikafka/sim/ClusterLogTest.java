@@ -4,11 +4,13 @@ import static io.minikafka.sim.StoreBench.ID;
 import static io.minikafka.sim.StoreBench.all;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.EngineObserver;
 import io.minikafka.PartitionId;
+import io.minikafka.cluster.format.Root;
 import io.minikafka.disk.Disk;
 import io.minikafka.disk.ForwardingDisk;
 import io.minikafka.log.backup.ArchiveReader;
@@ -19,7 +21,10 @@ import io.minikafka.partition.FlushPolicy;
 import io.minikafka.partition.NoRoomException;
 import io.minikafka.partition.PartitionStore;
 import io.minikafka.partition.PartitionStores;
+import io.minikafka.partition.ReadResult;
 import io.minikafka.partition.StoreSettings;
+import io.minikafka.partition.admin.RepairAction;
+import io.minikafka.partition.admin.RepairResult;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -143,6 +148,23 @@ class ClusterLogTest {
     cluster.failing = "before read";
 
     assertTrue(store.maintenance().deletionOutlook(99).atMs().isPresent());
+  }
+
+  @Test
+  void aRepairKeepsItsCopyWhereAnOperatorCanRemoveIt() throws IOException {
+    PartitionStore store = bench.open();
+    fill(store, 3);
+    try (var file =
+        cluster.disk.open(LogFiles.log(LogFiles.partition(DATA, ID), 0), Disk.Mode.WRITE)) {
+      file.write(ByteBuffer.allocate(4), file.size() - 10);
+    }
+    assertInstanceOf(ReadResult.Damaged.class, store.read(4, 1, true, 15));
+
+    RepairResult result = store.repair(RepairAction.SKIP, 4, false);
+
+    List<String> copies = assertInstanceOf(RepairResult.Done.class, result).repair().copies();
+    assertFalse(cluster.disk.exists(LogFiles.quarantine(DATA)));
+    assertTrue(bench.disk.size(DATA.resolve(copies.getFirst())) >= StoreBench.RECORD_BYTES);
   }
 
   @Test
@@ -273,6 +295,34 @@ class ClusterLogTest {
     assertTrue(refusal.contains("incomplete restore"), refusal);
     bench = new StoreBench(process -> restoreAndOpen(target, process, archive));
     assertEquals(offsets(100), all(bench.open()));
+  }
+
+  /** Never regenerate a fixture that a release has written. */
+  @Test
+  void aClusterOfFormatVersion1OpensWhole() throws IOException {
+    Path fixture = Path.of("src/test/resources/cluster-formats/v1.zip");
+    if ("write".equals(System.getProperty("clusterFixture"))) {
+      PartitionStore store = bench.open();
+      fill(store, 10);
+      pass(10);
+      store.trimTo(10);
+      fill(store, 2);
+      cluster.storage.save(fixture);
+    }
+    ClusterStack stored = new ClusterStack();
+    stored.storage.load(fixture);
+    assertTrue(
+        Root.decode(stored.storage.connect().read().orElseThrow().value()).snapshot().exists());
+
+    bench = new StoreBench(stored);
+    PartitionStore store = bench.open();
+
+    assertEquals(offsets(60).subList(10, 60), all(store));
+    assertTrue(store.readMayBlock(10, 100), "it is in an archive");
+    fill(store, 1);
+    pass(10);
+    bench.restart();
+    assertEquals(offsets(65).subList(10, 65), all(bench.open()));
   }
 
   private static PartitionStores restoreAndOpen(

@@ -18,6 +18,7 @@ final class CacheFile {
   private final Disk disk;
   private final Path directory;
   private final FileNode owner;
+  private final String name;
   private final long number;
 
   // Guarded by this.
@@ -30,6 +31,7 @@ final class CacheFile {
     this.disk = disk;
     this.directory = directory;
     this.owner = owner;
+    this.name = owner.name;
     this.number = number;
   }
 
@@ -88,7 +90,7 @@ final class CacheFile {
 
   /** Begins like the file's own name, from which the local disk derives its permissions. */
   private Path path() {
-    String name = owner.name.substring(0, Math.min(owner.name.length(), MAX_NAME_CHARS));
-    return directory.resolve(name.replaceAll("[^\\w.-]", "_") + "." + number);
+    String start = name.substring(0, Math.min(name.length(), MAX_NAME_CHARS));
+    return directory.resolve(start.replaceAll("[^\\w.-]", "_") + "." + number);
   }
 }

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 final class FileNode implements Namespace.Node {
   final long id;
 
-  /** The name at creation, for the cache file and for messages. */
-  final String name;
+  /** The latest name, for cache files and messages. Shared with its directory, to save memory. */
+  volatile String name = "";
 
   volatile long length;
   volatile @Nullable CacheFile cached;
@@ -37,8 +37,7 @@ final class FileNode implements Namespace.Node {
   /** Copies in progress, which keep only the bytes. */
   int copies;
 
-  FileNode(long id, String name) {
+  FileNode(long id) {
     this.id = id;
-    this.name = name;
   }
 }

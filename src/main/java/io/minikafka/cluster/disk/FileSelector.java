@@ -3,37 +3,23 @@ package io.minikafka.cluster.disk;
 import io.minikafka.cluster.disk.Namespace.Directory;
 import io.minikafka.cluster.disk.Namespace.Node;
 import io.minikafka.cluster.format.Archive;
-import io.minikafka.cluster.format.Operation;
 import io.minikafka.log.file.LogFiles;
-import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 
 /** Chooses the files that archives and snapshots copy. The caller closes every copy. Any thread. */
 public final class FileSelector {
   private final FileStore store;
   private final FileTree tree;
-
-  /**
-   * The data directory at one position of the shared log.
-   *
-   * @param listing the operations that create every name and refer to every archive
-   * @param contents the files that have no archive
-   * @param archiveLedgers the ledgers that {@code listing} refers to
-   */
-  public record Capture(
-      long logPosition, List<Operation> listing, List<FileCopy> contents, Set<Long> archiveLedgers)
-      implements AutoCloseable {
-    @Override
-    public void close() {
-      contents.forEach(FileCopy::close);
-    }
-  }
 
   public FileSelector(FileStore store) {
     this.store = store;
@@ -47,33 +33,7 @@ public final class FileSelector {
    */
   public Capture capture(LongSupplier endLedger) {
     synchronized (tree) {
-      var capture =
-          new Capture(endLedger.getAsLong(), new ArrayList<>(), new ArrayList<>(), new HashSet<>());
-      Set<FileNode> seen = new HashSet<>();
-      tree.names()
-          .forEachDirectory(
-              (path, directory) ->
-                  directory.children.forEach(
-                      (name, node) -> add(capture, Namespace.join(path, name), node, seen)));
-      return capture;
-    }
-  }
-
-  private void add(Capture capture, String path, Node node, Set<FileNode> seen) {
-    switch (node) {
-      case Directory _ -> capture.listing.add(new Operation.CreateDirectory(path));
-      case FileNode file when !seen.add(file) ->
-          capture.listing.add(new Operation.Link(file.id, path));
-      case FileNode file -> {
-        capture.listing.add(new Operation.CreateFile(file.id, path));
-        Archive archive = file.archive;
-        if (archive != null) {
-          capture.listing.add(new Operation.SetArchive(file.id, file.length, archive));
-          capture.archiveLedgers.add(archive.ledger());
-        } else if (file.length > 0) {
-          capture.contents.add(new FileCopy(store, file));
-        }
-      }
+      return new Capture(endLedger.getAsLong(), store);
     }
   }
 
@@ -99,48 +59,91 @@ public final class FileSelector {
   }
 
   private static void addSegments(Directory directory, boolean withActive, Set<FileNode> files) {
-    String active = null;
-    for (String name : directory.children.descendingKeySet()) {
-      if (LogFiles.baseOffset(name, LogFiles.LOG).isPresent()) {
-        active = name.substring(0, name.length() - LogFiles.LOG.length());
-        break;
-      }
+    List<String> names = directory.names;
+    int last = names.size() - 1;
+    while (last >= 0 && LogFiles.baseOffset(names.get(last), LogFiles.LOG).isEmpty()) {
+      last--;
     }
-    if (active == null) {
+    if (last < 0) {
       return;
     }
-    (withActive ? directory.children : directory.children.headMap(active))
-        .forEach(
-            (name, node) -> {
-              if (node instanceof FileNode file
-                  && file.archive == null
-                  && file.length > 0
-                  && LogFiles.isSegmentOrIndex(name)) {
-                files.add(file);
-              }
-            });
+    String active = names.get(last).replace(LogFiles.LOG, "");
+    for (int i = 0; i < names.size(); i++) {
+      if (directory.nodes.get(i) instanceof FileNode file
+          && file.archive == null
+          && file.length > 0
+          && (withActive || names.get(i).compareTo(active) < 0)
+          && LogFiles.isSegmentOrIndex(names.get(i))) {
+        files.add(file);
+      }
+    }
   }
 
-  /** The files in archive ledgers of which more than half has been deleted. */
-  public List<FileCopy> inSparseArchives() {
+  /**
+   * The files in archive ledgers of which more than half has been deleted, in the order in which
+   * they are stored. It takes the emptiest ledgers until their files add up to {@code enoughBytes}.
+   */
+  public List<FileCopy> inSparseArchives(long enoughBytes) {
     synchronized (tree) {
-      Map<Long, Long> liveBytes = new HashMap<>();
-      for (FileNode file : tree.files()) {
-        Archive archive = file.archive;
-        if (archive != null) {
-          liveBytes.merge(archive.ledger(), file.length, Long::sum);
-        }
-      }
-      List<FileCopy> copies = new ArrayList<>();
-      for (FileNode file : tree.files()) {
-        Archive archive = file.archive;
-        if (archive != null
-            && 2 * liveBytes.getOrDefault(archive.ledger(), 0L) < archive.ledgerBytes()) {
-          copies.add(new FileCopy(store, file));
-        }
-      }
-      return copies;
+      Map<Long, Usage> byLedger = new HashMap<>();
+      forEachArchived(
+          (file, archive) ->
+              byLedger.merge(
+                  archive.ledger(),
+                  new Usage(archive.ledger(), file.length, archive.ledgerBytes()),
+                  Usage::plus));
+      Set<Long> chosen = emptiest(byLedger.values(), enoughBytes);
+      Map<Archive, FileCopy> copies =
+          new TreeMap<>(
+              Comparator.comparingLong(Archive::ledger).thenComparingLong(Archive::position));
+      forEachArchived(
+          (file, archive) -> {
+            if (chosen.contains(archive.ledger())) {
+              copies.put(archive, new FileCopy(store, file));
+            }
+          });
+      return List.copyOf(copies.values());
     }
+  }
+
+  private record Usage(long ledger, long liveBytes, long ledgerBytes) {
+    Usage plus(Usage more) {
+      return new Usage(ledger, liveBytes + more.liveBytes, ledgerBytes);
+    }
+
+    double liveShare() {
+      return (double) liveBytes / ledgerBytes;
+    }
+  }
+
+  private static Set<Long> emptiest(Collection<Usage> ledgers, long enoughBytes) {
+    Set<Long> chosen = new HashSet<>();
+    long bytes = 0;
+    for (Usage usage :
+        ledgers.stream().sorted(Comparator.comparingDouble(Usage::liveShare)).toList()) {
+      if (bytes >= enoughBytes || usage.liveShare() >= 0.5) {
+        break;
+      }
+      chosen.add(usage.ledger);
+      bytes += usage.liveBytes;
+    }
+    return chosen;
+  }
+
+  /** Visits a file once, however many names it has. */
+  private void forEachArchived(BiConsumer<FileNode, Archive> visitor) {
+    Set<FileNode> linked = new HashSet<>();
+    tree.names()
+        .forEachDirectory(
+            (_, directory) -> {
+              for (Node node : directory.nodes) {
+                if (node instanceof FileNode file
+                    && file.archive != null
+                    && (file.links == 1 || linked.add(file))) {
+                  visitor.accept(file, file.archive);
+                }
+              }
+            });
   }
 
   /** The archive ledgers of deleted files that are still open. No snapshot lists them. */

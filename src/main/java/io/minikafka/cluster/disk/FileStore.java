@@ -60,6 +60,10 @@ public final class FileStore {
     this.archives = new ArchiveReader(ledgers, readMemoryBytes);
   }
 
+  Disk localDisk() {
+    return local;
+  }
+
   FileTree tree() {
     return tree;
   }

@@ -15,11 +15,11 @@ import io.minikafka.cluster.format.Operation.Write;
 import io.minikafka.cluster.log.SharedLog;
 import io.minikafka.codec.MalformedException;
 import java.io.IOException;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.SequencedSet;
 import java.util.Set;
@@ -41,15 +41,17 @@ final class FileTree {
 
   // Guarded by this.
   private final Namespace names = new Namespace();
-  private final Map<Long, FileNode> linked = new HashMap<>();
   private final Set<FileNode> deletedInUse = new HashSet<>();
 
   /** Files that are both cached and archived, oldest archive first. */
   private final SequencedSet<FileNode> evictable = new LinkedHashSet<>();
 
+  /** The files that have a name. Only replay needs it, so the leader saves its memory. */
+  private @Nullable Map<Long, FileNode> byId = new HashMap<>();
+
   private @Nullable SharedLog log;
   private long nextId;
-  private long directories;
+  private long filesAndDirectories;
   private long storedBytes;
   private long cachedBytes;
   private long unarchivedBytes;
@@ -62,6 +64,7 @@ final class FileTree {
   /** From now on every change is logged. */
   synchronized void lead(SharedLog target) {
     log = target;
+    byId = null;
   }
 
   /** The caller holds the monitor while it uses the result. */
@@ -69,17 +72,13 @@ final class FileTree {
     return names;
   }
 
-  /** The files that have a name. The caller holds the monitor while it uses the result. */
-  Collection<FileNode> files() {
-    return linked.values();
-  }
-
   synchronized @Nullable Node find(String path) {
     return names.find(path);
   }
 
+  /** Only on a standby. */
   synchronized FileNode file(long id) {
-    FileNode file = linked.get(id);
+    FileNode file = Objects.requireNonNull(byId).get(id);
     if (file == null) {
       throw new MalformedException("there is no file with ID " + id);
     }
@@ -92,11 +91,7 @@ final class FileTree {
 
   synchronized FileUsage usage() {
     return new FileUsage(
-        linked.size() + directories,
-        storedBytes,
-        cachedBytes,
-        unarchivedBytes,
-        deletedArchiveBytes);
+        filesAndDirectories, storedBytes, cachedBytes, unarchivedBytes, deletedArchiveBytes);
   }
 
   /** Applies an operation on names. If it throws, nothing has changed. */
@@ -104,14 +99,10 @@ final class FileTree {
     switch (operation) {
       case CreateDirectory(String path) -> {
         names.add(path, new Directory());
-        directories++;
+        filesAndDirectories++;
       }
       case CreateFile(long id, String path) -> create(id, path);
-      case Link(long id, String path) -> {
-        FileNode file = file(id);
-        names.add(path, file);
-        file.links++;
-      }
+      case Link(long id, String path) -> addName(file(id), path);
       case Rename(String from, String to) -> unlinked(names.rename(from, to));
       case Delete(String path) -> unlinked(names.remove(path));
       case Write _, Truncate _, SetArchive _ ->
@@ -122,23 +113,39 @@ final class FileTree {
     }
   }
 
+  /** The leader's way to apply a {@link Link}. */
+  synchronized void link(FileNode file, String path) throws IOException {
+    addName(file, path);
+    Objects.requireNonNull(log).add(new Link(file.id, path));
+  }
+
   private void create(long id, String path) throws IOException {
-    if (linked.containsKey(id)) {
+    if (byId != null && byId.containsKey(id)) {
       throw new MalformedException("file ID %d is in use".formatted(id));
     }
-    FileNode file = new FileNode(id, Namespace.name(path));
-    names.add(path, file);
-    file.links = 1;
+    FileNode file = new FileNode(id);
+    addName(file, path);
     file.cached = newCacheFile.apply(file);
-    linked.put(id, file);
+    filesAndDirectories++;
     nextId = Math.max(nextId, id + 1);
+    if (byId != null) {
+      byId.put(id, file);
+    }
+  }
+
+  private void addName(FileNode file, String path) throws IOException {
+    names.add(path, file);
+    file.links++;
   }
 
   private void unlinked(@Nullable Node node) {
     if (node instanceof Directory) {
-      directories--;
+      filesAndDirectories--;
     } else if (node instanceof FileNode file && --file.links == 0) {
-      linked.remove(file.id);
+      filesAndDirectories--;
+      if (byId != null) {
+        byId.remove(file.id);
+      }
       deletedInUse.add(file);
       deletedArchiveBytes += file.archive == null ? 0 : file.length;
       dropIfUnused(file);
@@ -192,6 +199,10 @@ final class FileTree {
 
   synchronized void downloaded(FileNode file, CacheFile copy) {
     update(file, file.length, copy, file.archive);
+  }
+
+  synchronized int evictableFiles() {
+    return evictable.size();
   }
 
   synchronized @Nullable FileNode oldestEvictable() {

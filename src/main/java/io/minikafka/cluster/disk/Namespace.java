@@ -4,8 +4,9 @@ import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
-import java.util.NavigableMap;
-import java.util.TreeMap;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -17,8 +18,34 @@ final class Namespace {
   /** What a name refers to. */
   sealed interface Node permits Directory, FileNode {}
 
+  /** Two sorted lists, which take a quarter of the memory of a tree map. */
   static final class Directory implements Node {
-    final NavigableMap<String, Node> children = new TreeMap<>();
+    // Only this class changes them.
+    final List<String> names = new ArrayList<>();
+    final List<Node> nodes = new ArrayList<>();
+
+    private @Nullable Node get(String name) {
+      int at = Collections.binarySearch(names, name);
+      return at < 0 ? null : nodes.get(at);
+    }
+
+    private void put(String name, Node node) {
+      remove(name);
+      int at = -Collections.binarySearch(names, name) - 1;
+      names.add(at, name);
+      nodes.add(at, node);
+      if (node instanceof FileNode file) {
+        file.name = name;
+      }
+    }
+
+    private void remove(String name) {
+      int at = Collections.binarySearch(names, name);
+      if (at >= 0) {
+        names.remove(at);
+        nodes.remove(at);
+      }
+    }
   }
 
   private final Directory root = new Directory();
@@ -31,23 +58,24 @@ final class Namespace {
       if (!(node instanceof Directory directory)) {
         return null;
       }
-      node = directory.children.get(path.substring(from, to));
+      node = directory.get(path.substring(from, to));
       from = to + 1;
     }
     return node;
   }
 
   void add(String path, Node node) throws IOException {
-    if (path.isEmpty() || parent(path).children.putIfAbsent(name(path), node) != null) {
+    if (path.isEmpty() || parent(path).get(name(path)) != null) {
       throw new FileAlreadyExistsException(path);
     }
+    parent(path).put(name(path), node);
   }
 
   /** Removes a file or an empty directory, and returns it. */
   Node remove(String path) throws IOException {
     Node node = existing(path);
     requireRemovable(path, node);
-    parent(path).children.remove(name(path));
+    parent(path).remove(name(path));
     return node;
   }
 
@@ -68,8 +96,8 @@ final class Namespace {
       }
       requireRemovable(to, replaced);
     }
-    parent(from).children.remove(name(from));
-    target.children.put(name(to), node);
+    parent(from).remove(name(from));
+    target.put(name(to), node);
     return replaced;
   }
 
@@ -80,19 +108,18 @@ final class Namespace {
 
   private static void visit(String path, Directory at, BiConsumer<String, Directory> visitor) {
     visitor.accept(path, at);
-    at.children.forEach(
-        (name, child) -> {
-          if (child instanceof Directory directory) {
-            visit(join(path, name), directory, visitor);
-          }
-        });
+    for (int i = 0; i < at.nodes.size(); i++) {
+      if (at.nodes.get(i) instanceof Directory directory) {
+        visit(join(path, at.names.get(i)), directory, visitor);
+      }
+    }
   }
 
   static String join(String directory, String name) {
     return directory.isEmpty() ? name : directory + "/" + name;
   }
 
-  static String name(String path) {
+  private static String name(String path) {
     return path.substring(path.lastIndexOf('/') + 1);
   }
 
@@ -115,7 +142,7 @@ final class Namespace {
     if (path.isEmpty()) {
       throw new IOException("the cluster's data directory cannot be deleted");
     }
-    if (node instanceof Directory directory && !directory.children.isEmpty()) {
+    if (node instanceof Directory directory && !directory.names.isEmpty()) {
       throw new IOException(path + " is not empty");
     }
   }

@@ -34,8 +34,11 @@ public final class Replayer implements LogFollower.Target {
         case Write write -> store.write(open(write.file()), write);
         case Truncate truncate -> store.truncate(open(truncate.file()), truncate);
         case SetArchive set -> {
-          tree.archived(tree.file(set.file()), set);
-          store.evict();
+          FileNode file = tree.file(set.file());
+          tree.archived(file, set);
+          if (file.cached != null) {
+            store.evict();
+          }
         }
         default -> changeNames(operation);
       }

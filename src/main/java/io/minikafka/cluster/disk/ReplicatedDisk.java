@@ -90,7 +90,7 @@ public final class ReplicatedDisk implements Disk, Replication {
     String name = relative(directory);
     synchronized (tree) {
       if (tree.find(name) instanceof Directory found) {
-        return List.copyOf(found.children.keySet());
+        return List.copyOf(found.names);
       }
     }
     throw new NoSuchFileException(directory.toString());
@@ -166,7 +166,7 @@ public final class ReplicatedDisk implements Disk, Replication {
   public void link(Path file, Path link) throws IOException {
     String from = relative(file);
     String to = relative(link);
-    change(() -> tree.changeNames(new Operation.Link(file(file, from).id, to)));
+    change(() -> tree.link(file(file, from), to));
   }
 
   @Override
@@ -223,6 +223,11 @@ public final class ReplicatedDisk implements Disk, Replication {
   }
 
   @Override
+  public Disk localDisk() {
+    return store.localDisk();
+  }
+
+  @Override
   public long maxActiveBytes() {
     return maxActiveBytes;
   }
@@ -233,7 +238,7 @@ public final class ReplicatedDisk implements Disk, Replication {
     return files < maxFiles
         ? Optional.empty()
         : Optional.of(
-            "the cluster has %d files, and this broker's memory allows %d; shorten retention, delete topics or give the brokers more memory"
+            "the cluster has %d files, three for each segment, and this broker's memory allows %d; shorten retention, delete topics or give the brokers more memory. With many partitions, a higher minikafka.cluster.active-bytes makes new segments larger"
                 .formatted(files, maxFiles));
   }
 

@@ -37,7 +37,7 @@ final class ReplicatedFile implements DiskFile {
     this.path = path;
     this.file = file;
     this.writable = writable;
-    this.bulk = !path.toString().endsWith(LogFiles.LOG);
+    this.bulk = writable && !path.toString().endsWith(LogFiles.LOG);
     this.store = store;
     this.log = log;
   }

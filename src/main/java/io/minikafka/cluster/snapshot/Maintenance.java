@@ -4,6 +4,7 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
 import io.minikafka.Timers;
+import io.minikafka.cluster.disk.FileCopy;
 import io.minikafka.cluster.disk.FileSelector;
 import io.minikafka.cluster.disk.FileStore;
 import io.minikafka.cluster.disk.StorageSpace;
@@ -16,6 +17,7 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.lang.System.Logger.Level;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
@@ -38,6 +40,9 @@ public final class Maintenance {
 
   /** Standbys get this fraction of the deletion delay when space is low. */
   private static final int LOW_SPACE_DELAY_DIVISOR = 10;
+
+  /** Of the storage nodes' capacity, for one snapshot; a third of their reserve. */
+  private static final int REWRITE_PERCENT = 5;
 
   /** See the fields of the same names in {@code ReplicaSettings}. */
   public record Settings(long snapshotBytes, long snapshotIntervalMs, long deleteDelayMs) {}
@@ -65,6 +70,7 @@ public final class Maintenance {
   private long scannedPosition = -1;
   private long deletedBytesAtSnapshot;
   private boolean hasTakenSnapshot;
+  private boolean hasSparseArchives;
 
   public Maintenance(
       Settings settings, Parts parts, InstantSource wallClock, Timers timers, Executor executor) {
@@ -167,7 +173,7 @@ public final class Maintenance {
     }
     if (snapshot) {
       // An unreadable archive must not stop snapshots, or the log would grow for ever.
-      attempt("rewrite sparse archives", () -> archiver.archive(selector.inSparseArchives(), 0));
+      attempt("rewrite sparse archives", this::rewriteSparseArchives);
       long deletedBytes = parts.store.usage().deletedArchiveBytes();
       obsolete.add(snapshotter.take(wallClock.millis()), timers.nanoTime());
       deletedBytesAtSnapshot = deletedBytes;
@@ -176,19 +182,32 @@ public final class Maintenance {
     parts.store.evict();
   }
 
+  /**
+   * Rewrites only a part. The originals stay until after the snapshot, so the copies must fit the
+   * reserve of a full cluster, and new segments wait meanwhile.
+   */
+  private void rewriteSparseArchives() throws IOException {
+    long enoughBytes =
+        Math.min(settings.snapshotBytes, parts.space.totalBytes() / 100 * REWRITE_PERCENT);
+    List<FileCopy> files = selector.inSparseArchives(enoughBytes);
+    hasSparseArchives = false;
+    archiver.archive(files, 0);
+    hasSparseArchives = files.stream().mapToLong(FileCopy::length).sum() >= enoughBytes;
+  }
+
   private boolean isSnapshotDue() throws IOException {
     Root.Snapshot last = parts.root.current().snapshot();
     long logBytes = parts.log.end() - last.logPosition();
     // The previous leader's clock may have been ahead.
     long ageMs = Math.abs(wallClock.millis() - last.timeMs());
-    if (logBytes >= settings.snapshotBytes
-        || (ageMs >= settings.snapshotIntervalMs && (logBytes > 0 || ageMs >= IDLE_SNAPSHOT_MS))) {
+    boolean useful = logBytes > 0 || hasSparseArchives || ageMs >= IDLE_SNAPSHOT_MS;
+    if (logBytes >= settings.snapshotBytes || (ageMs >= settings.snapshotIntervalMs && useful)) {
       return true;
     }
     long freedBytes = logBytes + parts.store.usage().deletedArchiveBytes() - deletedBytesAtSnapshot;
     // Only a snapshot finds the ledgers that the previous leader had not deleted yet.
     return parts.space.isLow()
-        && (!hasTakenSnapshot || freedBytes > parts.space.totalBytes() / 100)
+        && (!hasTakenSnapshot || hasSparseArchives || freedBytes > parts.space.totalBytes() / 100)
         && !obsolete.hasDeletable(selector.ledgersOfDeletedFiles());
   }
 

@@ -1,8 +1,8 @@
 package io.minikafka.cluster.snapshot;
 
+import io.minikafka.cluster.disk.Capture;
 import io.minikafka.cluster.disk.FileCopy;
 import io.minikafka.cluster.disk.FileSelector;
-import io.minikafka.cluster.disk.FileSelector.Capture;
 import io.minikafka.cluster.format.LogEntry;
 import io.minikafka.cluster.format.Operation;
 import io.minikafka.cluster.format.Root;
@@ -64,9 +64,7 @@ final class Snapshotter {
   private Root.Snapshot write(Capture capture, long nowMs) throws IOException {
     try (LedgerOutput out = new LedgerOutput(ledgers, progress)) {
       LogEntry.Builder entry = new LogEntry.Builder(0);
-      for (Operation operation : capture.listing()) {
-        add(operation, entry, out);
-      }
+      capture.list(operation -> add(operation, entry, out));
       for (FileCopy file : capture.contents()) {
         file.readInto(
             (at, bytes) -> add(new Operation.Write(file.fileId(), at, bytes), entry, out));

@@ -3,6 +3,7 @@ package io.minikafka.log.segment;
 import io.minikafka.disk.Disk;
 import io.minikafka.disk.DiskFile;
 import io.minikafka.disk.FileSlice;
+import io.minikafka.log.file.LogFiles;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -19,7 +20,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SegmentFile {
   private final Disk disk;
-  private final Path path;
+
+  // A path would triple the heap of a sealed segment.
+  private final Path directory;
+  private final long baseOffset;
+
   private final Pins pins;
 
   // Guarded by this.
@@ -31,15 +36,17 @@ public final class SegmentFile {
   /**
    * @param open the file if it is open already; it then belongs to this
    */
-  public SegmentFile(Disk disk, Path path, Pins pins, @Nullable DiskFile open) {
+  public SegmentFile(
+      Disk disk, Path directory, long baseOffset, Pins pins, @Nullable DiskFile open) {
     this.disk = disk;
-    this.path = path;
+    this.directory = directory;
+    this.baseOffset = baseOffset;
     this.pins = pins;
     this.open = open;
   }
 
   public Path path() {
-    return path;
+    return LogFiles.log(directory, baseOffset);
   }
 
   /**
@@ -49,11 +56,11 @@ public final class SegmentFile {
    */
   public synchronized DiskFile lease() throws IOException {
     if (retired) {
-      throw new NoSuchFileException(path.toString(), null, "the segment was deleted or replaced");
+      throw new NoSuchFileException(path().toString(), null, "the segment was deleted or replaced");
     }
     DiskFile file = open;
     if (file == null) {
-      file = disk.open(path, Disk.Mode.READ);
+      file = disk.open(path(), Disk.Mode.READ);
       open = file;
       keep = true;
     }

@@ -312,7 +312,7 @@ public final class OpenLog {
   }
 
   SegmentFile file(long baseOffset, @Nullable DiskFile open) {
-    return new SegmentFile(disk(), LogFiles.log(directory, baseOffset), context.pins(), open);
+    return new SegmentFile(disk(), directory, baseOffset, context.pins(), open);
   }
 
   HotBlocks hotBlocks() {

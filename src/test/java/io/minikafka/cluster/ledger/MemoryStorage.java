@@ -2,8 +2,11 @@ package io.minikafka.cluster.ledger;
 
 import io.minikafka.cluster.format.LogEntry;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -12,6 +15,9 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipInputStream;
+import java.util.zip.ZipOutputStream;
 
 /**
  * The storage nodes of one cluster, in memory. It does the least that the contracts allow: readers
@@ -86,6 +92,38 @@ public final class MemoryStorage {
     copy.usedBytes = usedBytes;
     copy.totalBytes = totalBytes;
     return copy;
+  }
+
+  /** Writes a zip file with the entries {@code root} and {@code LEDGER/open|closed/ENTRY}. */
+  public synchronized void save(Path file) throws IOException {
+    try (var out = new ZipOutputStream(Files.newOutputStream(file))) {
+      out.putNextEntry(new ZipEntry("root"));
+      out.write(root.orElseThrow().value());
+      for (var ledger : ledgers.entrySet()) {
+        String state = ledger.getValue().closed ? "closed" : "open";
+        List<byte[]> entries = ledger.getValue().entries;
+        for (int i = 0; i < entries.size(); i++) {
+          out.putNextEntry(new ZipEntry("%d/%s/%d".formatted(ledger.getKey(), state, i)));
+          out.write(entries.get(i));
+        }
+      }
+    }
+  }
+
+  /** Fills an empty storage from what {@link #save} wrote. */
+  public synchronized void load(Path file) throws IOException {
+    try (var in = new ZipInputStream(Files.newInputStream(file))) {
+      in.getNextEntry();
+      root = Optional.of(new RootStore.Versioned(in.readAllBytes(), 0));
+      for (ZipEntry entry = in.getNextEntry(); entry != null; entry = in.getNextEntry()) {
+        String[] name = entry.getName().split("/", -1);
+        Ledger ledger = ledgers.computeIfAbsent(Long.parseLong(name[0]), _ -> new Ledger());
+        ledger.closed = name[1].equals("closed");
+        ledger.entries.add(in.readAllBytes());
+        usedBytes += ledger.entries.getLast().length;
+      }
+    }
+    created = Collections.max(ledgers.keySet()) + 8;
   }
 
   private Ledger existing(long id) throws NoSuchLedgerException {
