@@ -83,12 +83,19 @@ final class EngineSettings {
 
   /** The longest frame: one that the process has no memory for must not come in. */
   private static int maxFrameBytes(BrokerSettings settings) {
-    return (int) Math.min(settings.net().maxFrameBytes(), NetMemory.affordableBytes());
+    return (int) Math.min(settings.net().maxFrameBytes(), affordableNetBytes(settings));
+  }
+
+  private static long affordableNetBytes(BrokerSettings settings) {
+    return NetMemory.affordableBytes(
+        settings.cluster().peers().isPresent()
+            ? ClusterSetup.replica(settings).directBytes(settings.cluster().replicas())
+            : 0);
   }
 
   /** Also records a lowered frame limit. */
   static long netMemoryBytes(BrokerSettings settings, MemoryBudget budget) {
-    long limit = NetMemory.affordableBytes();
+    long limit = affordableNetBytes(settings);
     budget.atMost(limit, "net.max-frame-bytes", settings.net().maxFrameBytes());
     return budget.atMost(limit, "net.total-in-flight-bytes", settings.net().totalInFlightBytes());
   }

@@ -68,7 +68,7 @@ final class MemoryBudget {
 
   /** The heap for a cluster's queued writes, remote reads and file table. */
   static long replicaBytes() {
-    return Runtime.getRuntime().maxMemory() / 4;
+    return Runtime.getRuntime().maxMemory() / 8 * 3;
   }
 
   long heapBytes() {

@@ -35,17 +35,9 @@ public final class LedgerReplica implements Replica {
   /** The cache's name in the local data directory. */
   public static final String CACHE_DIRECTORY = "cluster-cache";
 
-  private static final long MAX_QUEUED_BYTES = 16 << 20;
-  private static final long MAX_READ_BYTES = 16 << 20;
-
-  /** The heap for a file in the tree, in a snapshot's listing and in the engine's segment list. */
-  private static final int FILE_BYTES = 800;
-
   private final ReplicaSettings settings;
   private final Surroundings around;
   private final CacheDirectory cache;
-  private final long maxQueuedBytes;
-  private final long maxFiles;
   private final Lifecycle lifecycle;
   private final RootRecord root;
   private final FileStore store;
@@ -75,12 +67,9 @@ public final class LedgerReplica implements Replica {
 
   private LedgerReplica(ReplicaSettings settings, Surroundings around, CacheDirectory cache)
       throws IOException {
-    long readBytes = Math.min(settings.memoryBytes() / 8, MAX_READ_BYTES);
     this.settings = settings;
     this.around = around;
     this.cache = cache;
-    this.maxQueuedBytes = Math.min(settings.memoryBytes() / 4, MAX_QUEUED_BYTES);
-    this.maxFiles = (settings.memoryBytes() - maxQueuedBytes - readBytes) / FILE_BYTES;
     this.lifecycle = new Lifecycle(around.fatal());
     this.root = new RootRecord(around.rootStore(), lifecycle);
     this.store =
@@ -88,8 +77,9 @@ public final class LedgerReplica implements Replica {
             around.localDisk(),
             cache.path(),
             settings.cacheBytes(),
+            settings.maxFiles() / 8,
             around.ledgers(),
-            readBytes,
+            settings.readCacheBytes(),
             lifecycle);
     this.replayer = new Replayer(store);
     this.follower = new LogFollower(around.ledgers(), root, replayer, lifecycle);
@@ -151,11 +141,11 @@ public final class LedgerReplica implements Replica {
   private Disk lead(LedgerWriter writer) {
     SharedLog started =
         new SharedLog(
-            root, writer, follower.position(), maxQueuedBytes, around.timers(), lifecycle);
+            root, writer, follower.position(), settings.maxQueuedBytes(), around.timers(), lifecycle);
     StorageSpace space = new StorageSpace(around.ledgers(), store);
     Disk disk =
         new ReplicatedDisk(
-            settings.dataDir(), store, started, space, settings.activeBytes(), maxFiles);
+            settings.dataDir(), store, started, space, settings.activeBytes(), settings.maxFiles());
     log = started;
     started.start();
     maintenance =
@@ -197,7 +187,7 @@ public final class LedgerReplica implements Replica {
         usage.cachedBytes(),
         usage.storedBytes(),
         usage.files(),
-        maxFiles);
+        settings.maxFiles());
   }
 
   @Override

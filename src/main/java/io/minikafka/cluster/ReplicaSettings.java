@@ -21,4 +21,36 @@ public record ReplicaSettings(
     long snapshotBytes,
     long snapshotIntervalMs,
     long deleteDelayMs,
-    long memoryBytes) {}
+    long memoryBytes) {
+  private static final long MAX_PART_BYTES = 16 << 20;
+
+  /** Four remote reads, and the entries that an archive or snapshot has in flight. */
+  private static final long TRANSFER_BYTES = 6 << 20;
+
+  /**
+   * A third of the heap that a segment with its two indexes takes: in the file table, in a
+   * snapshot's listing and in the engine.
+   */
+  private static final int FILE_BYTES = 280;
+
+  /** Above this many unconfirmed bytes, writers wait. */
+  long maxQueuedBytes() {
+    return Math.min(memoryBytes / 6, MAX_PART_BYTES);
+  }
+
+  /** The heap for recently read archive entries. */
+  long readCacheBytes() {
+    return Math.min(memoryBytes / 12, MAX_PART_BYTES);
+  }
+
+  /** The number of files and directories at which produced records are refused. */
+  long maxFiles() {
+    long transfers = Math.min(memoryBytes / 8, TRANSFER_BYTES);
+    return (memoryBytes - maxQueuedBytes() - readCacheBytes() - transfers) / FILE_BYTES;
+  }
+
+  /** The direct memory of the ledgers' client, which may buffer each write once for each copy. */
+  public long directBytes(int copies) {
+    return copies * maxQueuedBytes() + TRANSFER_BYTES;
+  }
+}

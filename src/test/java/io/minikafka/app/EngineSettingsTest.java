@@ -33,6 +33,21 @@ class EngineSettingsTest {
   }
 
   @Test
+  void aClusterTakesItsHeapAndDirectMemoryFromTheOtherShares() {
+    String[] unlimited = {"net.total-in-flight-bytes", "1000000000000", "cluster.peers", ""};
+    var single = TestSettings.of(Path.of("data"), unlimited);
+    unlimited[3] = "127.0.0.1";
+    var cluster = TestSettings.of(Path.of("data"), unlimited);
+    MemoryBudget whole = MemoryBudget.ofEngine(false);
+    MemoryBudget rest = MemoryBudget.ofEngine(true);
+
+    assertEquals(whole.heapBytes(), rest.heapBytes() + ClusterSetup.replica(cluster).memoryBytes());
+    assertTrue(
+        EngineSettings.netMemoryBytes(cluster, rest)
+            < EngineSettings.netMemoryBytes(single, whole));
+  }
+
+  @Test
   void aValueWithinItsShareIsKept() {
     var settings = TestSettings.of(Path.of("data"), "storage.compaction-memory-bytes", "4096");
 

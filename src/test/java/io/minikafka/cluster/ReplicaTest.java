@@ -432,6 +432,19 @@ class ReplicaTest {
   }
 
   @Test
+  void onlyAPartOfManySmallFilesStaysCached() throws IOException {
+    lead(new ReplicaSettings(DATA, 1 << 30, 1 << 30, 1 << 30, 5_000, 0, 100_000));
+    long limit = leader.replica.status().maxFiles();
+    for (int i = 0; i < limit; i++) {
+      put(disk, segment("t/0", i), bytes(i, 1));
+    }
+
+    leader.snapshot();
+
+    assertEquals(limit / 8 + 1, leader.replica.status().cachedBytes());
+  }
+
+  @Test
   void theLocalDirectoryIsLockedEmptiedAndKeepsSecretsPrivate(@TempDir Path data)
       throws IOException {
     Path caches = data.resolve(LedgerReplica.CACHE_DIRECTORY);

@@ -31,6 +31,7 @@ public final class FileStore {
   private final Disk local;
   private final Path directory;
   private final long maxCachedBytes;
+  private final long maxEvictableFiles;
   private final long headroomBytes;
   private final Lifecycle lifecycle;
   private final ArchiveReader archives;
@@ -42,12 +43,14 @@ public final class FileStore {
 
   /**
    * @param directory an empty directory of {@code local}
+   * @param maxEvictableFiles a limit for the heap, of which a cached file takes more
    * @param readMemoryBytes for recently read archive entries
    */
   public FileStore(
       Disk local,
       Path directory,
       long maxCachedBytes,
+      long maxEvictableFiles,
       Ledgers ledgers,
       long readMemoryBytes,
       Lifecycle lifecycle)
@@ -55,6 +58,7 @@ public final class FileStore {
     this.local = local;
     this.directory = directory;
     this.maxCachedBytes = maxCachedBytes;
+    this.maxEvictableFiles = maxEvictableFiles;
     this.headroomBytes = Math.min(local.totalBytes(directory) / 4, MAX_HEADROOM_BYTES);
     this.lifecycle = lifecycle;
     this.archives = new ArchiveReader(ledgers, readMemoryBytes);
@@ -72,12 +76,12 @@ public final class FileStore {
     return tree.usage();
   }
 
-  /** Evicts the oldest archived files until the cache fits its limit and its volume. */
+  /** Evicts the oldest archived files until the cache fits its limits and its volume. */
   public void evict() throws IOException {
     long excess =
         Math.max(
             usage().cachedBytes() - maxCachedBytes, headroomBytes - local.usableBytes(directory));
-    while (excess > 0) {
+    while (excess > 0 || tree.evictableFiles() > maxEvictableFiles) {
       FileNode file = tree.oldestEvictable();
       if (file == null) {
         return;

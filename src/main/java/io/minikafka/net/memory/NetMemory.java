@@ -79,10 +79,12 @@ public final class NetMemory implements BufferPool {
    * What this process can bear, of all frames together and of one: a quarter of the memory outside
    * the heap that Netty may take beyond what its pool needs in any case. The other quarters are for
    * a frame beyond the limit, for what frames are copied from as they grow, and for answers.
+   *
+   * @param otherBytes direct memory that is kept for other users
    */
-  public static long affordableBytes() {
+  public static long affordableBytes(long otherBytes) {
     long most = PlatformDependent.maxDirectMemory();
-    return Math.max(most / 16, (most - POOLING_BYTES) / 4);
+    return Math.max(most / 16, (most - otherBytes - POOLING_BYTES) / 4);
   }
 
   /**
