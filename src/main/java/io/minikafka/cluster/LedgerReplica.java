@@ -141,7 +141,12 @@ public final class LedgerReplica implements Replica {
   private Disk lead(LedgerWriter writer) {
     SharedLog started =
         new SharedLog(
-            root, writer, follower.position(), settings.maxQueuedBytes(), around.timers(), lifecycle);
+            root,
+            writer,
+            follower.position(),
+            settings.maxQueuedBytes(),
+            around.timers(),
+            lifecycle);
     StorageSpace space = new StorageSpace(around.ledgers(), store);
     Disk disk =
         new ReplicatedDisk(
