@@ -76,6 +76,17 @@ class ClusterMistakesIT {
   }
 
   @Test
+  void aStorageNodeExpandsATilde() throws Exception {
+    Path data = Files.createDirectory(root.resolve("data"));
+    Files.createFile(data.resolve("checkpoint"));
+    // The flag that Node appends ends up in the script's unused arguments.
+    String script = "cd $1 && exec $0 storage --id 1 --peers %s --data-dir=~/data".formatted(PEERS);
+    try (Node node = new Node(data, List.of("sh", "-c", script, Node.launcher(), "" + root))) {
+      node.javaOptions("-Duser.home=" + root).start().assertRefused(1, data + " is the data");
+    }
+  }
+
+  @Test
   void aBrokerNamesTheStorageNodeThatItCannotReach() throws Exception {
     String peer = "127.0.0.1:" + FreePorts.next();
     assertRefused(
