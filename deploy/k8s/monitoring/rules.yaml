@@ -170,3 +170,62 @@ spec:
           annotations:
             summary: Transactional ids are evicted after less than an hour of idleness.
             runbook: docs/MONITORING.md#minikafkatransactionalidsevictedearly
+    # A single node exports none of these metrics, and a standby none of the engine's above.
+    - name: minikafka-cluster
+      rules:
+        - alert: MinikafkaNoLeader
+          expr: max by (namespace, cluster_id) (minikafka_cluster_role{role="leader"}) == 0
+          for: 1m
+          labels:
+            severity: critical
+          annotations:
+            summary: No broker of the cluster is serving.
+            runbook: docs/MONITORING.md#minikafkanoleader
+        - alert: MinikafkaNoStandby
+          expr: max by (namespace, cluster_id) (minikafka_cluster_standbys) == 0
+          for: 10m
+          labels:
+            severity: warning
+          annotations:
+            summary: No standby is ready to take over.
+            runbook: docs/MONITORING.md#minikafkanostandby
+        - alert: MinikafkaStorageNodeDown
+          expr: max by (namespace, cluster_id) (minikafka_cluster_storage_nodes{state=~"missing|read-only"}) > 0
+          for: 5m
+          labels:
+            severity: warning
+          annotations:
+            summary: A storage node is missing or read-only.
+            runbook: docs/MONITORING.md#minikafkastoragenodedown
+        - alert: MinikafkaUnderReplicated
+          expr: max by (namespace, cluster_id) (minikafka_cluster_under_replicated_ledgers) > 0
+          for: 30m
+          labels:
+            severity: warning
+          annotations:
+            summary: Data has had too few copies for 30 minutes.
+            runbook: docs/MONITORING.md#minikafkaunderreplicated
+        - alert: MinikafkaDataUnavailable
+          expr: max by (namespace, cluster_id) (minikafka_cluster_unavailable_ledgers) > 0
+          for: 1m
+          labels:
+            severity: critical
+          annotations:
+            summary: Some data has no copy on a running storage node.
+            runbook: docs/MONITORING.md#minikafkadataunavailable
+        - alert: MinikafkaSnapshotOld
+          expr: minikafka_cluster_snapshot_age_seconds > 3600 and ignoring (cluster_id) increase(minikafka_produced_bytes_total[1h]) > 0
+          for: 15m
+          labels:
+            severity: warning
+          annotations:
+            summary: The leader takes writes but no snapshots.
+            runbook: docs/MONITORING.md#minikafkasnapshotold
+        - alert: MinikafkaFileLimit
+          expr: minikafka_cluster_files / minikafka_cluster_file_limit > 0.8
+          for: 5m
+          labels:
+            severity: warning
+          annotations:
+            summary: The cluster is near its limit of files.
+            runbook: docs/MONITORING.md#minikafkafilelimit

@@ -178,6 +178,70 @@ tests:
       - expr: count by (instance) (ALERTS{alertname="MinikafkaTransactionalIdsEvictedEarly",alertstate="firing"})
         eval_time: 1h
         exp_samples: [{labels: '{instance="broken"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'minikafka_cluster_role{role="leader",instance="a",cluster_id="healthy"}', values: 1x30 0x29}
+      - {series: 'minikafka_cluster_role{role="leader",instance="b",cluster_id="healthy"}', values: 0x30 1x29}
+      - {series: 'minikafka_cluster_role{role="leader",instance="b",cluster_id="broken"}', values: 0x60}
+      - {series: 'minikafka_cluster_role{role="standby",instance="b",cluster_id="broken"}', values: 1x60}
+    promql_expr_test:
+      - expr: count by (cluster_id) (ALERTS{alertname="MinikafkaNoLeader",alertstate="firing"})
+        eval_time: 1h
+        exp_samples: [{labels: '{cluster_id="broken"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'minikafka_cluster_standbys{cluster_id="healthy"}', values: 1x55 0x4}
+      - {series: 'minikafka_cluster_standbys{cluster_id="broken"}', values: 0x60}
+    promql_expr_test:
+      - expr: count by (cluster_id) (ALERTS{alertname="MinikafkaNoStandby",alertstate="firing"})
+        eval_time: 1h
+        exp_samples: [{labels: '{cluster_id="broken"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'minikafka_cluster_storage_nodes{state="up",cluster_id="healthy"}', values: 3x60}
+      - {series: 'minikafka_cluster_storage_nodes{state="missing",cluster_id="healthy"}', values: 0x57 1x2}
+      - {series: 'minikafka_cluster_storage_nodes{state="read-only",cluster_id="broken"}', values: 1x60}
+    promql_expr_test:
+      - expr: count by (cluster_id) (ALERTS{alertname="MinikafkaStorageNodeDown",alertstate="firing"})
+        eval_time: 1h
+        exp_samples: [{labels: '{cluster_id="broken"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'minikafka_cluster_under_replicated_ledgers{cluster_id="healthy"}', values: 0x45 9x14}
+      - {series: 'minikafka_cluster_under_replicated_ledgers{instance="a",cluster_id="broken"}', values: 9x60}
+      - {series: 'minikafka_cluster_under_replicated_ledgers{instance="b",cluster_id="broken"}', values: NaN+0x60}
+    promql_expr_test:
+      - expr: count by (cluster_id) (ALERTS{alertname="MinikafkaUnderReplicated",alertstate="firing"})
+        eval_time: 1h
+        exp_samples: [{labels: '{cluster_id="broken"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'minikafka_cluster_unavailable_ledgers{cluster_id="healthy"}', values: 0x60}
+      - {series: 'minikafka_cluster_unavailable_ledgers{cluster_id="broken"}', values: 2x60}
+    promql_expr_test:
+      - expr: count by (cluster_id) (ALERTS{alertname="MinikafkaDataUnavailable",alertstate="firing"})
+        eval_time: 1h
+        exp_samples: [{labels: '{cluster_id="broken"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'minikafka_cluster_snapshot_age_seconds{instance="idle",cluster_id="healthy"}', values: 3600+60x60}
+      - {series: 'minikafka_produced_bytes_total{instance="idle"}', values: 5x60}
+      - {series: 'minikafka_cluster_snapshot_age_seconds{instance="busy",cluster_id="broken"}', values: 3600+60x60}
+      - {series: 'minikafka_produced_bytes_total{instance="busy"}', values: 0+5x60}
+    promql_expr_test:
+      - expr: count by (cluster_id) (ALERTS{alertname="MinikafkaSnapshotOld",alertstate="firing"})
+        eval_time: 1h
+        exp_samples: [{labels: '{cluster_id="broken"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'minikafka_cluster_files{cluster_id="healthy"}', values: 50x60}
+      - {series: 'minikafka_cluster_files{cluster_id="broken"}', values: 90x60}
+      - {series: 'minikafka_cluster_file_limit{cluster_id="healthy"}', values: 100x60}
+      - {series: 'minikafka_cluster_file_limit{cluster_id="broken"}', values: 100x60}
+    promql_expr_test:
+      - expr: count by (cluster_id) (ALERTS{alertname="MinikafkaFileLimit",alertstate="firing"})
+        eval_time: 1h
+        exp_samples: [{labels: '{cluster_id="broken"}', value: 1}]
   # The target is missing altogether.
   - interval: 1m
     promql_expr_test:

@@ -7,6 +7,7 @@ import io.minikafka.app.settings.SettingBounds;
 import io.minikafka.app.settings.SettingsFile;
 import io.minikafka.app.settings.TextSettings;
 import io.minikafka.app.settings.UnreadVariables;
+import io.minikafka.broker.ClusterAdministration;
 import io.minikafka.broker.HttpUse;
 import io.minikafka.coordinator.Status;
 import io.minikafka.disk.LocalDisk;
@@ -117,7 +118,9 @@ public class BrokerNode implements NodeStatus, BrokerAccess {
                 tls.start(registry)),
             this::storageFailed);
     if (settings.cluster().peers().isPresent()) {
-      cluster = Optional.of(new ClusterMember(settings));
+      ClusterMember member = new ClusterMember(settings, this::nodeState);
+      cluster = Optional.of(member);
+      member.monitor().register(registry);
     }
     engine = Optional.of(made);
     HttpBounds.set(made.httpConnections());
@@ -247,6 +250,11 @@ public class BrokerNode implements NodeStatus, BrokerAccess {
   @Override
   public boolean holdsLease() {
     return cluster.map(ClusterMember::holdsLease).orElse(true);
+  }
+
+  @Override
+  public Optional<ClusterAdministration> cluster() {
+    return cluster.isPresent() ? Optional.of(cluster.get().monitor()) : Optional.empty();
   }
 
   @Override

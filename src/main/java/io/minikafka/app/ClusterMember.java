@@ -8,9 +8,12 @@ import io.minikafka.bookkeeper.StorageClient;
 import io.minikafka.bookkeeper.StorageOptions;
 import io.minikafka.cluster.LedgerReplica;
 import io.minikafka.cluster.Replica;
+import io.minikafka.cluster.ReplicaStatus;
 import io.minikafka.disk.AlreadyLockedException;
 import io.minikafka.disk.Disk;
 import io.minikafka.disk.LocalDisk;
+import io.minikafka.membership.BrokerStatus;
+import io.minikafka.membership.BrokerStatus.Role;
 import io.minikafka.monitoring.NodeState;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
@@ -21,6 +24,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,6 +42,7 @@ final class ClusterMember {
   private static final int RENEWALS_PER_SESSION = 6;
 
   private final BrokerSettings settings;
+  private final ClusterMonitor monitor;
 
   /** Empty if the broker stops first. */
   private final CompletableFuture<Optional<Disk>> takenOver = new CompletableFuture<>();
@@ -48,13 +53,23 @@ final class ClusterMember {
   private volatile NodeState.Standby standby = waiting("connecting to the storage nodes");
   private volatile Optional<String> failure = Optional.empty();
   private volatile boolean closed;
+  private volatile String adminAddress = "";
+  private volatile long reachedEndNanos = System.nanoTime();
 
   // Touched only by the standby thread.
   private boolean caughtUp;
   private String lastProblem = "";
 
-  ClusterMember(BrokerSettings settings) {
+  /**
+   * @param state the result of {@link #state}
+   */
+  ClusterMember(BrokerSettings settings, Supplier<NodeState> state) {
     this.settings = settings;
+    this.monitor = new ClusterMonitor(settings, new Monitored(state));
+  }
+
+  ClusterMonitor monitor() {
+    return monitor;
   }
 
   /**
@@ -65,10 +80,12 @@ final class ClusterMember {
    * @throws StartRefused if the storage nodes or the data directory cannot be used
    */
   Optional<Disk> awaitTakeover(int httpPort, Consumer<String> standsBy) {
+    adminAddress = ClusterSetup.adminAddress(settings, httpPort);
+    monitor.start();
     Runnable work =
         () -> {
           try {
-            join(httpPort, standsBy);
+            join(standsBy);
           } catch (RuntimeException | Error e) {
             takenOver.completeExceptionally(e);
           }
@@ -81,7 +98,7 @@ final class ClusterMember {
     }
   }
 
-  private void join(int httpPort, Consumer<String> standsBy) {
+  private void join(Consumer<String> standsBy) {
     StorageOptions options = ClusterSetup.storage(settings);
     ClusterSetup.tlsWarning(options).ifPresent(line -> LOG.log(Level.WARNING, line));
     long deadline = System.nanoTime() + MILLISECONDS.toNanos(settings.cluster().connectTimeoutMs());
@@ -89,7 +106,7 @@ final class ClusterMember {
       try {
         StorageClient connected = storage == null ? StorageClient.connect(options) : storage;
         storage = connected;
-        Leadership election = connected.leadership(ClusterSetup.adminAddress(settings, httpPort));
+        Leadership election = connected.leadership(adminAddress);
         leadership = election;
         Replica opened = openReplica(connected);
         replica = opened;
@@ -141,6 +158,7 @@ final class ClusterMember {
           continue;
         }
         caughtUp = true;
+        reachedEndNanos = System.nanoTime();
         if (election.tryAcquire()) {
           takeOver(opened);
           return;
@@ -283,6 +301,43 @@ final class ClusterMember {
       }
     } catch (IOException e) {
       LOG.log(Level.WARNING, "The next leader will recover the log: " + e.getMessage());
+    }
+  }
+
+  private final class Monitored implements ClusterMonitor.Member {
+    private final Supplier<NodeState> state;
+
+    Monitored(Supplier<NodeState> state) {
+      this.state = state;
+    }
+
+    @Override
+    public BrokerStatus self() {
+      NodeState now = state.get();
+      if (now instanceof NodeState.Serving) {
+        return new BrokerStatus(adminAddress, Role.LEADER, 0);
+      }
+      if (holdsLease()) {
+        return new BrokerStatus(adminAddress, Role.TAKING_OVER, 0);
+      }
+      boolean ready = now instanceof NodeState.Standby following && following.ready();
+      long lagMs = (System.nanoTime() - reachedEndNanos) / 1_000_000;
+      return new BrokerStatus(adminAddress, ready ? Role.STANDBY : Role.JOINING, lagMs);
+    }
+
+    @Override
+    public Optional<StorageClient> storage() {
+      return closed ? Optional.empty() : Optional.ofNullable(storage);
+    }
+
+    @Override
+    public Optional<ReplicaStatus> replica() {
+      return Optional.ofNullable(replica).map(Replica::status);
+    }
+
+    @Override
+    public String activity() {
+      return closed ? "this broker is stopping" : standby.activity();
     }
   }
 }

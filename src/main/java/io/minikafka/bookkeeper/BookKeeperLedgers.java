@@ -2,25 +2,20 @@ package io.minikafka.bookkeeper;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.google.common.collect.Iterables;
 import io.minikafka.cluster.ledger.LedgerReader;
 import io.minikafka.cluster.ledger.LedgerWriter;
 import io.minikafka.cluster.ledger.Ledgers;
 import io.minikafka.cluster.ledger.NoSuchLedgerException;
 import java.io.IOException;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.apache.bookkeeper.client.BookKeeper;
 import org.apache.bookkeeper.client.api.DigestType;
-import org.apache.bookkeeper.client.api.LedgerMetadata;
 import org.apache.bookkeeper.client.api.ReadHandle;
 import org.apache.bookkeeper.client.api.WriteHandle;
-import org.apache.bookkeeper.meta.LedgerManager.LedgerRangeIterator;
 
 /**
  * {@link Ledgers} on BookKeeper. A tag in each ledger's metadata names its cluster.
@@ -33,9 +28,6 @@ final class BookKeeperLedgers implements Ledgers {
 
   /** A refilled bookie knows a ledger's password only if it is empty. */
   private static final byte[] PASSWORD = new byte[0];
-
-  /** Metadata requests in flight; lease renewals queue behind them. */
-  private static final int LIST_BATCH = 100;
 
   private final BookKeeper client;
   private final StorageOptions options;
@@ -94,34 +86,18 @@ final class BookKeeperLedgers implements Ledgers {
     }
   }
 
-  /** Does not use the client's own listing, which in 4.17.3 ends after the first 10,000 IDs. */
   @Override
   public Set<Long> list() throws IOException {
     Set<Long> own = new HashSet<>();
-    LedgerRangeIterator ranges = client.getLedgerManager().getLedgerRanges(timeoutMs);
-    while (ranges.hasNext()) {
-      for (List<Long> batch : Iterables.partition(ranges.next().getLedgers(), LIST_BATCH)) {
-        addOwn(batch, own);
-      }
-    }
+    LedgerScan.forEach(
+        client,
+        timeoutMs,
+        (id, ledger) -> {
+          if (Arrays.equals(tag, ledger.getCustomMetadata().get(TAG))) {
+            own.add(id);
+          }
+        });
     return own;
-  }
-
-  private void addOwn(List<Long> ids, Set<Long> own) throws IOException {
-    Map<Long, CompletableFuture<LedgerMetadata>> reads = new HashMap<>();
-    ids.forEach(id -> reads.put(id, client.getLedgerMetadata(id)));
-    for (var read : reads.entrySet()) {
-      try {
-        LedgerMetadata metadata = Calls.await(read.getValue(), timeoutMs);
-        if (Arrays.equals(tag, metadata.getCustomMetadata().get(TAG))) {
-          own.add(read.getKey());
-        }
-      } catch (IOException e) {
-        if (!Calls.isNoSuchLedger(e)) {
-          throw e;
-        }
-      }
-    }
   }
 
   @Override

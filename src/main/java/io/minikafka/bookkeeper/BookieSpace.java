@@ -40,8 +40,8 @@ final class BookieSpace {
             bookies.stream().mapToLong(BookieInfo::getTotalDiskSpace).toArray()));
   }
 
-  private static CompletableFuture<Optional<BookieInfo>> request(
-      BookKeeper client, BookieId bookie) {
+  /** Empty if the bookie does not respond. */
+  static CompletableFuture<Optional<BookieInfo>> request(BookKeeper client, BookieId bookie) {
     CompletableFuture<Optional<BookieInfo>> response = new CompletableFuture<>();
     client
         .getClientCtx()

@@ -26,11 +26,15 @@ public final class StorageClient implements Closeable {
   private final StorageOptions options;
   private final ZooKeeper zk;
   private final BookKeeper bookKeeper;
+  private final StorageNodes nodes;
+  private final BrokerRegistry brokers;
 
   private StorageClient(StorageOptions options, ZooKeeper zk, BookKeeper bookKeeper) {
     this.options = options;
     this.zk = zk;
     this.bookKeeper = bookKeeper;
+    this.nodes = new StorageNodes(zk, bookKeeper, options);
+    this.brokers = new BrokerRegistry(zk, options.shardPath());
   }
 
   /**
@@ -114,6 +118,14 @@ public final class StorageClient implements Closeable {
 
   public Ledgers ledgers() {
     return new BookKeeperLedgers(bookKeeper, options);
+  }
+
+  public StorageNodes nodes() {
+    return nodes;
+  }
+
+  public BrokerRegistry brokers() {
+    return brokers;
   }
 
   public RootStore rootStore() {

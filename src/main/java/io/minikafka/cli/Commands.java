@@ -4,6 +4,7 @@ import io.minikafka.cli.backup.BackupCommand;
 import io.minikafka.cli.bench.BenchCommand;
 import io.minikafka.cli.broker.BrokerCommand;
 import io.minikafka.cli.broker.ConnectionsCommand;
+import io.minikafka.cli.cluster.ClusterCommand;
 import io.minikafka.cli.consume.ConsumeCommand;
 import io.minikafka.cli.group.GroupCommand;
 import io.minikafka.cli.group.LagCommand;
@@ -43,6 +44,7 @@ public final class Commands {
     all.put("backup", BackupCommand.class);
     all.put("bench", BenchCommand.class);
     all.put("broker", BrokerCommand.class);
+    all.put("cluster", ClusterCommand.class);
     all.put("connections", ConnectionsCommand.class);
     all.put("user", UserCommand.class);
     all.put("acl", AclCommand.class);

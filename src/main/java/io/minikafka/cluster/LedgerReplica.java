@@ -191,6 +191,7 @@ public final class LedgerReplica implements Replica {
         leading == null ? 0 : leading.end() - position,
         usage.cachedBytes(),
         usage.storedBytes(),
+        usage.unarchivedBytes(),
         usage.files(),
         settings.maxFiles());
   }

@@ -11,6 +11,7 @@ package io.minikafka.cluster;
  * @param queuedBytes written by the leader and not yet confirmed
  * @param cachedBytes the size of the cache
  * @param storedBytes the size of all files, cached or not
+ * @param unarchivedBytes what the next snapshot has to copy
  * @param files the number of files and directories
  * @param maxFiles the number at which the disk reports that it is full
  */
@@ -22,5 +23,6 @@ public record ReplicaStatus(
     long queuedBytes,
     long cachedBytes,
     long storedBytes,
+    long unarchivedBytes,
     long files,
     long maxFiles) {}

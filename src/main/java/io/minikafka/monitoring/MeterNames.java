@@ -297,6 +297,77 @@ public enum MeterNames {
       "seconds",
       "Time the broker stalled while groups had members; sessions are extended by this time."),
 
+  CLUSTER_ROLE(
+      "cluster.role",
+      Kind.GAUGE,
+      "",
+      "1 for this broker's role: leader, taking-over, standby or joining.",
+      "cluster_id",
+      "role"),
+  CLUSTER_LAG(
+      "cluster.lag",
+      Kind.GAUGE,
+      "seconds",
+      "Time since this standby last reached the end of the log; 0 on the leader.",
+      "cluster_id"),
+  CLUSTER_STANDBYS(
+      "cluster.standbys", Kind.GAUGE, "", "Standbys that lag by at most 10 s.", "cluster_id"),
+  CLUSTER_FAILOVERS(
+      "cluster.failovers",
+      Kind.GAUGE,
+      "",
+      "Leader changes since the cluster was created.",
+      "cluster_id"),
+  CLUSTER_SNAPSHOT_AGE(
+      "cluster.snapshot.age",
+      Kind.GAUGE,
+      "seconds",
+      "Time since the last snapshot, or since startup if there is none.",
+      "cluster_id"),
+  CLUSTER_CACHE_BYTES(
+      "cluster.cache", Kind.GAUGE, "bytes", "Size of this broker's cache.", "cluster_id"),
+  CLUSTER_FILES(
+      "cluster.files", Kind.GAUGE, "", "Files and directories in the cluster.", "cluster_id"),
+  CLUSTER_FILE_LIMIT(
+      "cluster.file.limit",
+      Kind.GAUGE,
+      "",
+      "Number of files at which this broker would refuse writes.",
+      "cluster_id"),
+  CLUSTER_STORAGE_NODES(
+      "cluster.storage.nodes",
+      Kind.GAUGE,
+      "",
+      "Storage nodes that are up, read-only, refilling or missing.",
+      "cluster_id",
+      "state"),
+  CLUSTER_UNDER_REPLICATED_LEDGERS(
+      "cluster.under.replicated.ledgers",
+      Kind.GAUGE,
+      "",
+      "Ledgers with a copy on a missing or refilling node.",
+      "cluster_id"),
+  CLUSTER_UNDER_REPLICATED_BYTES(
+      "cluster.under.replicated",
+      Kind.GAUGE,
+      "bytes",
+      "Size of the closed under-replicated ledgers.",
+      "cluster_id"),
+  CLUSTER_UNAVAILABLE_LEDGERS(
+      "cluster.unavailable.ledgers",
+      Kind.GAUGE,
+      "",
+      "Ledgers without a complete copy on the running nodes.",
+      "cluster_id"),
+  CLUSTER_USABLE_BYTES(
+      "cluster.usable", Kind.GAUGE, "bytes", "Bytes that producers can still write.", "cluster_id"),
+  CLUSTER_CAPACITY_BYTES(
+      "cluster.capacity",
+      Kind.GAUGE,
+      "bytes",
+      "Size of the writable volumes, divided by the number of copies.",
+      "cluster_id"),
+
   ALLOCATED_BYTES(
       "allocated", Kind.COUNTER, "bytes", "Heap bytes allocated since the process started."),
 

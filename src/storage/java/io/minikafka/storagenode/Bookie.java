@@ -71,6 +71,10 @@ final class Bookie {
     new DataIntegrityCookieValidation(conf, registration, refill.preBootCheck())
         .checkCookies(Main.storageDirectoriesFromConf(conf));
     startedIncomplete = refill.isNeeded();
+    RefillMarker marker = new RefillMarker(zk, id.toString());
+    if (startedIncomplete) {
+      marker.set();
+    }
 
     BookieServiceInfo info = BookieServiceInfoUtils.buildLegacyBookieServiceInfo(id.toString());
     service =
@@ -95,9 +99,8 @@ final class Bookie {
     if (!service.getServer().isRunning()) {
       throw new NodeFailure("the bookie did not start; see the log above, or use --verbose");
     }
-    if (startedIncomplete) {
-      Thread.ofPlatform().daemon().name("minikafka-refill").start(() -> refill(failed));
-    }
+    // Also when it is complete: an earlier process may have ended before it cleared the marker.
+    Thread.ofPlatform().daemon().name("minikafka-refill").start(() -> refill(marker, failed));
   }
 
   /** The quorum that the node has just seen can be lost again, as when another node starts. */
@@ -111,9 +114,10 @@ final class Bookie {
     }
   }
 
-  private void refill(Consumer<String> failed) {
+  private void refill(RefillMarker marker, Consumer<String> failed) {
     try {
       refill.run(new ClientConfiguration(conf), zk);
+      marker.clear();
     } catch (Exception | Error e) {
       failed.accept("the refill failed: " + NodeLog.rootCause(e));
     }

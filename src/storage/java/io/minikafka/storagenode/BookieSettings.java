@@ -85,9 +85,12 @@ final class BookieSettings {
     conf.setEntryLogSizeLimit(128L * MIB);
     conf.setGcWaitTime(60_000);
     conf.setMinorCompactionInterval(120);
-    conf.setMajorCompactionInterval(900);
+    conf.setMajorCompactionInterval(300);
     conf.setIsThrottleByBytes(true);
     conf.setCompactionRateByBytes(32 * MIB);
+    // Above this usage, garbage is collected every 10 s. Brokers refuse writes before 85%, so the
+    // default of 90% would never be reached.
+    conf.setDiskUsageWarnThreshold(0.7f);
     conf.setIsForceGCAllowWhenNoSpace(true);
   }
 }

@@ -101,6 +101,11 @@ final class ClusterJoin {
           "%s belongs to another cluster than the one that runs at %s, and was not touched; check --data-dir",
           config.dataDir(), voters);
     }
+    if (!cluster.member() && directory.hasBookieData()) {
+      throw new NodeFailure(
+          "node %d was decommissioned; to add it again, start it with an empty --data-dir",
+          config.id());
+    }
     if (config.bootstrap() && cluster.member()) {
       throw new NodeFailure(
           "node %d is already a member of the running cluster; start without --bootstrap, and it refills itself",

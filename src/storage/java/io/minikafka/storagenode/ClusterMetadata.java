@@ -29,7 +29,6 @@ record ClusterMetadata(Optional<String> instance, Optional<String> peers, boolea
   static final String LEDGERS = "/ledgers";
 
   private static final System.Logger LOG = System.getLogger(ClusterMetadata.class.getName());
-  private static final String PEERS = "/minikafka-peers";
   private static final int TIMEOUT_MS = 6_000;
 
   /** Reads the metadata, with a new session each time. */
@@ -44,9 +43,10 @@ record ClusterMetadata(Optional<String> instance, Optional<String> peers, boolea
       return withSession(
           config.voters(),
           zk -> {
-            if (text(zk, PEERS).isEmpty()) {
+            if (text(zk, Peer.VOTERS_PATH).isEmpty()) {
               byte[] peers = Peer.join(config.voters()).getBytes(UTF_8);
-              zk.create(PEERS, peers, ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
+              zk.create(
+                  Peer.VOTERS_PATH, peers, ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
             }
             if (zk.exists(LEDGERS, false) == null) {
               new ZKRegistrationManager(bookie, zk, LEDGERS).initNewCluster();
@@ -59,7 +59,9 @@ record ClusterMetadata(Optional<String> instance, Optional<String> peers, boolea
       String cookie =
           "%s/cookies/%s:%d".formatted(LEDGERS, config.self().host(), config.self().bookiePort());
       return new ClusterMetadata(
-          text(zk, LEDGERS + "/INSTANCEID"), text(zk, PEERS), zk.exists(cookie, false) != null);
+          text(zk, LEDGERS + "/INSTANCEID"),
+          text(zk, Peer.VOTERS_PATH),
+          zk.exists(cookie, false) != null);
     }
 
     private interface Query {

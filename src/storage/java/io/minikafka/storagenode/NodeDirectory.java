@@ -145,6 +145,11 @@ final class NodeDirectory {
         && names(data).stream().anyMatch(name -> name.startsWith("snapshot."));
   }
 
+  /** Whether the bookie has stored its cookie, which it does after storing it in ZooKeeper. */
+  boolean hasBookieData() {
+    return Files.exists(ledgers().resolve("current").resolve("VERSION"));
+  }
+
   Path zooKeeper() {
     return root.resolve("zookeeper");
   }

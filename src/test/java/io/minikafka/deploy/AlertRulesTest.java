@@ -12,6 +12,8 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class AlertRulesTest {
   private static final Path RULES = Path.of("deploy/k8s/monitoring/rules.yaml");
@@ -34,11 +36,13 @@ class AlertRulesTest {
         matches(RULES, "MONITORING.md#(\\w+)"));
   }
 
-  @Test
-  void alertsUseOnlyDocumentedMetrics() throws IOException {
+  @ParameterizedTest
+  @ValueSource(strings = {"rules.yaml", "minikafka-dashboard.json"})
+  void queriesUseOnlyDocumentedMetrics(String file) throws IOException {
     List<String> documented = matches(Path.of("docs/METRICS.md"), "\\| `(minikafka_\\w+)`");
-    for (String metric : matches(RULES, "(minikafka_\\w+)")) {
-      assertTrue(documented.contains(metric.replace("_bucket", "")), metric);
+    for (String metric : matches(RULES.resolveSibling(file), "(minikafka_\\w+)")) {
+      assertTrue(
+          documented.contains(metric.replaceFirst("_seconds_(bucket|count)$", "_seconds")), metric);
     }
   }
 

@@ -8,6 +8,7 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.FileDescriptor;
 import io.minikafka.admin.v1.AclServiceProto;
 import io.minikafka.admin.v1.BrokerServiceProto;
+import io.minikafka.admin.v1.ClusterServiceProto;
 import io.minikafka.admin.v1.GroupServiceProto;
 import io.minikafka.admin.v1.LogServiceProto;
 import io.minikafka.admin.v1.QuotaServiceProto;
@@ -31,6 +32,7 @@ class JsonNamesTest {
   private static final List<FileDescriptor> FILES =
       List.of(
           BrokerServiceProto.getDescriptor(),
+          ClusterServiceProto.getDescriptor(),
           TopicServiceProto.getDescriptor(),
           AclServiceProto.getDescriptor(),
           GroupServiceProto.getDescriptor(),

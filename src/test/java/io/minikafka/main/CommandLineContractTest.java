@@ -72,6 +72,8 @@ class CommandLineContractTest {
           "acl list",
           "backup create target/unreachable.backup",
           "broker info",
+          "cluster status",
+          "cluster decommission s4",
           "connections list",
           "connections close 1");
 
@@ -150,6 +152,7 @@ class CommandLineContractTest {
           "consume --pattern ( --group g",
           "offsets t x",
           "offsets t --time yesterday",
+          "cluster decommission",
           "connections close x",
           "connections close 0",
           "user create a",

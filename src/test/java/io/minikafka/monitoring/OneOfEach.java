@@ -2,10 +2,12 @@ package io.minikafka.monitoring;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.minikafka.PartitionId;
+import io.minikafka.membership.BrokerStatus;
 import io.minikafka.topic.Topic;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 
 /** Makes the engine's observers register every meter they have. */
@@ -28,6 +30,9 @@ final class OneOfEach {
     new TransactionGauges(registry, StillCoordinator.make(), InstantSource.system());
     new GroupMeters(registry);
     new GroupGauges(registry, StillCoordinator.make(), 10);
+    BrokerStatus self = new BrokerStatus("a:8080", BrokerStatus.Role.LEADER, 0);
+    new ClusterGauges("c", () -> self, Optional::empty, () -> 1, () -> 2, () -> 3, () -> 4)
+        .register(registry);
     LagMeters lags = new LagMeters(registry, 10);
     lags.begin();
     lags.add(SomeLag.of("g", "t", 1));

@@ -21,8 +21,14 @@ import java.util.regex.Pattern;
  */
 public record Peer(String host, int port) {
   public static final int PORTS = 4;
+  public static final int DEFAULT_PORT = 2181;
 
-  private static final int DEFAULT_PORT = 2181;
+  /** The znode that lists the peers that run ZooKeeper. */
+  public static final String VOTERS_PATH = "/minikafka-peers";
+
+  /** The znode with a child for each refilling node, named by its bookie ID. */
+  public static final String REFILLING_PATH = "/minikafka-refilling";
+
   private static final int MAX_PORT = 65_536 - PORTS;
   private static final int PROBE_TIMEOUT_MS = 2_000;
 
@@ -59,6 +65,14 @@ public record Peer(String host, int port) {
   /** The inverse of {@link #parseAll}, and a ZooKeeper connect string. */
   public static String join(List<Peer> peers) {
     return peers.stream().map(Peer::toString).collect(joining(","));
+  }
+
+  /** The peer with this bookie ID, which is its host and bookie port. */
+  public static Optional<Peer> ofBookie(String id) {
+    Matcher form = FORM.matcher(id);
+    return form.matches() && form.group(2) != null
+        ? Optional.of(new Peer(form.group(1), Integer.parseInt(form.group(2)) - (PORTS - 1)))
+        : Optional.empty();
   }
 
   public int quorumPort() {

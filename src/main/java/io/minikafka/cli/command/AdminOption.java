@@ -13,6 +13,7 @@ import io.grpc.stub.AbstractStub;
 import io.grpc.stub.MetadataUtils;
 import io.minikafka.admin.v1.AclServiceGrpc;
 import io.minikafka.admin.v1.BrokerServiceGrpc;
+import io.minikafka.admin.v1.ClusterServiceGrpc;
 import io.minikafka.admin.v1.GroupServiceGrpc;
 import io.minikafka.admin.v1.LogServiceGrpc;
 import io.minikafka.admin.v1.QuotaServiceGrpc;
@@ -111,6 +112,11 @@ public final class AdminOption {
   public <T> T broker(Function<BrokerServiceGrpc.BrokerServiceBlockingStub, T> request)
       throws IOException {
     return call(BrokerServiceGrpc::newBlockingStub, request);
+  }
+
+  public <T> T cluster(Function<ClusterServiceGrpc.ClusterServiceBlockingStub, T> request)
+      throws IOException {
+    return call(ClusterServiceGrpc::newBlockingStub, request);
   }
 
   public <T> T quotas(Function<QuotaServiceGrpc.QuotaServiceBlockingStub, T> request)

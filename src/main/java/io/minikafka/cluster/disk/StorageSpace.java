@@ -1,6 +1,7 @@
 package io.minikafka.cluster.disk;
 
 import io.minikafka.cluster.ledger.Ledgers;
+import io.minikafka.log.file.FreeSpace;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
@@ -31,7 +32,12 @@ public final class StorageSpace {
   /** Whether appends will soon be refused for lack of space on the storage nodes. */
   public boolean isLow() {
     Ledgers.Space space = measured;
-    return space != null && spareBytes(space) < space.totalBytes() / 100 * LOW_PERCENT;
+    if (space == null) {
+      return false;
+    }
+    // On small volumes the engine's own reserve alone exceeds the percentage.
+    long forProducers = spareBytes(space) - FreeSpace.defaultReserve(space.totalBytes());
+    return forProducers < space.totalBytes() / 100 * LOW_PERCENT;
   }
 
   public long totalBytes() throws IOException {
@@ -45,7 +51,12 @@ public final class StorageSpace {
   }
 
   private long spareBytes(Ledgers.Space space) {
-    long reserved = space.totalBytes() / 100 * RESERVED_PERCENT + store.usage().unarchivedBytes();
+    return spareBytes(space, store.usage().unarchivedBytes());
+  }
+
+  /** The free space, less what the next snapshot and the storage nodes' own compaction need. */
+  public static long spareBytes(Ledgers.Space space, long unarchivedBytes) {
+    long reserved = space.totalBytes() / 100 * RESERVED_PERCENT + unarchivedBytes;
     return Math.max(0, space.freeBytes() - reserved);
   }
 }

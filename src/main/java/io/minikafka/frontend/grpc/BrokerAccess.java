@@ -1,5 +1,6 @@
 package io.minikafka.frontend.grpc;
 
+import io.minikafka.broker.ClusterAdministration;
 import io.minikafka.broker.ControlPlane;
 import io.minikafka.broker.HttpUse;
 import java.util.Optional;
@@ -23,6 +24,11 @@ public interface BrokerAccess {
   /** False if another broker of the cluster may be the leader. Never blocks. */
   default boolean holdsLease() {
     return true;
+  }
+
+  /** Present in cluster mode, whether or not this broker leads. */
+  default Optional<ClusterAdministration> cluster() {
+    return Optional.empty();
   }
 
   /** Whether the broker is available. */

@@ -76,21 +76,8 @@ final class Calls {
     return switch (enter()) {
       case Entry.Refused(StatusRuntimeException why) -> Uni.createFrom().failure(why);
       case Entry.Admitted(ControlPlane controls, CallContext.Call call) -> {
-        CompletableFuture<Result<T>> asking =
-            asking(() -> operation.apply(controls, call.caller()));
-        call.cancelled().thenRun(() -> asking.cancel(false));
-        Uni<A> asked =
-            Uni.createFrom()
-                .completionStage(asking)
-                .map(this::ifLeased)
-                .map(
-                    outcome ->
-                        switch (outcome) {
-                          case Result.Done<T>(T done) -> toResponse.apply(done);
-                          case Result.Refused<T>(Refusal refusal) ->
-                              throw Statuses.of(refusal, path);
-                        });
-        yield within(call, asked).onFailure().transform(this::status);
+        Uni<Result<T>> result = start(call, () -> operation.apply(controls, call.caller()));
+        yield respond(call, result.map(this::ifLeased), path, toResponse);
       }
     };
   }
@@ -100,6 +87,37 @@ final class Calls {
       BiFunction<ControlPlane, Caller, CompletableFuture<Result<T>>> operation,
       Function<T, A> toResponse) {
     return ask(operation, field -> field, toResponse);
+  }
+
+  /**
+   * Runs a unary call that needs neither the engine nor the lease. If security is enabled, {@link
+   * CallAuthentication} lets it in only while the broker serves.
+   */
+  <T, A> Uni<A> askInAnyState(
+      Supplier<CompletableFuture<Result<T>>> operation, Function<T, A> toResponse) {
+    CallContext.Call call = CallContext.current();
+    return respond(call, start(call, operation), field -> field, toResponse);
+  }
+
+  private static <R> Uni<R> start(CallContext.Call call, Supplier<CompletableFuture<R>> operation) {
+    CompletableFuture<R> asking = asking(operation);
+    var _ = call.cancelled().thenRun(() -> asking.cancel(false));
+    return Uni.createFrom().completionStage(asking);
+  }
+
+  private <T, A> Uni<A> respond(
+      CallContext.Call call,
+      Uni<Result<T>> result,
+      UnaryOperator<String> path,
+      Function<T, A> toResponse) {
+    Uni<A> response =
+        result.map(
+            outcome ->
+                switch (outcome) {
+                  case Result.Done<T>(T done) -> toResponse.apply(done);
+                  case Result.Refused<T>(Refusal refusal) -> throw Statuses.of(refusal, path);
+                });
+    return within(call, response).onFailure().transform(this::status);
   }
 
   /**

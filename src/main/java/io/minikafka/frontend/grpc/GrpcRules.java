@@ -19,6 +19,8 @@ import io.minikafka.admin.v1.AclServiceListRequest;
 import io.minikafka.admin.v1.BrokerServiceCloseConnectionRequest;
 import io.minikafka.admin.v1.BrokerServiceDescribeRequest;
 import io.minikafka.admin.v1.BrokerServiceListConnectionsRequest;
+import io.minikafka.admin.v1.ClusterServiceDecommissionRequest;
+import io.minikafka.admin.v1.ClusterServiceDescribeRequest;
 import io.minikafka.admin.v1.GroupServiceApplyOffsetResetRequest;
 import io.minikafka.admin.v1.GroupServiceDeleteOffsetsRequest;
 import io.minikafka.admin.v1.GroupServiceDeleteRequest;
@@ -101,10 +103,12 @@ record GrpcRules(Access access, ControlPlane controls) {
       case GroupServiceUndoOffsetResetRequest r -> access.check(READ, GROUP, r.getGroup());
       case BrokerServiceDescribeRequest _,
           BrokerServiceListConnectionsRequest _,
+          ClusterServiceDescribeRequest _,
           UserServiceListRequest _,
           AclServiceListRequest _ ->
           access.checkCluster(DESCRIBE);
       case BrokerServiceCloseConnectionRequest _,
+          ClusterServiceDecommissionRequest _,
           LogServiceRepairPartitionRequest _,
           UserServiceCreateRequest _,
           UserServiceSetPasswordRequest _,

@@ -19,6 +19,7 @@ final class RequiredFields {
   private static final Map<String, List<String>> BY_REQUEST =
       Map.ofEntries(
           Map.entry("BrokerServiceCloseConnectionRequest", List.of("id")),
+          Map.entry("ClusterServiceDecommissionRequest", List.of("address")),
           Map.entry("GroupServiceDescribeRequest", List.of("group")),
           Map.entry("GroupServiceDeleteRequest", List.of("group")),
           Map.entry("GroupServiceDeleteOffsetsRequest", List.of("group")),

@@ -14,10 +14,12 @@
  *       example.
  *   <li>Add a case to {@code GrpcRules}. List the fields that name its target in {@code
  *       RequiredFields}, and all required fields in {@code EveryServiceTest.NEEDED}.
- *   <li>Log a change with its caller, and add it to {@code AuditTest}.
+ *   <li>Log a change with its caller, and add it to {@code AuditTest}, or list it there with the
+ *       reason why {@code FakeBroker} cannot make it.
  *   <li>Describe it in ADMIN.md. A new service also needs a {@code @GrpcService} class, a line in
  *       that page's list of services and, if the CLI prints its fields, an entry in {@code
- *       JsonNamesTest}.
+ *       JsonNamesTest} and a method in {@code AdminOption}. Its file {@code x_service.proto} must
+ *       generate {@code XServiceProto}. Add the permission to SECURITY.md.
  * </ol>
  */
 @NullMarked

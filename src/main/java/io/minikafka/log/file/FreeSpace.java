@@ -34,8 +34,11 @@ public final class FreeSpace {
     this.data = data;
     // A cluster needs the check: its storage nodes do not refuse a write, they stop the leader.
     boolean derived = reservedBytes < 0 || (reservedBytes == 0 && disk.replication().isPresent());
-    this.reservedBytes =
-        derived ? Math.min(disk.totalBytes(data) / 8, MAX_DEFAULT_BYTES) : reservedBytes;
+    this.reservedBytes = derived ? defaultReserve(disk.totalBytes(data)) : reservedBytes;
+  }
+
+  public static long defaultReserve(long volumeBytes) {
+    return Math.min(volumeBytes / 8, MAX_DEFAULT_BYTES);
   }
 
   /**
@@ -53,8 +56,10 @@ public final class FreeSpace {
     long spare = free - reservedBytes;
     if (spare < bytes) {
       throw new NoRoomException(
-          "%s has %d bytes free, and %d are reserved (minikafka.storage.reserved-disk-bytes)"
-              .formatted(data, free, reservedBytes));
+          disk.replication().isPresent()
+              ? "the storage nodes, or the broker's cache, are full; see minikafka cluster status"
+              : "%s has %d bytes free, and %d are reserved (minikafka.storage.reserved-disk-bytes)"
+                  .formatted(data, free, reservedBytes));
     }
     // Others write to the volume too, so a stale measurement may cost only part of the reserve.
     allowance.set(Math.min(spare - bytes, reservedBytes / 8));

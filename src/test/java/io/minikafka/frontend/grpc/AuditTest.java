@@ -52,7 +52,13 @@ class AuditTest extends GroupChangesBench {
 
   /** Services that log outside the broker package and have tests of their own. */
   private static final Set<String> ELSEWHERE =
-      Set.of("AclService", "BackupService", "QuotaService", "TransactionService", "UserService");
+      Set.of(
+          "AclService",
+          "BackupService",
+          "ClusterService",
+          "QuotaService",
+          "TransactionService",
+          "UserService");
 
   private static final Logger LOGGER = Logger.getLogger("io.minikafka.broker");
 

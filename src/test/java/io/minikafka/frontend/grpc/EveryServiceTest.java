@@ -75,6 +75,7 @@ class EveryServiceTest extends TopicServiceBench {
   private static final Map<String, Set<String>> NEEDED =
       Map.ofEntries(
           Map.entry("BrokerService/CloseConnection", Set.of("id")),
+          Map.entry("ClusterService/Decommission", Set.of("address")),
           Map.entry("GroupService/Describe", Set.of("group")),
           Map.entry("GroupService/Delete", Set.of("group")),
           Map.entry("GroupService/DeleteOffsets", Set.of("group", "partitions")),

@@ -1,0 +1,17 @@
+package io.minikafka.broker;
+
+import io.minikafka.Caller;
+import io.minikafka.membership.ClusterStatus;
+import io.minikafka.membership.Decommission;
+import io.minikafka.result.Result;
+import java.util.concurrent.CompletableFuture;
+
+/** The operator's calls about the cluster. Any thread; never blocks. */
+public interface ClusterAdministration {
+  /** The state at some moment after this call. */
+  CompletableFuture<Result<ClusterStatus>> describe();
+
+  /** Starts or continues to remove a stopped storage node. */
+  CompletableFuture<Result<Decommission>> decommission(
+      Caller caller, String address, boolean validateOnly);
+}

@@ -1,0 +1,12 @@
+package io.minikafka.cli.cluster;
+
+import picocli.CommandLine.Command;
+
+/** The commands about a cluster's brokers and storage nodes. */
+@Command(
+    name = "cluster",
+    mixinStandardHelpOptions = true,
+    synopsisSubcommandLabel = "COMMAND",
+    description = "Inspect a cluster, or remove a storage node.",
+    subcommands = {ClusterStatusCommand.class, ClusterDecommissionCommand.class})
+public final class ClusterCommand {}

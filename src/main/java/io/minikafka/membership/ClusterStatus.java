@@ -1,0 +1,93 @@
+package io.minikafka.membership;
+
+import io.minikafka.Counted;
+import io.minikafka.membership.BrokerStatus.Role;
+import io.minikafka.membership.StorageNodeStatus.State;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A cluster at one moment, as one broker sees it.
+ *
+ * @param replicas the copies of new data; 1 for a single node
+ * @param brokers the leader first
+ * @param space what producers can still write, and the size of the volumes per copy
+ * @param snapshotTimeMs 0 if no snapshot is known
+ */
+public record ClusterStatus(
+    String clusterId,
+    int replicas,
+    List<BrokerStatus> brokers,
+    View view,
+    Optional<Capacity> space,
+    long snapshotTimeMs) {
+
+  /** A standby that lags more would delay a failover noticeably. */
+  private static final long MAX_LAG_MS = 10_000;
+
+  /** What the broker could learn from ZooKeeper. */
+  public sealed interface View {}
+
+  /** The broker is not in cluster mode. */
+  public record SingleNode() implements View {}
+
+  /** ZooKeeper did not respond. */
+  public record Unreachable(String reason) implements View {}
+
+  /**
+   * ZooKeeper responded.
+   *
+   * @param failovers changes of the leader since the cluster was created
+   */
+  public record Connected(StorageStatus storage, long failovers) implements View {}
+
+  public Optional<Connected> connected() {
+    return view instanceof Connected connected ? Optional.of(connected) : Optional.empty();
+  }
+
+  /** The brokers that could take over without delay. */
+  public long readyStandbys() {
+    return brokers.stream()
+        .filter(broker -> broker.role() == Role.STANDBY && broker.lagMs() <= MAX_LAG_MS)
+        .count();
+  }
+
+  /** Empty if clients are served, and still would be after the loss of any one node. */
+  public List<String> problems() {
+    return switch (view) {
+      case SingleNode() -> List.of();
+      case Unreachable(String reason) -> List.of("the storage nodes cannot be checked: " + reason);
+      case Connected(StorageStatus storage, _) -> problems(storage);
+    };
+  }
+
+  private List<String> problems(StorageStatus storage) {
+    List<String> problems = new ArrayList<>();
+    if (brokers.stream().noneMatch(broker -> broker.role() == Role.LEADER)) {
+      problems.add("no broker is serving");
+    }
+    if (readyStandbys() == 0) {
+      problems.add("no standby is ready to take over");
+    }
+    for (StorageNodeStatus node : storage.nodes()) {
+      if (node.state() != State.UP) {
+        problems.add("storage node %s is %s".formatted(node.address(), node.state().text()));
+      }
+    }
+    if (storage.underReplicated().ledgers() > 0) {
+      problems.add(
+          "too few copies of %s; do not stop another storage node"
+              .formatted(Counted.of(storage.underReplicated().ledgers(), "ledger")));
+    }
+    if (storage.unavailable().ledgers() > 0) {
+      problems.add(
+          "no complete copy of %s is available; start the missing nodes with their disks"
+              .formatted(Counted.of(storage.unavailable().ledgers(), "ledger")));
+    }
+    if (space.filter(left -> left.freeBytes() < left.totalBytes() / 100).isPresent()) {
+      problems.add("storage is full or nearly so; delete data or add a storage node");
+    }
+    return problems;
+  }
+}

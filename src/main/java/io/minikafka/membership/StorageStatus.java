@@ -1,0 +1,22 @@
+package io.minikafka.membership;
+
+import io.minikafka.membership.StorageNodeStatus.State;
+import java.util.List;
+
+/**
+ * The storage nodes, and the data of all clusters that share them.
+ *
+ * @param underReplicated ledgers with a copy on a missing or refilling node
+ * @param unavailable those of them that have entries with no other copy
+ * @param mostCopies the highest number of copies that an under-replicated ledger needs
+ */
+public record StorageStatus(
+    List<StorageNodeStatus> nodes,
+    LedgerTotal underReplicated,
+    LedgerTotal unavailable,
+    int mostCopies) {
+
+  public long count(State state) {
+    return nodes.stream().filter(node -> node.state() == state).count();
+  }
+}

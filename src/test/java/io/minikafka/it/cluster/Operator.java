@@ -1,0 +1,82 @@
+package io.minikafka.it.cluster;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.concurrent.TimeUnit.SECONDS;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.grpc.ManagedChannel;
+import io.grpc.ManagedChannelBuilder;
+import io.grpc.StatusRuntimeException;
+import io.minikafka.admin.v1.ClusterServiceDescribeRequest;
+import io.minikafka.admin.v1.ClusterServiceDescribeResponse;
+import io.minikafka.admin.v1.ClusterServiceGrpc;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+
+/** Looks at a cluster through one broker's HTTP port, without TLS or credentials. */
+public record Operator(String adminAddress) {
+  public ClusterServiceDescribeResponse status() {
+    ManagedChannel channel =
+        ManagedChannelBuilder.forTarget("dns:///" + adminAddress).usePlaintext().build();
+    try {
+      return ClusterServiceGrpc.newBlockingStub(channel)
+          .withDeadlineAfter(Node.LIMIT_S, SECONDS)
+          .describe(ClusterServiceDescribeRequest.getDefaultInstance());
+    } finally {
+      channel.shutdownNow();
+    }
+  }
+
+  /** Polls until the status matches, also while the broker is starting. */
+  public ClusterServiceDescribeResponse await(
+      String what, Predicate<ClusterServiceDescribeResponse> condition) throws Exception {
+    long deadline = System.nanoTime() + SECONDS.toNanos(Node.LIMIT_S);
+    Object last = "";
+    while (System.nanoTime() - deadline < 0) {
+      try {
+        ClusterServiceDescribeResponse status = status();
+        if (condition.test(status)) {
+          return status;
+        }
+        last = status;
+      } catch (StatusRuntimeException e) {
+        last = e;
+      }
+      Thread.sleep(250);
+    }
+    throw new AssertionError("timed out waiting for %s: %s".formatted(what, last));
+  }
+
+  /** Waits until any one broker or storage node may be stopped. */
+  public ClusterServiceDescribeResponse awaitHealthy() throws Exception {
+    return await("a healthy cluster", ClusterServiceDescribeResponse::getHealthy);
+  }
+
+  /** Runs an admin command, checks its exit code and returns all its output. */
+  public String run(int exitCode, String line) throws Exception {
+    List<String> words = new ArrayList<>(List.of(Node.launcher()));
+    words.addAll(List.of((line + " --admin " + adminAddress).split(" ", -1)));
+    Process process = new ProcessBuilder(words).redirectErrorStream(true).start();
+    try {
+      Node.await(line, () -> !process.isAlive());
+      String output = new String(process.getInputStream().readAllBytes(), UTF_8);
+      System.out.printf("$ minikafka %s%n%s", line, output);
+      assertEquals(exitCode, process.exitValue(), output);
+      return output;
+    } finally {
+      process.destroyForcibly();
+    }
+  }
+
+  /** The text that Prometheus scrapes. */
+  public String metrics() throws IOException {
+    try (InputStream body =
+        URI.create("http://" + adminAddress + "/q/metrics").toURL().openStream()) {
+      return new String(body.readAllBytes(), UTF_8).replace(",}", "}");
+    }
+  }
+}

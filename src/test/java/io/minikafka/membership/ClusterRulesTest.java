@@ -1,0 +1,123 @@
+package io.minikafka.membership;
+
+import static io.minikafka.membership.StorageNodeStatus.State.MISSING;
+import static io.minikafka.membership.StorageNodeStatus.State.READ_ONLY;
+import static io.minikafka.membership.StorageNodeStatus.State.REFILLING;
+import static io.minikafka.membership.StorageNodeStatus.State.UP;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.minikafka.membership.BrokerStatus.Role;
+import io.minikafka.membership.StorageNodeStatus.State;
+import io.minikafka.result.Result;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/** When a cluster is healthy, and when it can do without a storage node. */
+class ClusterRulesTest {
+  private static final BrokerStatus LEADER = new BrokerStatus("a:8080", Role.LEADER, 0);
+
+  private List<BrokerStatus> brokers = List.of(LEADER, standby(50));
+  private LedgerTotal onEachLostNode = new LedgerTotal(2, 100);
+  private LedgerTotal unavailable = LedgerTotal.NONE;
+  private int mostCopies = 2;
+  private long usableBytes = 500;
+
+  private static BrokerStatus standby(long lagMs) {
+    return new BrokerStatus("b:8080", Role.STANDBY, lagMs);
+  }
+
+  /** Each running node has 350 bytes to spare. */
+  private ClusterStatus cluster(State... states) {
+    List<StorageNodeStatus> nodes = new ArrayList<>();
+    LedgerTotal underReplicated = LedgerTotal.NONE;
+    for (State state : states) {
+      LedgerTotal own = state.hasItsData() ? LedgerTotal.NONE : onEachLostNode;
+      Optional<Capacity> volume =
+          Optional.of(new Capacity(500, 1000)).filter(_ -> state != MISSING);
+      nodes.add(
+          new StorageNodeStatus("s" + (nodes.size() + 1), state, nodes.size() < 3, volume, own));
+      underReplicated = underReplicated.plus(own);
+    }
+    var storage = new StorageStatus(nodes, underReplicated, unavailable, mostCopies);
+    var space = Optional.of(new Capacity(usableBytes, 1500));
+    return new ClusterStatus("c", 2, brokers, new ClusterStatus.Connected(storage, 0), space, 0);
+  }
+
+  @Test
+  void aRefillingNodeDoesNotCountAsACopy() {
+    assertEquals(List.of(), cluster(UP, UP, UP).problems());
+    assertEquals(
+        List.of(
+            "storage node s2 is refilling",
+            "too few copies of 2 ledgers; do not stop another storage node"),
+        cluster(UP, REFILLING, UP).problems());
+  }
+
+  @Test
+  void aStandbyThatLagsIsNotReady() {
+    brokers = List.of(LEADER, standby(60_000));
+    assertEquals(List.of("no standby is ready to take over"), cluster(UP, UP, UP).problems());
+  }
+
+  @Test
+  void aBrokerThatIsTakingOverDoesNotServe() {
+    brokers = List.of(new BrokerStatus("a:8080", Role.TAKING_OVER, 0), standby(50));
+    assertEquals(List.of("no broker is serving"), cluster(UP, UP, UP).problems());
+  }
+
+  @Test
+  void fullStorageIsAProblem() {
+    usableBytes = 10;
+    assertEquals(
+        List.of(
+            "storage node s1 is read-only",
+            "storage is full or nearly so; delete data or add a storage node"),
+        cluster(READ_ONLY, UP, UP).problems());
+  }
+
+  @Test
+  void onlyAStoppedNodeIsRemovedButARunningOneCanBeChecked() {
+    ClusterStatus running = cluster(UP, UP, UP, UP);
+    assertTrue(Decommission.check(running, "s4", true) instanceof Result.Done);
+    assertRefused("s4 is still running", running, "s4");
+    assertTrue(
+        Decommission.check(cluster(UP, UP, UP, MISSING), "S4", false) instanceof Result.Done);
+  }
+
+  @Test
+  void unknownNodesAndVotersAreRefused() {
+    assertRefused("which has s1, s2, s3", cluster(UP, UP, UP), "s4");
+    assertRefused("s3 runs ZooKeeper", cluster(UP, UP, MISSING, UP), "s3");
+  }
+
+  @Test
+  void oneMoreWritableNodeThanCopiesMustRemain() {
+    for (State other : List.of(MISSING, READ_ONLY, REFILLING)) {
+      assertRefused(
+          "only 2 writable storage nodes would remain, and 2 copies need 3",
+          cluster(UP, other, UP, MISSING),
+          "s4");
+    }
+    // Another cluster on the same nodes keeps three copies.
+    mostCopies = 3;
+    assertRefused("3 copies need 4", cluster(UP, UP, UP, MISSING), "s4");
+  }
+
+  @Test
+  void theDataMustBeReadableAndFit() {
+    onEachLostNode = new LedgerTotal(9, 1_051);
+    assertRefused("have space for 1,050", cluster(UP, UP, UP, MISSING), "s4");
+    unavailable = new LedgerTotal(1, 1);
+    assertRefused("no complete copy of 1 ledger", cluster(UP, UP, UP, MISSING, MISSING), "s4");
+  }
+
+  private static void assertRefused(String text, ClusterStatus cluster, String address) {
+    Result<?> result = Decommission.check(cluster, address, false);
+    assertTrue(
+        result instanceof Result.Refused<?>(var why) && why.message().contains(text),
+        result::toString);
+  }
+}
