@@ -1,10 +1,21 @@
 package io.minikafka.it.cluster;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.grpc.ManagedChannel;
+import io.grpc.ManagedChannelBuilder;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import io.minikafka.FreePorts;
+import io.minikafka.admin.v1.GroupServiceGrpc;
+import io.minikafka.admin.v1.GroupServiceWatchLagRequest;
+import io.minikafka.admin.v1.TopicServiceDescribeRequest;
+import io.minikafka.admin.v1.TopicServiceGrpc;
 import io.minikafka.it.cluster.TestCluster.Broker;
 import java.io.IOException;
 import java.io.InputStream;
@@ -30,6 +41,7 @@ class ClusterFailoverIT {
         second.node().awaitOutput(" stands by: ");
         assertIsReadyAndRefersTo(second, first);
         traffic.awaitProgress();
+        assertForwardsCalls(second);
 
         Node wiped = cluster.storage().getFirst();
         first.node().wipe();
@@ -77,12 +89,27 @@ class ClusterFailoverIT {
     try (InputStream body = ready.toURL().openStream()) {
       assertTrue(new String(body.readAllBytes(), UTF_8).contains(leader.adminAddress()));
     }
-    Process list =
-        new ProcessBuilder(Node.launcher(), "topic", "list", "--admin", standby.adminAddress())
-            .redirectErrorStream(true)
-            .start();
-    String output = new String(list.getInputStream().readAllBytes(), UTF_8);
-    assertEquals(0, list.waitFor(), output);
-    assertTrue(output.contains(Traffic.TOPIC), output);
+  }
+
+  /** As grpcurl does, this client follows no referral. */
+  private static void assertForwardsCalls(Broker standby) {
+    ManagedChannel channel =
+        ManagedChannelBuilder.forTarget("dns:///" + standby.adminAddress()).usePlaintext().build();
+    try {
+      var topics =
+          TopicServiceGrpc.newBlockingStub(channel).withDeadlineAfter(Node.LIMIT_S, SECONDS);
+      var describe = TopicServiceDescribeRequest.newBuilder().setName(Traffic.TOPIC);
+      assertEquals(Traffic.TOPIC, topics.describe(describe.build()).getTopic().getName());
+      var unknown = describe.setName("unknown").build();
+      var refusal = assertThrows(StatusRuntimeException.class, () -> topics.describe(unknown));
+      assertEquals(Status.Code.NOT_FOUND, refusal.getStatus().getCode());
+
+      var groups =
+          GroupServiceGrpc.newBlockingStub(channel).withDeadlineAfter(Node.LIMIT_S, SECONDS);
+      var reports = groups.watchLag(GroupServiceWatchLagRequest.getDefaultInstance());
+      assertNotEquals(reports.next(), reports.next());
+    } finally {
+      channel.shutdownNow();
+    }
   }
 }
