@@ -510,7 +510,7 @@ final class Assembly {
             Instant.ofEpochMilli(process.getStartTime()),
             TimeUnit.MILLISECONDS.toNanos(process.getUptime()),
             recovery,
-            settings.log().flushPolicy(),
+            EngineSettings.flushPolicy(settings),
             around.changedSettings);
     return new BrokerAdministration(
         facts,

@@ -186,7 +186,7 @@ public class BrokerNode implements NodeStatus, BrokerAccess {
             made.port(),
             httpPort(),
             settings.dataDir().toAbsolutePath().normalize(),
-            settings.log().flushPolicy().text(),
+            EngineSettings.flushPolicy(settings).text(),
             made.recovery().orElseThrow(),
             made.groups()));
   }

@@ -12,6 +12,7 @@ import io.minikafka.coordinator.CoordinatorSettings;
 import io.minikafka.group.GroupLimits;
 import io.minikafka.log.file.DirectorySettings;
 import io.minikafka.net.memory.NetMemory;
+import io.minikafka.partition.FlushPolicy;
 import io.minikafka.topic.SettingChange;
 import io.minikafka.topic.SettingKey;
 import io.minikafka.transaction.TransactionLimits;
@@ -79,6 +80,13 @@ final class EngineSettings {
         net.maxFetchWaitMs(),
         net.maxParkedFetches(),
         net.maxRequestTopics());
+  }
+
+  /** A cluster fsyncs every append, whatever the setting says. */
+  static FlushPolicy flushPolicy(BrokerSettings settings) {
+    return settings.cluster().peers().isPresent()
+        ? FlushPolicy.COMMIT
+        : settings.log().flushPolicy();
   }
 
   /** The longest frame: one that the process has no memory for must not come in. */

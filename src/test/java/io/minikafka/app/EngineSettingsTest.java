@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.LogLines;
 import io.minikafka.app.MemoryBudget.Share;
+import io.minikafka.partition.FlushPolicy;
 import java.nio.file.Path;
 import java.util.Arrays;
 import org.junit.jupiter.api.Test;
@@ -45,6 +46,16 @@ class EngineSettingsTest {
     assertTrue(
         EngineSettings.netMemoryBytes(cluster, rest)
             < EngineSettings.netMemoryBytes(single, whole));
+  }
+
+  @Test
+  void aClusterReportsTheFlushPolicyThatItApplies() {
+    Path data = Path.of("data");
+    var single = TestSettings.of(data, "log.flush-policy", "none");
+    var cluster = TestSettings.of(data, "log.flush-policy", "none", "cluster.peers", "127.0.0.1");
+
+    assertEquals(FlushPolicy.NONE, EngineSettings.flushPolicy(single));
+    assertEquals(FlushPolicy.COMMIT, EngineSettings.flushPolicy(cluster));
   }
 
   @Test
