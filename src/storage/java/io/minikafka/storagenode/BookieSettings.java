@@ -60,6 +60,8 @@ final class BookieSettings {
     conf.setProperty("dbStorage_writeCacheMaxSizeMb", 64);
     conf.setProperty("dbStorage_readAheadCacheMaxSizeMb", 16);
     conf.setProperty("dbStorage_readAheadCacheBatchSize", 4);
+    // By default, an entry is read from its file 512 bytes at a time.
+    conf.setReadBufferBytes(64 << 10);
     conf.setProperty("dbStorage_rocksDB_blockCacheSize", 16 * MIB);
     conf.setProperty("dbStorage_rocksDB_writeBufferSizeMB", 8);
     // Its setter writes another property.
