@@ -1,7 +1,5 @@
 package io.minikafka.storagenode;
 
-import static org.apache.bookkeeper.stats.NullStatsLogger.INSTANCE;
-
 import io.minikafka.bookkeeper.peer.ZooKeeperSession;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
@@ -25,6 +23,7 @@ import org.apache.bookkeeper.replication.AutoRecoveryMain;
 import org.apache.bookkeeper.server.Main;
 import org.apache.bookkeeper.server.conf.BookieConfiguration;
 import org.apache.bookkeeper.server.service.BookieService;
+import org.apache.bookkeeper.stats.NullStatsLogger;
 import org.apache.bookkeeper.util.DiskChecker;
 import org.apache.bookkeeper.util.ZkUtils;
 import org.apache.zookeeper.KeeperException;
@@ -59,12 +58,14 @@ final class Bookie {
     LedgerManager ledgers =
         AbstractZkLedgerManagerFactory.newLedgerManagerFactory(conf, layout).newLedgerManager();
     DiskChecker disks = BookieResources.createDiskChecker(conf);
-    LedgerDirsManager dirs = BookieResources.createLedgerDirsManager(conf, disks, INSTANCE);
+    LedgerDirsManager dirs =
+        BookieResources.createLedgerDirsManager(conf, disks, NullStatsLogger.INSTANCE);
     LedgerDirsManager indexDirs =
-        BookieResources.createIndexDirsManager(conf, disks, INSTANCE, dirs);
+        BookieResources.createIndexDirsManager(conf, disks, NullStatsLogger.INSTANCE, dirs);
     ByteBufAllocatorWithOomHandler allocator = BookieResources.createAllocator(conf);
     LedgerStorage storage =
-        BookieResources.createLedgerStorage(conf, ledgers, dirs, indexDirs, INSTANCE, allocator);
+        BookieResources.createLedgerStorage(
+            conf, ledgers, dirs, indexDirs, NullStatsLogger.INSTANCE, allocator);
 
     BookieId id = BookieImpl.getBookieId(conf);
     refill = new Refill(id, ledgers, storage);
@@ -87,10 +88,10 @@ final class Bookie {
                 disks,
                 dirs,
                 indexDirs,
-                INSTANCE,
+                NullStatsLogger.INSTANCE,
                 allocator,
                 () -> info),
-            INSTANCE,
+            NullStatsLogger.INSTANCE,
             allocator,
             new UncleanShutdownDetectionImpl(dirs));
     service.setExceptionHandler(
