@@ -27,7 +27,7 @@ import org.apache.zookeeper.ZooKeeper;
 /**
  * Copies a wiped bookie's data back from the other nodes, with BookKeeper's integrity check.
  *
- * <p>BookKeeper's own service for this reads 3,000 entries at a time, which exceeds the direct
+ * <p>BookKeeper's own service for this reads 3,000 entries at a time, which can exceed the direct
  * memory. It also keeps its first list of ledgers, so it never finishes if one of them is deleted.
  */
 record Refill(BookieId bookie, LedgerManager ledgers, LedgerStorage storage) {

@@ -24,31 +24,29 @@ class ClusterFaultsIT {
   @TempDir Path root;
 
   /**
-   * A follower gives up if the elected leader opens its port late, which short retries provoke. The
-   * leader must then not wait for it until {@code initLimit}, which here never ends.
+   * A follower gives up if the elected leader opens its port late. With the third node down, the
+   * leader must then not wait for it until {@code initLimit}, which here outlasts the test.
    */
   @Test
-  void electionsOverTlsEndAlthoughAFollowerGivesUpOnTheirWinner() throws Exception {
-    String[] flags = {
-      "-Dzookeeper.leaderConnectDelayDuringRetryMs=10", "-Dzookeeper.initLimit=4000"
-    };
+  void anElectionOverTlsEndsAlthoughTheFollowerGivesUpOnItsWinner() throws Exception {
+    String slowLeader =
+        PatchAgent.delayOnce(
+            root, "org.apache.zookeeper.server.quorum.QuorumPeer#makeLeader", 5_000);
     TestCertificate ca = TestCertificate.ca(root, "ca", TestCertificate.EC);
     try (TestCluster cluster = new TestCluster(root).patient().tls(ca, ca.issue("node", 1))) {
-      for (int i = 0; i < 3; i++) {
-        cluster.addStorage().start("--bootstrap", flags[0], flags[1]);
-      }
-      for (Node node : cluster.storage()) {
-        node.awaitOutput(" serves: ");
-      }
+      cluster.bootstrap();
       assertBookieRefusesPlaintext(cluster.voters().getFirst());
       cluster.storage().forEach(Node::kill);
       List<Node> majority = cluster.storage().subList(0, 2);
       for (Node node : majority) {
-        node.start(flags);
+        node.javaOptions(slowLeader)
+            .start("-Dzookeeper.leaderConnectDelayDuringRetryMs=100", "-Dzookeeper.initLimit=4000");
       }
       for (Node node : majority) {
         node.awaitOutput(" serves: ");
       }
+      String logs = majority.getFirst().output() + majority.getLast().output();
+      assertTrue(logs.contains("retries exceeded"), logs);
     }
   }
 

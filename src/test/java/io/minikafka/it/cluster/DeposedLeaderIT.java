@@ -131,8 +131,8 @@ class DeposedLeaderIT {
   @Test
   void negativeControlALeaderThatIgnoresTheLeaseRespondsToEveryRead() throws Throwable {
     startBrokers(
-        "control", AlwaysTrueAgent.options(root, "io.minikafka.bookkeeper.Leadership#holdsLease"));
-    leader.node().awaitOutput(AlwaysTrueAgent.APPLIED);
+        "control", PatchAgent.returnTrue(root, "io.minikafka.bookkeeper.Leadership#holdsLease"));
+    leader.node().awaitOutput(PatchAgent.APPLIED);
     assertEquals(
         Set.of("Kafka", "Kafka, parked", "native", "native, parked", "gRPC", "gRPC stream"),
         responsesAfter(DeposedLeaderIT::isolate, () -> {}));

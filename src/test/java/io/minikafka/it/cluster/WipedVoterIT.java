@@ -79,8 +79,8 @@ class WipedVoterIT {
 
   private Node startZooKeeperAtOnce(String... flags) throws Exception {
     String check = "io.minikafka.storagenode.NodeDirectory#hasZooKeeperData";
-    wiped.javaOptions(AlwaysTrueAgent.options(root, check)).start(flags);
-    wiped.awaitOutput(AlwaysTrueAgent.APPLIED);
+    wiped.javaOptions(PatchAgent.returnTrue(root, check)).start(flags);
+    wiped.awaitOutput(PatchAgent.APPLIED);
     return wiped;
   }
 
