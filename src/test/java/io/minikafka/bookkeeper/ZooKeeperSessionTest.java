@@ -1,6 +1,5 @@
 package io.minikafka.bookkeeper;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.minikafka.FreePorts;
@@ -40,12 +39,20 @@ class ZooKeeperSessionTest {
     try (ZooKeeperSession session = opened[0]) {
       awaitFailedAttempts(session);
       try (var _ = startServer()) {
-        session.exists("/", false);
-        assertEquals(1, clientThreads());
+        Node.await("one connected client", () -> responds(session) && clientThreads() == 1);
       }
       awaitFailedAttempts(session);
     }
     Node.await("the attempts to end", () -> clientThreads() == 0);
+  }
+
+  /** A busy machine can exceed the short session timeout. */
+  private static boolean responds(ZooKeeperSession session) throws InterruptedException {
+    try {
+      return session.exists("/", false) != null;
+    } catch (KeeperException e) {
+      return false;
+    }
   }
 
   private static void awaitFailedAttempts(ZooKeeperSession session) throws Exception {

@@ -1,6 +1,7 @@
 package io.minikafka.main;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.app.settings.BrokerSettings;
@@ -71,8 +72,14 @@ class ServeArgumentsTest {
     String usage = new CommandLine(new ServeCommand()).getUsageMessage(Ansi.OFF);
     int position = usage.indexOf("Run the broker");
     for (ServeFlag flag : ServeFlag.values()) {
-      String value = Pattern.quote(String.valueOf(defaults.get(flag.setting)));
-      assertTrue(flag.help.matches(".*Default: (\\./)?" + value + "[., ].*"), flag.option);
+      String value = defaults.get(flag.setting);
+      if (value == null || value.isEmpty()) {
+        assertFalse(flag.help.contains("Default:"), flag.option);
+      } else {
+        assertTrue(
+            flag.help.matches(".*Default: (\\./)?" + Pattern.quote(value) + "[., ].*"),
+            flag.option);
+      }
       position = usage.indexOf(flag.option + "=", position);
       assertTrue(position > 0, flag.option);
     }
