@@ -34,7 +34,7 @@ public class LeaderProxy {
   /** Prevents a loop between brokers that each take the other for the leader. */
   private static final String FORWARDED = "minikafka-forwarded";
 
-  private static final int CONNECT_TIMEOUT_MS = 1_000;
+  private static final int CONNECT_TIMEOUT_MS = 3_000;
 
   /** HTTP/2 error codes. Clients report the first as UNAVAILABLE. */
   private static final long NO_ERROR = 0;

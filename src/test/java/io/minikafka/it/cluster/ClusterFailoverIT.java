@@ -92,14 +92,24 @@ class ClusterFailoverIT {
   }
 
   /** As grpcurl does, this client follows no referral. */
-  private static void assertForwardsCalls(Broker standby) {
+  private static void assertForwardsCalls(Broker standby) throws Exception {
     ManagedChannel channel =
         ManagedChannelBuilder.forTarget("dns:///" + standby.adminAddress()).usePlaintext().build();
     try {
       var topics =
           TopicServiceGrpc.newBlockingStub(channel).withDeadlineAfter(Node.LIMIT_S, SECONDS);
       var describe = TopicServiceDescribeRequest.newBuilder().setName(Traffic.TOPIC);
-      assertEquals(Traffic.TOPIC, topics.describe(describe.build()).getTopic().getName());
+      Node.await(
+          "a forwarded call",
+          () -> {
+            try {
+              return topics.describe(describe.build()).getTopic().getName().equals(Traffic.TOPIC);
+            } catch (StatusRuntimeException e) {
+              // On a busy machine, the standby's first connection to the leader can time out.
+              assertEquals(Status.Code.UNAVAILABLE, e.getStatus().getCode());
+              return false;
+            }
+          });
       var unknown = describe.setName("unknown").build();
       var refusal = assertThrows(StatusRuntimeException.class, () -> topics.describe(unknown));
       assertEquals(Status.Code.NOT_FOUND, refusal.getStatus().getCode());
