@@ -12,7 +12,7 @@ import org.apache.bookkeeper.client.api.LedgerMetadata;
 import org.apache.bookkeeper.meta.LedgerManager.LedgerRangeIterator;
 
 /**
- * Reads the metadata of every ledger, whoever owns it. Does not use the client's own listing, which
+ * Reads the metadata of the ledgers of all clusters. Does not use the client's own listing, which
  * in 4.17.3 ends after the first 10,000 IDs.
  */
 final class LedgerScan {

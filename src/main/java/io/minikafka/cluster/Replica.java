@@ -15,8 +15,8 @@ import java.util.function.Consumer;
  * One broker's copy of a cluster's data directory. It starts as a standby, may take over once, and
  * is then closed. A deposed leader starts again with a new replica.
  *
- * <p>Fencing makes writes safe whoever calls {@link #takeOver}, and whenever. The election only
- * keeps brokers from deposing each other, and the read lease is the caller's job.
+ * <p>Fencing keeps writes safe even if any broker calls {@link #takeOver} at any time. The election
+ * only keeps brokers from deposing each other, and the read lease is the caller's job.
  *
  * <p>{@link #catchUp}, {@link #takeOver} and {@link #close} block, run one at a time and must not
  * be interrupted. After an {@link IOException} the first two may be repeated, unless {@link

@@ -5,11 +5,11 @@ import io.minikafka.cluster.format.LogEntry;
 import io.minikafka.cluster.format.Operation;
 import io.minikafka.cluster.format.Root;
 import io.minikafka.cluster.ledger.LedgerWriter;
+import io.minikafka.result.Futures;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.ArrayDeque;
 import java.util.List;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -204,9 +204,7 @@ public final class SharedLog {
           lifecycle.fail(
               "cannot append to ledger %d; another broker has taken over, or too few storage nodes respond"
                   .formatted(target.id()),
-              error instanceof CompletionException && error.getCause() != null
-                  ? error.getCause()
-                  : error);
+              Futures.cause(error));
       return;
     }
     synchronized (this) {
