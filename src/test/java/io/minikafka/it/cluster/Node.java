@@ -1,5 +1,6 @@
 package io.minikafka.it.cluster;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -9,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -21,8 +23,10 @@ import java.util.stream.Stream;
 public final class Node implements AutoCloseable {
   static final int LIMIT_S = 120;
 
-  private final Path dataDir;
+  private final Path home;
   private final List<String> command;
+  private Path dataDir;
+  private String launcher = launcher();
   private Process process;
   private Path log;
   private int starts;
@@ -32,6 +36,7 @@ public final class Node implements AutoCloseable {
    * @param command without {@code --data-dir}
    */
   Node(Path dataDir, List<String> command) {
+    this.home = dataDir;
     this.dataDir = dataDir;
     this.command = List.copyOf(command);
   }
@@ -57,13 +62,26 @@ public final class Node implements AutoCloseable {
     return this;
   }
 
+  /** Sets the launcher, such as that of a release, for the processes that start from now on. */
+  public Node useLauncher(String path) {
+    launcher = path;
+    return this;
+  }
+
+  /** Sets the data directory for the processes that start from now on. Moves no file. */
+  public Node useDataDir(Path directory) {
+    dataDir = directory;
+    return this;
+  }
+
   /** Starts a process and does not wait for it. */
   public Node start(String... moreFlags) throws IOException {
     assertFalse(isAlive(), this + " is still running");
     List<String> words = new ArrayList<>(command);
+    Collections.replaceAll(words, launcher(), launcher);
     words.addAll(List.of("--data-dir", dataDir.toString()));
     words.addAll(List.of(moreFlags));
-    log = dataDir.resolveSibling("%s.%d.out".formatted(dataDir.getFileName(), ++starts));
+    log = home.resolveSibling("%s.%d.out".formatted(this, ++starts));
     ProcessBuilder builder = new ProcessBuilder(words);
     builder.environment().merge("JAVA_OPTS", javaOptions, (own, more) -> own + " " + more);
     process = builder.redirectErrorStream(true).redirectOutput(log.toFile()).start();
@@ -123,14 +141,54 @@ public final class Node implements AutoCloseable {
     }
   }
 
-  /** Kills the process and deletes its data directory. */
+  /** Kills the process and deletes its data directory, or empties it if it is a volume. */
   public void wipe() throws IOException {
     kill();
-    try (Stream<Path> tree = Files.walk(dataDir)) {
+    delete(dataDir);
+  }
+
+  static void delete(Path directory) throws IOException {
+    try (Stream<Path> tree = Files.walk(directory)) {
       for (Path path : tree.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(path);
+        if (!path.equals(directory) || !Volume.isMountPoint(directory)) {
+          Files.delete(path);
+        }
       }
     }
+  }
+
+  /**
+   * Copies the data directory as a volume snapshot would: a running process is suspended meanwhile.
+   *
+   * @return {@code copy}
+   */
+  public Path copyData(Path copy) throws Exception {
+    boolean running = isAlive();
+    if (running) {
+      suspend();
+    }
+    try {
+      copyTree(dataDir, copy);
+    } finally {
+      if (running) {
+        resume();
+      }
+    }
+    return copy;
+  }
+
+  /** Kills the process and replaces its data with a copy from {@link #copyData}. */
+  public Node restoreData(Path copy) throws Exception {
+    wipe();
+    copyTree(copy, dataDir);
+    return this;
+  }
+
+  private static void copyTree(Path from, Path to) throws Exception {
+    Files.createDirectories(to);
+    Process cp = new ProcessBuilder("cp", "-a", from + "/.", "" + to).start();
+    String errors = new String(cp.getErrorStream().readAllBytes(), UTF_8);
+    assertEquals(0, cp.waitFor(), errors);
   }
 
   public void suspend() throws Exception {
@@ -152,6 +210,6 @@ public final class Node implements AutoCloseable {
 
   @Override
   public String toString() {
-    return dataDir.getFileName().toString();
+    return home.getFileName().toString();
   }
 }

@@ -48,6 +48,8 @@ public final class TestCluster implements AutoCloseable {
   private final List<Broker> brokers = new ArrayList<>();
   private final List<String> storageFlags = new ArrayList<>();
   private final List<String> brokerFlags = new ArrayList<>();
+  private final List<Volume> volumes = new ArrayList<>();
+  private String launcher = Node.launcher();
 
   /** All brokers share it: only the leader opens it. */
   private final int dataPort = FreePorts.next();
@@ -83,6 +85,51 @@ public final class TestCluster implements AutoCloseable {
     brokerFlags.add("-Dminikafka.cluster.session-timeout-ms=" + PATIENT_SESSION_MS);
     brokerFlags.add("-Dminikafka.cluster.connect-timeout-ms=" + Node.LIMIT_S * 1000);
     return this;
+  }
+
+  /** Adds flags to every start of a storage node. Call it before adding nodes. */
+  public TestCluster storageFlags(String... flags) {
+    storageFlags.addAll(List.of(flags));
+    return this;
+  }
+
+  /** Scales sizes and intervals down to volumes of 256 to 512 MiB. Call it before adding nodes. */
+  public TestCluster smallVolumes() {
+    brokerFlags.addAll(
+        List.of(
+            "-Dminikafka.cluster.snapshot-bytes=32MiB",
+            "-Dminikafka.cluster.active-bytes=16MiB",
+            "-Dminikafka.cluster.delete-delay-ms=5000",
+            "-Dminikafka.storage.reserved-disk-bytes=8MiB"));
+    return storageFlags(
+        "-Dbookie.logSizeLimit=8388608",
+        "-Dbookie.diskCheckInterval=1000",
+        "-Dbookie.flushInterval=1000",
+        "-Dbookie.gcWaitTime=2000",
+        "-Dbookie.journalMaxSizeMB=4",
+        "-Dbookie.journalPreAllocSizeMB=1",
+        "-Dbookie.dbStorage_writeCacheMaxSizeMb=4",
+        "-Dbookie.minorCompactionInterval=4",
+        "-Dbookie.majorCompactionInterval=10",
+        "-Dbookie.lostBookieRecoveryDelay=10");
+  }
+
+  /** Sets the launcher of the nodes that are added from now on. */
+  public TestCluster useLauncher(String path) {
+    launcher = path;
+    return this;
+  }
+
+  /** Mounts a {@link Volume#tmpfs} for a node, such as storage1, until {@link #close}. */
+  public Volume tmpfs(String node, int mebibytes) throws IOException {
+    volumes.add(Volume.tmpfs(root.resolve(node), mebibytes));
+    return volumes.getLast();
+  }
+
+  /** Mounts a {@link Volume#loop} for a node, such as broker1, until {@link #close}. */
+  public Volume loopVolume(String node, int mebibytes) throws IOException {
+    volumes.add(Volume.loop(root.resolve(node), mebibytes));
+    return volumes.getLast();
   }
 
   /** Turns on mutual TLS. Call it before adding nodes. */
@@ -158,7 +205,7 @@ public final class TestCluster implements AutoCloseable {
     List<String> words = new ArrayList<>(machines.apply(name).prefix());
     words.addAll(List.of(Node.launcher(), command));
     words.addAll(flags);
-    return new Node(root.resolve(name), words);
+    return new Node(root.resolve(name), words).useLauncher(launcher);
   }
 
   public List<Peer> voters() {
@@ -189,7 +236,7 @@ public final class TestCluster implements AutoCloseable {
     return Optional.empty();
   }
 
-  /** Kills all processes, and prints the output of every one there was. */
+  /** Kills all processes, prints the output of every one there was, and unmounts the volumes. */
   @Override
   public void close() throws IOException {
     brokers.forEach(broker -> broker.node().close());
@@ -197,6 +244,10 @@ public final class TestCluster implements AutoCloseable {
     try (Stream<Path> files = Files.list(root)) {
       for (Path log : files.filter(file -> file.toString().endsWith(".out")).sorted().toList()) {
         System.out.printf("--- %s%n%s", log.getFileName(), Files.readString(log));
+      }
+    } finally {
+      for (Volume volume : volumes) {
+        volume.close();
       }
     }
   }
