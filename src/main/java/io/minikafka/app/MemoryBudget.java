@@ -105,6 +105,11 @@ final class MemoryBudget {
     return Math.max(heapBytes - BASE_BYTES, heapBytes / 4) / 100 * share.percent;
   }
 
+  /** The heap for the key map of a compaction, up to the configured size. */
+  long compactionBytes(long configured) {
+    return atMost(bytes(Share.COMPACTION), "storage.compaction-memory-bytes", configured);
+  }
+
   /** For each of the three users of {@link Share#ADMIN}. */
   long adminPartBytes() {
     return bytes(Share.ADMIN) / 3;
