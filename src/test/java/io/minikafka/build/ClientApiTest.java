@@ -3,27 +3,18 @@ package io.minikafka.build;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import japicmp.cmp.JApiCmpArchive;
-import japicmp.cmp.JarArchiveComparator;
-import japicmp.cmp.JarArchiveComparatorOptions;
-import japicmp.model.JApiClass;
-import japicmp.model.JApiCompatibility;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.jar.JarEntry;
 import java.util.jar.JarOutputStream;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javassist.ClassPool;
 import javassist.CtClass;
-import javassist.Modifier;
-import javassist.NotFoundException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,7 +22,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The public client API stays source and binary compatible with every released jar. */
 class ClientApiTest {
-  private static final Path RELEASED = Path.of("src/test/resources/released");
   private static final Path CLASSES = Path.of("target/classes");
   private static final Pattern CLIENT_CLASS =
       Pattern.compile("io/minikafka/((codec|record|protocol|client)/.+|[^/]+)\\.class");
@@ -39,9 +29,9 @@ class ClientApiTest {
   @TempDir Path dir;
 
   @ParameterizedTest
-  @ValueSource(strings = {"0.1.0", "0.2.0"})
+  @ValueSource(strings = {"0.1.0", "0.2.0", "0.3.0"})
   void isCompatibleWith(String release) throws Exception {
-    assertEquals("", incompatibilities(release, currentJar()));
+    assertEquals("", ReleasedApi.incompatibilities("client-" + release, currentJar()));
   }
 
   @Test
@@ -53,7 +43,7 @@ class ClientApiTest {
       Files.write(entries.getPath("io/minikafka/TopicPartition.class"), type.toBytecode());
     }
 
-    String found = incompatibilities("0.2.0", jar);
+    String found = ReleasedApi.incompatibilities("client-0.2.0", jar);
 
     assertTrue(found.contains("io.minikafka.TopicPartition: CONSTRUCTOR_REMOVED"), found);
   }
@@ -71,39 +61,5 @@ class ClientApiTest {
       }
     }
     return jar;
-  }
-
-  private static String incompatibilities(String release, Path jar) throws NotFoundException {
-    File released = RELEASED.resolve("minikafka-client-" + release + ".jar").toFile();
-    List<JApiClass> types =
-        new JarArchiveComparator(new JarArchiveComparatorOptions())
-            .compare(
-                new JApiCmpArchive(released, release), new JApiCmpArchive(jar.toFile(), "current"));
-    StringBuilder report = new StringBuilder();
-    for (JApiClass type : types) {
-      if (type.getOldClass().isPresent() && !isAccessible(type.getOldClass().get())) {
-        continue;
-      }
-      List<JApiCompatibility> parts = new ArrayList<>(List.of(type, type.getSuperclass()));
-      parts.addAll(type.getInterfaces());
-      parts.addAll(type.getConstructors());
-      parts.addAll(type.getMethods());
-      parts.addAll(type.getFields());
-      for (JApiCompatibility part : parts) {
-        for (var change : part.getCompatibilityChanges()) {
-          if (!change.isBinaryCompatible() || !change.isSourceCompatible()) {
-            report.append(
-                "%s: %s in %s%n".formatted(type.getFullyQualifiedName(), change.getType(), part));
-          }
-        }
-      }
-    }
-    return report.toString();
-  }
-
-  /** Types nested in a package-private interface are marked public, but no program can use them. */
-  private static boolean isAccessible(CtClass type) throws NotFoundException {
-    CtClass outer = type.getDeclaringClass();
-    return outer == null || (Modifier.isPublic(outer.getModifiers()) && isAccessible(outer));
   }
 }
