@@ -20,3 +20,24 @@ spec:
           sourceLabels: [namespace, pod]
           separator: /
           targetLabel: instance
+---
+# Finds no target unless components/cluster is installed. Storage nodes serve plain HTTP.
+apiVersion: monitoring.coreos.com/v1
+kind: ServiceMonitor
+metadata:
+  name: minikafka-storage
+spec:
+  selector:
+    matchLabels:
+      app.kubernetes.io/name: minikafka-storage
+  # The rules expect job="minikafka-storage".
+  jobLabel: app.kubernetes.io/name
+  endpoints:
+    - port: http
+      path: /q/metrics
+      interval: 30s
+      relabelings:
+        - action: replace
+          sourceLabels: [namespace, pod]
+          separator: /
+          targetLabel: instance

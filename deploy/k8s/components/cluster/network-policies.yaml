@@ -1,4 +1,4 @@
-# Only brokers and storage nodes reach the storage nodes.
+# Only brokers and storage nodes reach the data on the storage nodes.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
@@ -27,6 +27,13 @@ spec:
       ports:
         - port: 2181
         - port: 2184
+    # Prometheus.
+    - from:
+        - namespaceSelector:
+            matchLabels:
+              kubernetes.io/metadata.name: monitoring
+      ports:
+        - port: 8080
   egress:
     - to:
         - podSelector:
@@ -39,6 +46,8 @@ spec:
         - port: 53
           protocol: TCP
 ---
+# Brokers can reach only the cluster and DNS. This blocks OAuth key servers and schema registries;
+# docs/DEPLOYING.md#outgoing-connections shows how to allow them.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:

@@ -19,3 +19,5 @@ spec:
       port: 2183
     - name: bookie
       port: 2184
+    - name: http
+      port: 8080

@@ -24,6 +24,7 @@ patches:
   - path: statefulset.yaml
   - target:
       kind: ServiceMonitor
+      name: minikafka
     patch: |-
       - op: add
         path: /spec/endpoints/0/scheme

@@ -6,7 +6,8 @@ spec:
   podSelector:
     matchLabels:
       app.kubernetes.io/name: minikafka
-  # There are no egress rules because the broker opens no connections.
+  # Without egress rules, the broker can open no connection. This blocks OAuth key servers and
+  # schema registries; docs/DEPLOYING.md#outgoing-connections shows how to allow them.
   policyTypes:
     - Ingress
     - Egress

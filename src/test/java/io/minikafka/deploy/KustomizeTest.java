@@ -8,10 +8,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -146,10 +148,30 @@ class KustomizeTest {
         components: ['%1$s/components/cluster', '%1$s/components/arbitrary-uid']
         """
             .formatted(root));
-    List<StatefulSet> sets = only(StatefulSet.class, Manifests.resources(build(dir)));
+    List<HasMetadata> resources = Manifests.resources(build(dir));
+    List<StatefulSet> sets = only(StatefulSet.class, resources);
     assertEquals(List.of(2, 3), sets.stream().map(set -> set.getSpec().getReplicas()).toList());
     sets.forEach(set -> assertNull(pod(set).getSecurityContext().getRunAsUser()));
     assertEquals(List.of(), sets.getFirst().getSpec().getVolumeClaimTemplates());
+    assertEquals(
+        List.of("minikafka"),
+        only(GenericKubernetesResource.class, resources).stream()
+            .filter(monitor -> "https".equals(monitor.get("spec", "endpoints", 0, "scheme")))
+            .map(monitor -> monitor.getMetadata().getName())
+            .toList(),
+        "storage nodes serve their metrics without TLS");
+  }
+
+  @Test
+  void theManualsEgressPolicyIsValidAndSelectsOnlyTheBrokers() throws Exception {
+    String yaml = DeployingPage.blocks("yaml").getLast();
+    assertEquals(List.of(), Manifests.problems(yaml));
+    var policy = (NetworkPolicy) Manifests.resources(yaml).getFirst();
+    assertEquals(
+        List.of("minikafka"),
+        selected(
+            policy.getSpec().getPodSelector().getMatchLabels(),
+            Manifests.resources(build(CLUSTER))));
   }
 
   /** Runs the pod's command with a {@code minikafka} that prints its arguments. */

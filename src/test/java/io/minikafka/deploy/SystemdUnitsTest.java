@@ -1,0 +1,23 @@
+package io.minikafka.deploy;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class SystemdUnitsTest {
+  @Test
+  void systemdAcceptsTheManualsUnits(@TempDir Path dir) throws Exception {
+    List<String> units = DeployingPage.blocks("ini");
+    assertEquals(2, units.size());
+    for (String unit : units) {
+      // The program must exist.
+      Files.writeString(dir.resolve("unit.service"), unit.replaceFirst("/opt/\\S+", "/bin/sh"));
+      // Without this option, an unknown key or an invalid value is only a warning.
+      Tools.run(dir, "systemd-analyze", "verify", "--recursive-errors=no", "./unit.service");
+    }
+  }
+}
