@@ -63,10 +63,7 @@ final class EngineSettings {
         descriptors.limit(),
         descriptors.notForLogs(),
         storage.quarantineBytes(),
-        budget.atMost(
-            budget.bytes(Share.COMPACTION),
-            "storage.compaction-memory-bytes",
-            storage.compactionMemoryBytes()),
+        budget.compactionBytes(storage.compactionMemoryBytes()),
         storage.compactionBytesPerSecond(),
         storage.reservedDiskBytes(),
         budget.bytes(Share.PRODUCERS),
