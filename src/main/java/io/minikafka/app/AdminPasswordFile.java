@@ -36,11 +36,26 @@ final class AdminPasswordFile {
     this.surroundings = surroundings;
   }
 
+  /** Throws what {@link #start} would throw. Leaves a pipe unread. */
+  static void check(Path file) {
+    try {
+      if (Files.isRegularFile(file) || Files.isDirectory(file) || !Files.exists(file)) {
+        read(file);
+      }
+    } catch (IOException e) {
+      throw refused(e);
+    }
+  }
+
+  private static StartRefused refused(IOException e) {
+    return new StartRefused("minikafka.security.admin-password-file: " + e.getMessage(), e);
+  }
+
   void start() {
     try {
       load();
     } catch (IOException e) {
-      throw new StartRefused("minikafka.security.admin-password-file: " + e.getMessage(), e);
+      throw refused(e);
     }
     // A pipe can be read only once.
     if (Files.isRegularFile(file)) {
@@ -63,13 +78,18 @@ final class AdminPasswordFile {
     }
   }
 
-  /** Returns whether the password has changed. */
-  private boolean load() throws IOException {
+  private static String read(Path file) throws IOException {
     String password = PasswordFile.read(file);
     Optional<String> error = User.passwordError(password);
     if (error.isPresent()) {
       throw new IOException(file + ": " + error.get());
     }
+    return password;
+  }
+
+  /** Returns whether the password has changed. */
+  private boolean load() throws IOException {
+    String password = read(file);
     byte[] next = Scram.SHA_256.hmac(fingerprintKey, password);
     if (Arrays.equals(next, fingerprint)) {
       return false;

@@ -18,9 +18,8 @@ final class OAuthSetup {
 
   private OAuthSetup() {}
 
-  /** Does not wait for the issuer. */
-  static BearerTokens start(SecuritySettings settings, Security.Surroundings surroundings) {
-    URI url = URI.create(settings.oauthJwksUrl().orElseThrow());
+  /** Reads the files that the settings name, and refuses one that cannot be used. */
+  static void check(SecuritySettings settings) {
     Optional<Path> caFile = settings.oauthCaFile().map(Path::of);
     try {
       if (caFile.isPresent()) {
@@ -29,6 +28,13 @@ final class OAuthSetup {
     } catch (IOException e) {
       throw new StartRefused("minikafka.security.oauth-ca-file: " + e.getMessage(), e);
     }
+  }
+
+  /** Does not wait for the issuer. */
+  static BearerTokens start(SecuritySettings settings, Security.Surroundings surroundings) {
+    check(settings);
+    URI url = URI.create(settings.oauthJwksUrl().orElseThrow());
+    Optional<Path> caFile = settings.oauthCaFile().map(Path::of);
     if (url.getScheme().equals("http")) {
       System.getLogger(OAuthSetup.class.getName())
           .log(

@@ -22,17 +22,34 @@ import java.util.stream.Collectors;
 final class SecuritySetup {
   private SecuritySetup() {}
 
+  /** Throws what {@link #load} would throw for the settings and their files. Starts nothing. */
+  static void check(SecuritySettings settings, KafkaSecurity kafka) {
+    requireSuperUser(settings, kafka);
+    if (settings.enabled()) {
+      settings.adminPasswordFile().map(Path::of).ifPresent(AdminPasswordFile::check);
+    }
+    settings.oauthJwksUrl().ifPresent(_ -> OAuthSetup.check(settings));
+  }
+
+  /** Kafka starts without a superuser, and without strict ACLs none is needed. */
+  private static boolean needsSuperUser(SecuritySettings settings, KafkaSecurity kafka) {
+    return settings.enabled() && settings.aclMode() == AclMode.STRICT && !kafka.enabled();
+  }
+
+  private static void requireSuperUser(SecuritySettings settings, KafkaSecurity kafka) {
+    if (needsSuperUser(settings, kafka)
+        && settings.adminPasswordFile().isEmpty()
+        && superUsers(settings).isEmpty()) {
+      throw new StartRefused(
+          "minikafka.security.enabled needs a superuser: set minikafka.security.admin-password-file or minikafka.security.super-users");
+    }
+  }
+
   static Security load(
       BrokerSettings settings, KafkaSecurity kafka, Security.Surroundings surroundings) {
     Security.Options options = options(settings.security(), kafka);
     Optional<Path> passwordFile = settings.security().adminPasswordFile().map(Path::of);
-    // Kafka starts without a superuser, and without strict ACLs none is needed.
-    boolean needsSuperUser =
-        options.enabled() && options.aclMode() == AclMode.STRICT && !kafka.enabled();
-    if (needsSuperUser && passwordFile.isEmpty() && superUsers(settings.security()).isEmpty()) {
-      throw new StartRefused(
-          "minikafka.security.enabled needs a superuser: set minikafka.security.admin-password-file or minikafka.security.super-users");
-    }
+    requireSuperUser(settings.security(), kafka);
     try {
       Optional<BearerTokens> tokens =
           settings
@@ -44,7 +61,7 @@ final class SecuritySetup {
         kafka.users().forEach(security.users()::configure);
         passwordFile.ifPresent(
             file -> new AdminPasswordFile(file, security.users(), surroundings).start());
-        if (needsSuperUser
+        if (needsSuperUser(settings.security(), kafka)
             && passwordFile.isEmpty()
             && tokens.isEmpty()
             && !security.isSuperUser(Security.ANONYMOUS_USER)
