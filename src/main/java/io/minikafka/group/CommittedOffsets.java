@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.function.Predicate;
 
 /** The committed offsets of one group and the undo data of its last reset. It knows no members. */
@@ -62,6 +63,11 @@ public final class CommittedOffsets {
   /** The number of partitions with a committed offset. */
   public int size() {
     return commits.size();
+  }
+
+  /** The topics with a committed offset. */
+  public List<UUID> topicIds() {
+    return commits.keySet().stream().map(PartitionId::topicId).distinct().toList();
   }
 
   boolean isEmpty() {

@@ -22,7 +22,7 @@ import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import java.util.function.Predicate;
 
-/** Drives the share group "g" on one partition with a fake clock, and keeps its encoded log. */
+/** Drives the share group "g" on one topic with a fake clock, and keeps its encoded log. */
 final class ShareDriver {
   static final int LOCK_MS = 1_000;
   static final int SESSION_MS = 100_000;
@@ -38,12 +38,11 @@ final class ShareDriver {
               GroupConfigKey.SHARE_SESSION_TIMEOUT_MS, "" + SESSION_MS,
               GroupConfigKey.SHARE_PARTITION_MAX_RECORD_LOCKS, "" + MAX_LOCKS,
               GroupConfigKey.SHARE_AUTO_OFFSET_RESET, "earliest"));
-  private static final TopicsView TOPICS =
-      TopicsView.of(List.of(new TopicsView.TopicView("t", PARTITION.topicId(), 1, false)));
 
   final List<GroupRecord> log = new ArrayList<>();
   Consumer<GroupNews> onNews = _ -> {};
   Groups groups;
+  int partitions = 1;
   long logStart;
   long logEnd;
   long nowMs;
@@ -67,7 +66,12 @@ final class ShareDriver {
   void restart() {
     waiting.clear();
     groups = replay();
-    keep(groups.opened(TOPICS, Optional.empty(), nowMs * clockSpeed, nowMs), true);
+    keep(groups.opened(topics(), Optional.empty(), nowMs * clockSpeed, nowMs), true);
+  }
+
+  TopicsView topics() {
+    return TopicsView.of(
+        List.of(new TopicsView.TopicView("t", PARTITION.topicId(), partitions, false)));
   }
 
   /** From the compacted log. */

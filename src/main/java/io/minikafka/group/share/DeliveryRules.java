@@ -5,7 +5,6 @@ import io.minikafka.group.CommittedOffset;
 import io.minikafka.group.DeliveredRange;
 import io.minikafka.group.Footprint;
 import io.minikafka.group.GroupConfig;
-import io.minikafka.group.GroupConfig.OffsetReset;
 import io.minikafka.group.GroupNews;
 import io.minikafka.group.GroupResult.Refused;
 import io.minikafka.group.Turn;
@@ -15,8 +14,6 @@ import io.minikafka.group.share.ShareRequest.Demand;
 import io.minikafka.group.share.ShareResponse.Acquired;
 import io.minikafka.group.share.ShareResponse.LimitReached;
 import io.minikafka.group.share.ShareResponse.Outcome;
-import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -94,46 +91,12 @@ final class DeliveryRules {
     if (group.member(worker.member()) == null) {
       return new ShareResponse.NotMember();
     }
-    Outcome started = startPartitions(demand);
+    Outcome started = new StartOffsets(turn, group).startFor(demand);
     if (started instanceof ShareResponse.TimeLookup) {
       return started;
     }
     Outcome outcome = acquire(worker, demand, demand.partitions());
     return outcome.equals(Acquired.NOTHING) ? started : outcome;
-  }
-
-  /** Gives a start offset to the partitions that have none, and returns what is in the way. */
-  private Outcome startPartitions(Demand demand) {
-    List<PartitionId> byTime = new ArrayList<>();
-    Outcome outcome = Acquired.NOTHING;
-    for (PartitionId id : demand.partitions()) {
-      if (group.offsets.get(id).isPresent() || !turn.table.topics.hasPartition(id)) {
-        continue;
-      }
-      LogBounds log = demand.logs().apply(id).orElse(null);
-      if (log == null) {
-        continue;
-      }
-      Long start =
-          switch (config.shareOffsetReset()) {
-            case OffsetReset.Earliest _ -> Long.valueOf(log.start());
-            case OffsetReset.Latest _ -> Long.valueOf(log.end());
-            case OffsetReset.ByDuration _ -> demand.startOffsets().get(id);
-          };
-      Optional<Refused> full = turn.capacity.checkMemory(group.name, group.offsets.growth(id, ""));
-      if (full.isPresent()) {
-        outcome = new LimitReached(full.get().message());
-      } else if (start == null) {
-        byTime.add(id);
-      } else {
-        group.offsets.commit(turn, id, start, 0, "");
-      }
-    }
-    if (!byTime.isEmpty() && config.shareOffsetReset() instanceof OffsetReset.ByDuration(var age)) {
-      boolean beforeEpoch = age.compareTo(Duration.ofMillis(turn.wallMs)) > 0;
-      return new ShareResponse.TimeLookup(byTime, beforeEpoch ? 0 : turn.wallMs - age.toMillis());
-    }
-    return outcome;
   }
 
   private Outcome acquire(Worker worker, Demand demand, List<PartitionId> partitions) {

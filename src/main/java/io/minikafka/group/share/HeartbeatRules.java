@@ -102,7 +102,8 @@ final class HeartbeatRules {
       group.nextEpoch(turn, member.id() + " changed its subscription");
     }
     group.renew(member.id(), turn.nowMs);
-    boolean send = topics != null || request.epoch() != group.epoch();
+    boolean replayed = group.replayed.remove(member.id());
+    boolean send = replayed || topics != null || request.epoch() != group.epoch();
     return new ShareResponse.Accepted(
         group.epoch(),
         table.config(name).shareHeartbeatMs(),

@@ -16,6 +16,7 @@ import io.minikafka.result.CoordinatorError;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -34,6 +35,12 @@ final class ShareGroup extends Group {
 
   /** The partitions in which this turn may have made records available. */
   final SequencedSet<PartitionId> changed = new LinkedHashSet<>();
+
+  /**
+   * The members that have sent no heartbeat since the log was replayed. Topics may have changed
+   * before that without a new epoch, so their assignment is sent again.
+   */
+  final Set<String> replayed = new HashSet<>();
 
   private final Map<String, ShareMember> members = new TreeMap<>();
   private final Map<String, Long> sessionEndMs = new HashMap<>();
@@ -104,6 +111,7 @@ final class ShareGroup extends Group {
       return growth + after.heapBytes();
     }
     sessionEndMs.remove(id);
+    replayed.remove(id);
     return growth;
   }
 
@@ -113,11 +121,18 @@ final class ShareGroup extends Group {
       nextEpoch(turn, "the group's record was lost from the offsets log");
     }
     members.keySet().forEach(id -> renew(id, turn.nowMs));
+    replayed.addAll(members.keySet());
+    new StartOffsets(turn, this).startAddedPartitions();
   }
 
   @Override
   protected void topicsChanged(Turn turn, Map<String, String> changes) {
     turn.begin(this);
+    if (offsets.topicIds().stream()
+        .flatMap(id -> table.topics.withId(id).stream())
+        .anyMatch(topic -> changes.containsKey(topic.name()))) {
+      new StartOffsets(turn, this).startAddedPartitions();
+    }
     members().stream()
         .flatMap(member -> member.topics().stream())
         .filter(changes::containsKey)

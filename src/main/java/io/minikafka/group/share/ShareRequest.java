@@ -48,7 +48,7 @@ public sealed interface ShareRequest extends KafkaRequest {
    *
    * @param partitions in the order of preference
    * @param startOffsets the result of a {@link ShareResponse.TimeLookup}
-   * @param logs empty for a partition that cannot be read; it must not block
+   * @param logs empty for a partition that does not exist; it must not block
    */
   record Demand(
       List<PartitionId> partitions,

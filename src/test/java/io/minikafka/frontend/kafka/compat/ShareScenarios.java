@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ListGroupsOptions;
@@ -25,6 +26,7 @@ import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.GroupState;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.InvalidRecordStateException;
 import org.apache.kafka.common.protocol.Errors;
@@ -33,6 +35,8 @@ import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Share groups (KIP-932) with KafkaShareConsumer and the admin client. */
 abstract class ShareScenarios extends Scenarios {
@@ -251,6 +255,75 @@ abstract class ShareScenarios extends Scenarios {
     assertEquals(List.of("again#1"), names(take(worker(), 1)));
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"latest", "by_duration:PT5M"})
+  void stoppedWorkerGetsEveryRecordOfAnAddedPartition(String reset) throws Exception {
+    start("share.auto.offset.reset=" + reset);
+    var first = worker();
+    awaitFirstRecord(first);
+    first.close();
+    eventually(GroupState.EMPTY, () -> describe().groupState());
+    List<String> sent = addPartitionWith100Records();
+    // Kafka learns of the partition from the next heartbeat.
+    assertEquals(differs(-1L, 100L), lag(new TopicPartition(topic, 1)));
+    assertEquals(sent, takeFromAddedPartition(worker()));
+  }
+
+  @Test
+  void runningWorkerGetsEveryRecordOfAnAddedPartition() throws Exception {
+    start();
+    var worker = worker("metadata.max.age.ms=100");
+    awaitFirstRecord(worker);
+    // It sends heartbeats, but does not poll until the records are written.
+    assertEquals(addPartitionWith100Records(), takeFromAddedPartition(worker));
+  }
+
+  @Test
+  void partitionThatAResetLeftOutStartsAtItsFirstRecord() throws Exception {
+    start();
+    List<String> sent = addPartitionWith100Records();
+    admin.alterShareGroupOffsets(group, Map.of(partition, 0L)).all().get();
+    assertEquals(sent, takeFromAddedPartition(worker()));
+  }
+
+  private void awaitFirstRecord(KafkaShareConsumer<String, String> worker) throws Exception {
+    var producer = producer();
+    eventually(
+        false,
+        () -> {
+          producer.send(new ProducerRecord<>(topic, "first")).get();
+          return worker.poll(Duration.ofMillis(50)).isEmpty();
+        });
+    commit(worker);
+  }
+
+  /** Returns their names at the first delivery. Their timestamps are old. */
+  private List<String> addPartitionWith100Records() throws Exception {
+    admin.createPartitions(Map.of(topic, NewPartitions.increaseTo(2))).all().get();
+    awaitPartitions(2);
+    var producer = producer();
+    var sent =
+        IntStream.range(0, 100)
+            .mapToObj(i -> producer.send(new ProducerRecord<>(topic, 1, Batches.T0, null, "" + i)))
+            .toList();
+    for (var result : sent) {
+      result.get();
+    }
+    return IntStream.range(0, 100).mapToObj(i -> i + "#1").toList();
+  }
+
+  private List<String> takeFromAddedPartition(KafkaShareConsumer<String, String> worker)
+      throws Exception {
+    List<ConsumerRecord<String, String>> records = new ArrayList<>();
+    eventually(
+        100,
+        () -> {
+          records.addAll(worker.poll(Duration.ofMillis(50)).records(new TopicPartition(topic, 1)));
+          return records.size();
+        });
+    return names(records);
+  }
+
   @Test
   void adminClientManagesAnEmptyGroup() throws Exception {
     start(EARLIEST_FIRST);
@@ -362,9 +435,13 @@ abstract class ShareScenarios extends Scenarios {
 
   /** -1 without an offset. Kafka reports a start offset that may be out of date. */
   private long lag() throws Exception {
+    return lag(partition);
+  }
+
+  private long lag(TopicPartition which) throws Exception {
     var offsets =
         admin.listShareGroupOffsets(Map.of(group, new ListShareGroupOffsetsSpec())).all().get();
-    var info = offsets.get(group).get(partition);
+    var info = offsets.get(group).get(which);
     return info == null ? -1 : info.lag().orElseThrow();
   }
 }

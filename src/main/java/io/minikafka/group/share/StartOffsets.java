@@ -1,0 +1,102 @@
+package io.minikafka.group.share;
+
+import io.minikafka.PartitionId;
+import io.minikafka.group.GroupConfig.OffsetReset;
+import io.minikafka.group.TopicsView.TopicView;
+import io.minikafka.group.Turn;
+import io.minikafka.group.share.ShareRequest.Demand;
+import io.minikafka.group.share.ShareResponse.Acquired;
+import io.minikafka.group.share.ShareResponse.LimitReached;
+import io.minikafka.group.share.ShareResponse.Outcome;
+import io.minikafka.group.share.ShareResponse.TimeLookup;
+import java.time.Duration;
+import java.util.List;
+import java.util.UUID;
+import java.util.function.ToLongFunction;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * Decides where a group starts in the partitions for which it has no offset.
+ *
+ * <p>{@code share.auto.offset.reset} applies only to a topic in which the group has no offset at
+ * all, and then to all its partitions at once. Any other partition without an offset was therefore
+ * added later or left out of a reset. It starts at 0, as in Kafka, so that no record is skipped.
+ */
+final class StartOffsets {
+  private final Turn turn;
+  private final ShareGroup group;
+
+  StartOffsets(Turn turn, ShareGroup group) {
+    this.turn = turn;
+    this.group = group;
+  }
+
+  /**
+   * Starts added partitions without waiting for a fetch, so that lag and resets include them. Those
+   * that do not fit in memory are left to {@link #startFor}.
+   */
+  void startAddedPartitions() {
+    for (TopicView topic : topics(group.offsets.topicIds().stream())) {
+      commit(withoutOffset(topic), _ -> 0);
+    }
+  }
+
+  /** Starts the topics of a fetch, and returns what is in the way. */
+  Outcome startFor(Demand demand) {
+    Outcome outcome = Acquired.NOTHING;
+    Stream<PartitionId> unstarted =
+        demand.partitions().stream().filter(id -> group.offsets.get(id).isEmpty());
+    for (TopicView topic : topics(unstarted.map(PartitionId::topicId).distinct())) {
+      List<PartitionId> partitions = withoutOffset(topic);
+      Outcome started =
+          partitions.size() < topic.partitions()
+              ? commit(partitions, _ -> 0)
+              : startNewTopic(partitions, demand);
+      if (started instanceof TimeLookup) {
+        return started;
+      }
+      outcome = started instanceof LimitReached ? started : outcome;
+    }
+    return outcome;
+  }
+
+  private Outcome startNewTopic(List<PartitionId> partitions, Demand demand) {
+    return switch (turn.table.config(group.name).shareOffsetReset()) {
+      case OffsetReset.Earliest _ ->
+          commit(partitions, id -> demand.logs().apply(id).map(LogBounds::start).orElse(0L));
+      case OffsetReset.Latest _ ->
+          commit(partitions, id -> demand.logs().apply(id).map(LogBounds::end).orElse(0L));
+      case OffsetReset.ByDuration _ when demand.startOffsets().keySet().containsAll(partitions) ->
+          commit(partitions, id -> demand.startOffsets().getOrDefault(id, 0L));
+      case OffsetReset.ByDuration(Duration age) -> {
+        boolean beforeEpoch = age.compareTo(Duration.ofMillis(turn.wallMs)) > 0;
+        yield new TimeLookup(partitions, beforeEpoch ? 0 : turn.wallMs - age.toMillis());
+      }
+    };
+  }
+
+  /** Starts all of the partitions or none. */
+  private Outcome commit(List<PartitionId> partitions, ToLongFunction<PartitionId> start) {
+    long growth = partitions.stream().mapToLong(id -> group.offsets.growth(id, "")).sum();
+    var full = turn.capacity.checkMemory(group.name, growth);
+    if (full.isPresent()) {
+      return new LimitReached(full.get().message());
+    }
+    partitions.forEach(id -> group.offsets.commit(turn, id, start.applyAsLong(id), 0, ""));
+    return Acquired.NOTHING;
+  }
+
+  private List<TopicView> topics(Stream<UUID> ids) {
+    return ids.flatMap(id -> turn.table.topics.withId(id).stream())
+        .filter(topic -> !topic.internal())
+        .toList();
+  }
+
+  private List<PartitionId> withoutOffset(TopicView topic) {
+    return IntStream.range(0, topic.partitions())
+        .mapToObj(number -> new PartitionId(topic.id(), number))
+        .filter(id -> group.offsets.get(id).isEmpty())
+        .toList();
+  }
+}
