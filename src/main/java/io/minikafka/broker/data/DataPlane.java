@@ -48,6 +48,6 @@ public record DataPlane(
   public void stop() {
     security.quotas().stop();
     parkedFetches.stop();
-    var _ = coordinator.stop();
+    var _ = parkedFetches.shareFetches.drain().thenCompose(_ -> coordinator.stop());
   }
 }

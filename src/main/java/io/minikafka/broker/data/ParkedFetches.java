@@ -33,6 +33,7 @@ public final class ParkedFetches {
 
   final FetchSessions sessions;
   final ShareWatches shareWatches = new ShareWatches();
+  final ActiveShareFetches shareFetches = new ActiveShareFetches();
 
   /** {@code sessionBytes} limits the heap of all fetch sessions. */
   public ParkedFetches(int limit, long sessionBytes) {

@@ -36,8 +36,8 @@ import java.util.function.Consumer;
  *   <li>The coordinator applies the acknowledgements and acquires offsets, in one fsync that it
  *       shares with other workers. If there are none, the fetch waits there.
  *   <li>{@link Fetcher} reads the records, like those of any other fetch.
- *   <li>If they differ from the acquired offsets, it notifies the coordinator. A crash before that
- *       costs the unsent records one attempt, and loses nothing.
+ *   <li>If they differ from the acquired offsets, or the read fails, it notifies the coordinator. A
+ *       crash before that costs the unsent records one attempt, and loses nothing.
  * </ol>
  */
 public final class ShareFetch {
@@ -81,6 +81,7 @@ public final class ShareFetch {
   private final ShareSession session;
   private final Session connection;
   private final DataPlane data;
+  private final ActiveShareFetches active;
   private final Request request;
   private final FetchEncoder encoder;
   private final Consumer<Reply<Response>> done;
@@ -96,6 +97,7 @@ public final class ShareFetch {
     this.session = session;
     this.connection = session.connection;
     this.data = connection.data();
+    this.active = data.parkedFetches().shareFetches;
     this.request = request;
     this.encoder = encoder;
     this.done = done;
@@ -119,7 +121,13 @@ public final class ShareFetch {
         checkReadable(id).ifPresentOrElse(why -> fetchErrors.put(id, why), () -> wanted.add(id));
       }
     }
+    active.add(this);
     acquire(acknowledgements, wanted, Map.of());
+  }
+
+  /** Any thread. */
+  void stopWaiting() {
+    connection.peer().execute(session::stopWaiting);
   }
 
   private Result<Target> locate(PartitionId id) {
@@ -153,7 +161,7 @@ public final class ShareFetch {
     var demand =
         new ShareRequest.Demand(
             wanted,
-            request.maxRecords,
+            active.isDraining() ? 0 : request.maxRecords,
             waitMs,
             startOffsets,
             id -> data.topics().partition(id).map(ShareFetch::bounds));
@@ -206,7 +214,7 @@ public final class ShareFetch {
     // Taken before the lookup, so that a record that arrives during it is not skipped.
     Map<PartitionId, Long> starts = new HashMap<>();
     for (PartitionId id : lookup.partitions()) {
-      data.topics().partition(id).ifPresent(found -> starts.put(id, found.highWatermark()));
+      starts.put(id, data.topics().partition(id).map(Partition::highWatermark).orElse(0L));
     }
     OffsetLookup.find(
         data,
@@ -216,15 +224,14 @@ public final class ShareFetch {
               for (int i = 0; i < found.size(); i++) {
                 PartitionId id = lookup.partitions().get(i);
                 if (found.get(i).error() != BrokerError.NONE) {
-                  fetchErrors.put(id, Refusal.of(found.get(i).error(), "The time lookup failed"));
+                  // The topic's other partitions must not wait for this one, nor may it skip
+                  // records.
+                  starts.put(id, 0L);
                 } else if (found.get(i).found().offset() >= 0) {
                   starts.put(id, found.get(i).found().offset());
                 }
               }
-              acquire(
-                  Map.of(),
-                  wanted.stream().filter(id -> !fetchErrors.containsKey(id)).toList(),
-                  starts);
+              acquire(Map.of(), wanted, starts);
             },
             why -> fail(wanted, why)));
   }
@@ -258,11 +265,22 @@ public final class ShareFetch {
         reply -> {
           switch (reply) {
             case Reply.Answer<List<Fetcher.PartitionData>>(var results) -> onRead(results);
-            case Reply.Failure<?>(BrokerError error, String message) ->
-                fail(List.copyOf(reads.keySet()), Refusal.of(error, message));
-            case Reply.Abandoned<?> _ -> abandon();
+            case Reply.Failure<?>(BrokerError error, String message) -> {
+              Runnable fail = () -> fail(List.copyOf(reads.keySet()), Refusal.of(error, message));
+              ask(nothingSent(), _ -> fail.run(), _ -> fail.run());
+            }
+            case Reply.Abandoned<?> _ -> {
+              session.tell(nothingSent());
+              abandon();
+            }
           }
         });
+  }
+
+  private ShareRequest.Adjust nothingSent() {
+    Map<PartitionId, Adjustment> adjustments = new HashMap<>();
+    reads.forEach((id, read) -> adjustments.put(id, read.nothingSent()));
+    return new ShareRequest.Adjust(session.worker, adjustments);
   }
 
   private void onRead(List<Fetcher.PartitionData> results) {
@@ -274,13 +292,19 @@ public final class ShareFetch {
           read.adjustment(request.wholeBatch).ifPresent(one -> adjustments.put(id, one));
         });
     var adjust = new ShareRequest.Adjust(session.worker, adjustments);
-    if (adjustments.values().stream().anyMatch(one -> one.restOfBatch().isPresent())) {
-      ask(adjust, answer -> onAdjusted((ShareResponse.Adjusted) answer), _ -> respond());
+    // A shutdown waits only for responses, so unsent records are returned before this one.
+    if (adjustments.values().stream()
+        .anyMatch(one -> one.restOfBatch().isPresent() || !one.unsent().isEmpty())) {
+      ask(adjust, answer -> onAdjusted((ShareResponse.Adjusted) answer), _ -> respondAfterRead());
       return;
     }
     if (!adjustments.isEmpty()) {
       session.tell(adjust);
     }
+    respondAfterRead();
+  }
+
+  private void respondAfterRead() {
     if (reads.values().stream().anyMatch(ShareRead::madeProgress)) {
       respond();
     } else {
@@ -313,7 +337,7 @@ public final class ShareFetch {
                 ShareRead.append(
                     Objects.requireNonNull(deliveries.get(id)).acquired,
                     new DeliveredRange(rest.first(), rest.end(), 1)));
-    respond();
+    respondAfterRead();
   }
 
   private void ask(ShareRequest event, Consumer<GroupResult> then, Consumer<Refusal> failed) {
@@ -362,10 +386,12 @@ public final class ShareFetch {
   }
 
   private void respond() {
+    active.remove(this);
     done.accept(Reply.answer(new Response(acknowledgementErrors, fetchErrors, deliveries, lockMs)));
   }
 
   private void abandon() {
+    active.remove(this);
     deliveries.values().forEach(delivery -> delivery.records.release());
     done.accept(new Reply.Abandoned<>());
   }

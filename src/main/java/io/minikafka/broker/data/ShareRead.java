@@ -107,6 +107,13 @@ final class ShareRead {
     ranges.add(new DeliveredRange(from, next.end(), next.count()));
   }
 
+  /** What the coordinator must be told if the read has no result. */
+  Adjustment nothingSent() {
+    List<OffsetRange> unsent =
+        acquired.stream().map(range -> new OffsetRange(range.first(), range.end())).toList();
+    return new Adjustment(List.of(), unsent, Optional.empty());
+  }
+
   /** Whether the read got past the first acquired offset. */
   boolean madeProgress() {
     return coveredEnd > first;

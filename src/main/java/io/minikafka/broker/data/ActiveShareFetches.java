@@ -1,0 +1,44 @@
+package io.minikafka.broker.data;
+
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * The share fetches that have no response yet. A shutdown keeps the coordinator running for them,
+ * because each may still have to return records that it acquired and cannot send. Any thread.
+ */
+final class ActiveShareFetches {
+  private final Set<ShareFetch> active = ConcurrentHashMap.newKeySet();
+  private final CompletableFuture<Void> drained = new CompletableFuture<>();
+  private volatile boolean draining;
+
+  /** A fetch is added before it checks {@link #isDraining}, so {@link #drain} misses none. */
+  void add(ShareFetch fetch) {
+    active.add(fetch);
+  }
+
+  void remove(ShareFetch fetch) {
+    active.remove(fetch);
+    completeIfDrained();
+  }
+
+  /** If so, a fetch must not acquire records. */
+  boolean isDraining() {
+    return draining;
+  }
+
+  /** Ends the wait of parked fetches, and completes when every fetch has its response. */
+  CompletableFuture<Void> drain() {
+    draining = true;
+    active.forEach(ShareFetch::stopWaiting);
+    completeIfDrained();
+    return drained;
+  }
+
+  private void completeIfDrained() {
+    if (draining && active.isEmpty()) {
+      drained.complete(null);
+    }
+  }
+}
