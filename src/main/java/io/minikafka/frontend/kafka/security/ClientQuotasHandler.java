@@ -10,15 +10,15 @@ import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
 import io.minikafka.security.Quota;
 import io.minikafka.security.Quotas;
-import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.apache.kafka.common.message.AlterClientQuotasRequestData;
+import org.apache.kafka.common.message.AlterClientQuotasRequestData.EntityData;
 import org.apache.kafka.common.message.AlterClientQuotasRequestData.EntryData;
 import org.apache.kafka.common.message.AlterClientQuotasResponseData;
 import org.apache.kafka.common.message.DescribeClientQuotasRequestData;
@@ -30,7 +30,14 @@ import org.apache.kafka.common.protocol.Errors;
 /** DescribeClientQuotas and AlterClientQuotas, for the byte rates of users. */
 public final class ClientQuotasHandler {
   private static final String USER = "user";
-  private static final Set<String> ENTITY_TYPES = Set.of(USER, "client-id", "ip");
+  private static final String CLIENT_ID = "client-id";
+  private static final String IP = "ip";
+  private static final Set<String> ENTITY_TYPES = Set.of(USER, CLIENT_ID, IP);
+
+  /** The sorted combinations of entity types that Kafka allows. */
+  private static final Set<List<String>> ENTITIES =
+      Set.of(List.of(USER), List.of(CLIENT_ID), List.of(CLIENT_ID, USER), List.of(IP));
+
   private static final String PRODUCE = "producer_byte_rate";
   private static final String FETCH = "consumer_byte_rate";
   private static final byte MATCH_EXACT = 0;
@@ -106,48 +113,77 @@ public final class ClientQuotasHandler {
     CompletableFuture<Void> done = CompletableFuture.completedFuture(null);
     for (EntryData entry : request.entries()) {
       done =
-          done.thenCompose(
-                  _ ->
-                      change(entry)
-                          .compose(
-                              change ->
-                                  quotas.alter(call.caller(), change, request.validateOnly())))
+          done.thenCompose(_ -> alter(entry, request.validateOnly(), call))
               .thenAccept(result -> response.entries().add(altered(entry, result, call)));
     }
     call.respond(done.thenApply(_ -> response));
   }
 
-  private static Result<Quotas.Change> change(EntryData entry) {
-    if (entry.entity().size() != 1 || !entry.entity().getFirst().entityType().equals(USER)) {
-      return invalid("Only quotas of the entity type 'user' are supported");
+  private CompletableFuture<? extends Result<?>> alter(
+      EntryData entry, boolean validateOnly, KafkaCall call) {
+    Optional<String> problem = checkEntity(entry).or(() -> checkOps(entry));
+    if (problem.isPresent()) {
+      return CompletableFuture.completedFuture(
+          Result.refused(BrokerError.INVALID_REQUEST, problem.get()));
     }
-    Map<String, OptionalLong> rates = new HashMap<>();
-    for (var op : entry.ops()) {
-      if (!op.key().equals(PRODUCE) && !op.key().equals(FETCH)) {
-        return invalid(
-            "Unsupported quota '%s'; use %s or %s".formatted(Echo.of(op.key()), PRODUCE, FETCH));
-      }
-      if (!op.remove()
-          && (op.value() < 1 || op.value() % 1 != 0 || op.value() > (double) Long.MAX_VALUE)) {
-        return invalid(op.key() + " must be a positive whole number");
-      }
-      if (rates.put(op.key(), OptionalLong.of(op.remove() ? 0 : (long) op.value())) != null) {
-        return invalid("Duplicate quota key " + op.key());
-      }
+    if (!isUser(entry)) {
+      return CompletableFuture.completedFuture(Result.done(entry));
     }
-    return Result.done(
+    var change =
         new Quotas.Change(
             Optional.ofNullable(entry.entity().getFirst().entityName()),
-            rates.getOrDefault(PRODUCE, OptionalLong.empty()),
-            rates.getOrDefault(FETCH, OptionalLong.empty())));
+            rate(entry, PRODUCE),
+            rate(entry, FETCH));
+    return quotas.alter(call.caller(), change, validateOnly);
   }
 
-  private static Result<Quotas.Change> invalid(String message) {
-    return Result.refused(BrokerError.INVALID_REQUEST, message);
+  private static boolean isUser(EntryData entry) {
+    return entry.entity().size() == 1 && entry.entity().getFirst().entityType().equals(USER);
+  }
+
+  private static Optional<String> checkEntity(EntryData entry) {
+    List<String> types = entry.entity().stream().map(EntityData::entityType).sorted().toList();
+    if (!ENTITIES.contains(types)) {
+      return Optional.of("An entity is a user, a client-id, both of them, or an ip");
+    }
+    return entry.entity().stream().anyMatch(entity -> "".equals(entity.entityName()))
+        ? Optional.of("An entity name must not be empty")
+        : Optional.empty();
+  }
+
+  /** As in Kafka, removing a quota that is not set succeeds. An unsupported one is never set. */
+  private static Optional<String> checkOps(EntryData entry) {
+    Set<String> keys = new HashSet<>();
+    for (var op : entry.ops()) {
+      if (!keys.add(op.key())) {
+        return Optional.of("Duplicate quota key " + Echo.of(op.key()));
+      }
+      if (op.remove()) {
+        continue;
+      }
+      if (!isUser(entry)) {
+        return Optional.of("Only quotas of the entity type 'user' are supported");
+      }
+      if (!op.key().equals(PRODUCE) && !op.key().equals(FETCH)) {
+        return Optional.of(
+            "Unsupported quota '%s'; use %s or %s".formatted(Echo.of(op.key()), PRODUCE, FETCH));
+      }
+      if (op.value() < 1 || op.value() % 1 != 0 || op.value() > (double) Long.MAX_VALUE) {
+        return Optional.of(op.key() + " must be a positive whole number");
+      }
+    }
+    return Optional.empty();
+  }
+
+  private static OptionalLong rate(EntryData entry, String key) {
+    return entry.ops().stream()
+        .filter(op -> op.key().equals(key))
+        .mapToLong(op -> op.remove() ? 0 : (long) op.value())
+        .findFirst();
   }
 
   private static AlterClientQuotasResponseData.EntryData altered(
-      EntryData entry, Result<Quota> result, KafkaCall call) {
+      EntryData entry, Result<?> result, KafkaCall call) {
     var altered = new AlterClientQuotasResponseData.EntryData().setErrorMessage(null);
     for (var entity : entry.entity()) {
       altered
@@ -157,7 +193,7 @@ public final class ClientQuotasHandler {
                   .setEntityType(entity.entityType())
                   .setEntityName(entity.entityName()));
     }
-    if (result instanceof Result.Refused<Quota>(Refusal why)) {
+    if (result instanceof Result.Refused<?>(Refusal why)) {
       altered
           .setErrorCode(call.noteError(KafkaErrors.of(why.error())))
           .setErrorMessage(why.message());

@@ -68,6 +68,13 @@ abstract class ScenarioSuite {
   }
 
   @Nested
+  class Quotas extends QuotaScenarios {
+    Quotas() {
+      super(target);
+    }
+  }
+
+  @Nested
   class Cleanup extends CleanupScenarios {
     Cleanup() {
       super(target);
