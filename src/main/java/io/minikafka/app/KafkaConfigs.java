@@ -1,11 +1,21 @@
 package io.minikafka.app;
 
+import static io.minikafka.group.GroupConfigKey.CONSUMER_HEARTBEAT_INTERVAL_MS;
+import static io.minikafka.group.GroupConfigKey.SHARE_DELIVERY_COUNT_LIMIT;
+import static io.minikafka.group.GroupConfigKey.SHARE_HEARTBEAT_INTERVAL_MS;
+import static io.minikafka.group.GroupConfigKey.SHARE_PARTITION_MAX_RECORD_LOCKS;
+import static io.minikafka.group.GroupConfigKey.SHARE_RECORD_LOCK_DURATION_MS;
+import static io.minikafka.group.GroupConfigKey.SHARE_SESSION_TIMEOUT_MS;
+
 import io.minikafka.app.settings.BrokerSettings;
 import io.minikafka.app.settings.ListenerConfig;
 import io.minikafka.frontend.kafka.KafkaRelease;
 import io.minikafka.frontend.kafka.admin.AdminOptions;
 import io.minikafka.frontend.kafka.admin.AdminOptions.ReadOnly;
+import io.minikafka.group.GroupConfig;
+import io.minikafka.group.GroupConfigKey;
 import io.minikafka.group.consumer.Subscription;
+import io.minikafka.group.share.ShareProtocol;
 import io.minikafka.security.AclMode;
 import io.minikafka.security.Authorizer;
 import io.minikafka.security.Security;
@@ -29,7 +39,10 @@ final class KafkaConfigs {
     return new AdminOptions(
         settings.kafka().maxReplicationFactor(),
         configs.topicDefaults(),
-        Stream.concat(configs.readOnly(settings).stream(), security(settings).stream()).toList());
+        Stream.of(
+                configs.readOnly(settings), groupDefaults(GroupConfig.DEFAULT), security(settings))
+            .flatMap(List::stream)
+            .toList());
   }
 
   private Map<SettingKey, String> topicDefaults() {
@@ -78,6 +91,7 @@ final class KafkaConfigs {
             "kafka.consumer-session-ms",
             settings.kafka().consumerSessionMs()),
         mapped("group.consumer.max.size", "group.max-members", group.maxMembers()),
+        mapped("group.share.max.size", "group.max-members", group.maxMembers()),
         mapped(
             "offsets.retention.check.interval.ms",
             "group.offsets-check-interval-ms",
@@ -105,18 +119,38 @@ final class KafkaConfigs {
             "Set by minikafka.group.offsets-retention-ms."),
         // Kafka 4 has only the feature metadata.version. Older tools read the release from here.
         fixed("inter.broker.protocol.version", KafkaRelease.NAME),
+        // As in Kafka, share groups are announced by the feature share.version instead.
         fixed("group.coordinator.rebalance.protocols", List.of("classic", "consumer")),
         fixed("group.consumer.assignors", Subscription.ASSIGNORS),
-        fixed("group.consumer.migration.policy", "disabled"),
+        fixed("group.consumer.migration.policy", "bidirectional"),
+        fixed("group.share.assignors", List.of(ShareProtocol.ASSIGNOR)),
         fixed("transaction.two.phase.commit.enable", false),
-        fixed("transaction.state.log.replication.factor", (short) 1),
-        fixed("transaction.state.log.min.isr", 1),
+        replicas("transaction.state.log.replication.factor", (short) 1),
+        replicas("transaction.state.log.min.isr", 1),
         fixed("remote.log.storage.system.enable", false),
-        fixed("default.replication.factor", 1),
-        fixed("offsets.topic.replication.factor", (short) 1),
+        replicas("default.replication.factor", 1),
+        replicas("offsets.topic.replication.factor", (short) 1),
         fixed("offsets.topic.num.partitions", 1),
         fixed("delete.topic.enable", true),
         fixed("log.cleaner.enable", true));
+  }
+
+  private static List<ReadOnly> groupDefaults(GroupConfig defaults) {
+    return List.of(
+        groupDefault(CONSUMER_HEARTBEAT_INTERVAL_MS, defaults.consumerHeartbeatMs()),
+        groupDefault(SHARE_SESSION_TIMEOUT_MS, defaults.shareSessionMs()),
+        groupDefault(SHARE_HEARTBEAT_INTERVAL_MS, defaults.shareHeartbeatMs()),
+        groupDefault(SHARE_RECORD_LOCK_DURATION_MS, defaults.shareLockMs()),
+        groupDefault(SHARE_DELIVERY_COUNT_LIMIT, defaults.shareDeliveryLimit()),
+        groupDefault(SHARE_PARTITION_MAX_RECORD_LOCKS, defaults.shareMaxRecordLocks()));
+  }
+
+  private static ReadOnly groupDefault(GroupConfigKey key, int value) {
+    return new ReadOnly(
+        "group." + key.key(),
+        value,
+        key.byDefault(),
+        "The default of the group config " + key.key() + ".");
   }
 
   private static List<ReadOnly> security(BrokerSettings settings) {
@@ -170,6 +204,15 @@ final class KafkaConfigs {
 
   private ReadOnly mapped(String name, String setting, Object value) {
     return new ReadOnly(name, value, builtIn(setting), "Set by minikafka." + setting + ".");
+  }
+
+  /** Tools compare these with the number of brokers, which is 1 for clients of a cluster too. */
+  private static ReadOnly replicas(String name, Number one) {
+    return new ReadOnly(
+        name,
+        one,
+        one.toString(),
+        "No effect. In a cluster, minikafka.cluster.replicas sets the copies.");
   }
 
   private static ReadOnly fixed(String name, Object value) {

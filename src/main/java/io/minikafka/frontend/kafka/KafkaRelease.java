@@ -2,7 +2,7 @@ package io.minikafka.frontend.kafka;
 
 /**
  * The Kafka release that the broker reports to tools, which enable features by it. It is the newest
- * one whose default feature levels the broker has: later releases add share and streams groups.
+ * one whose default feature levels the broker has: later releases add streams groups.
  */
 public final class KafkaRelease {
   public static final String NAME = "4.0-IV3";

@@ -263,6 +263,29 @@ abstract class ConfigScenarios extends Scenarios {
             });
   }
 
+  @Test
+  void fixedBrokerConfigsDescribeTheFeatures() throws Exception {
+    Config config = describe(new ConfigResource(ConfigResource.Type.BROKER, "" + NODE_ID));
+    var expected =
+        parse(
+            "group.consumer.migration.policy=bidirectional",
+            "group.coordinator.rebalance.protocols=classic,consumer" + differs(",streams", ""),
+            "group.consumer.assignors=uniform,range",
+            "group.share.assignors=simple",
+            "group.share.delivery.count.limit=5",
+            "group.share.record.lock.duration.ms=30000",
+            "group.share.partition.max.record.locks=2000",
+            "group.share.session.timeout.ms=45000",
+            "group.share.heartbeat.interval.ms=5000",
+            "group.consumer.heartbeat.interval.ms=5000",
+            "log.cleaner.enable=true",
+            "remote.log.storage.system.enable=false",
+            "transaction.two.phase.commit.enable=false");
+    assertAll(
+        expected.keySet().stream()
+            .map(name -> () -> assertEquals(expected.get(name), config.get(name).value(), name)));
+  }
+
   private Config describe(ConfigResource which) throws Exception {
     return admin
         .describeConfigs(List.of(which), new DescribeConfigsOptions().includeSynonyms(true))
