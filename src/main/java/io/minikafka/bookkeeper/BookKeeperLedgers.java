@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.apache.bookkeeper.client.BookKeeper;
@@ -24,18 +25,20 @@ import org.apache.bookkeeper.client.api.WriteHandle;
  * entries for a slow bookie would queue up in the broker's memory.
  */
 final class BookKeeperLedgers implements Ledgers {
-  private static final String TAG = "minikafka";
+  static final String TAG = "minikafka";
 
   /** A refilled bookie knows a ledger's password only if it is empty. */
   private static final byte[] PASSWORD = new byte[0];
 
   private final BookKeeper client;
   private final StorageOptions options;
+  private final BookieSpace space;
   private final byte[] tag;
   private final long timeoutMs;
 
-  BookKeeperLedgers(BookKeeper client, StorageOptions options) {
+  BookKeeperLedgers(BookKeeper client, StorageOptions options, BookieSpace space) {
     this.client = client;
+    this.space = space;
     this.options = options;
     tag = options.shardPath().getBytes(UTF_8);
     timeoutMs = options.callTimeoutMs();
@@ -55,7 +58,10 @@ final class BookKeeperLedgers implements Ledgers {
             .execute();
     WriteHandle handle = Calls.await(created, timeoutMs, BookKeeperReader::release);
     return new BookKeeperWriter(
-        handle, client.getMainWorkerPool().chooseThread(handle.getId()), timeoutMs);
+        handle,
+        client.getMainWorkerPool().chooseThread(handle.getId()),
+        timeoutMs,
+        space::appended);
   }
 
   @Override
@@ -113,6 +119,11 @@ final class BookKeeperLedgers implements Ledgers {
 
   @Override
   public Space space() throws IOException {
-    return BookieSpace.measure(client, options);
+    return space.measure().orElseThrow(() -> new IOException("too few storage nodes are writable"));
+  }
+
+  @Override
+  public Optional<Space> latestSpace() {
+    return space.latest();
   }
 }

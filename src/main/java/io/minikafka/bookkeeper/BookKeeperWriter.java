@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.IntConsumer;
 import org.apache.bookkeeper.client.api.WriteHandle;
 import org.jspecify.annotations.Nullable;
 
@@ -15,6 +16,7 @@ final class BookKeeperWriter implements LedgerWriter {
   private final WriteHandle handle;
   private final Executor ledgerThread;
   private final long timeoutMs;
+  private final IntConsumer appended;
 
   /** BookKeeper does not know about a timeout here, and would confirm later entries. */
   private volatile @Nullable IOException failure;
@@ -22,8 +24,11 @@ final class BookKeeperWriter implements LedgerWriter {
   /**
    * @param ledgerThread runs the handle's callbacks. An append from another thread can miss the
    *     replacement of a bookie; it then goes to the old one, or never completes.
+   * @param appended told the size of each entry
    */
-  BookKeeperWriter(WriteHandle handle, Executor ledgerThread, long timeoutMs) {
+  BookKeeperWriter(
+      WriteHandle handle, Executor ledgerThread, long timeoutMs, IntConsumer appended) {
+    this.appended = appended;
     this.handle = handle;
     this.ledgerThread = ledgerThread;
     this.timeoutMs = timeoutMs;
@@ -36,6 +41,7 @@ final class BookKeeperWriter implements LedgerWriter {
 
   @Override
   public CompletableFuture<Void> append(byte[] entry) {
+    appended.accept(entry.length);
     CompletableFuture<Void> confirmed = new CompletableFuture<>();
     try {
       ledgerThread.execute(() -> send(entry, confirmed));

@@ -1,43 +1,106 @@
 package io.minikafka.bookkeeper;
 
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.apache.bookkeeper.proto.BookkeeperProtocol.GetBookieInfoRequest.Flags.FREE_DISK_SPACE_VALUE;
 import static org.apache.bookkeeper.proto.BookkeeperProtocol.GetBookieInfoRequest.Flags.TOTAL_DISK_CAPACITY_VALUE;
 
 import io.minikafka.cluster.ledger.Ledgers.Space;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.List;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.LongAdder;
 import org.apache.bookkeeper.client.BookKeeper;
 import org.apache.bookkeeper.client.BookieInfoReader.BookieInfo;
 import org.apache.bookkeeper.client.api.BKException;
 import org.apache.bookkeeper.net.BookieId;
 
-/** Measures the space on the writable bookies that respond. */
+/**
+ * Measures the bookies and the ledgers for the {@link SpaceRule}, and tells the placement policy.
+ * The leader's admission of writes and the cluster's status share one instance. Any thread.
+ */
 final class BookieSpace {
-  private BookieSpace() {}
+  /** A scan of the ledgers is reused for this many times its duration, within the limit. */
+  private static final int SCAN_REUSE_FACTOR = 50;
 
-  static Space measure(BookKeeper client, StorageOptions options) throws IOException {
-    var writable = client.getMetadataClientDriver().getRegistrationClient().getWritableBookies();
-    List<CompletableFuture<Optional<BookieInfo>>> requests =
-        Calls.await(writable, options.callTimeoutMs()).getValue().stream()
-            .map(bookie -> request(client, bookie))
-            .toList();
-    List<BookieInfo> bookies = new ArrayList<>();
-    for (var request : requests) {
-      Calls.await(request, options.callTimeoutMs()).ifPresent(bookies::add);
+  private static final long MAX_SCAN_REUSE_NANOS = SECONDS.toNanos(60);
+  private static final long REUSE_NANOS = MILLISECONDS.toNanos(500);
+
+  private final BookKeeper client;
+  private final StorageOptions options;
+  private final LongAdder appendedBytes = new LongAdder();
+  private volatile Optional<Space> latest = Optional.empty();
+
+  // Guarded by this.
+  private Map<Set<BookieId>, Long> stored = Map.of();
+  private long appendedBytesAtScan;
+  private long rescanAtNanos = System.nanoTime();
+  private long measuredNanos;
+
+  BookieSpace(BookKeeper client, StorageOptions options) {
+    this.client = client;
+    this.options = options;
+  }
+
+  /** Counts an entry that the last scan has not seen. Never blocks. */
+  void appended(int bytes) {
+    appendedBytes.add(bytes);
+  }
+
+  /** Never blocks. */
+  Optional<Space> latest() {
+    return latest;
+  }
+
+  /** Empty if too few bookies are writable and respond. */
+  synchronized Optional<Space> measure() throws IOException {
+    if (latest.isPresent() && System.nanoTime() - measuredNanos < REUSE_NANOS) {
+      return latest;
     }
-    if (bookies.size() < options.replicas()) {
-      throw new IOException("only %d storage nodes are writable".formatted(bookies.size()));
+    var registry = client.getMetadataClientDriver().getRegistrationClient();
+    Map<BookieId, BookieInfo> writable = volumes(await(registry.getWritableBookies()).getValue());
+    client.getClientCtx().getPlacementPolicy().updateBookieInfo(writable);
+    if (writable.size() < options.replicas()) {
+      return Optional.empty();
     }
-    return new Space(
-        fitting(
-            options.replicas(), bookies.stream().mapToLong(BookieInfo::getFreeDiskSpace).toArray()),
-        fitting(
-            options.replicas(),
-            bookies.stream().mapToLong(BookieInfo::getTotalDiskSpace).toArray()));
+    Set<BookieId> lost = new HashSet<>(await(registry.getAllBookies()).getValue());
+    lost.removeAll(writable.keySet());
+    scanIfDue();
+    long recentBytes = appendedBytes.sum() - appendedBytesAtScan;
+    latest =
+        Optional.of(new SpaceRule(options.replicas(), writable, lost, stored, recentBytes).space());
+    measuredNanos = System.nanoTime();
+    return latest;
+  }
+
+  private Map<BookieId, BookieInfo> volumes(Set<BookieId> bookies) throws IOException {
+    Map<BookieId, CompletableFuture<Optional<BookieInfo>>> requests = new HashMap<>();
+    bookies.forEach(bookie -> requests.put(bookie, request(client, bookie)));
+    Map<BookieId, BookieInfo> volumes = new HashMap<>();
+    for (var request : requests.entrySet()) {
+      await(request.getValue()).ifPresent(volume -> volumes.put(request.getKey(), volume));
+    }
+    return volumes;
+  }
+
+  private synchronized void scanIfDue() throws IOException {
+    long began = System.nanoTime();
+    if (began - rescanAtNanos >= 0) {
+      long appended = appendedBytes.sum();
+      stored = LedgerSizes.scan(client, options.callTimeoutMs());
+      appendedBytesAtScan = appended;
+      long now = System.nanoTime();
+      rescanAtNanos = now + Math.min((now - began) * SCAN_REUSE_FACTOR, MAX_SCAN_REUSE_NANOS);
+    }
+  }
+
+  private <T> T await(CompletableFuture<T> call) throws IOException {
+    return Calls.await(call, options.callTimeoutMs());
   }
 
   /** Empty if the bookie does not respond. */

@@ -7,6 +7,7 @@ import io.minikafka.cluster.ledger.Ledgers;
 import io.minikafka.cluster.ledger.RootStore;
 import java.io.Closeable;
 import java.io.IOException;
+import java.util.Optional;
 import org.apache.bookkeeper.client.BKException;
 import org.apache.bookkeeper.client.BookKeeper;
 import org.apache.bookkeeper.common.allocator.OutOfMemoryPolicy;
@@ -26,6 +27,7 @@ public final class StorageClient implements Closeable {
   private final StorageOptions options;
   private final ZooKeeper zk;
   private final BookKeeper bookKeeper;
+  private final BookieSpace space;
   private final StorageNodes nodes;
   private final BrokerRegistry brokers;
 
@@ -33,6 +35,7 @@ public final class StorageClient implements Closeable {
     this.options = options;
     this.zk = zk;
     this.bookKeeper = bookKeeper;
+    this.space = new BookieSpace(bookKeeper, options);
     this.nodes = new StorageNodes(zk, bookKeeper, options);
     this.brokers = new BrokerRegistry(zk, options.shardPath());
   }
@@ -107,6 +110,7 @@ public final class StorageClient implements Closeable {
     conf.setRecoveryReadBatchSize(4);
     conf.setFirstSpeculativeReadTimeout(200);
     conf.setReorderReadSequenceEnabled(true);
+    conf.setEnsemblePlacementPolicy(FreeSpacePlacement.class);
     conf.setNumIOThreads(1);
     conf.setNumWorkerThreads(2);
     // Its setter writes another property.
@@ -117,7 +121,12 @@ public final class StorageClient implements Closeable {
   }
 
   public Ledgers ledgers() {
-    return new BookKeeperLedgers(bookKeeper, options);
+    return new BookKeeperLedgers(bookKeeper, options, space);
+  }
+
+  /** The figure by which the leader admits writes. Empty if too few nodes are writable. */
+  public Optional<Ledgers.Space> space() throws IOException {
+    return space.measure();
   }
 
   public StorageNodes nodes() {

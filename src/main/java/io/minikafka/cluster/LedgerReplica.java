@@ -41,6 +41,7 @@ public final class LedgerReplica implements Replica {
   private final Lifecycle lifecycle;
   private final RootRecord root;
   private final FileStore store;
+  private final StorageSpace space;
   private final Replayer replayer;
   private final LogFollower follower;
 
@@ -81,6 +82,7 @@ public final class LedgerReplica implements Replica {
             around.ledgers(),
             settings.readCacheBytes(),
             lifecycle);
+    this.space = new StorageSpace(around.ledgers(), store);
     this.replayer = new Replayer(store);
     this.follower = new LogFollower(around.ledgers(), root, replayer, lifecycle);
   }
@@ -104,6 +106,7 @@ public final class LedgerReplica implements Replica {
   @Override
   public synchronized Disk takeOver() throws IOException {
     requireStandby();
+    space.prepare();
     if (!root.refresh()) {
       createRoot();
     }
@@ -115,7 +118,7 @@ public final class LedgerReplica implements Replica {
     }
     LedgerWriter writer = around.ledgers().create();
     if (!root.replace(root.current().withLog(writer.id()))) {
-      // The ledger is left for the leader's next snapshot to delete.
+      // The ledger is left for the leader to delete.
       writer.close();
       throw new IOException("another broker changed the root record during the takeover");
     }
@@ -132,9 +135,9 @@ public final class LedgerReplica implements Replica {
       root.replace(Root.empty(around.wallClock().millis()));
     }
     if (!root.refresh()) {
-      throw lifecycle.fail(
-          "the cluster has %d ledgers but no root record; restore ZooKeeper's data, or use another cluster ID"
-              .formatted(ledgers));
+      // Not fatal: the broker stays up, so that the cluster's status can name the problem.
+      throw new IOException(
+          "the cluster has %d ledgers but no root record; see docs/RECOVERY.md".formatted(ledgers));
     }
   }
 
@@ -147,7 +150,6 @@ public final class LedgerReplica implements Replica {
             settings.maxQueuedBytes(),
             around.timers(),
             lifecycle);
-    StorageSpace space = new StorageSpace(around.ledgers(), store);
     Disk disk =
         new ReplicatedDisk(
             settings.dataDir(), store, started, space, settings.activeBytes(), settings.maxFiles());

@@ -88,6 +88,42 @@ class FailoverSimulationTest {
     assertTrue(idle.lateDeletions > 0, "a deposed leader never deleted anything");
   }
 
+  /** Such a leader also deletes archives that the latest snapshot still lists. */
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void aLeaderThatIsLowOnSpaceDeletesNothingThatIsNeeded(long seed) throws IOException {
+    Brokers lowOnSpace =
+        storage ->
+            broker(
+                storage.new Client() {
+                  @Override
+                  public Space space() {
+                    return new Space(0, 1 << 30, 1 << 30);
+                  }
+                });
+    List<String> steps = crashAtEveryStep(lowOnSpace, seed, SMALL_WRITES);
+    assertTrue(Collections.frequency(steps, "after list") > 5, "only snapshots listed ledgers");
+    deposeAtEveryStep(lowOnSpace, seed, false);
+  }
+
+  /** The new ledger of a takeover is not in the root record yet, so it looks obsolete. */
+  @Test
+  void aTakeoverFailsIfTheLeaderHasFoundItsLedgerObsolete() throws IOException {
+    MemoryStorage storage = new MemoryStorage();
+    SimBroker old = new SimBroker(storage);
+    put(old.replica.takeOver(), DATA.resolve("before"), bytes(1, 10));
+    SimBroker next = new SimBroker(storage);
+    next.client.observe(
+        step -> {
+          if (step.equals("after create")) {
+            old.advance(0);
+          }
+        });
+    assertThrows(IOException.class, next.replica::takeOver);
+    next.client.observe(_ -> {});
+    assertEquals(bytes(1, 10), contents(next.replica.takeOver(), DATA).get("before"));
+  }
+
   @ParameterizedTest
   @MethodSource("seeds")
   void aFailedOrUnansweredCallAtAnyStepLosesNothing(long seed) throws IOException {

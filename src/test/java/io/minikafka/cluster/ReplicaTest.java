@@ -191,7 +191,8 @@ class ReplicaTest {
     storage.loseRoot();
     assertFatal(standby, "ZooKeeper has lost data", standby.replica::takeOver);
     SimBroker fresh = new SimBroker(storage);
-    assertFatal(fresh, "but no root record", fresh.replica::takeOver);
+    String refusal = assertThrows(IOException.class, fresh.replica::takeOver).getMessage();
+    assertTrue(refusal.contains("but no root record"), refusal);
     assertEquals(ledgers, storage.ledgerIds());
   }
 

@@ -43,6 +43,9 @@ final class FileTree {
   private final Namespace names = new Namespace();
   private final Set<FileNode> deletedInUse = new HashSet<>();
 
+  /** Archive ledgers of files that were changed since. Replay reads them to repeat the change. */
+  private final Set<Long> changedArchives = new HashSet<>();
+
   /** Files that are both cached and archived, oldest archive first. */
   private final SequencedSet<FileNode> evictable = new LinkedHashSet<>();
 
@@ -170,6 +173,10 @@ final class FileTree {
   }
 
   private synchronized void changed(FileNode file, long length, Operation operation) {
+    Archive archive = file.archive;
+    if (archive != null) {
+      changedArchives.add(archive.ledger());
+    }
     file.changes = file.changes + 1;
     update(file, length, file.cached, null);
     log(file, operation);
@@ -242,6 +249,25 @@ final class FileTree {
       }
     }
     return ledgers;
+  }
+
+  /** The archive ledgers that a broker reads if it replays the log to its end and serves. */
+  synchronized Set<Long> neededArchives() {
+    Set<Long> ledgers = new HashSet<>(changedArchives);
+    names.forEachDirectory(
+        (_, directory) -> {
+          for (Node node : directory.nodes) {
+            if (node instanceof FileNode file && file.archive != null) {
+              ledgers.add(file.archive.ledger());
+            }
+          }
+        });
+    return ledgers;
+  }
+
+  /** Replay now starts from a snapshot that lists only these archives. */
+  synchronized void snapshotPublished(Set<Long> archiveLedgers) {
+    changedArchives.retainAll(archiveLedgers);
   }
 
   /** Deletes the cache files that earlier calls have dropped. Call it without the monitor. */

@@ -3,25 +3,39 @@ package io.minikafka.cluster.disk;
 import io.minikafka.cluster.ledger.Ledgers;
 import io.minikafka.log.file.FreeSpace;
 import java.io.IOException;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How much more the cluster can store. Freeing space takes a snapshot, and full storage nodes
- * refuse that too, so the space for one is never offered to the engine. Any thread.
+ * How much more the cluster can store. Archives and snapshots copy the unarchived bytes before the
+ * log that holds them can be deleted, so the space for that is never offered to the engine. Any
+ * thread.
  */
 public final class StorageSpace {
-  private static final int RESERVED_PERCENT = 15;
   private static final int LOW_PERCENT = 10;
 
   private final Ledgers ledgers;
   private final FileStore store;
 
-  /** Null until the first measurement, which a takeover does not wait for. */
+  /** Null until a measurement has succeeded. */
   private volatile Ledgers.@Nullable Space measured;
 
   public StorageSpace(Ledgers ledgers, FileStore store) {
     this.ledgers = ledgers;
     this.store = store;
+  }
+
+  /**
+   * Gives a new leader a figure before its first write. A standby's status checks have usually left
+   * one, so a failover does not wait for the nodes.
+   */
+  public void prepare() {
+    try {
+      Optional<Ledgers.Space> latest = ledgers.latestSpace();
+      measured = latest.isPresent() ? latest.get() : ledgers.space();
+    } catch (IOException _) {
+      // The takeover reports what is wrong with the nodes, and maintenance measures again.
+    }
   }
 
   /** Asks the storage nodes; blocks. */
@@ -40,6 +54,19 @@ public final class StorageSpace {
     return forProducers < space.totalBytes() / 100 * LOW_PERCENT;
   }
 
+  /**
+   * What archives and snapshots may write now.
+   *
+   * @param useReserve whether they may exceed the free space, because nothing else frees any
+   */
+  public long backgroundBytes(boolean useReserve) {
+    Ledgers.Space space = measured;
+    if (space == null) {
+      return Long.MAX_VALUE;
+    }
+    return Math.max(space.freeBytes(), useReserve ? space.reserveBytes() : 0);
+  }
+
   public long totalBytes() throws IOException {
     Ledgers.Space space = measured;
     return space == null ? store.volumeBytes() : space.totalBytes();
@@ -54,9 +81,8 @@ public final class StorageSpace {
     return spareBytes(space, store.usage().unarchivedBytes());
   }
 
-  /** The free space, less what the next snapshot and the storage nodes' own compaction need. */
+  /** The free space, less what the next snapshot needs. */
   public static long spareBytes(Ledgers.Space space, long unarchivedBytes) {
-    long reserved = space.totalBytes() / 100 * RESERVED_PERCENT + unarchivedBytes;
-    return Math.max(0, space.freeBytes() - reserved);
+    return Math.max(0, space.freeBytes() - unarchivedBytes);
   }
 }

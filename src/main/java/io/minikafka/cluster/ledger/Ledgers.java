@@ -1,6 +1,7 @@
 package io.minikafka.cluster.ledger;
 
 import java.io.IOException;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -48,11 +49,21 @@ public interface Ledgers {
   /** The space on the storage nodes. Called about once a second; may be a few seconds old. */
   Space space() throws IOException;
 
+  /** The last result of {@link #space} on this connection, if it keeps one. Never blocks. */
+  default Optional<Space> latestSpace() {
+    return Optional.empty();
+  }
+
   /**
-   * Storage space in bytes of entries, that is, divided by the number of copies.
+   * Storage space in bytes of entries, that is, counting all copies once.
    *
-   * @param freeBytes what can be appended before too few nodes are writable
+   * @param freeBytes what can be appended while the loss of any one node can still be repaired
    * @param totalBytes the same if the nodes were empty
+   * @param reserveBytes what work that frees space may append, even if nothing is free
    */
-  record Space(long freeBytes, long totalBytes) {}
+  record Space(long freeBytes, long totalBytes, long reserveBytes) {
+    public Space(long freeBytes, long totalBytes) {
+      this(freeBytes, totalBytes, 0);
+    }
+  }
 }

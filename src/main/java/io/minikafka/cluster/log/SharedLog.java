@@ -270,6 +270,21 @@ public final class SharedLog {
     }
   }
 
+  /**
+   * Writes the root record again, unchanged. A takeover that has already read it then fails, so no
+   * ledger that another broker has created so far can become a part of the log.
+   */
+  public void reassertLeadership() throws IOException {
+    synchronized (chainLock) {
+      lifecycle.check();
+      try {
+        update(root.current());
+      } catch (IOException e) {
+        throw lifecycle.fail("cannot update the root record", e);
+      }
+    }
+  }
+
   /** Makes everything added so far durable, closes the ledger and ends the replica. */
   public void close() throws IOException {
     synchronized (chainLock) {

@@ -7,6 +7,7 @@ import io.minikafka.Timers;
 import io.minikafka.cluster.disk.FileCopy;
 import io.minikafka.cluster.disk.FileSelector;
 import io.minikafka.cluster.disk.FileStore;
+import io.minikafka.cluster.disk.NeededArchives;
 import io.minikafka.cluster.disk.StorageSpace;
 import io.minikafka.cluster.format.Root;
 import io.minikafka.cluster.ledger.Ledgers;
@@ -28,6 +29,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides, once a second, what the leader archives, snapshots, evicts and deletes. Archives and
  * snapshots never overlap, which {@link Snapshotter} relies on. Failed work is tried again later.
+ *
+ * <p>Archives and snapshots write a copy before they free anything. They exceed the free space only
+ * when no obsolete ledger is left to delete, and then only by the storage nodes' reserve.
  */
 public final class Maintenance {
   private static final System.Logger LOG = System.getLogger(Maintenance.class.getName());
@@ -41,7 +45,7 @@ public final class Maintenance {
   /** Standbys get this fraction of the deletion delay when space is low. */
   private static final int LOW_SPACE_DELAY_DIVISOR = 10;
 
-  /** Of the storage nodes' capacity, for one snapshot; a third of their reserve. */
+  /** Of the storage nodes' capacity, for one round of rewriting sparse archives. */
   private static final int REWRITE_PERCENT = 5;
 
   /** See the fields of the same names in {@code ReplicaSettings}. */
@@ -68,9 +72,12 @@ public final class Maintenance {
 
   private long measureAtNanos;
   private long scannedPosition = -1;
-  private long deletedBytesAtSnapshot;
-  private boolean hasTakenSnapshot;
+  private boolean hasSearched;
+  private boolean hasRewrittenSinceSearch;
+  private long deletedBytesAtSearch;
+  private long deletedBytesAtRewrite = -1;
   private boolean hasSparseArchives;
+  private boolean waitsForSpace;
 
   public Maintenance(
       Settings settings, Parts parts, InstantSource wallClock, Timers timers, Executor executor) {
@@ -81,8 +88,10 @@ public final class Maintenance {
     this.executor = executor;
     this.selector = new FileSelector(parts.store);
     this.archiver = new Archiver(parts.ledgers, parts.log, this::whileBusy);
-    this.snapshotter = new Snapshotter(parts.ledgers, parts.log, selector, this::whileBusy);
-    this.obsolete = new ObsoleteLedgers(parts.ledgers);
+    NeededArchives archives = new NeededArchives(parts.store);
+    this.snapshotter =
+        new Snapshotter(parts.ledgers, parts.log, selector, archives, this::whileBusy);
+    this.obsolete = new ObsoleteLedgers(parts.ledgers, parts.root, parts.log, archives);
     this.measureAtNanos = timers.nanoTime();
   }
 
@@ -112,6 +121,35 @@ public final class Maintenance {
       }
     }
     parts.store.evict();
+  }
+
+  /** Archives the files now, and closes them in any case. Only on this object's executor. */
+  public void archive(List<FileCopy> files) throws IOException {
+    try {
+      requireSpace(files.stream().mapToLong(FileCopy::length).sum());
+    } catch (IOException e) {
+      files.forEach(FileCopy::close);
+      throw e;
+    }
+    hasRewrittenSinceSearch = true;
+    archiver.archive(files, 0);
+  }
+
+  /** Takes a snapshot now. Only on this object's executor. */
+  public void snapshot() throws IOException {
+    requireSpace(parts.store.usage().unarchivedBytes());
+    archiver.archive(selector.sealed(), 0);
+    takeSnapshot();
+  }
+
+  private void requireSpace(long bytes) throws IOException {
+    if (bytes > parts.space.backgroundBytes(/* useReserve= */ true)) {
+      throw new IOException("the storage nodes have no space for %,d bytes".formatted(bytes));
+    }
+  }
+
+  private void takeSnapshot() throws IOException {
+    obsolete.add(snapshotter.take(wallClock.millis()), timers.nanoTime());
   }
 
   private void archiveForSpace() throws IOException {
@@ -155,6 +193,7 @@ public final class Maintenance {
 
   private void deleteObsolete() throws IOException {
     measure();
+    searchIfDue();
     long delayNanos = MILLISECONDS.toNanos(settings.deleteDelayMs);
     if (parts.space.isLow()) {
       delayNanos /= LOW_SPACE_DELAY_DIVISOR;
@@ -163,52 +202,106 @@ public final class Maintenance {
         timers.nanoTime() - delayNanos, selector.ledgersOfDeletedFiles(), this::whileBusy);
   }
 
+  /** Snapshots find obsolete ledgers too, but they are rare and need space. */
+  private void searchIfDue() throws IOException {
+    long deletedBytes = parts.store.usage().deletedArchiveBytes();
+    if (!hasSearched) {
+      // Standbys have had the time since the snapshot. If the delay began again with each leader,
+      // leaders that keep crashing would never delete anything.
+      long ageMs = Math.clamp(snapshotAgeMs(), 0, settings.deleteDelayMs);
+      obsolete.search(timers.nanoTime() - MILLISECONDS.toNanos(ageMs));
+    } else if ((deletedBytes != deletedBytesAtSearch || hasRewrittenSinceSearch) && mustFree()) {
+      obsolete.search(timers.nanoTime());
+    } else {
+      return;
+    }
+    hasSearched = true;
+    hasRewrittenSinceSearch = false;
+    deletedBytesAtSearch = deletedBytes;
+  }
+
+  /** Whether space is low, and waiting will not free any. */
+  private boolean mustFree() {
+    return parts.space.isLow() && !hasDeletable();
+  }
+
+  private boolean hasDeletable() {
+    return obsolete.hasDeletable(selector.ledgersOfDeletedFiles());
+  }
+
   private void copy() throws IOException {
     long position = parts.log.end();
-    boolean snapshot = isSnapshotDue();
-    if (snapshot || position != scannedPosition) {
+    long budgetBytes = parts.space.backgroundBytes(hasSearched && !hasDeletable());
+    long unarchivedBytes = parts.store.usage().unarchivedBytes();
+    boolean fits = unarchivedBytes <= budgetBytes;
+    boolean due = isSnapshotDue();
+    reportWait(due && !fits && !hasDeletable(), unarchivedBytes);
+    boolean snapshot = due && fits;
+    if (snapshot || (fits && position != scannedPosition)) {
       boolean urgent = snapshot || parts.store.needsArchiving();
       archiver.archive(selector.sealed(), urgent ? 0 : Archiver.LEDGER_BYTES);
       scannedPosition = position;
     }
-    if (snapshot) {
+    if (snapshot || (mayHaveSparseArchives() && mustFree())) {
+      long leftBytes = fits ? budgetBytes - unarchivedBytes : budgetBytes;
       // An unreadable archive must not stop snapshots, or the log would grow for ever.
-      attempt("rewrite sparse archives", this::rewriteSparseArchives);
-      long deletedBytes = parts.store.usage().deletedArchiveBytes();
-      obsolete.add(snapshotter.take(wallClock.millis()), timers.nanoTime());
-      deletedBytesAtSnapshot = deletedBytes;
-      hasTakenSnapshot = true;
+      attempt("rewrite sparse archives", () -> rewriteSparseArchives(leftBytes));
+    }
+    if (snapshot) {
+      takeSnapshot();
     }
     parts.store.evict();
   }
 
-  /**
-   * Rewrites only a part. The originals stay until after the snapshot, so the copies must fit the
-   * reserve of a full cluster, and new segments wait meanwhile.
-   */
-  private void rewriteSparseArchives() throws IOException {
-    long enoughBytes =
+  private void reportWait(boolean waits, long unarchivedBytes) {
+    if (waits && !waitsForSpace) {
+      LOG.log(
+          Level.WARNING,
+          "The storage nodes have no space for a snapshot of {0} bytes; delete data or add a storage node",
+          unarchivedBytes);
+    }
+    waitsForSpace = waits;
+  }
+
+  private boolean mayHaveSparseArchives() {
+    return hasSparseArchives || parts.store.usage().deletedArchiveBytes() != deletedBytesAtRewrite;
+  }
+
+  /** Rewrites only a part: the originals stay for a while, and new segments wait meanwhile. */
+  private void rewriteSparseArchives(long budgetBytes) throws IOException {
+    long roundBytes =
         Math.min(settings.snapshotBytes, parts.space.totalBytes() / 100 * REWRITE_PERCENT);
+    // The selection ends with a whole ledger, so it can exceed what was asked for.
+    long enoughBytes = Math.max(1, Math.min(roundBytes, budgetBytes / 2));
+    deletedBytesAtRewrite = parts.store.usage().deletedArchiveBytes();
     List<FileCopy> files = selector.inSparseArchives(enoughBytes);
-    hasSparseArchives = false;
-    archiver.archive(files, 0);
-    hasSparseArchives = files.stream().mapToLong(FileCopy::length).sum() >= enoughBytes;
+    long bytes = files.stream().mapToLong(FileCopy::length).sum();
+    if (bytes > budgetBytes) {
+      files.forEach(FileCopy::close);
+    } else {
+      hasSparseArchives = false;
+      hasRewrittenSinceSearch |= bytes > 0;
+      archiver.archive(files, 0);
+    }
+    hasSparseArchives = bytes >= enoughBytes;
   }
 
   private boolean isSnapshotDue() throws IOException {
     Root.Snapshot last = parts.root.current().snapshot();
     long logBytes = parts.log.end() - last.logPosition();
     // The previous leader's clock may have been ahead.
-    long ageMs = Math.abs(wallClock.millis() - last.timeMs());
+    long ageMs = Math.abs(snapshotAgeMs());
     boolean useful = logBytes > 0 || hasSparseArchives || ageMs >= IDLE_SNAPSHOT_MS;
     if (logBytes >= settings.snapshotBytes || (ageMs >= settings.snapshotIntervalMs && useful)) {
       return true;
     }
-    long freedBytes = logBytes + parts.store.usage().deletedArchiveBytes() - deletedBytesAtSnapshot;
-    // Only a snapshot finds the ledgers that the previous leader had not deleted yet.
-    return parts.space.isLow()
-        && (!hasTakenSnapshot || hasSparseArchives || freedBytes > parts.space.totalBytes() / 100)
-        && !obsolete.hasDeletable(selector.ledgersOfDeletedFiles());
+    // A snapshot frees the log, and what was deleted from the previous snapshot.
+    long freedBytes = Math.max(logBytes, last.bytes() - parts.store.usage().unarchivedBytes());
+    return logBytes > 0 && freedBytes > parts.space.totalBytes() / 100 && mustFree();
+  }
+
+  private long snapshotAgeMs() {
+    return wallClock.millis() - parts.root.current().snapshot().timeMs();
   }
 
   /** Keeps the limits in force during work that takes longer than the interval. */

@@ -3,6 +3,7 @@ package io.minikafka.cluster.snapshot;
 import io.minikafka.cluster.disk.Capture;
 import io.minikafka.cluster.disk.FileCopy;
 import io.minikafka.cluster.disk.FileSelector;
+import io.minikafka.cluster.disk.NeededArchives;
 import io.minikafka.cluster.format.LogEntry;
 import io.minikafka.cluster.format.Operation;
 import io.minikafka.cluster.format.Root;
@@ -36,10 +37,16 @@ final class Snapshotter {
   private final Ledgers ledgers;
   private final SharedLog log;
   private final FileSelector selector;
+  private final NeededArchives archives;
   private final LedgerOutput.Progress progress;
 
   Snapshotter(
-      Ledgers ledgers, SharedLog log, FileSelector selector, LedgerOutput.Progress progress) {
+      Ledgers ledgers,
+      SharedLog log,
+      FileSelector selector,
+      NeededArchives archives,
+      LedgerOutput.Progress progress) {
+    this.archives = archives;
     this.ledgers = ledgers;
     this.log = log;
     this.selector = selector;
@@ -56,7 +63,9 @@ final class Snapshotter {
       log.awaitConfirmed(log.end());
       log.publish(snapshot);
       LOG.log(Level.DEBUG, () -> "Published a snapshot in ledger " + snapshot.ledger());
-      obsolete.removeAll(capture.archiveLedgers());
+      Set<Long> listed = capture.archiveLedgers();
+      archives.snapshotPublished(listed);
+      obsolete.removeAll(listed);
       return obsolete;
     }
   }

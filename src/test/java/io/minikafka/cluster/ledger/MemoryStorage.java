@@ -247,7 +247,13 @@ public final class MemoryStorage {
 
     @Override
     public Space space() throws IOException {
-      return call("space", () -> new Space(Math.max(0, totalBytes - usedBytes), totalBytes));
+      return call(
+          "space",
+          () -> {
+            long limit = totalBytes / 100 * 85;
+            long reserve = Math.max(0, totalBytes - usedBytes) / 2;
+            return new Space(Math.max(0, limit - usedBytes), limit, reserve);
+          });
     }
 
     @Override
