@@ -237,3 +237,61 @@ spec:
           annotations:
             summary: The cluster is near its limit of files.
             runbook: docs/MONITORING.md#minikafkafilelimit
+    # From the storage nodes themselves, so these also work while no broker runs.
+    - name: minikafka-storage
+      rules:
+        - alert: MinikafkaStorageNodeUnreachable
+          expr: up{job="minikafka-storage"} == 0
+          for: 5m
+          labels:
+            severity: warning
+          annotations:
+            summary: Prometheus cannot scrape a storage node.
+            runbook: docs/MONITORING.md#minikafkastoragenodeunreachable
+        - alert: MinikafkaStorageNodeAwaitsConsent
+          expr: minikafka_storage_node_awaiting_consent == 1
+          labels:
+            severity: critical
+          annotations:
+            summary: A storage node waits for an operator to accept a loss of data.
+            runbook: docs/MONITORING.md#minikafkastoragenodeawaitsconsent
+        - alert: MinikafkaStorageNodeNoQuorum
+          expr: minikafka_storage_node_zookeeper_quorum == 0
+          for: 1m
+          labels:
+            severity: critical
+          annotations:
+            summary: A storage node has no ZooKeeper quorum.
+            runbook: docs/MONITORING.md#minikafkastoragenodenoquorum
+        - alert: MinikafkaStorageNodeNotReady
+          expr: minikafka_storage_node_ready == 0
+          for: 30m
+          labels:
+            severity: warning
+          annotations:
+            summary: A storage node has not been ready for 30 minutes.
+            runbook: docs/MONITORING.md#minikafkastoragenodenotready
+        - alert: MinikafkaStorageNodeDiskLow
+          expr: minikafka_storage_node_disk_free_bytes / minikafka_storage_node_disk_total_bytes < 0.15
+          for: 5m
+          labels:
+            severity: warning
+          annotations:
+            summary: Less than 15% of a storage node's volume is free.
+            runbook: docs/MONITORING.md#minikafkastoragenodedisklow
+        - alert: MinikafkaStorageNodeSlow
+          expr: rate(minikafka_storage_node_write_seconds_sum[5m]) / rate(minikafka_storage_node_write_seconds_count[5m]) > 0.25
+          for: 10m
+          labels:
+            severity: warning
+          annotations:
+            summary: A storage node takes more than 250 ms per write.
+            runbook: docs/MONITORING.md#minikafkastoragenodeslow
+        - alert: MinikafkaStorageNodeHeapHigh
+          expr: jvm_memory_used_bytes{job="minikafka-storage",area="heap"} / jvm_memory_max_bytes > 0.9
+          for: 15m
+          labels:
+            severity: warning
+          annotations:
+            summary: A storage node's heap is more than 90% full.
+            runbook: docs/MONITORING.md#minikafkastoragenodeheaphigh

@@ -250,6 +250,68 @@ tests:
       - expr: count by (cluster_id) (ALERTS{alertname="MinikafkaFileLimit",alertstate="firing"})
         eval_time: 1h
         exp_samples: [{labels: '{cluster_id="broken"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'up{job="minikafka-storage",instance="healthy"}', values: 1x57 0x2}
+      - {series: 'up{job="minikafka-storage",instance="broken"}', values: 0x60}
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="MinikafkaStorageNodeUnreachable",alertstate="firing"})
+        eval_time: 1h
+        exp_samples: [{labels: '{instance="broken"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'minikafka_storage_node_awaiting_consent{instance="healthy"}', values: 0x60}
+      - {series: 'minikafka_storage_node_awaiting_consent{instance="broken"}', values: 1x60}
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="MinikafkaStorageNodeAwaitsConsent",alertstate="firing"})
+        eval_time: 1h
+        exp_samples: [{labels: '{instance="broken"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'minikafka_storage_node_zookeeper_quorum{instance="healthy"}', values: 1x59 0}
+      - {series: 'minikafka_storage_node_zookeeper_quorum{instance="broken"}', values: 0x60}
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="MinikafkaStorageNodeNoQuorum",alertstate="firing"})
+        eval_time: 1h
+        exp_samples: [{labels: '{instance="broken"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'minikafka_storage_node_ready{instance="healthy"}', values: 1x40 0x19}
+      - {series: 'minikafka_storage_node_ready{instance="broken"}', values: 0x60}
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="MinikafkaStorageNodeNotReady",alertstate="firing"})
+        eval_time: 1h
+        exp_samples: [{labels: '{instance="broken"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'minikafka_storage_node_disk_free_bytes{instance="healthy"}', values: 30x60}
+      - {series: 'minikafka_storage_node_disk_free_bytes{instance="broken"}', values: 10x60}
+      - {series: 'minikafka_storage_node_disk_total_bytes{instance="healthy"}', values: 100x60}
+      - {series: 'minikafka_storage_node_disk_total_bytes{instance="broken"}', values: 100x60}
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="MinikafkaStorageNodeDiskLow",alertstate="firing"})
+        eval_time: 1h
+        exp_samples: [{labels: '{instance="broken"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'minikafka_storage_node_write_seconds_sum{instance="healthy"}', values: 0+1x60}
+      - {series: 'minikafka_storage_node_write_seconds_sum{instance="broken"}', values: 0+50x60}
+      - {series: 'minikafka_storage_node_write_seconds_count{instance="healthy"}', values: 0+100x60}
+      - {series: 'minikafka_storage_node_write_seconds_count{instance="broken"}', values: 0+100x60}
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="MinikafkaStorageNodeSlow",alertstate="firing"})
+        eval_time: 1h
+        exp_samples: [{labels: '{instance="broken"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'jvm_memory_used_bytes{job="minikafka-storage",area="heap",instance="healthy"}', values: 50x57 95x2}
+      - {series: 'jvm_memory_used_bytes{job="minikafka-storage",area="heap",instance="broken"}', values: 95x60}
+      - {series: 'jvm_memory_max_bytes{job="minikafka-storage",area="heap",instance="healthy"}', values: 100x60}
+      - {series: 'jvm_memory_max_bytes{job="minikafka-storage",area="heap",instance="broken"}', values: 100x60}
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="MinikafkaStorageNodeHeapHigh",alertstate="firing"})
+        eval_time: 1h
+        exp_samples: [{labels: '{instance="broken"}', value: 1}]
   # The target is missing altogether.
   - interval: 1m
     promql_expr_test:

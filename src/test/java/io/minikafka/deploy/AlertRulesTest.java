@@ -42,7 +42,8 @@ class AlertRulesTest {
     List<String> documented = matches(Path.of("docs/METRICS.md"), "\\| `(minikafka_\\w+)`");
     for (String metric : matches(RULES.resolveSibling(file), "(minikafka_\\w+)")) {
       assertTrue(
-          documented.contains(metric.replaceFirst("_seconds_(bucket|count)$", "_seconds")), metric);
+          documented.contains(metric.replaceFirst("_seconds_(bucket|count|sum)$", "_seconds")),
+          metric);
     }
   }
 

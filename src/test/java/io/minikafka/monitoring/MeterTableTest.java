@@ -54,7 +54,7 @@ class MeterTableTest {
   private static Map<String, String> ofTheDocument() throws IOException {
     Map<String, String> rows = new TreeMap<>();
     for (String line : Files.readAllLines(Path.of("docs/METRICS.md"))) {
-      if (line.startsWith("| `minikafka_")) {
+      if (line.startsWith("| `minikafka_") && !line.contains("| `minikafka_storage_node_")) {
         String[] cells = line.split("\\|", -1);
         String labels = cells[3].replace("`", "").strip().lines().collect(Collectors.joining());
         String sorted =
