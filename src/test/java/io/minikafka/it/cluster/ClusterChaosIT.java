@@ -5,9 +5,11 @@ import static java.util.concurrent.TimeUnit.NANOSECONDS;
 import static java.util.stream.Collectors.counting;
 import static java.util.stream.Collectors.groupingBy;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.it.cluster.Fault.Action;
 import io.minikafka.it.cluster.Fault.Moment;
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicReference;
@@ -30,23 +33,30 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Seeded faults under idempotent, transactional, compacted and Streams traffic. After each fault
- * all traffic must go on and the cluster must become whole again. At the end, brokers with empty
- * disks must serve exactly what was acknowledged.
+ * Seeded faults under idempotent, transactional, compacted and Streams traffic, on volumes that are
+ * kept nearly full. After each fault all traffic must go on and the cluster must become whole
+ * again. At the end, brokers with empty disks must serve exactly what was acknowledged.
  *
- * <p>The properties {@code seed}, {@code faults}, {@code faults.skip} and {@code tls} change a run.
- * The seed decides the faults, but not the timing of the processes.
+ * <p>The properties {@code seed}, {@code faults}, {@code faults.skip} and {@code tls} change a run,
+ * and {@code faults.only=RESTORE,FREEZE} selects actions. The seed decides the faults, but not the
+ * timing of the processes.
  */
 @EnabledIfSystemProperty(
     named = "chaos",
     matches = "true",
-    disabledReason = "takes about 15 minutes; enable with -Pchaos")
+    disabledReason = "takes about 30 minutes; enable with -Pchaos")
 @Timeout(7200)
 class ClusterChaosIT {
   private static final long SEED = Long.getLong("seed", 1);
   private static final int FAULTS = Integer.getInteger("faults", 50);
   private static final int SKIPPED = Integer.getInteger("faults.skip", 0);
+  private static final String ONLY = System.getProperty("faults.only", "");
   private static final boolean TLS = Boolean.parseBoolean(System.getProperty("tls", "true"));
+
+  /** A storage node turns read-only at this usage. */
+  private static final int READ_ONLY_PERCENT = 95;
+
+  private static final int CORRUPT_ONE_IN = 100;
 
   @TempDir Path root;
 
@@ -54,11 +64,13 @@ class ClusterChaosIT {
   private final List<Workload> workloads = new ArrayList<>();
   private PrivateNetwork network;
   private SupervisedCluster cluster;
+  private Closeable frozenCache = () -> {};
 
   @AfterEach
   void stop() throws IOException {
     try (var _ = network;
         var _ = cluster) {
+      frozenCache.close();
       workloads.forEach(Workload::close);
     }
   }
@@ -67,29 +79,36 @@ class ClusterChaosIT {
   void nothingAcknowledgedIsLostDuplicatedOrReordered() throws Exception {
     long began = System.nanoTime();
     start();
-    List<Fault> faults = Fault.schedule(SEED, SKIPPED + FAULTS).subList(SKIPPED, SKIPPED + FAULTS);
+    List<Fault> faults =
+        Fault.schedule(SEED, SKIPPED + FAULTS).stream()
+            .skip(SKIPPED)
+            .filter(fault -> ONLY.isEmpty() || ONLY.contains(fault.action().name()))
+            .toList();
     for (int i = 0; i < faults.size(); i++) {
       log("fault %d: %s", SKIPPED + i + 1, faults.get(i));
       inject(faults.get(i));
     }
-    awaitWhole();
+    awaitHealthy();
     awaitAll("the end of the traffic", workloads, Workload::finish);
     for (Node broker : cluster.brokers()) {
       cluster.keepDown(broker);
       cluster.wipe(broker);
     }
     cluster.restart();
-    awaitWhole();
+    Node leader = awaitWhole().broker();
     for (Workload workload : workloads) {
       log("%s", workload.verify());
     }
+    cluster.operator(leader).run(0, "log verify");
+    assertTrue(cluster.fullestPercent() < READ_ONLY_PERCENT, cluster.fullestPercent() + "% full");
     log(
-        "seed %d, TLS %s, %d faults in %d s, %d broker exits; %s %s %s",
+        "seed %d, TLS %s, %d faults in %d s, %d broker exits, volumes up to %d%% full; %s %s %s",
         SEED,
         TLS,
         faults.size(),
         millisSince(began) / 1000,
         cluster.brokerExits(),
+        cluster.fullestPercent(),
         count(faults, Fault::action),
         count(faults, Fault::target),
         count(faults, Fault::moment));
@@ -100,25 +119,33 @@ class ClusterChaosIT {
     cluster = new SupervisedCluster(root, network, TLS);
     cluster.bootstrap();
     awaitWhole();
-    Map<String, Object> config =
-        Map.of(
-            "bootstrap.servers", cluster.dataAddresses(),
-            "request.timeout.ms", 3_000,
-            "socket.connection.setup.timeout.ms", 1_000,
-            "socket.connection.setup.timeout.max.ms", 1_000,
-            "reconnect.backoff.max.ms", 300,
-            "retry.backoff.max.ms", 300,
-            "delivery.timeout.ms", Integer.MAX_VALUE,
-            "max.block.ms", Integer.MAX_VALUE);
+    Map<String, Object> config = Workload.clientConfig(cluster.dataAddresses());
+    Filler filler = new Filler(config, cluster::usableBytes);
+    workloads.add(filler);
+    while (!filler.hasFilled()) {
+      awaitAll("fuller volumes", workloads, Workload::progress);
+    }
+    log("%s, volumes %s%% full", filler, cluster.usedPercent());
     for (CheckedTopic.Kind kind : CheckedTopic.Kind.values()) {
       topics.add(new CheckedTopic(kind, config));
       workloads.add(topics.getLast());
     }
     workloads.add(new StreamsTotals(config, Files.createDirectory(root.resolve("streams"))));
     awaitAll("the first records", workloads, Workload::progress);
+    for (Node node : cluster.storage()) {
+      node.copyData(root.resolve(node + ".old"));
+    }
   }
 
   private void inject(Fault fault) throws Exception {
+    if (fault.action() == Action.RESTORE && fault.brief()) {
+      awaitHealthy();
+      storageNode(fault).copyData(copyToRestore(fault));
+      awaitAll("records that the copy lacks", topics, Workload::progress);
+    }
+    if (fault.action().needsHealthyCluster()) {
+      awaitHealthy();
+    }
     Leaders leaders = awaitMoment(fault);
     List<Node> victims = victims(fault, leaders);
     long began = System.nanoTime();
@@ -130,7 +157,12 @@ class ClusterChaosIT {
     }
     await("the fault's end", () -> millisSince(began) >= fault.durationMs());
     switch (fault.action()) {
-      case KILL, WIPE, SIGTERM -> cluster.restart();
+      case KILL, WIPE, SIGTERM, OUTAGE, RESTORE -> cluster.restart();
+      case CORRUPT -> awaitRepair();
+      case FREEZE -> {
+        frozenCache.close();
+        frozenCache = () -> {};
+      }
       case PARTITION, CUT_LINK -> network.heal();
       case SIGSTOP -> {
         for (Node victim : victims) {
@@ -139,7 +171,34 @@ class ClusterChaosIT {
       }
     }
     awaitAll("progress after " + fault, workloads, Workload::progress);
-    log("  all traffic after %d ms", millisSince(began));
+    log("  all traffic after %d ms, volumes %s%% full", millisSince(began), cluster.usedPercent());
+  }
+
+  private Node storageNode(Fault fault) {
+    return cluster.storage().get(fault.storageNode());
+  }
+
+  /** A brief fault restores a copy that is seconds old, and another one that of the run's start. */
+  private Path copyToRestore(Fault fault) {
+    return root.resolve(storageNode(fault) + (fault.brief() ? ".recent" : ".old"));
+  }
+
+  /** Does at once what the background scrub would do within days. */
+  private void awaitRepair() throws Exception {
+    String report = cluster.operator(awaitWhole().broker()).run(0, "log verify");
+    assertTrue(report.contains("repaired"), report);
+  }
+
+  /** Waits until {@code cluster status --check} passes. */
+  private void awaitHealthy() throws Exception {
+    awaitWhole();
+    await(
+        "a healthy cluster",
+        () -> {
+          boolean healthy = cluster.status().filter(status -> status.getHealthy()).isPresent();
+          Thread.sleep(healthy ? 0 : 500);
+          return healthy;
+        });
   }
 
   private record Leaders(Node broker, Node zooKeeper) {}
@@ -202,7 +261,8 @@ class ClusterChaosIT {
     return switch (fault.target()) {
       case LEADER -> List.of(leaders.broker());
       case STANDBY -> without(cluster.brokers(), List.of(leaders.broker()));
-      case STORAGE_NODE -> List.of(cluster.storage().get(fault.storageNode()));
+      case STORAGE_NODE -> List.of(storageNode(fault));
+      case LEADER_AND_STORAGE_NODE -> List.of(leaders.broker(), storageNode(fault));
       case ZOOKEEPER_LEADER -> List.of(leaders.zooKeeper());
       case BOTH_LEADERS -> List.of(leaders.broker(), leaders.zooKeeper());
       case ALL_NODES -> cluster.nodes();
@@ -221,7 +281,15 @@ class ClusterChaosIT {
           victim.suspend();
         }
       }
-      case KILL, WIPE -> {
+      case FREEZE -> frozenCache = cluster.freeze(victims.getFirst());
+      case CORRUPT -> {
+        Node victim = victims.getFirst();
+        victim.suspend();
+        int changed = EntryLogs.corrupt(victim, CORRUPT_ONE_IN, new Random(fault.delayMs()));
+        victim.resume();
+        log("  changed %d entries", changed);
+      }
+      case KILL, WIPE, OUTAGE, RESTORE -> {
         victims.forEach(cluster::keepDown);
         victims.forEach(Node::kill);
       }
@@ -239,6 +307,12 @@ class ClusterChaosIT {
         cluster.wipe(victim);
       } else if (fault.action() == Action.SIGTERM) {
         assertEquals(143, victim.exitCode(), victim.output());
+      }
+    }
+    if (fault.action() == Action.RESTORE) {
+      cluster.restore(storageNode(fault), copyToRestore(fault));
+      if (fault.brief()) {
+        Node.delete(copyToRestore(fault));
       }
     }
   }

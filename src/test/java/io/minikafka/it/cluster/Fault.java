@@ -2,6 +2,7 @@ package io.minikafka.it.cluster;
 
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Random;
 
@@ -30,7 +31,20 @@ record Fault(
     PARTITION,
     /** Separates the victim from one storage node only. */
     CUT_LINK,
-    SIGTERM
+    SIGTERM,
+    /** Kills a storage node for longer than the others wait before they replace its copies. */
+    OUTAGE,
+    /** Kills the victims, and puts an earlier copy on the storage node's volume. */
+    RESTORE,
+    /** Changes bytes in many of a storage node's entries. */
+    CORRUPT,
+    /** Blocks all writes to a broker's cache. */
+    FREEZE;
+
+    /** The other actions may also strike while the cluster still recovers from the last fault. */
+    boolean needsHealthyCluster() {
+      return List.of(OUTAGE, RESTORE, CORRUPT, FREEZE).contains(this);
+    }
   }
 
   enum Target {
@@ -39,6 +53,7 @@ record Fault(
     STORAGE_NODE,
     ZOOKEEPER_LEADER,
     BOTH_LEADERS,
+    LEADER_AND_STORAGE_NODE,
     ALL_NODES
   }
 
@@ -74,7 +89,8 @@ record Fault(
     for (Action action : List.of(Action.KILL, Action.WIPE, Action.SIGSTOP, Action.PARTITION)) {
       for (Target target : List.of(Target.LEADER, Target.STORAGE_NODE, Target.BOTH_LEADERS)) {
         Moment briefOne = Moment.values()[random.nextInt(Moment.values().length)];
-        for (Moment moment : Moment.values()) {
+        Moment omitted = Moment.values()[random.nextInt(Moment.values().length)];
+        for (Moment moment : EnumSet.complementOf(EnumSet.of(omitted))) {
           mix.add(of(action, target, moment, moment == briefOne, random));
         }
       }
@@ -87,14 +103,32 @@ record Fault(
     mix.add(of(Action.SIGTERM, Target.ZOOKEEPER_LEADER, Moment.ANY, false, random));
     mix.add(of(Action.KILL, Target.ALL_NODES, Moment.SNAPSHOT, true, random));
     mix.add(of(Action.KILL, Target.ALL_NODES, Moment.DELETION, true, random));
+    mix.add(of(Action.OUTAGE, Target.STORAGE_NODE, Moment.ANY, false, random));
+    mix.add(of(Action.RESTORE, Target.STORAGE_NODE, Moment.ANY, false, random));
+    mix.add(of(Action.RESTORE, Target.STORAGE_NODE, Moment.SNAPSHOT, true, random));
+    mix.add(of(Action.RESTORE, Target.LEADER_AND_STORAGE_NODE, Moment.ANY, true, random));
+    mix.add(of(Action.RESTORE, Target.ALL_NODES, Moment.ANY, true, random));
+    mix.add(of(Action.RESTORE, Target.ALL_NODES, Moment.SNAPSHOT, true, random));
+    for (int i = 0; i < 3; i++) {
+      mix.add(of(Action.CORRUPT, Target.STORAGE_NODE, Moment.ANY, false, random));
+    }
+    mix.add(of(Action.FREEZE, Target.LEADER, Moment.ANY, false, random));
+    mix.add(of(Action.FREEZE, Target.LEADER, Moment.SNAPSHOT, false, random));
+    mix.add(of(Action.FREEZE, Target.LEADER, Moment.DELETION, true, random));
     return mix;
   }
 
   private static Fault of(
       Action action, Target target, Moment moment, boolean brief, Random random) {
     // Around the ends of the lease and of the sessions. A dead process is restarted at once.
-    boolean silent = List.of(Action.SIGSTOP, Action.PARTITION, Action.CUT_LINK).contains(action);
-    int durationMs = silent ? random.nextInt(1_500, brief ? 4_500 : 7_000) : 0;
+    int durationMs =
+        switch (action) {
+          case SIGSTOP, PARTITION, CUT_LINK -> random.nextInt(1_500, brief ? 4_500 : 7_000);
+          // Around the time after which a broker gives up on its disk.
+          case FREEZE -> brief ? random.nextInt(8_000, 11_000) : 0;
+          case OUTAGE -> 30_000;
+          case KILL, WIPE, SIGTERM, RESTORE, CORRUPT -> 0;
+        };
     return new Fault(
         action, target, moment, brief, durationMs, random.nextInt(3), random.nextInt(100));
   }

@@ -20,11 +20,15 @@ import java.util.function.Predicate;
 /** Looks at a cluster through one broker's HTTP port, without TLS or credentials. */
 public record Operator(String adminAddress) {
   public ClusterServiceDescribeResponse status() {
+    return status(Node.LIMIT_S);
+  }
+
+  ClusterServiceDescribeResponse status(int timeoutS) {
     ManagedChannel channel =
         ManagedChannelBuilder.forTarget("dns:///" + adminAddress).usePlaintext().build();
     try {
       return ClusterServiceGrpc.newBlockingStub(channel)
-          .withDeadlineAfter(Node.LIMIT_S, SECONDS)
+          .withDeadlineAfter(timeoutS, SECONDS)
           .describe(ClusterServiceDescribeRequest.getDefaultInstance());
     } finally {
       channel.shutdownNow();

@@ -4,9 +4,13 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.grpc.StatusRuntimeException;
+import io.minikafka.admin.v1.ClusterServiceDescribeResponse;
+import io.minikafka.admin.v1.StorageNodeState;
 import io.minikafka.bookkeeper.peer.Peer;
 import io.minikafka.it.cluster.TestCluster.Broker;
 import io.minikafka.security.TestCertificate;
+import java.io.Closeable;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.InetSocketAddress;
@@ -15,28 +19,36 @@ import java.net.Socket;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.net.SocketFactory;
 
 /**
  * Three storage nodes and two brokers on a {@link PrivateNetwork}, with the timeouts of production,
- * and with frequent snapshots, archives, compactions and deletions. One thread.
+ * and with frequent snapshots, archives, compactions and deletions. The storage nodes have small
+ * volumes, and the brokers' caches can be frozen. One thread.
  */
 final class SupervisedCluster implements AutoCloseable {
   static final List<String> NODES =
       List.of("storage1", "storage2", "storage3", "broker1", "broker2");
 
-  private static final String LEFT = "this broker left its cluster: ";
+  private static final Pattern LEFT = Pattern.compile("broker (left|is leaving) its cluster: .*");
+  private static final int STORAGE_MIB = Integer.getInteger("storage.mib", 384);
+  private static final int CACHE_MIB = 1024;
+  private static final int STATUS_TIMEOUT_S = 5;
   private static final int PROBE_TIMEOUT_MS = 2_000;
 
   private static final String[] BROKER_FLAGS = {
     "-Dminikafka.cluster.connect-timeout-ms=600000",
     "-Dminikafka.cluster.snapshot-interval-ms=1000",
-    "-Dminikafka.cluster.delete-delay-ms=4000",
     "-Dminikafka.cluster.cache-bytes=1MiB",
     "-Dminikafka.log.segment-bytes=64KiB",
     "-Dminikafka.group.offsets-segment-bytes=64KiB",
@@ -45,18 +57,18 @@ final class SupervisedCluster implements AutoCloseable {
     "-Dquarkus.log.category.\"io.minikafka.cluster.snapshot\".level=DEBUG"
   };
 
-  private static final List<String> STORAGE_FLAGS =
-      List.of("-Dbookie.gcWaitTime=2000", "-Dzookeeper.4lw.commands.whitelist=srvr,dump");
-
   private final TestCluster cluster;
   private final SocketFactory sockets;
   private final List<Broker> brokers = new ArrayList<>();
   private final Set<Node> keptDown = new HashSet<>();
   private final Set<Node> refilling = new HashSet<>();
+  private final Map<Node, Volume> volumes = new HashMap<>();
   private int brokerExits;
+  private int fullestPercent;
 
   SupervisedCluster(Path root, PrivateNetwork network, boolean tls) throws Exception {
-    cluster = new TestCluster(root, network::machine);
+    cluster = new TestCluster(root, network::machine).smallVolumes();
+    cluster.storageFlags("-Dzookeeper.4lw.commands.whitelist=srvr,dump");
     if (tls) {
       TestCertificate ca = TestCertificate.ca(root, "ca", TestCertificate.EC);
       TestCertificate node = ca.issue("node", 1, network.addresses());
@@ -70,15 +82,15 @@ final class SupervisedCluster implements AutoCloseable {
   /** Starts all nodes and does not wait for them. */
   void bootstrap() throws IOException {
     for (int i = 0; i < 3; i++) {
-      cluster
-          .addStorage()
-          .start(
-              Stream.concat(STORAGE_FLAGS.stream(), Stream.of("--bootstrap"))
-                  .toArray(String[]::new));
+      Node node = cluster.addStorage();
+      volumes.put(node, cluster.tmpfs(node.toString(), STORAGE_MIB));
+      node.start("--bootstrap");
     }
     for (int i = 0; i < 2; i++) {
       brokers.add(cluster.addBroker(BROKER_FLAGS));
-      brokers.getLast().node().start();
+      Node node = brokers.getLast().node();
+      volumes.put(node, cluster.loopVolume(node.toString(), CACHE_MIB));
+      node.start();
     }
   }
 
@@ -111,10 +123,21 @@ final class SupervisedCluster implements AutoCloseable {
     }
   }
 
+  /** Puts an earlier copy on the volume of a storage node that is kept down. */
+  void restore(Node node, Path copy) throws Exception {
+    node.restoreData(copy);
+    refilling.add(node);
+  }
+
+  /** Blocks all writes to a broker's cache until the result is closed. */
+  Closeable freeze(Node broker) throws IOException {
+    return volumes.get(broker).freeze();
+  }
+
   /** Starts the nodes that were kept down. */
   void restart() throws IOException {
     for (Node node : keptDown) {
-      node.start(storage().contains(node) ? STORAGE_FLAGS.toArray(String[]::new) : new String[0]);
+      node.start();
     }
     keptDown.clear();
   }
@@ -124,13 +147,58 @@ final class SupervisedCluster implements AutoCloseable {
     for (Node node : nodes()) {
       if (!node.isAlive() && !keptDown.contains(node)) {
         String output = node.output();
-        assertTrue(output.contains(LEFT), () -> node + " has ended:\n" + output);
+        Matcher left = LEFT.matcher(output);
+        assertTrue(left.find(), () -> node + " has ended:\n" + output);
         assertEquals(1, node.exitCode(), output);
-        ClusterChaosIT.log("  %s: %s", node, output.substring(output.lastIndexOf(LEFT)).strip());
+        ClusterChaosIT.log("  %s: %s", node, left.group());
         brokerExits++;
         node.start();
       }
     }
+    for (Node node : storage()) {
+      fullestPercent = Math.max(fullestPercent, volumes.get(node).usedPercent());
+    }
+  }
+
+  /** The highest usage of a storage node's volume that {@link #supervise} has seen. */
+  int fullestPercent() {
+    return fullestPercent;
+  }
+
+  List<Integer> usedPercent() throws IOException {
+    List<Integer> used = new ArrayList<>();
+    for (Node node : storage()) {
+      used.add(volumes.get(node).usedPercent());
+    }
+    return used;
+  }
+
+  /** What {@code cluster status} prints, if a broker responds. Any thread. */
+  Optional<ClusterServiceDescribeResponse> status() {
+    for (Broker broker : brokers) {
+      try {
+        return Optional.of(new Operator(broker.adminAddress()).status(STATUS_TIMEOUT_S));
+      } catch (StatusRuntimeException _) {
+        // It is a victim, or starting.
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** Empty unless all storage nodes are up. Any thread. */
+  OptionalLong usableBytes() {
+    return status().stream()
+        .filter(status -> status.hasUsableBytes() && status.getStorageNodesCount() == 3)
+        .filter(
+            status ->
+                status.getStorageNodesList().stream()
+                    .allMatch(node -> node.getState() == StorageNodeState.STORAGE_NODE_STATE_UP))
+        .mapToLong(ClusterServiceDescribeResponse::getUsableBytes)
+        .findAny();
+  }
+
+  Operator operator(Node broker) {
+    return new Operator(brokers.get(brokers().indexOf(broker)).adminAddress());
   }
 
   int brokerExits() {
@@ -201,11 +269,12 @@ final class SupervisedCluster implements AutoCloseable {
   }
 
   /** For the message of a stall. */
-  String describe() {
-    return cluster.voters().stream()
-        .map(peer -> peer + ": " + ask(peer, "srvr") + ask(peer, "dump"))
-        .toList()
-        .toString();
+  String describe() throws IOException {
+    List<String> zooKeeper =
+        cluster.voters().stream()
+            .map(peer -> peer + ": " + ask(peer, "srvr") + ask(peer, "dump"))
+            .toList();
+    return "volumes %s%% full%n%s%n%s".formatted(usedPercent(), status(), zooKeeper);
   }
 
   @Override
