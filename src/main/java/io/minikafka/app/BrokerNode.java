@@ -113,20 +113,21 @@ public class BrokerNode implements NodeStatus, BrokerAccess {
     NearbyData.of(settings.dataDir(), config)
         .warning()
         .ifPresent(line -> LOG.log(Level.WARNING, line));
-    Engine made =
-        new Engine(
-            settings,
-            new Assembly.Around(
-                version,
-                vertx,
-                new LocalDisk(),
-                registry,
-                ChangedSettings.of(config),
-                tls.start(registry, kafkaEnv.security()),
-                kafkaEnv),
-            this::storageFailed);
+    var around =
+        new Assembly.Around(
+            version,
+            vertx,
+            new LocalDisk(),
+            registry,
+            ChangedSettings.of(config),
+            tls.start(registry, kafkaEnv.security()),
+            kafkaEnv);
+    Engine made = new Engine(settings, around, this::storageFailed);
+    ClusterSetup.unusedWarning(settings, around.changedSettings())
+        .ifPresent(line -> LOG.log(Level.WARNING, line));
     if (settings.cluster().peers().isPresent()) {
-      ClusterMember member = new ClusterMember(settings, this::nodeState);
+      ClusterMember member =
+          new ClusterMember(ClusterCandidate.of(settings, around), this::nodeState);
       cluster = Optional.of(member);
       member.monitor().register(registry);
     }
@@ -171,7 +172,8 @@ public class BrokerNode implements NodeStatus, BrokerAccess {
           awaitHttpPort();
           return member.awaitTakeover(httpPort(), this::announceStandby);
         },
-        member::holdsLease);
+        member::holdsLease,
+        member::checkRaise);
   }
 
   private void awaitHttpPort() {
@@ -205,7 +207,8 @@ public class BrokerNode implements NodeStatus, BrokerAccess {
       // Testcontainers, Quarkus Dev Services and scripts each wait for one of Kafka's messages.
       print(
           "Ready, or in Kafka's words: Transitioning from RECOVERY to RUNNING;"
-              + " Kafka broker started; Kafka Server started");
+              + " Kafka broker started; Kafka Server started;"
+              + " [KafkaServer id=%d] started".formatted(settings.nodeId()));
     }
   }
 

@@ -14,10 +14,15 @@ import io.minikafka.disk.Disk;
 import io.minikafka.disk.LocalDisk;
 import io.minikafka.membership.BrokerStatus;
 import io.minikafka.membership.BrokerStatus.Role;
+import io.minikafka.membership.SharedSettings;
 import io.minikafka.monitoring.NodeState;
+import io.minikafka.partition.StoredFormat;
+import io.minikafka.text.Printable;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
+import java.nio.file.Path;
 import java.time.InstantSource;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -32,15 +37,23 @@ import org.jspecify.annotations.Nullable;
  * leader that is deposed ends the process, and starts again as a standby.
  *
  * <p>{@code minikafka-standby} replays the log and enters the election. {@code minikafka-lease}
- * renews the lease. {@code minikafka-snapshots} and {@code minikafka-cluster-timer} belong to the
- * replica, and outlast the engine's threads.
+ * renews the lease, and ends the process if the writes of {@code minikafka-cache-probe} stall.
+ * {@code minikafka-snapshots} and {@code minikafka-cluster-timer} belong to the replica, and
+ * outlast the engine's threads.
  */
 final class ClusterMember {
   private static final System.Logger LOG = System.getLogger(ClusterMember.class.getName());
   private static final long POLL_MS = 50;
   private static final long RETRY_MS = 500;
   private static final int RENEWALS_PER_SESSION = 6;
+  private static final int STALL_SESSIONS = 3;
+  private static final long CHECK_INTERVAL_NANOS = MILLISECONDS.toNanos(2_000);
 
+  /** How long a broker with a hung disk tries to close its connections in good order. */
+  private static final long HALT_DELAY_MS = 10_000;
+
+  private final ClusterCandidate candidate;
+  private final CacheProbe cacheProbe = new CacheProbe(STALL_SESSIONS * RENEWALS_PER_SESSION);
   private final BrokerSettings settings;
   private final ClusterMonitor monitor;
 
@@ -52,6 +65,10 @@ final class ClusterMember {
   private volatile @Nullable Replica replica;
   private volatile NodeState.Standby standby = waiting("connecting to the storage nodes");
   private volatile Optional<String> failure = Optional.empty();
+
+  /** Why the last takeover failed, until a broker serves. The retries would otherwise hide it. */
+  private volatile String takeoverFailure = "";
+
   private volatile boolean closed;
   private volatile String adminAddress = "";
   private volatile long reachedEndNanos = System.nanoTime();
@@ -59,12 +76,14 @@ final class ClusterMember {
   // Touched only by the standby thread.
   private boolean caughtUp;
   private String lastProblem = "";
+  private long checkAtNanos = System.nanoTime();
 
   /**
    * @param state the result of {@link #state}
    */
-  ClusterMember(BrokerSettings settings, Supplier<NodeState> state) {
-    this.settings = settings;
+  ClusterMember(ClusterCandidate candidate, Supplier<NodeState> state) {
+    this.candidate = candidate;
+    this.settings = candidate.settings();
     this.monitor = new ClusterMonitor(settings, new Monitored(state));
   }
 
@@ -80,6 +99,7 @@ final class ClusterMember {
    * @throws StartRefused if the storage nodes or the data directory cannot be used
    */
   Optional<Disk> awaitTakeover(int httpPort, Consumer<String> standsBy) {
+    SecuritySetup.check(settings.security(), candidate.kafkaSecurity());
     adminAddress = ClusterSetup.adminAddress(settings, httpPort);
     monitor.start();
     Runnable work =
@@ -106,12 +126,15 @@ final class ClusterMember {
       try {
         StorageClient connected = storage == null ? StorageClient.connect(options) : storage;
         storage = connected;
+        var check = new TakeoverCheck(candidate, adminAddress, connected.brokers());
+        check.refuseWrongStart();
         Leadership election = connected.leadership(adminAddress);
         leadership = election;
         Replica opened = openReplica(connected);
         replica = opened;
-        NodeThreads.daemon("minikafka-lease", () -> renewLease(election)).start();
-        standBy(opened, election, standsBy);
+        NodeThreads.daemon("minikafka-lease", () -> renewLease(election, opened)).start();
+        NodeThreads.daemon("minikafka-cache-probe", this::probeCache).start();
+        standBy(opened, election, check, standsBy);
       } catch (IOException e) {
         if (System.nanoTime() - deadline > 0) {
           throw new StartRefused(
@@ -149,22 +172,33 @@ final class ClusterMember {
     }
   }
 
-  private void standBy(Replica opened, Leadership election, Consumer<String> standsBy) {
+  private void standBy(
+      Replica opened, Leadership election, TakeoverCheck check, Consumer<String> standsBy) {
     boolean announced = false;
     while (!takenOver.isDone()) {
       try {
         if (!opened.catchUp()) {
-          standby = caughtUp ? following(election) : waiting("catching up");
+          standby = caughtUp ? standby : waiting("catching up");
           continue;
         }
         caughtUp = true;
         reachedEndNanos = System.nanoTime();
+        if (System.nanoTime() - checkAtNanos >= 0 && !canLead(opened, check)) {
+          pause(RETRY_MS);
+          continue;
+        }
         if (election.tryAcquire()) {
+          // Winning was a write, so this check sees what the last leader has stored.
+          if (!canLead(opened, check)) {
+            resign(election);
+            continue;
+          }
           takeOver(opened);
           return;
         }
         standby = following(election);
         lastProblem = "";
+        takeoverFailure = monitor.seesLeader() ? "" : takeoverFailure;
         if (!announced && election.leader().isPresent()) {
           announced = true;
           standsBy.accept(election.leader().get());
@@ -178,10 +212,50 @@ final class ClusterMember {
     }
   }
 
+  private boolean canLead(Replica opened, TakeoverCheck check) throws IOException {
+    Optional<String> obstacle = check.obstacle(opened);
+    obstacle.ifPresent(reason -> report("This broker cannot take over: ", reason));
+    checkAtNanos = System.nanoTime() + (obstacle.isEmpty() ? CHECK_INTERVAL_NANOS : 0);
+    return obstacle.isEmpty();
+  }
+
+  private void storeSettings() throws IOException {
+    SharedSettings own = candidate.shared();
+    connected()
+        .brokers()
+        .settings()
+        .adopt(own)
+        .map(own::describeDifferences)
+        .filter(changes -> !changes.isEmpty())
+        .ifPresent(
+            changes ->
+                LOG.log(
+                    Level.INFO,
+                    "Changing the cluster's settings to version %d: %s"
+                        .formatted(own.version(), Printable.of(changes))));
+  }
+
+  /** Lets the leader raise a format only if every registered broker can read it. Blocks. */
+  void checkRaise(StoredFormat format, int version) throws IOException {
+    connected().brokers().checkRaise(format, version);
+  }
+
+  private StorageClient connected() {
+    return Objects.requireNonNull(storage);
+  }
+
   private void takeOver(Replica opened) throws IOException {
     standby = new NodeState.Standby(true, "taking over", Optional.empty());
     long began = System.nanoTime();
-    Disk disk = opened.takeOver();
+    Disk disk;
+    try {
+      storeSettings();
+      disk = opened.takeOver();
+    } catch (IOException e) {
+      takeoverFailure = "its takeover failed: " + e.getMessage();
+      throw e;
+    }
+    takeoverFailure = "";
     LOG.log(
         Level.INFO,
         "Elected as the leader; fenced and replayed the log in %d ms"
@@ -207,21 +281,51 @@ final class ClusterMember {
   }
 
   private void retryAfter(String what, IOException e) {
-    String problem = what + ": " + e.getMessage();
-    standby = waiting(problem);
-    if (!problem.equals(lastProblem) && !takenOver.isDone()) {
-      LOG.log(Level.WARNING, "Retrying; " + problem);
-    }
-    lastProblem = problem;
+    report("Retrying; ", what + ": " + e.getMessage());
     pause(RETRY_MS);
   }
 
-  private void renewLease(Leadership election) {
+  /** Makes this broker unready, and logs the problem unless it is the last one again. */
+  private void report(String prefix, String problem) {
+    standby = waiting(problem);
+    if (!problem.equals(lastProblem) && !takenOver.isDone()) {
+      LOG.log(Level.WARNING, prefix + problem);
+    }
+    lastProblem = problem;
+  }
+
+  private void probeCache() {
+    Path file = settings.dataDir().resolve(LedgerReplica.CACHE_DIRECTORY).resolve("probe");
+    try {
+      cacheProbe.run(new LocalDisk(), file, () -> closed);
+    } catch (IOException e) {
+      fail("its cache disk cannot be written: " + e.getMessage());
+    }
+  }
+
+  /** An orderly stop waits for the disk, so the election is left first and the stop is limited. */
+  private void abandonHungDisk(Leadership election) {
+    String reason =
+        "its cache disk has not completed a write for %d ms (%s)"
+            .formatted(STALL_SESSIONS * settings.cluster().sessionTimeoutMs(), settings.dataDir());
+    fail(reason);
+    election.endLease();
+    resign(election);
+    LOG.log(Level.ERROR, "This broker is leaving its cluster: " + reason);
+    pause(HALT_DELAY_MS);
+    Ending.now();
+  }
+
+  private void renewLease(Leadership election, Replica opened) {
     while (!closed) {
       boolean leading = takenOver.isDone();
       try {
         if (!election.renew()) {
           fail("another broker has become the leader");
+          return;
+        }
+        if (cacheProbe.isStalled(opened.status().position())) {
+          abandonHungDisk(election);
           return;
         }
         pause(settings.cluster().sessionTimeoutMs() / RENEWALS_PER_SESSION);
@@ -315,14 +419,24 @@ final class ClusterMember {
     public BrokerStatus self() {
       NodeState now = state.get();
       if (now instanceof NodeState.Serving) {
-        return new BrokerStatus(adminAddress, Role.LEADER, 0);
+        return status(Role.LEADER, 0, "");
       }
       if (holdsLease()) {
-        return new BrokerStatus(adminAddress, Role.TAKING_OVER, 0);
+        return status(Role.TAKING_OVER, 0, takeoverFailure);
       }
-      boolean ready = now instanceof NodeState.Standby following && following.ready();
       long lagMs = (System.nanoTime() - reachedEndNanos) / 1_000_000;
-      return new BrokerStatus(adminAddress, ready ? Role.STANDBY : Role.JOINING, lagMs);
+      return switch (now) {
+        case NodeState.Standby(boolean ready, String activity, _) ->
+            ready
+                ? status(Role.STANDBY, lagMs, takeoverFailure)
+                : status(Role.JOINING, lagMs, activity);
+        case NodeState.Failed(String reason) -> status(Role.JOINING, lagMs, reason);
+        default -> status(Role.JOINING, lagMs, "it is stopping");
+      };
+    }
+
+    private BrokerStatus status(Role role, long lagMs, String reason) {
+      return new BrokerStatus(adminAddress, role, lagMs, reason, candidate.profile());
     }
 
     @Override

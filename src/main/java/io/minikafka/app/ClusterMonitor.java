@@ -103,6 +103,11 @@ final class ClusterMonitor implements ClusterAdministration {
         .register(registry);
   }
 
+  /** Whether a broker was serving at the last check. */
+  boolean seesLeader() {
+    return latest.filter(ClusterStatus::hasLeader).isPresent();
+  }
+
   private void checkSoon() {
     var _ = nextCheck();
   }

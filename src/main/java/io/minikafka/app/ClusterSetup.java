@@ -5,12 +5,14 @@ import io.minikafka.app.settings.ClusterSettings;
 import io.minikafka.bookkeeper.StorageOptions;
 import io.minikafka.bookkeeper.peer.Peer;
 import io.minikafka.bookkeeper.peer.PeerTls;
+import io.minikafka.broker.BrokerFacts.ChangedSetting;
 import io.minikafka.cluster.ReplicaSettings;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 
 /** Turns the settings into what the packages of cluster mode take. */
@@ -51,6 +53,19 @@ final class ClusterSetup {
         ? Optional.empty()
         : Optional.of(
             "The connections to the storage nodes are neither encrypted nor authenticated. Set minikafka.cluster.tls-cert-file, tls-key-file and tls-ca-file");
+  }
+
+  /**
+   * For a broker that was meant to join a cluster, and would split its clients' records instead.
+   */
+  static Optional<String> unusedWarning(BrokerSettings settings, List<ChangedSetting> changed) {
+    return changed.stream()
+        .map(ChangedSetting::key)
+        .filter(key -> settings.cluster().peers().isEmpty() && key.startsWith("minikafka.cluster."))
+        .findFirst()
+        .map(
+            "This broker is not in a cluster and keeps its own data, although %s is set. Add --cluster to join one"
+                ::formatted);
   }
 
   static ReplicaSettings replica(BrokerSettings settings) {

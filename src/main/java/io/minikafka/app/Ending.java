@@ -22,6 +22,11 @@ public final class Ending {
     Quarkus.asyncExit(FAILED);
   }
 
+  /** Ends the process at once, when stopping in good order cannot finish. */
+  static void now() {
+    Runtime.getRuntime().halt(FAILED);
+  }
+
   /**
    * Memory ran out that the virtual machine does not watch itself: outside of the heap. Half of the
    * requests would be answered from then on, and half of the work be left undone.

@@ -21,14 +21,13 @@ import io.minikafka.monitoring.NodeState;
 import io.minikafka.net.DataServer;
 import io.minikafka.net.Listener;
 import io.minikafka.net.http.HttpConnections;
+import io.minikafka.partition.FormatGate;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
 import io.minikafka.topic.Topics;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.net.BindException;
-import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -105,7 +104,7 @@ final class Engine {
    * @throws StartRefused one line for the operator
    */
   boolean start() {
-    return start(() -> true);
+    return start(() -> true, FormatGate.OPEN);
   }
 
   /**
@@ -113,19 +112,20 @@ final class Engine {
    *
    * @param takeover blocks until this broker leads; empty if it stops first
    */
-  boolean start(Supplier<Optional<Disk>> takeover, BooleanSupplier lease) {
+  boolean start(Supplier<Optional<Disk>> takeover, BooleanSupplier lease, FormatGate formats) {
     return start(
         () -> {
           Optional<Disk> disk = takeover.get();
           disk.ifPresent(replicated -> assembly.useCluster(replicated, lease));
           return disk.isPresent();
-        });
+        },
+        formats);
   }
 
-  private boolean start(BooleanSupplier prepare) {
+  private boolean start(BooleanSupplier prepare, FormatGate formats) {
     boolean serves = false;
     try {
-      serves = prepare.getAsBoolean() && bringUp();
+      serves = prepare.getAsBoolean() && bringUp(formats);
       return serves;
     } finally {
       if (!serves) {
@@ -135,10 +135,11 @@ final class Engine {
     }
   }
 
-  private boolean bringUp() {
+  private boolean bringUp(FormatGate formats) {
     lookForFreePort();
     LogDirectory openedLogs = assembly.openLogs(this::storageFailed);
     logs = Optional.of(openedLogs);
+    openedLogs.gateFormats(formats);
     assembly.loadSecurity(openedLogs);
     Topics madeTopics = assembly.makeTopics(openedLogs);
     topics = Optional.of(madeTopics);
@@ -175,27 +176,16 @@ final class Engine {
    */
   private void lookForFreePort() {
     for (ListenerConfig listener : listeners().configs()) {
-      try (ServerSocket probe = new ServerSocket()) {
-        probe.bind(new InetSocketAddress(listener.bind().host(), listener.bind().port()));
-      } catch (BindException e) {
-        throw portRefused(listener, e);
-      } catch (IOException e) {
-        LOG.log(Level.DEBUG, "Could not check whether the data port is free", e);
+      Optional<BindException> error = DataPorts.tryBind(listener);
+      if (error.isPresent()) {
+        throw portRefused(listener, error.get());
       }
     }
   }
 
   private StartRefused portRefused(ListenerConfig listener, Throwable cause) {
     return new StartRefused(
-        "the data port %s:%d cannot be opened: %s (change %s)%s"
-            .formatted(
-                listener.bind().host(),
-                listener.bind().port(),
-                reason(cause),
-                listener.isDefault()
-                    ? "it with --port or --host"
-                    : "the listener " + listener.name(),
-                logs.isPresent() ? "" : assembly.directoryAlsoInUse()),
+        DataPorts.error(listener, cause) + (logs.isPresent() ? "" : assembly.directoryAlsoInUse()),
         cause);
   }
 
@@ -241,9 +231,14 @@ final class Engine {
                   .join()
               instanceof Result.Refused<?>(Refusal why)
           && phase == Phase.RECOVERING) {
-        throw new StartRefused(
+        String error =
             "cannot create the topic '%s' of minikafka.topics: %s"
-                .formatted(topic.name(), why.message()));
+                .formatted(topic.name(), why.message());
+        if (settings.cluster().peers().isEmpty()) {
+          throw new StartRefused(error);
+        }
+        // Every standby would exit in turn, and leave the other topics without a leader.
+        LOG.log(Level.ERROR, error);
       }
     }
     return phase == Phase.RECOVERING;
@@ -282,12 +277,6 @@ final class Engine {
                 stopping));
     assembly.logMemoryLimits();
     return true;
-  }
-
-  /** The transport puts the call and its error number before what happened. */
-  private static String reason(Throwable cause) {
-    String message = String.valueOf(cause.getMessage());
-    return message.substring(message.lastIndexOf(':') + 1).strip();
   }
 
   /** Stops serving, finishes what is under way, forces everything and marks the end clean. */

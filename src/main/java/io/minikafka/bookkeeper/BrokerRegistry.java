@@ -2,30 +2,38 @@ package io.minikafka.bookkeeper;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.minikafka.membership.BrokerProfile;
 import io.minikafka.membership.BrokerStatus;
 import io.minikafka.membership.BrokerStatus.Role;
+import io.minikafka.partition.StoredFormat;
 import java.io.IOException;
 import java.io.StringReader;
+import java.io.StringWriter;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.UUID;
+import java.util.stream.Collectors;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.data.Stat;
 
 /**
- * What a cluster's brokers report about themselves, for operators only: the election does not read
- * it. Each broker keeps an ephemeral znode below {@code brokers}, and each new leader raises the
- * version of {@code failovers}. Blocks; one thread.
+ * What a cluster's brokers report about themselves. The election does not read it. Each broker
+ * keeps an ephemeral znode below {@code brokers}, and each new leader raises the version of {@code
+ * failovers}. Blocks; any thread, but only one may publish.
  */
 public final class BrokerRegistry {
+  private static final String CLUSTERS_PATH = "/minikafka";
+
   private final ZooKeeper zk;
   private final Znodes znodes;
   private final String shardPath;
@@ -40,7 +48,7 @@ public final class BrokerRegistry {
   /** This is a write, so later reads see everything that happened before it. */
   public void publish(BrokerStatus self) throws IOException {
     String path = shardPath + "/brokers/" + URLEncoder.encode(self.address(), UTF_8);
-    byte[] data = "role=%s\nlag-ms=%s\n".formatted(self.role(), self.lagMs()).getBytes(UTF_8);
+    byte[] data = encode(self);
     try {
       Stat known = zk.exists(path, false);
       if (known != null && known.getEphemeralOwner() == zk.getSessionId()) {
@@ -81,10 +89,71 @@ public final class BrokerRegistry {
     }
   }
 
+  public SharedSettingsStore settings() {
+    return new SharedSettingsStore(zk, shardPath);
+  }
+
+  /** The admin address of the broker that has won the election, while its session lasts. */
+  public Optional<String> elected() throws IOException {
+    try {
+      return znodes.text(shardPath + "/leader");
+    } catch (KeeperException | InterruptedException e) {
+      throw Calls.failure(e);
+    }
+  }
+
+  /** Whether no broker has ever taken over this cluster. */
+  public boolean isNewCluster() throws IOException {
+    return !hasRoot(shardPath);
+  }
+
+  private boolean hasRoot(String shard) throws IOException {
+    try {
+      return zk.exists(shard + "/root", false) != null;
+    } catch (KeeperException | InterruptedException e) {
+      throw Calls.failure(e);
+    }
+  }
+
+  /** The other clusters that have data on these storage nodes. */
+  public List<String> otherClusterIds() throws IOException {
+    try {
+      List<String> ids = new ArrayList<>();
+      for (String id : znodes.children(CLUSTERS_PATH)) {
+        if (!shardOf(id).equals(shardPath) && hasRoot(shardOf(id))) {
+          ids.add(id);
+        }
+      }
+      ids.sort(Comparator.naturalOrder());
+      return ids;
+    } catch (KeeperException | InterruptedException e) {
+      throw Calls.failure(e);
+    }
+  }
+
+  private static String shardOf(String clusterId) {
+    return CLUSTERS_PATH + "/" + clusterId + "/0";
+  }
+
+  public List<BrokerStatus> brokersOf(String clusterId) throws IOException {
+    return new BrokerRegistry(zk, shardOf(clusterId)).brokers();
+  }
+
+  /** Refuses a version of a format that a registered broker cannot read. */
+  public void checkRaise(StoredFormat format, int version) throws IOException {
+    for (BrokerStatus broker : brokers()) {
+      if (!broker.profile().reads(format, version)) {
+        throw new IOException(
+            "this needs %s format %d, which the broker %s (version %s) cannot read; upgrade or stop that broker first"
+                .formatted(format.text(), version, broker.address(), broker.profile().version()));
+      }
+    }
+  }
+
   /** The leader first. */
   public List<BrokerStatus> brokers() throws IOException {
     try {
-      Optional<String> elected = znodes.text(shardPath + "/leader");
+      Optional<String> elected = elected();
       List<BrokerStatus> brokers = new ArrayList<>();
       for (String name : znodes.children(shardPath + "/brokers")) {
         String address = URLDecoder.decode(name, UTF_8);
@@ -106,13 +175,60 @@ public final class BrokerRegistry {
     Properties fields = new Properties();
     fields.load(new StringReader(report));
     String role = fields.getProperty("role");
+    BrokerProfile profile = profile(fields);
     if (elected) {
       return new BrokerStatus(
-          address, Role.LEADER.name().equals(role) ? Role.LEADER : Role.TAKING_OVER, 0);
+          address,
+          Role.LEADER.name().equals(role) ? Role.LEADER : Role.TAKING_OVER,
+          0,
+          fields.getProperty("reason", ""),
+          profile);
     }
     return new BrokerStatus(
         address,
         Role.STANDBY.name().equals(role) ? Role.STANDBY : Role.JOINING,
-        Long.parseLong(fields.getProperty("lag-ms", "0")));
+        Long.parseLong(fields.getProperty("lag-ms", "0")),
+        fields.getProperty("reason", ""),
+        profile);
+  }
+
+  private static BrokerProfile profile(Properties fields) {
+    if (!fields.containsKey("version")) {
+      return BrokerProfile.UNREGISTERED;
+    }
+    Map<StoredFormat, Integer> formats = new EnumMap<>(StoredFormat.class);
+    for (StoredFormat format : StoredFormat.values()) {
+      formats.put(format, Integer.valueOf(fields.getProperty("format." + format.text(), "0")));
+    }
+    return new BrokerProfile(
+        fields.getProperty("version"),
+        formats,
+        Arrays.stream(fields.getProperty("data-ports", "").split(","))
+            .filter(port -> !port.isEmpty())
+            .map(Integer::valueOf)
+            .collect(Collectors.toSet()),
+        fields.getProperty("advertised", ""),
+        Long.parseLong(fields.getProperty("file-table-bytes", "0")));
+  }
+
+  private static byte[] encode(BrokerStatus self) throws IOException {
+    BrokerProfile profile = self.profile();
+    Properties fields = new Properties();
+    fields.setProperty("role", self.role().name());
+    fields.setProperty("lag-ms", Long.toString(self.lagMs()));
+    fields.setProperty("reason", self.reason());
+    fields.setProperty("version", profile.version());
+    profile
+        .formats()
+        .forEach(
+            (format, version) -> fields.setProperty("format." + format.text(), version.toString()));
+    fields.setProperty(
+        "data-ports",
+        profile.dataPorts().stream().map(String::valueOf).collect(Collectors.joining(",")));
+    fields.setProperty("advertised", profile.advertised());
+    fields.setProperty("file-table-bytes", Long.toString(profile.fileTableBytes()));
+    StringWriter text = new StringWriter();
+    fields.store(text, null);
+    return text.toString().getBytes(UTF_8);
   }
 }

@@ -40,6 +40,7 @@ import io.minikafka.log.state.ReplicationCommitter;
 import io.minikafka.log.state.Unflushed;
 import io.minikafka.partition.Backup;
 import io.minikafka.partition.FlushPolicy;
+import io.minikafka.partition.FormatGate;
 import io.minikafka.partition.FormatVersion;
 import io.minikafka.partition.MetaStore;
 import io.minikafka.partition.PartitionStore;
@@ -303,6 +304,11 @@ public final class LogDirectory implements PartitionStores {
   @Override
   public MetaStore meta() {
     return meta;
+  }
+
+  /** Makes every later raise of a stored format ask the gate first. */
+  public void gateFormats(FormatGate gate) {
+    meta.gateFormats(gate);
   }
 
   @Override

@@ -5,8 +5,15 @@ package io.minikafka.membership;
  *
  * @param address of its HTTP port
  * @param lagMs the time since it last reached the end of the log; 0 for a leader
+ * @param reason why it cannot take over; empty if nothing is known against that
  */
-public record BrokerStatus(String address, Role role, long lagMs) {
+public record BrokerStatus(
+    String address, Role role, long lagMs, String reason, BrokerProfile profile) {
+  /** A broker that has registered no profile. */
+  public BrokerStatus(String address, Role role, long lagMs) {
+    this(address, role, lagMs, "", BrokerProfile.UNREGISTERED);
+  }
+
   /** In the order in which brokers are listed. */
   public enum Role {
     LEADER,
@@ -14,7 +21,7 @@ public record BrokerStatus(String address, Role role, long lagMs) {
     TAKING_OVER,
     /** It follows the log and can take over. */
     STANDBY,
-    /** Connecting, or replaying the log. */
+    /** Connecting, replaying the log, or unable to lead. */
     JOINING
   }
 }

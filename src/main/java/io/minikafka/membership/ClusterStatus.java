@@ -46,6 +46,10 @@ public record ClusterStatus(
     return view instanceof Connected connected ? Optional.of(connected) : Optional.empty();
   }
 
+  public boolean hasLeader() {
+    return brokers.stream().anyMatch(broker -> broker.role() == Role.LEADER);
+  }
+
   /** The brokers that could take over without delay. */
   public long readyStandbys() {
     return brokers.stream()
@@ -64,11 +68,18 @@ public record ClusterStatus(
 
   private List<String> problems(StorageStatus storage) {
     List<String> problems = new ArrayList<>();
-    if (brokers.stream().noneMatch(broker -> broker.role() == Role.LEADER)) {
+    if (!hasLeader()) {
       problems.add("no broker is serving");
     }
     if (readyStandbys() == 0) {
       problems.add("no standby is ready to take over");
+    }
+    if (!problems.isEmpty()) {
+      for (BrokerStatus broker : brokers) {
+        if (!broker.reason().isEmpty()) {
+          problems.add("broker %s is not ready: %s".formatted(broker.address(), broker.reason()));
+        }
+      }
     }
     for (StorageNodeStatus node : storage.nodes()) {
       if (node.state() != State.UP) {

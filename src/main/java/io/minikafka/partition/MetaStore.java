@@ -42,6 +42,9 @@ public interface MetaStore {
    */
   default void requireFormat(int version) throws IOException {}
 
+  /** Call before writing a higher version of a format that a value has of its own. May block. */
+  default void checkRaise(StoredFormat format, int version) throws IOException {}
+
   /** Where a value is kept, for the operator who is told that it is damaged. */
   default String place(String name) {
     return "'" + name + "'";

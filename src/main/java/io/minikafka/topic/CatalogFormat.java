@@ -9,6 +9,7 @@ import io.minikafka.codec.Codecs;
 import io.minikafka.codec.Field;
 import io.minikafka.codec.MalformedException;
 import io.minikafka.codec.Messages;
+import io.minikafka.partition.StoredFormat;
 import io.minikafka.record.Crc32c;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
@@ -39,7 +40,7 @@ import java.util.stream.Stream;
  */
 final class CatalogFormat {
   static final int MAGIC = 'M' | 'K' << 8 | 'T' << 16 | '1' << 24;
-  static final int VERSION = 3;
+  static final int VERSION = StoredFormat.CATALOG.latest();
   private static final int HEADER_BYTES = 12;
 
   private record Setting(String key, String value) {}
@@ -102,7 +103,7 @@ final class CatalogFormat {
   }
 
   /** The lowest that holds the content, so removing a setting lets older builds start again. */
-  private static int version(CatalogContent content) {
+  static int version(CatalogContent content) {
     DynamicDefaults defaults = content.defaults();
     boolean fitsVersion2 =
         Stream.concat(

@@ -4,6 +4,7 @@ import io.minikafka.codec.MalformedException;
 import io.minikafka.disk.DiskFullException;
 import io.minikafka.partition.MetaStore;
 import io.minikafka.partition.NoRoomException;
+import io.minikafka.partition.StoredFormat;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Refusal;
 import java.io.IOException;
@@ -96,6 +97,10 @@ final class TopicCatalog {
       return Optional.of(unsure);
     }
     try {
+      int format = CatalogFormat.version(next);
+      if (format > 1 && format > CatalogFormat.version(content)) {
+        meta.checkRaise(StoredFormat.CATALOG, format);
+      }
       meta.requireFormat(next.requiredFormat());
       if (!way.replace(VALUE, CatalogFormat.encode(next), version)) {
         return fail("it was modified concurrently");

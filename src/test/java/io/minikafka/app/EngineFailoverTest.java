@@ -1,5 +1,6 @@
 package io.minikafka.app;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -12,9 +13,13 @@ import io.minikafka.cluster.Replica;
 import io.minikafka.cluster.ReplicaSettings;
 import io.minikafka.cluster.ledger.MemoryStorage;
 import io.minikafka.disk.Disk;
+import io.minikafka.disk.DiskFile;
 import io.minikafka.disk.LocalDisk;
+import io.minikafka.partition.FormatGate;
+import io.minikafka.partition.StoredFormat;
 import io.vertx.core.Vertx;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -26,7 +31,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -47,6 +54,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Whole engines with their threads and Kafka clients, on ledgers in memory. */
 @Timeout(120)
@@ -72,6 +81,7 @@ class EngineFailoverTest {
     final NodeThreads threads = new NodeThreads(1, 1);
     final Replica replica;
     Engine engine;
+    FormatGate formats = FormatGate.OPEN;
 
     Node() throws IOException {
       nodes.add(this);
@@ -104,7 +114,7 @@ class EngineFailoverTest {
               new Assembly.Around(
                   "test", vertx, disk, new SimpleMeterRegistry(), List.of(), Optional.empty()),
               fatal::add);
-      assertTrue(engine.start());
+      assertTrue(engine.start(() -> Optional.of(disk), () -> true, formats));
       return this;
     }
 
@@ -251,6 +261,56 @@ class EngineFailoverTest {
       producer.commitTransaction();
       assertEquals(List.of("a", "b"), consume(0, 2));
     }
+  }
+
+  @Test
+  void aFeatureIsRefusedUntilEveryBrokerCanReadItsFormat() throws Exception {
+    Map<StoredFormat, Integer> readable =
+        new ConcurrentHashMap<>(Map.of(StoredFormat.DIRECTORY, 1, StoredFormat.CATALOG, 2));
+    Node leader = new Node();
+    leader.formats =
+        (format, version) -> {
+          if (version > readable.get(format)) {
+            throw new IOException("no " + format.text() + " " + version);
+          }
+        };
+    leader.serve(leader.replica.takeOver());
+    List<NewTopic> topic =
+        List.of(
+            new NewTopic("t", 1, (short) 1)
+                .configs(Map.of("cleanup.policy", "", "message.timestamp.type", "LogAppendTime")));
+    try (Admin admin = Admin.create(config("retries", "0"))) {
+      for (String reason : List.of("no catalog 3", "no directory 2")) {
+        var refused = assertThrows(ExecutionException.class, admin.createTopics(topic).all()::get);
+        assertTrue(refused.getMessage().contains(reason), refused::getMessage);
+        assertEquals(0, leader.replica.peek("meta/format", 8).remaining());
+        readable.put(StoredFormat.CATALOG, 3);
+      }
+      readable.put(StoredFormat.DIRECTORY, 2);
+      admin.createTopics(topic).all().get();
+    }
+    assertEquals(List.of(), leader.fatal);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"meta/format, MKM1, directory", "meta/topics, MKT1, catalog"})
+  void aStandbyNoticesAFormatThatItCannotRead(String file, String magic, String format)
+      throws Exception {
+    Node first = leadWithTopic(Map.of("message.timestamp.type", "LogAppendTime"));
+    first.stop();
+    Node newer = new Node();
+    Disk disk = newer.replica.takeOver();
+    assertEquals(Optional.empty(), TakeoverCheck.formatError(newer.replica));
+    int at = ISO_8859_1.decode(newer.replica.peek(file, 64)).toString().indexOf(magic);
+    try (DiskFile out = disk.open(newer.data.resolve(file), Disk.Mode.WRITE)) {
+      out.write(ByteBuffer.wrap(new byte[] {99}), at + magic.length());
+    }
+    newer.stop();
+
+    Node standby = new Node();
+    while (!standby.replica.catchUp()) {}
+    String error = TakeoverCheck.formatError(standby.replica).orElseThrow();
+    assertTrue(error.contains(format + " format 99"), error);
   }
 
   private Map<String, Object> config(String... pairs) {

@@ -63,6 +63,18 @@ class ClusterRulesTest {
   }
 
   @Test
+  void aMissingLeaderIsExplainedByEachBroker() {
+    brokers =
+        List.of(new BrokerStatus("b:8080", Role.JOINING, 0, "no port", BrokerProfile.UNREGISTERED));
+    assertEquals(
+        List.of(
+            "no broker is serving",
+            "no standby is ready to take over",
+            "broker b:8080 is not ready: no port"),
+        cluster(UP, UP, UP).problems());
+  }
+
+  @Test
   void aBrokerThatIsTakingOverDoesNotServe() {
     brokers = List.of(new BrokerStatus("a:8080", Role.TAKING_OVER, 0), standby(50));
     assertEquals(List.of("no broker is serving"), cluster(UP, UP, UP).problems());

@@ -22,11 +22,20 @@ public interface ClusterSettings {
 
   /**
    * Time after which a silent leader is replaced. The lease is two thirds of it, and a storage node
-   * has one third to confirm a write.
+   * has one third to confirm a write. A broker exits if its cache disk hangs for three times as
+   * long.
    */
   @WithDefault("3000")
   @Range(min = 1_500, max = 120_000)
   int sessionTimeoutMs();
+
+  /**
+   * Raise it on every broker together with a change of the [settings that brokers
+   * share](CLUSTER.md#change-settings).
+   */
+  @WithDefault("0")
+  @Range(min = 0, max = Integer.MAX_VALUE)
+  int settingsVersion();
 
   /** How long a starting broker waits for the storage nodes. */
   @WithDefault("60000")
@@ -73,11 +82,11 @@ public interface ClusterSettings {
   @WithDefault("")
   Optional<String> tlsCertFile();
 
-  /** That certificate's unencrypted PEM key. */
+  /** The unencrypted PEM key of the certificate in {@code minikafka.cluster.tls-cert-file}. */
   @WithDefault("")
   Optional<String> tlsKeyFile();
 
-  /** File with that store's password. */
+  /** File with the password of the store in {@code minikafka.cluster.tls-cert-file}. */
   @WithDefault("")
   Optional<String> tlsPasswordFile();
 
@@ -85,7 +94,7 @@ public interface ClusterSettings {
   @WithDefault("")
   Optional<String> tlsCaFile();
 
-  /** File with that store's password. */
+  /** File with the password of the store in {@code minikafka.cluster.tls-ca-file}. */
   @WithDefault("")
   Optional<String> tlsCaPasswordFile();
 }

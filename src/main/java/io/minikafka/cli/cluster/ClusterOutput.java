@@ -18,9 +18,13 @@ final class ClusterOutput {
   static void print(ClusterServiceDescribeResponse status, PrintWriter out) {
     facts(status).print(out);
     if (status.getBrokersCount() > 0) {
-      Table brokers = new Table("BROKER", "ROLE", "LAG-SECONDS");
+      Table brokers = new Table("BROKER", "ROLE", "LAG-SECONDS", "VERSION");
       for (ClusterBroker one : status.getBrokersList()) {
-        brokers.row(one.getAddress(), role(one), Formats.seconds(one.getLagTime()));
+        brokers.row(
+            one.getAddress(),
+            role(one),
+            Formats.seconds(one.getLagTime()),
+            Formats.orDash(!one.getVersion().isEmpty(), one.getVersion()));
       }
       out.println();
       brokers.print(out);
@@ -94,7 +98,9 @@ final class ClusterOutput {
     return new JsonObject()
         .put("address", broker.getAddress())
         .put("role", role(broker))
-        .put("lagSeconds", broker.getLagTime());
+        .put("lagSeconds", broker.getLagTime())
+        .putIf(!broker.getVersion().isEmpty(), "version", broker.getVersion())
+        .putIf(!broker.getReason().isEmpty(), "reason", broker.getReason());
   }
 
   private static JsonObject json(StorageNode node) {

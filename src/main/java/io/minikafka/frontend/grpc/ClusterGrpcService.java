@@ -93,6 +93,8 @@ public class ClusterGrpcService implements ClusterService {
         .setAddress(broker.address())
         .setRole(BrokerRole.valueOf("BROKER_ROLE_" + broker.role().name()))
         .setLagTime(GroupMessages.duration(broker.lagMs()))
+        .setVersion(broker.profile().version())
+        .setReason(broker.reason())
         .build();
   }
 

@@ -9,8 +9,10 @@ import io.minikafka.codec.Messages;
 import io.minikafka.disk.AtomicFile;
 import io.minikafka.disk.Disk;
 import io.minikafka.disk.FsyncFailedException;
+import io.minikafka.partition.FormatGate;
 import io.minikafka.partition.FormatVersion;
 import io.minikafka.partition.MetaStore;
+import io.minikafka.partition.StoredFormat;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
@@ -48,6 +50,7 @@ public final class LocalMeta implements MetaStore {
   private final BiConsumer<String, Throwable> onForceFailure;
   private final CheckpointFormat checkpoints;
   private volatile int formatVersion = FormatVersion.INITIAL;
+  private volatile FormatGate gate = FormatGate.OPEN;
 
   /** Durably rewrites the checkpoints with a format version. */
   public interface CheckpointFormat {
@@ -148,8 +151,19 @@ public final class LocalMeta implements MetaStore {
   @Override
   public void requireFormat(int version) throws IOException {
     if (formatVersion < version) {
+      checkRaise(StoredFormat.DIRECTORY, version);
       raiseFormat(version);
     }
+  }
+
+  /** Applies to later raises, and so not to one that {@link #adoptFormat} has completed. */
+  public void gateFormats(FormatGate formatGate) {
+    gate = formatGate;
+  }
+
+  @Override
+  public void checkRaise(StoredFormat format, int version) throws IOException {
+    gate.checkRaise(format, version);
   }
 
   private synchronized void raiseFormat(int version) throws IOException {

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  */
 public final class SharedStorage implements BeforeAllCallback, AfterAllCallback {
   private static final Map<Path, String> CLUSTER_IDS = new HashMap<>();
+  private static final AtomicInteger SETTINGS_VERSION = new AtomicInteger();
   private static TestCluster running;
 
   private Path root;
@@ -68,6 +70,8 @@ public final class SharedStorage implements BeforeAllCallback, AfterAllCallback 
         "--cluster=" + Peer.join(peers),
         "-Dminikafka.cluster-id=" + clusterId,
         "-Dminikafka.cluster.session-timeout-ms=" + TestCluster.PATIENT_SESSION_MS,
+        // Tests restart their broker with other settings.
+        "-Dminikafka.cluster.settings-version=" + SETTINGS_VERSION.incrementAndGet(),
         "-Dminikafka.cluster.cache-bytes=1MiB",
         "-Dminikafka.cluster.snapshot-interval-ms=2000");
   }

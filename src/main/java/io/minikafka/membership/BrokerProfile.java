@@ -1,0 +1,34 @@
+package io.minikafka.membership;
+
+import io.minikafka.partition.StoredFormat;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * What a broker registers about itself. It does not change while the process runs.
+ *
+ * @param formats the highest version of each format that it reads
+ * @param dataPorts the ports that it opens as the leader; empty if unknown
+ * @param advertised the address that it gives to clients; empty if that depends on the connection
+ * @param fileTableBytes the heap that limits the number of files it can hold; 0 if unknown
+ */
+public record BrokerProfile(
+    String version,
+    Map<StoredFormat, Integer> formats,
+    Set<Integer> dataPorts,
+    String advertised,
+    long fileTableBytes) {
+
+  /** Release 0.3.0, the first with cluster mode, registers no profile. */
+  public static final BrokerProfile UNREGISTERED =
+      new BrokerProfile(
+          "0.3.0",
+          Map.of(StoredFormat.DIRECTORY, 3, StoredFormat.CATALOG, 3, StoredFormat.LEDGERS, 1),
+          Set.of(),
+          "",
+          0);
+
+  public boolean reads(StoredFormat format, int formatVersion) {
+    return formats.getOrDefault(format, 0) >= formatVersion;
+  }
+}

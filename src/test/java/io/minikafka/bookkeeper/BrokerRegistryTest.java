@@ -1,0 +1,106 @@
+package io.minikafka.bookkeeper;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.minikafka.bookkeeper.peer.ZooKeeperSession;
+import io.minikafka.membership.BrokerProfile;
+import io.minikafka.membership.BrokerStatus;
+import io.minikafka.membership.BrokerStatus.Role;
+import io.minikafka.membership.SharedSettings;
+import io.minikafka.partition.StoredFormat;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.apache.zookeeper.CreateMode;
+import org.apache.zookeeper.ZooKeeper;
+import org.apache.zookeeper.server.ServerCnxnFactory;
+import org.apache.zookeeper.server.ZooKeeperServer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What brokers register and store, on a ZooKeeper server in this JVM. */
+class BrokerRegistryTest {
+  private static final int SESSION_MS = 60_000;
+  private static final BrokerStatus NEWER =
+      new BrokerStatus(
+          "a:8080",
+          Role.JOINING,
+          7,
+          "two\nlines = ü",
+          new BrokerProfile(
+              "9.0.0",
+              Map.of(StoredFormat.DIRECTORY, 4, StoredFormat.CATALOG, 3, StoredFormat.LEDGERS, 1),
+              Set.of(9092, 9093),
+              "brokers:9092",
+              1000));
+
+  @TempDir Path data;
+
+  private ServerCnxnFactory port;
+  private ZooKeeper zk;
+  private BrokerRegistry registry;
+
+  @BeforeEach
+  void start() throws Exception {
+    port =
+        ServerCnxnFactory.createFactory(
+            new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 10);
+    port.startup(new ZooKeeperServer(data.toFile(), data.toFile(), SESSION_MS / 10));
+    zk = ZooKeeperSession.open("127.0.0.1:" + port.getLocalPort(), SESSION_MS, SESSION_MS);
+    registry = new BrokerRegistry(zk, "");
+  }
+
+  @AfterEach
+  void stop() throws Exception {
+    zk.close();
+    port.shutdown();
+  }
+
+  @Test
+  void aFormatIsRaisedOnlyWhenEveryRegisteredBrokerReadsIt() throws Exception {
+    registry.publish(NEWER);
+    assertEquals(List.of(NEWER), registry.brokers());
+    // What release 0.3.0 registers.
+    Znodes znodes = new Znodes(zk);
+    znodes.create(
+        "/brokers/b%3A8080", "role=STANDBY\nlag-ms=5\n".getBytes(UTF_8), CreateMode.EPHEMERAL);
+
+    registry.checkRaise(StoredFormat.DIRECTORY, 3);
+    assertRefused(
+        "directory format 4, which the broker b:8080 (version 0.3.0) cannot read",
+        assertThrows(IOException.class, () -> registry.checkRaise(StoredFormat.DIRECTORY, 4)));
+    znodes.delete("/brokers/b%3A8080");
+    registry.checkRaise(StoredFormat.DIRECTORY, 4);
+  }
+
+  @Test
+  void settingsChangeOnlyWithAHigherVersion() throws Exception {
+    SharedSettingsStore store = registry.settings();
+    var secured = new SharedSettings(0, Map.of("security", "on", "users", "CN=a b;ü"));
+    assertEquals(Optional.empty(), store.adopt(secured));
+    assertRefused(
+        "differ from the cluster's in security, users; use the cluster's values, or set minikafka.cluster.settings-version=1",
+        assertThrows(IOException.class, () -> store.adopt(new SharedSettings(0, Map.of()))));
+
+    var open = new SharedSettings(1, Map.of());
+    assertEquals(Optional.of(secured), store.adopt(open));
+    assertThrows(IOException.class, () -> store.adopt(secured));
+    // Equal values need no version, and do not lower it.
+    store.adopt(new SharedSettings(0, Map.of()));
+    assertEquals(Optional.of(open), store.read());
+  }
+
+  private static void assertRefused(String text, IOException e) {
+    assertTrue(e.getMessage().contains(text), e::getMessage);
+  }
+}
