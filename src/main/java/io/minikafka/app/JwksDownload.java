@@ -1,12 +1,14 @@
 package io.minikafka.app;
 
 import io.minikafka.protocol.Pem;
+import io.minikafka.text.BearerToken;
 import io.minikafka.text.TextInput;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.ConnectException;
 import java.net.URI;
+import java.net.URISyntaxException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -17,7 +19,9 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
+import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -30,10 +34,14 @@ import javax.net.ssl.SSLHandshakeException;
  * of its own, so a slow issuer delays no storage work and nothing stays between downloads.
  *
  * @param caFile read for each download, so it can be rotated
- * @param timeout for the whole response; half of it for connecting
+ * @param tokenFile read for each download too; its token is sent only to the URL's origin
+ * @param timeout for the whole download with its redirects; half of it for connecting
  */
-record JwksDownload(URI url, Optional<Path> caFile, Duration timeout) {
+record JwksDownload(URI url, Optional<Path> caFile, Optional<Path> tokenFile, Duration timeout) {
   static final int MAX_BYTES = 256 << 10;
+
+  private static final int MAX_REDIRECTS = 10;
+  private static final Set<Integer> REDIRECTS = Set.of(301, 302, 303, 307, 308);
 
   /** Fails with a message for the operator. */
   CompletableFuture<String> start() {
@@ -76,16 +84,7 @@ record JwksDownload(URI url, Optional<Path> caFile, Duration timeout) {
     }
     HttpClient client = builder.build();
     try {
-      HttpResponse<byte[]> response =
-          client
-              .sendAsync(
-                  HttpRequest.newBuilder(url).build(),
-                  BodyHandlers.limiting(BodyHandlers.ofByteArray(), MAX_BYTES))
-              .get(timeout.toMillis(), TimeUnit.MILLISECONDS);
-      if (response.statusCode() != 200) {
-        throw new IOException("HTTP status " + response.statusCode());
-      }
-      return response.body();
+      return followRedirects(client);
     } catch (ExecutionException e) {
       throw new IOException(explain(e), e);
     } catch (TimeoutException | InterruptedException e) {
@@ -93,6 +92,74 @@ record JwksDownload(URI url, Optional<Path> caFile, Duration timeout) {
     } finally {
       client.shutdownNow();
     }
+  }
+
+  /** The client's own redirects would not say why one was not followed. */
+  private byte[] followRedirects(HttpClient client)
+      throws IOException, ExecutionException, TimeoutException, InterruptedException {
+    long deadlineNanos = System.nanoTime() + timeout.toNanos();
+    String token = tokenFile.isPresent() ? BearerToken.read(tokenFile.get()) : null;
+    URI target = url;
+    for (int redirects = 0; redirects <= MAX_REDIRECTS; redirects++) {
+      HttpRequest.Builder request = HttpRequest.newBuilder(target);
+      if (token != null) {
+        request.header("Authorization", "Bearer " + token);
+      }
+      HttpResponse<byte[]> response =
+          client
+              .sendAsync(
+                  request.build(), BodyHandlers.limiting(BodyHandlers.ofByteArray(), MAX_BYTES))
+              .get(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+      int status = response.statusCode();
+      if (status == 200) {
+        return response.body();
+      }
+      Optional<String> location = response.headers().firstValue("Location");
+      if (!REDIRECTS.contains(status) || location.isEmpty()) {
+        throw new IOException(explain(status, target));
+      }
+      target = redirectTarget(target, location.get());
+      if (!origin(target).equals(origin(url))) {
+        token = null;
+      }
+    }
+    throw new IOException("more than %d redirects".formatted(MAX_REDIRECTS));
+  }
+
+  /** Errors name only the origin, because the rest of a location may hold a signature. */
+  private static URI redirectTarget(URI from, String location) throws IOException {
+    URI target;
+    try {
+      target = from.resolve(new URI(location));
+    } catch (URISyntaxException e) {
+      throw new IOException("a redirect has a malformed location", e);
+    }
+    if (target.getHost() == null || !target.getScheme().matches("(?i)https?")) {
+      throw new IOException("a redirect does not lead to an HTTP URL");
+    }
+    if (isHttps(from) && !isHttps(target)) {
+      throw new IOException("refusing a redirect from HTTPS to " + origin(target));
+    }
+    return target;
+  }
+
+  private static boolean isHttps(URI uri) {
+    return uri.getScheme().equalsIgnoreCase("https");
+  }
+
+  private static String origin(URI uri) {
+    int port = uri.getPort() >= 0 ? uri.getPort() : isHttps(uri) ? 443 : 80;
+    return (uri.getScheme() + "://" + uri.getHost() + ":" + port).toLowerCase(Locale.ROOT);
+  }
+
+  private String explain(int status, URI target) {
+    String problem = "HTTP status " + status;
+    if (!origin(target).equals(origin(url))) {
+      return problem + " after a redirect to " + origin(target);
+    }
+    return status == 401 || status == 403
+        ? problem + " (for credentials, see minikafka.security.oauth-jwks-token-file)"
+        : problem;
   }
 
   /** The client's exceptions for a failed connection have no message. */

@@ -5,7 +5,9 @@ import io.minikafka.app.settings.SecuritySettings;
 import io.minikafka.security.BearerTokens;
 import io.minikafka.security.Security;
 import io.minikafka.security.SigningKeys;
+import io.minikafka.text.BearerToken;
 import java.io.IOException;
+import java.lang.System.Logger.Level;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -14,6 +16,7 @@ import java.util.Optional;
 
 /** Builds the verifier of bearer tokens from settings that {@link OAuthRules} has accepted. */
 final class OAuthSetup {
+  private static final System.Logger LOG = System.getLogger(OAuthSetup.class.getName());
   private static final Duration DOWNLOAD_TIMEOUT = Duration.ofSeconds(10);
 
   private OAuthSetup() {}
@@ -28,6 +31,13 @@ final class OAuthSetup {
     } catch (IOException e) {
       throw new StartRefused("minikafka.security.oauth-ca-file: " + e.getMessage(), e);
     }
+    try {
+      if (settings.oauthJwksTokenFile().isPresent()) {
+        BearerToken.read(Path.of(settings.oauthJwksTokenFile().get()));
+      }
+    } catch (IOException e) {
+      throw new StartRefused("minikafka.security.oauth-jwks-token-file: " + e.getMessage(), e);
+    }
   }
 
   /** Does not wait for the issuer. */
@@ -35,13 +45,19 @@ final class OAuthSetup {
     check(settings);
     URI url = URI.create(settings.oauthJwksUrl().orElseThrow());
     Optional<Path> caFile = settings.oauthCaFile().map(Path::of);
+    Optional<Path> tokenFile = settings.oauthJwksTokenFile().map(Path::of);
     if (url.getScheme().equals("http")) {
-      System.getLogger(OAuthSetup.class.getName())
-          .log(
-              System.Logger.Level.WARNING,
-              "minikafka.security.oauth-jwks-url is not HTTPS: anyone who can alter that traffic can forge tokens");
+      LOG.log(
+          Level.WARNING,
+          "minikafka.security.oauth-jwks-url is not HTTPS: anyone who can alter that traffic can forge tokens"
+              + (tokenFile.isPresent() ? " and read the broker's own token" : ""));
     }
-    var download = new JwksDownload(url, caFile, DOWNLOAD_TIMEOUT);
+    if (settings.oauthAllowUnverifiedAudience()) {
+      LOG.log(
+          Level.WARNING,
+          "minikafka.security.oauth-allow-unverified-audience is set: tokens issued for other services are accepted");
+    }
+    var download = new JwksDownload(url, caFile, tokenFile, DOWNLOAD_TIMEOUT);
     var keys =
         new SigningKeys(
             new SigningKeys.Source(url.toString(), settings.oauthRefreshMs(), download::start),
@@ -51,8 +67,10 @@ final class OAuthSetup {
         new BearerTokens.Options(
             settings.oauthIssuer().orElseThrow(),
             OAuthRules.audiences(settings),
+            settings.oauthAudienceClaim(),
             settings.oauthPrincipalClaim(),
-            settings.oauthClockSkewMs());
+            settings.oauthClockSkewMs(),
+            BearerTokens.maxChars(Runtime.getRuntime().maxMemory()));
     return new BearerTokens(options, keys, InstantSource.system(), surroundings.timers());
   }
 }

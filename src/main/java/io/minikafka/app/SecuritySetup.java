@@ -135,6 +135,7 @@ final class SecuritySetup {
         superUsers,
         settings.useCommonName(),
         settings.authenticationTimeoutMs(),
+        settings.maxReauthMs(),
         settings.aclMode(),
         kafka.principalRules());
   }

@@ -35,6 +35,9 @@ final class Admission implements FrameDecoder.Gate {
 
     boolean mustAuthenticate();
 
+    /** Closes the connection if it may not send such a frame before it has authenticated. */
+    boolean refusesUnauthenticated(int frameBytes);
+
     /** Bytes of its requests and answers under way. */
     long busyBytes();
 
@@ -80,9 +83,8 @@ final class Admission implements FrameDecoder.Gate {
   public int admit(int frameBytes, int hereBytes) {
     // While the connection is paused, an earlier frame may still authenticate it.
     if (frameBytes > Authentication.MAX_FRAME_BYTES
-        && client.mustAuthenticate()
-        && !client.takesNone()) {
-      client.close(CloseReason.UNAUTHENTICATED);
+        && !client.takesNone()
+        && client.refusesUnauthenticated(frameBytes)) {
       return 0;
     }
     int first = Math.min(frameBytes, memory.isRoomy() ? FIRST_BYTES : LEAST_FIRST_BYTES);

@@ -206,6 +206,19 @@ final class Connection extends ChannelInboundHandlerAdapter
   }
 
   @Override
+  public boolean refusesUnauthenticated(int frameBytes) {
+    if (!mustAuthenticate() || frameBytes <= session.authentication().maxFrameBytes()) {
+      return false;
+    }
+    refuse(
+        CloseReason.UNAUTHENTICATED,
+        ("It sent a request of %d bytes, but the limit before authentication is %d. Configure the"
+                + " client for SASL, or use a shorter token.")
+            .formatted(frameBytes, session.authentication().maxFrameBytes()));
+    return true;
+  }
+
+  @Override
   public void revoked() {
     close(CloseReason.REVOKED);
   }

@@ -19,11 +19,12 @@ import org.jspecify.annotations.Nullable;
  * The authentication state of one data port connection, on its event loop. A connection gets one
  * SASL exchange, whose result replaces the identity of a client certificate.
  *
- * <p>A token's login can be renewed by further exchanges (KIP-368), even after it has expired:
- * Kafka's Java client re-authenticates only when it has a request to send.
+ * <p>A login that expires can be renewed by further exchanges with the same mechanism and principal
+ * (KIP-368), even after it has expired: Kafka's Java client re-authenticates only when it has a
+ * request to send.
  */
 public final class Authentication {
-  /** The largest frame that an unauthenticated client may send. */
+  /** The largest frame that an unauthenticated client may send, unless it may send a token. */
   public static final int MAX_FRAME_BYTES = 16 << 10;
 
   private final Security security;
@@ -37,6 +38,8 @@ public final class Authentication {
   private @Nullable SSLSession tls;
   private Runnable unsubscribe = () -> {};
   private boolean begun;
+  private String mechanism = "";
+  private String protocol = "";
   private boolean closed;
 
   /** Null unless a token is expected. */
@@ -69,6 +72,13 @@ public final class Authentication {
     return security.enabled() && (login == null ? !policy.anonymous() : login.isRevoked());
   }
 
+  /** The largest frame that the client may send while authentication {@link #isRequired}. */
+  public int maxFrameBytes() {
+    return security.tokens().isPresent() && policy.mechanisms().test(Authenticate.OAUTHBEARER)
+        ? BearerTokens.MAX_MESSAGE_BYTES
+        : MAX_FRAME_BYTES;
+  }
+
   /** Whether any request but a re-authentication must close the connection. */
   public boolean isExpired() {
     return login != null && login.isExpired();
@@ -86,8 +96,8 @@ public final class Authentication {
           .filter(policy.mechanisms())
           .toList();
     }
-    boolean renewable = login != null && login.isToken() && !expectsToken();
-    return renewable ? List.of(Authenticate.OAUTHBEARER) : List.of();
+    boolean renewable = login != null && login.expires() && !expectsToken();
+    return renewable ? List.of(mechanism) : List.of();
   }
 
   public boolean expectsToken() {
@@ -106,7 +116,7 @@ public final class Authentication {
   public Optional<Refusal> begin(String protocol, String mechanism) {
     List<String> offered = mechanisms();
     boolean supported = offered.contains(mechanism);
-    // A token's login lasts while it is being renewed, since large requests may be in flight.
+    // A login lasts while it is being renewed, since large requests may be in flight.
     login = begun && supported ? login : null;
     begun = true;
     if (!supported) {
@@ -116,10 +126,12 @@ public final class Authentication {
               "Unsupported SASL mechanism '%s'; use one of %s"
                   .formatted(Echo.of(mechanism), offered)));
     }
+    this.protocol = protocol;
+    this.mechanism = mechanism;
     var source = new Authenticator.Source(protocol, host, policy.excludedUsers());
     exchange =
         mechanism.equals(Authenticate.OAUTHBEARER)
-            ? new OAuthBearerExchange(security.authenticator(), source, login)::evaluate
+            ? new OAuthBearerExchange(security.authenticator(), source)::evaluate
             : new SaslExchange(security.authenticator(), source, mechanism)::evaluate;
     return Optional.empty();
   }
@@ -129,17 +141,21 @@ public final class Authentication {
     Exchange current = Objects.requireNonNull(exchange);
     exchange = null;
     evaluating = current.evaluate(token);
-    return evaluating.thenApplyAsync(result -> result.map(step -> advance(current, step)), loop);
+    return evaluating.thenApplyAsync(
+        result -> result.flatMap(step -> advance(current, step)), loop);
   }
 
-  private Bytes advance(Exchange current, SaslExchange.Step step) {
+  private Result<Bytes> advance(Exchange current, SaslExchange.Step step) {
     Login verified = step.login();
     if (verified == null) {
       exchange = current;
+    } else if (login != null && !login.principal().equals(verified.principal())) {
+      return Result.refused(
+          refuse(protocol, "Authentication failed: re-authentication cannot change the principal"));
     } else if (!closed) {
-      accept(verified);
+      accept(security.forSaslSession(verified));
     }
-    return step.token();
+    return Result.done(step.token());
   }
 
   private void accept(Login verified) {

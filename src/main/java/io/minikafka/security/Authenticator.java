@@ -155,7 +155,7 @@ public final class Authenticator {
     }
     Executor hasher =
         check -> {
-          if (!hashing.offer(source.host(), 1 + token.length() / 1024, check)) {
+          if (!hashing.offer(source.host(), tokens.get().queuePlaces(token), check)) {
             throw new RejectedExecutionException();
           }
         };

@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.Semaphore;
 
 /**
  * Verifies the OAuth access tokens of one issuer. Any thread; never blocks.
@@ -18,23 +19,48 @@ import java.util.concurrent.RejectedExecutionException;
  * error and cause no download. A token with an unknown key waits for one download of the keys.
  */
 public final class BearerTokens {
-  /** With its framing, a token must fit in 16 KiB on both ports. */
-  static final int MAX_CHARS = 15_000;
+  /** Kafka's default limit for a SASL message. */
+  static final int MAX_MESSAGE_BYTES = 512 << 10;
+
+  /** How many of the longest tokens may wait for the hasher, and how many for a download. */
+  private static final int LONGEST_WAITING = 8;
 
   private final Options options;
   private final SigningKeys keys;
   private final InstantSource clock;
   private final Timers timers;
+  private final Semaphore charsAwaitingKeys;
 
-  /** What a token must claim. One of the audiences is enough. */
+  /**
+   * What a token must claim.
+   *
+   * @param audiences one of them is enough; if there are none, the audience is not verified
+   */
   public record Options(
-      String issuer, Set<String> audiences, String principalClaim, long clockSkewMs) {}
+      String issuer,
+      Set<String> audiences,
+      String audienceClaim,
+      String principalClaim,
+      long clockSkewMs,
+      int maxChars) {}
 
   public BearerTokens(Options options, SigningKeys keys, InstantSource clock, Timers timers) {
     this.options = options;
     this.keys = keys;
     this.clock = clock;
     this.timers = timers;
+    this.charsAwaitingKeys = new Semaphore(LONGEST_WAITING * options.maxChars());
+  }
+
+  /** The length limit at which each of the two queues of tokens takes up to 1/64 of the heap. */
+  public static int maxChars(long heapBytes) {
+    return (int) Math.min(heapBytes / 64 / LONGEST_WAITING, MAX_MESSAGE_BYTES);
+  }
+
+  /** The places that a token takes in the {@link HashQueue}. One host can queue the longest. */
+  int queuePlaces(String token) {
+    long chars = Math.min(token.length(), options.maxChars());
+    return 1 + (int) (chars * HashQueue.MAX_WAITING / LONGEST_WAITING / options.maxChars());
   }
 
   public SigningKeys keys() {
@@ -47,9 +73,11 @@ public final class BearerTokens {
    * @param hasher parses and verifies; it rejects work when it is busy
    */
   CompletableFuture<Result<Login>> verify(String token, Executor hasher) {
-    if (token.length() > MAX_CHARS) {
+    if (token.length() > options.maxChars()) {
       return CompletableFuture.completedFuture(
-          Jwt.refused("is longer than %d characters".formatted(MAX_CHARS)));
+          Jwt.refused(
+              "has %d characters, but the broker's memory allows %d; remove claims such as groups, or give the broker more memory"
+                  .formatted(token.length(), options.maxChars())));
     }
     return attempt(token, hasher)
         .thenCompose(
@@ -60,13 +88,17 @@ public final class BearerTokens {
   }
 
   private CompletableFuture<Result<Login>> afterRefresh(String token, Executor hasher) {
+    if (!charsAwaitingKeys.tryAcquire(token.length())) {
+      return CompletableFuture.completedFuture(Authenticator.tooManyAttempts());
+    }
     return keys.refresh()
         .map(
             refreshed ->
                 refreshed
                     .thenCompose(_ -> attempt(token, hasher))
                     .thenApply(verdict -> verdict.orElseGet(this::unknownKey)))
-        .orElseGet(() -> CompletableFuture.completedFuture(Authenticator.tooManyAttempts()));
+        .orElseGet(() -> CompletableFuture.completedFuture(Authenticator.tooManyAttempts()))
+        .whenComplete((_, _) -> charsAwaitingKeys.release(token.length()));
   }
 
   private Result<Login> unknownKey() {

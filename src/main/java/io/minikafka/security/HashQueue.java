@@ -13,7 +13,7 @@ import java.util.concurrent.RejectedExecutionException;
  */
 final class HashQueue {
   static final int MAX_PER_HOST = 256;
-  private static final int MAX_WAITING = 1024;
+  static final int MAX_WAITING = 1024;
 
   private final Executor hasher;
 
@@ -32,7 +32,7 @@ final class HashQueue {
     return offer(host, 1, check);
   }
 
-  /** The same for a check that takes several places, one for each KiB that it retains. */
+  /** The same for a check that takes several places, because it retains a long token. */
   boolean offer(String host, int places, Runnable check) {
     if (!add(host, new Check(check, places))) {
       return false;

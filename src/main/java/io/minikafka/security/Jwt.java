@@ -57,7 +57,15 @@ record Jwt(JsonWebSignature signature, String principal, long lifetimeMs) {
     if (!options.issuer().equals(claims.getIssuer())) {
       return refused("has another issuer than minikafka.security.oauth-issuer");
     }
-    if (Collections.disjoint(options.audiences(), claims.getAudience())) {
+    Object audience = claims.getClaimValue(options.audienceClaim());
+    if (!options.audiences().isEmpty() && audience == null) {
+      return refused(
+          "has no claim '%s' for its audience; see minikafka.security.oauth-audience-claim"
+              .formatted(options.audienceClaim()));
+    }
+    if (!options.audiences().isEmpty()
+        && Collections.disjoint(
+            options.audiences(), audience instanceof List<?> list ? list : List.of(audience))) {
       return refused("has no audience that is in minikafka.security.oauth-audience");
     }
     NumericDate expiry = claims.getExpirationTime();

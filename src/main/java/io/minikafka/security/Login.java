@@ -55,7 +55,16 @@ public final class Login {
         new User(principal, List.of()), listeners, revoked, new Expiry(timers, atNanos));
   }
 
-  boolean isToken() {
+  /** A login that ends after that time at the latest. Revoking this one also revokes it. */
+  Login expiringWithin(long lifetimeMs, Timers timers) {
+    long lifetimeNanos = TimeUnit.MILLISECONDS.toNanos(lifetimeMs);
+    return expiry != null && expiry.leftNanos() <= lifetimeNanos
+        ? this
+        : new Login(
+            user, listeners, revoked, new Expiry(timers, timers.nanoTime() + lifetimeNanos));
+  }
+
+  boolean expires() {
     return expiry != null;
   }
 
@@ -75,7 +84,8 @@ public final class Login {
 
   /** The error for a login that is revoked or expired. */
   public String whyEnded() {
-    if (!isToken()) {
+    boolean isToken = expires() && user.credentials().isEmpty();
+    if (!isToken) {
       return "The user was deleted or its password was changed";
     }
     return isRevoked() ? "The issuer has withdrawn the token's key" : "The token has expired";

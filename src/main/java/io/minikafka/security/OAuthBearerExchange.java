@@ -27,17 +27,11 @@ final class OAuthBearerExchange {
 
   private final Authenticator authenticator;
   private final Authenticator.Source source;
-  private final @Nullable Login previous;
   private volatile @Nullable Refusal failure;
 
-  /**
-   * @param previous the connection's login, if this is a re-authentication
-   */
-  OAuthBearerExchange(
-      Authenticator authenticator, Authenticator.Source source, @Nullable Login previous) {
+  OAuthBearerExchange(Authenticator authenticator, Authenticator.Source source) {
     this.authenticator = authenticator;
     this.source = source;
-    this.previous = previous;
   }
 
   CompletableFuture<Result<SaslExchange.Step>> evaluate(byte[] message) {
@@ -66,9 +60,6 @@ final class OAuthBearerExchange {
         && !actAs.isEmpty()
         && !actAs.replace("=2C", ",").replace("=3D", "=").equals(login.principal())) {
       return refuse("the authorization id must be empty or the token's principal");
-    }
-    if (previous != null && !previous.principal().equals(login.principal())) {
-      return refuse("re-authentication cannot change the principal");
     }
     return Result.done(new SaslExchange.Step(Bytes.EMPTY, login));
   }

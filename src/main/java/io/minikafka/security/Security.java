@@ -33,6 +33,7 @@ public final class Security {
   private final Users users;
   private final Quotas quotas;
   private final Optional<BearerTokens> tokens;
+  private final Timers timers;
 
   /** Null if disabled, so that an open broker starts without loading cryptography. */
   private final @Nullable Authenticator authenticator;
@@ -40,6 +41,7 @@ public final class Security {
   /**
    * The settings under {@code minikafka.security}.
    *
+   * @param maxReauthMs how long a SASL login lasts at most; 0 for no limit
    * @param principalRules maps a certificate's subject to its principal, or to an empty string
    */
   public record Options(
@@ -47,6 +49,7 @@ public final class Security {
       Set<String> superUsers,
       boolean useCommonName,
       long authenticationTimeoutMs,
+      long maxReauthMs,
       AclMode aclMode,
       UnaryOperator<String> principalRules) {}
 
@@ -66,6 +69,7 @@ public final class Security {
   public Security(Options options, Optional<BearerTokens> tokens, Surroundings surroundings) {
     this.options = options;
     this.tokens = tokens;
+    this.timers = surroundings.timers();
     this.authorizer =
         options.enabled()
             ? new Authorizer(options.aclMode() == AclMode.PERMISSIVE, surroundings)
@@ -117,6 +121,13 @@ public final class Security {
 
   public long authenticationTimeoutMs() {
     return options.authenticationTimeoutMs();
+  }
+
+  /** The login of a connection that has just completed a SASL exchange. */
+  Login forSaslSession(Login verified) {
+    return options.maxReauthMs() == 0
+        ? verified
+        : verified.expiringWithin(options.maxReauthMs(), timers);
   }
 
   public Access access(Caller caller) {

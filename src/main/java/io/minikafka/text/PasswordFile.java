@@ -12,8 +12,12 @@ public final class PasswordFile {
 
   /** The file's one line, without byte-order mark and line endings. Spaces are kept. */
   public static String read(Path file) throws IOException {
+    return parse(file.toString(), text(file));
+  }
+
+  static String text(Path file) throws IOException {
     try {
-      return parse(file.toString(), TextInput.read(file));
+      return TextInput.read(file);
     } catch (NoSuchFileException e) {
       throw new IOException("no such file: " + file, e);
     } catch (AccessDeniedException e) {

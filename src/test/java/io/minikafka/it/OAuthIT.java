@@ -25,6 +25,7 @@ import io.minikafka.frontend.kafka.KafkaWire;
 import io.minikafka.security.TestIssuer;
 import io.minikafka.security.TestKey;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -139,6 +140,25 @@ class OAuthIT {
       assertExplains("unsigned", response.errorMessage());
       assertTrue(wire.isClosedByBroker());
     }
+  }
+
+  @Test
+  void largeTokensWorkOnBothPortsOrAreRefusedWithTheReason() throws Exception {
+    try (var admin = Admin.create(issuer.clientConfig(broker.port(), "18-kb"))) {
+      assertEquals(Set.of(), admin.listTopics().names().get());
+    }
+    succeeded(command("ops", "acl create 60-kb --operation describe --topic orders"));
+    assertTrue(succeeded(command("60-kb", "topic list")).contains("orders"));
+    succeeded(command("60-kb", "offsets orders"));
+
+    try (var wire = new KafkaWire(broker.port())) {
+      wire.call(new SaslHandshakeRequestData().setMechanism("OAUTHBEARER"), 1);
+      wire.write(ByteBuffer.allocate(4).putInt(600_000).array());
+      assertTrue(wire.isClosedByBroker());
+    }
+    assertTrue(
+        broker.output().contains("600000 bytes, but the limit before authentication is 524288"),
+        broker.output());
   }
 
   @Test

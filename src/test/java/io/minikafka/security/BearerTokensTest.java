@@ -41,6 +41,7 @@ class BearerTokensTest {
   private static final long START_S = 1_700_000_000;
   private static final long SKEW_MS = 30_000;
   private static final long REFRESH_MS = 300_000;
+  private static final int MAX_CHARS = BearerTokens.maxChars(64 << 20);
   private static final TestKey KEY = TestKey.of("RS256", "first");
   private static final TestKey NEXT = TestKey.of("ES256", "next");
 
@@ -52,6 +53,9 @@ class BearerTokensTest {
   private Supplier<CompletableFuture<String>> issuer;
   private Executor hasher = Runnable::run;
   private String principalClaim = "sub";
+  private Set<String> audiences = Set.of(TestKey.AUDIENCE, "second");
+  private String audienceClaim = "aud";
+  private long maxReauthMs;
   private int downloads;
   private int revocations;
 
@@ -76,7 +80,7 @@ class BearerTokensTest {
     InstantSource clock = () -> Instant.ofEpochSecond(START_S, timers.nanoTime());
     var options =
         new BearerTokens.Options(
-            TestKey.ISSUER, Set.of(TestKey.AUDIENCE, "second"), principalClaim, SKEW_MS);
+            TestKey.ISSUER, audiences, audienceClaim, principalClaim, SKEW_MS, MAX_CHARS);
     security =
         new Security(
             new Security.Options(
@@ -84,6 +88,7 @@ class BearerTokensTest {
                 Set.of(Security.ADMIN),
                 false,
                 10_000,
+                maxReauthMs,
                 AclMode.STRICT,
                 UnaryOperator.identity()),
             Optional.of(new BearerTokens(options, keys, clock, timers)),
@@ -157,13 +162,89 @@ class BearerTokensTest {
     assertRefused("no expiry", verify(token(claims -> claims.unsetClaim("exp"))));
     assertRefused("well-formed", verify(token(claims -> claims.setClaim("exp", "never"))));
     assertRefused("no text claim 'sub'", verify(token(claims -> claims.setClaim("sub", 7))));
-    assertRefused("longer than", verify(token(claims -> claims.setClaim("x", "x".repeat(12_000)))));
+    assertRefused("memory allows 131072", verify(token(c -> c.setClaim("x", "x".repeat(99_000)))));
     String nested = "{\"iss\":" + "[".repeat(5000) + "]".repeat(5000) + "}";
     for (String junk : List.of("", "opaque", "a.b.c", good + ".d.e", KEY.sign(nested, _ -> {}))) {
       assertRefused("well-formed", verify(junk));
     }
     timers.advanceMs(REFRESH_MS - 1);
     assertEquals(1, downloads);
+  }
+
+  @Test
+  void theAudienceCanComeFromAnotherClaimOrStayUnverified() {
+    String withoutAud =
+        token(
+            claims -> {
+              claims.unsetClaim("aud");
+              claims.setClaim("client_id", "second");
+            });
+    assertRefused("oauth-audience-claim", verify(withoutAud));
+
+    audienceClaim = "client_id";
+    restart("url");
+    assertEquals("alice", value(verify(withoutAud)).principal());
+    assertRefused("has no audience", verify(token(claims -> claims.setClaim("client_id", "x"))));
+    assertRefused("no claim 'client_id'", verify(KEY.sign(claims())));
+
+    audienceClaim = "aud";
+    audiences = Set.of();
+    restart("url");
+    assertEquals("alice", value(verify(withoutAud)).principal());
+    assertEquals("alice", value(verify(token(claims -> claims.setAudience("x")))).principal());
+    assertRefused("issuer", verify(token(claims -> claims.setIssuer("x"))));
+  }
+
+  @Test
+  void fewLargeTokensWaitForADownload() {
+    JwtClaims claims = claims();
+    claims.setClaim("groups", "x".repeat(96_000));
+    String large = NEXT.sign(claims);
+    for (int round = 0; round < 2; round++) {
+      var waiting = Stream.generate(() -> verify(large)).limit(9).toList();
+      assertEquals(BrokerError.THROTTLED, refusal(waiting.getLast()).error());
+      if (round == 1) {
+        publish(NEXT);
+      }
+      assertFalse(waiting.get(7).isDone());
+      timers.advanceMs(SigningKeys.MIN_PAUSE_MS);
+    }
+    assertEquals("alice", value(verify(large)).principal());
+  }
+
+  @Test
+  void theReauthenticationLimitShortensATokensSessionButNeverExtendsIt() {
+    maxReauthMs = 60_000;
+    restart("url");
+    assertEquals(60_000, login(KEY.sign(claims())).sessionLifetimeMs());
+    assertEquals(SKEW_MS, login(token(c -> c.setClaim("exp", START_S))).sessionLifetimeMs());
+  }
+
+  @Test
+  void aPasswordSessionIsRenewedOnlyWithItsMechanismAndUser() {
+    maxReauthMs = 60_000;
+    restart("url");
+    for (String user : List.of("alice", "bob")) {
+      security.users().create(Caller.BROKER, user, "password", false).join();
+    }
+    Authentication connection = connect();
+    value(plain(connection, "alice"));
+    timers.advanceMs(60_000);
+    assertTrue(connection.isExpired());
+    assertEquals(List.of("PLAIN"), connection.mechanisms());
+
+    assertRefused("cannot change the principal", plain(connection, "bob"));
+    assertTrue(connection.isExpired());
+    value(plain(connection, "alice"));
+    assertEquals(60_000, connection.sessionLifetimeMs());
+
+    security.users().delete(Caller.BROKER, "alice", false).join();
+    assertEquals(1, revocations);
+  }
+
+  private static CompletableFuture<Result<Bytes>> plain(Authentication on, String user) {
+    assertEquals(Optional.empty(), on.begin("kafka", "PLAIN"));
+    return on.evaluate(("\0" + user + "\0password").getBytes(UTF_8));
   }
 
   @Test
@@ -272,7 +353,7 @@ class BearerTokensTest {
   void largeTokensOfOneHostCannotFillTheQueue() {
     List<Runnable> queued = new ArrayList<>();
     hasher = queued::add;
-    String large = "x".repeat(BearerTokens.MAX_CHARS);
+    String large = "x".repeat(MAX_CHARS);
     var results = Stream.generate(() -> verify(large)).limit(20).toList();
     assertEquals(BrokerError.THROTTLED, refusal(results.getLast()).error());
     var other =

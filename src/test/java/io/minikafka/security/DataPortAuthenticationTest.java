@@ -47,6 +47,7 @@ import org.apache.kafka.clients.admin.ScramCredentialInfo;
 import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.clients.admin.UserScramCredentialDeletion;
 import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
+import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.common.errors.ResourceNotFoundException;
 import org.apache.kafka.common.errors.SaslAuthenticationException;
 import org.apache.kafka.common.errors.UnacceptableCredentialException;
@@ -253,6 +254,36 @@ class DataPortAuthenticationTest {
             .find("minikafka.connections.refused")
             .tag("reason", "frame timeout")
             .counter());
+  }
+
+  @Test
+  void bothClientsOutlastTheReauthenticationLimit() throws Exception {
+    try (var limited = secured("limited", dir.resolve("password"), 600_000)) {
+      limited.restart("security.max-reauth-ms", "1000");
+      limited.createTopic("t", 1);
+      var client =
+          ClientSettings.builder(ServerAddress.parse(limited.address()))
+              .credentials(Credentials.of("admin", PASSWORD));
+      try (var kafka = limited.producer(sasl("SCRAM-SHA-512", "admin", PASSWORD));
+          var own = Producer.open(ProducerSettings.builder(client.build()).build())) {
+        var expired =
+            limited.metrics().find("minikafka.connections.refused").tag("reason", "token expired");
+        while (reauthentications(kafka) == 0 || expired.counter() == null) {
+          var record =
+              new org.apache.kafka.clients.producer.ProducerRecord<byte[], byte[]>("t", null);
+          kafka.send(record).get();
+          own.send(ProducerRecord.of("t", new byte[1])).get();
+        }
+        own.send(ProducerRecord.of("t", new byte[1])).get();
+      }
+    }
+  }
+
+  private static double reauthentications(KafkaProducer<?, ?> producer) {
+    return producer.metrics().entrySet().stream()
+        .filter(metric -> metric.getKey().name().equals("successful-reauthentication-total"))
+        .mapToDouble(metric -> (Double) metric.getValue().metricValue())
+        .sum();
   }
 
   /** These tokens can be shorter than any request. */

@@ -19,7 +19,8 @@ import org.jose4j.jwt.JwtClaims;
 
 /**
  * An OAuth issuer on loopback, with a JWKS and the client credentials grant. The client id is the
- * token's subject, and the ids in {@link #FAULTS} get a token with that fault.
+ * token's subject, and the ids in {@link #FAULTS} get a token with that fault. The id {@code
+ * no-audience} gets one without that claim, and {@code 18-kb} one of about that size.
  */
 public final class TestIssuer implements AutoCloseable {
   /** With a part of the broker's error for each. */
@@ -41,6 +42,7 @@ public final class TestIssuer implements AutoCloseable {
 
   public TestIssuer() throws IOException {
     server.createContext("/jwks", exchange -> respond(exchange, TestKey.jwks(key)));
+    server.createContext("/moved", exchange -> redirect(exchange, 302, "/jwks"));
     server.createContext("/token", this::grant);
     server.start();
     System.setProperty(ALLOWED_URLS, url("/token"));
@@ -66,6 +68,14 @@ public final class TestIssuer implements AutoCloseable {
     }
   }
 
+  public static void redirect(HttpExchange exchange, int status, String location)
+      throws IOException {
+    try (exchange) {
+      exchange.getResponseHeaders().set("Location", location);
+      exchange.sendResponseHeaders(status, -1);
+    }
+  }
+
   public String token(String client) {
     return token(client, client.equals("expired") ? -3600 : 3600);
   }
@@ -75,6 +85,12 @@ public final class TestIssuer implements AutoCloseable {
     JwtClaims claims = TestKey.claims(client, System.currentTimeMillis() / 1000 + 1 + seconds);
     if (client.equals("wrong-audience")) {
       claims.setAudience("another");
+    }
+    if (client.equals("no-audience")) {
+      claims.unsetClaim("aud");
+    }
+    if (client.matches("[0-9]+-kb")) {
+      claims.setClaim("groups", "x".repeat(750 * Integer.parseInt(client.replace("-kb", ""))));
     }
     String token =
         switch (client) {

@@ -18,6 +18,7 @@ public final class TestSecurity {
             Set.of(Security.ADMIN),
             false,
             10_000,
+            0,
             AclMode.STRICT,
             UnaryOperator.identity()),
         new Security.Surroundings(

@@ -24,7 +24,8 @@ public final class OAuthRules {
     if (settings.oauthJwksUrl().isEmpty()
         && settings.oauthIssuer().isEmpty()
         && settings.oauthAudience().isEmpty()
-        && settings.oauthCaFile().isEmpty()) {
+        && settings.oauthCaFile().isEmpty()
+        && settings.oauthJwksTokenFile().isEmpty()) {
       return List.of();
     }
     List<String> missing = new ArrayList<>();
@@ -37,11 +38,15 @@ public final class OAuthRules {
     if (settings.oauthIssuer().isEmpty()) {
       missing.add("minikafka.security.oauth-issuer");
     }
-    if (audiences(settings).isEmpty()) {
+    if (audiences(settings).isEmpty() && !settings.oauthAllowUnverifiedAudience()) {
       missing.add("minikafka.security.oauth-audience");
     }
     if (!missing.isEmpty()) {
       return List.of("OAuth also needs " + String.join(" and ", missing));
+    }
+    if (!audiences(settings).isEmpty() && settings.oauthAllowUnverifiedAudience()) {
+      return List.of(
+          "set either minikafka.security.oauth-audience or minikafka.security.oauth-allow-unverified-audience, not both");
     }
     // The value is not quoted, because it may contain a password.
     return isSupported(settings.oauthJwksUrl().orElseThrow())

@@ -39,17 +39,44 @@ public interface SecuritySettings {
   @Range(min = 100, max = 600_000)
   long authenticationTimeoutMs();
 
-  /** URL of the token issuer's keys: https, http or file. */
+  /**
+   * Time after which a SASL connection must [authenticate again](SECURITY.md#re-authentication). 0
+   * limits only connections with a token, to its expiry.
+   */
+  @WithDefault("0")
+  @Range(min = 1, max = 365 * Range.DAY_MS, or = 0)
+  long maxReauthMs();
+
+  /** URL of the token issuer's keys: https, http or file. Redirects are followed. */
   @WithDefault("")
   Optional<String> oauthJwksUrl();
+
+  /**
+   * File with a bearer token for {@code minikafka.security.oauth-jwks-url}, such as a Kubernetes
+   * service account's. It is read for each download.
+   */
+  @WithDefault("")
+  Optional<String> oauthJwksTokenFile();
 
   /** Required {@code iss} claim. */
   @WithDefault("")
   Optional<String> oauthIssuer();
 
-  /** Accepted {@code aud} claims, comma-separated. */
+  /** Accepted audiences of a token, comma-separated. */
   @WithDefault("")
   Optional<String> oauthAudience();
+
+  /** Claim that names the audience. Amazon Cognito's access tokens need {@code client_id}. */
+  @WithDefault("aud")
+  String oauthAudienceClaim();
+
+  /**
+   * Whether tokens are accepted with any audience or none, so also those issued for other services.
+   * Replaces {@code minikafka.security.oauth-audience}.
+   */
+  @WithDefault("false")
+  @WithConverter(TrueOrFalse.class)
+  boolean oauthAllowUnverifiedAudience();
 
   /** Claim that names the principal. */
   @WithDefault("sub")

@@ -1,6 +1,7 @@
 package io.minikafka.cli.option;
 
 import io.minikafka.client.Credentials;
+import io.minikafka.text.BearerToken;
 import io.minikafka.text.PasswordFile;
 import io.minikafka.text.Printable;
 import java.io.Console;
@@ -92,7 +93,7 @@ public final class CredentialsOption {
       if (variable.isEmpty()) {
         return Optional.empty();
       }
-      String token = TokenFile.parse("MINIKAFKA_TOKEN", variable);
+      String token = BearerToken.parse("MINIKAFKA_TOKEN", variable);
       return Optional.of(() -> token);
     } catch (IOException e) {
       throw new UncheckedIOException(e);

@@ -1,22 +1,17 @@
 package io.minikafka.cli.option;
 
+import io.minikafka.text.BearerToken;
 import io.minikafka.text.TextInput;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.Supplier;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * A file with an access token. It is read again for each connection, so a long-running command
  * picks up a renewed token. Errors never quote the content. Any thread.
  */
 final class TokenFile implements Supplier<String> {
-  /** The token syntax of RFC 6750. Quotes come from jq, and the prefix from a copied header. */
-  private static final Pattern TOKEN =
-      Pattern.compile("\uFEFF?\\s*(\"?)(?:(?i:bearer) +)?(?<token>[\\w.~+/-]+=*)\\1\\s*");
-
   private final Path file;
   private volatile String last;
 
@@ -29,16 +24,8 @@ final class TokenFile implements Supplier<String> {
     last = read();
   }
 
-  static String parse(String source, String text) throws IOException {
-    Matcher matcher = TOKEN.matcher(text);
-    if (!matcher.matches()) {
-      throw new IOException(source + " must contain only the access token, on one line");
-    }
-    return matcher.group("token");
-  }
-
   private String read() throws IOException {
-    return parse(file.toString(), TextInput.read(file));
+    return BearerToken.parse(file.toString(), TextInput.read(file));
   }
 
   @Override

@@ -20,10 +20,14 @@ import org.eclipse.microprofile.config.inject.ConfigProperty;
 public class RequestSizeLimit {
   private static final int PRIORITY = 100;
 
-  /** For all headers of a call, counted as in HTTP/2: names, values and 32 bytes per header. */
+  /**
+   * For all headers of a call, counted as in HTTP/2: names, values and 32 bytes per header. A
+   * bearer token is exempt, because its issuer decides its size.
+   */
   static final int MAX_HEADER_BYTES = 16 << 10;
 
   private static final int HEADER_OVERHEAD_BYTES = 32;
+  private static final String BEARER = "Bearer ";
   private static final String STATUS = "grpc-status";
   private static final String MESSAGE = "grpc-message";
   private static final String EXHAUSTED =
@@ -42,7 +46,7 @@ public class RequestSizeLimit {
 
   private void watch(RoutingContext context) {
     if (isCall(context.request())) {
-      int headerBytes = bytes(context.request().headers());
+      int headerBytes = bytes(context.request().headers()) - tokenBytes(context.request());
       if (headerBytes > MAX_HEADER_BYTES) {
         refuse(context.response(), headerBytes);
         return;
@@ -50,6 +54,13 @@ public class RequestSizeLimit {
       context.addHeadersEndHandler(ignored -> explain(context.response().headers()));
     }
     context.next();
+  }
+
+  private static int tokenBytes(HttpServerRequest request) {
+    String value = request.getHeader("authorization");
+    return value != null && value.regionMatches(true, 0, BEARER, 0, BEARER.length())
+        ? value.length()
+        : 0;
   }
 
   static int bytes(MultiMap headers) {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.minikafka.Caller;
 import io.minikafka.FreePorts;
 import io.minikafka.app.EmbeddedBroker;
 import io.minikafka.frontend.kafka.KafkaWire;
@@ -25,6 +26,7 @@ import org.apache.kafka.common.message.SaslHandshakeRequestData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule;
 import org.apache.kafka.common.security.oauthbearer.OAuthBearerValidatorCallbackHandler;
+import org.apache.kafka.common.security.plain.PlainLoginModule;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Timeout;
@@ -42,9 +44,15 @@ import org.junit.jupiter.params.provider.EnumSource;
 class OAuthScenariosIT {
   private static final int KAFKA_PORT = FreePorts.next();
 
+  /** A listener that allows any audience, has a redirecting key URL and limits sessions. */
+  private static final int KAFKA_SECOND_PORT = FreePorts.next();
+
+  private static final long MAX_REAUTH_MS = 3000;
+
   private static TestIssuer issuer;
   private static KafkaNode kafka;
   private static EmbeddedBroker minikafka;
+  private static EmbeddedBroker secondMinikafka;
 
   enum Broker {
     KAFKA,
@@ -52,6 +60,10 @@ class OAuthScenariosIT {
 
     int port() {
       return this == KAFKA ? KAFKA_PORT : minikafka.port();
+    }
+
+    int secondPort() {
+      return this == KAFKA ? KAFKA_SECOND_PORT : secondMinikafka.port();
     }
   }
 
@@ -65,16 +77,25 @@ class OAuthScenariosIT {
                     + " security.oauth-jwks-url %s security.oauth-issuer %s security.oauth-audience %s")
                 .formatted(issuer.url("/jwks"), TestKey.ISSUER, TestKey.AUDIENCE)
                 .split(" "));
+    secondMinikafka =
+        EmbeddedBroker.start(
+            dir.resolve("second"),
+            ("security.enabled true security.acl-mode off security.max-reauth-ms %d"
+                    + " security.oauth-jwks-url %s security.oauth-issuer %s"
+                    + " security.oauth-allow-unverified-audience true")
+                .formatted(MAX_REAUTH_MS, issuer.url("/moved"), TestKey.ISSUER)
+                .split(" "));
+    secondMinikafka.controls().security().users().create(Caller.BROKER, "a", "b", false).join();
     String controller = "127.0.0.1:" + FreePorts.next();
     Map<String, String> config = new HashMap<>();
     config.put("controller.quorum.bootstrap.servers", controller);
     config.put(
         "listeners",
-        "PLAINTEXT://127.0.0.1:%d,CONTROLLER://%s,SASL_PLAINTEXT://127.0.0.1:%d"
-            .formatted(FreePorts.next(), controller, KAFKA_PORT));
+        "PLAINTEXT://127.0.0.1:%d,CONTROLLER://%s,SASL_PLAINTEXT://127.0.0.1:%d,SECOND://127.0.0.1:%d"
+            .formatted(FreePorts.next(), controller, KAFKA_PORT, KAFKA_SECOND_PORT));
     config.put(
         "listener.security.protocol.map",
-        "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,SASL_PLAINTEXT:SASL_PLAINTEXT");
+        "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,SASL_PLAINTEXT:SASL_PLAINTEXT,SECOND:SASL_PLAINTEXT");
     config.put("sasl.enabled.mechanisms", "OAUTHBEARER");
     String prefix = "listener.name.sasl_plaintext.oauthbearer.sasl.";
     config.put(prefix + "jaas.config", OAuthBearerLoginModule.class.getName() + " required;");
@@ -83,8 +104,20 @@ class OAuthScenariosIT {
         OAuthBearerValidatorCallbackHandler.class.getName());
     config.put("sasl.oauthbearer.jwks.endpoint.url", issuer.url("/jwks"));
     config.put("sasl.oauthbearer.expected.issuer", TestKey.ISSUER);
-    config.put("sasl.oauthbearer.expected.audience", TestKey.AUDIENCE);
-    String allowed = "-D" + TestIssuer.ALLOWED_URLS + "=" + issuer.url("/jwks");
+    config.put("listener.name.sasl_plaintext.sasl.oauthbearer.expected.audience", TestKey.AUDIENCE);
+    String second = "listener.name.second.";
+    for (String name : List.of("jaas.config", "server.callback.handler.class")) {
+      config.put(second + "oauthbearer.sasl." + name, config.get(prefix + name));
+    }
+    config.put(second + "sasl.enabled.mechanisms", "OAUTHBEARER,PLAIN");
+    config.put(second + "sasl.oauthbearer.jwks.endpoint.url", issuer.url("/moved"));
+    config.put(second + "sasl.oauthbearer.allow.unverified.audience", "true");
+    config.put(second + "connections.max.reauth.ms", "" + MAX_REAUTH_MS);
+    config.put(
+        second + "plain.sasl.jaas.config",
+        PlainLoginModule.class.getName() + " required user_a=\"b\";");
+    String allowed =
+        "-D%s=%s,%s".formatted(TestIssuer.ALLOWED_URLS, issuer.url("/jwks"), issuer.url("/moved"));
     kafka =
         KafkaNode.start(
             dir,
@@ -95,6 +128,7 @@ class OAuthScenariosIT {
   @AfterAll
   static void stop() {
     minikafka.close();
+    secondMinikafka.close();
     issuer.close();
     if (kafka != null) {
       kafka.close();
@@ -164,6 +198,56 @@ class OAuthScenariosIT {
       }
       admin.listTopics().names().get();
       assertEquals(0, metric(admin, "failed-reauthentication-total"));
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void largeTokensAreAccepted(Broker broker) throws IOException {
+    for (String client : List.of("18-kb", "100-kb")) {
+      try (var wire = new KafkaWire(broker.port())) {
+        assertTrue(login(wire, issuer.token(client)).sessionLifetimeMs() > 0, client);
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void keysFromARedirectVerifyATokenWithoutAnAudience(Broker broker) throws IOException {
+    String token = issuer.token("no-audience");
+    try (var strict = new KafkaWire(broker.port());
+        var second = new KafkaWire(broker.secondPort())) {
+      assertEquals(0, login(strict, token).sessionLifetimeMs());
+      assertTrue(login(second, token).sessionLifetimeMs() > 0);
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aPasswordSessionMustBeRenewed(Broker broker) throws Exception {
+    Map<String, Object> config =
+        Map.of(
+            "bootstrap.servers",
+            "127.0.0.1:" + broker.secondPort(),
+            "security.protocol",
+            "SASL_PLAINTEXT",
+            "sasl.mechanism",
+            "PLAIN",
+            "sasl.jaas.config",
+            PlainLoginModule.class.getName() + " required username=a password=b;");
+    try (var wire = new KafkaWire(broker.secondPort());
+        var admin = Admin.create(config)) {
+      wire.call(new SaslHandshakeRequestData().setMechanism("PLAIN"), 1);
+      SaslAuthenticateResponseData response =
+          wire.call(new SaslAuthenticateRequestData().setAuthBytes("\0a\0b".getBytes(UTF_8)), 2);
+      long lifetimeMs = response.sessionLifetimeMs();
+      assertTrue(lifetimeMs > 0 && lifetimeMs <= MAX_REAUTH_MS, "" + lifetimeMs);
+      while (metric(admin, "successful-reauthentication-total") < 2) {
+        admin.listTopics().names().get();
+        Thread.sleep(100);
+      }
+      assertEquals(0, metric(admin, "failed-reauthentication-total"));
+      assertThrows(IOException.class, () -> wire.call(new MetadataRequestData(), 12));
     }
   }
 
