@@ -37,7 +37,7 @@ import picocli.CommandLine.Spec;
  */
 @Command(
     name = "minikafka:",
-    subcommands = {KafkaScripts.Topics.class, KafkaScripts.Brokers.class},
+    subcommands = {KafkaScripts.Topics.class, KafkaScripts.Brokers.class, Cub.class},
     mixinStandardHelpOptions = true,
     scope = CommandLine.ScopeType.INHERIT)
 public final class KafkaScripts {
@@ -51,13 +51,19 @@ public final class KafkaScripts {
     return new CommandLine(new KafkaScripts())
         .setExecutionExceptionHandler(
             (failure, command, parsed) -> {
-              Throwable cause = failure;
-              while (cause.getCause() != null) {
-                cause = cause.getCause();
-              }
-              command.getErr().println(Printable.of(command.getCommandName() + ": " + cause));
+              command
+                  .getErr()
+                  .println(Printable.of(command.getCommandName() + ": " + rootCause(failure)));
               return 1;
             });
+  }
+
+  static Throwable rootCause(Throwable failure) {
+    Throwable cause = failure;
+    while (cause.getCause() != null) {
+      cause = cause.getCause();
+    }
+    return cause;
   }
 
   abstract static class Script implements Callable<Integer> {
