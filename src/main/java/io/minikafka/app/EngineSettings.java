@@ -3,14 +3,13 @@ package io.minikafka.app;
 import com.sun.management.OperatingSystemMXBean;
 import io.minikafka.app.MemoryBudget.Share;
 import io.minikafka.app.settings.BrokerSettings;
+import io.minikafka.app.settings.GroupDefaults;
 import io.minikafka.app.settings.GroupSettings;
 import io.minikafka.app.settings.HttpSettings;
 import io.minikafka.app.settings.NetSettings;
 import io.minikafka.app.settings.StorageSettings;
 import io.minikafka.broker.api.BrokerLimits;
 import io.minikafka.coordinator.CoordinatorSettings;
-import io.minikafka.group.GroupConfig;
-import io.minikafka.group.GroupConfigKey;
 import io.minikafka.group.GroupLimits;
 import io.minikafka.log.file.DirectorySettings;
 import io.minikafka.log.segment.Padding;
@@ -21,7 +20,6 @@ import io.minikafka.topic.SettingKey;
 import io.minikafka.transaction.TransactionLimits;
 import java.lang.management.ManagementFactory;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.function.IntSupplier;
 
@@ -126,11 +124,7 @@ final class EngineSettings {
                 ? budget.bytes(Share.GROUPS)
                 : budget.atMost(budget.bytes(Share.GROUPS), "group.max-bytes", group.maxBytes()),
             group.strictOffsetsRetention(),
-            new GroupConfig(
-                Map.of(),
-                Map.of(
-                    GroupConfigKey.CONSUMER_SESSION_TIMEOUT_MS,
-                    String.valueOf(settings.kafka().consumerSessionMs())))),
+            GroupDefaults.of(settings)),
         group.offsetsCheckIntervalMs(),
         budget.heapBytes() / 2,
         new TransactionLimits(

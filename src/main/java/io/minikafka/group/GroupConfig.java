@@ -104,6 +104,15 @@ public record GroupConfig(
     return brokerDefaults.getOrDefault(key, key.byDefault());
   }
 
+  /** The property that holds the default on a Kafka broker, if it has one. */
+  public static Optional<String> brokerName(GroupConfigKey key) {
+    return switch (key) {
+      case SHARE_AUTO_OFFSET_RESET, SHARE_ISOLATION_LEVEL, SHARE_RENEW_ACKNOWLEDGE_ENABLE ->
+          Optional.empty();
+      default -> Optional.of("group." + key.key());
+    };
+  }
+
   /** Why the values contradict each other; empty if they do not. */
   Optional<String> conflict() {
     return conflict(CONSUMER_HEARTBEAT_INTERVAL_MS, CONSUMER_SESSION_TIMEOUT_MS)

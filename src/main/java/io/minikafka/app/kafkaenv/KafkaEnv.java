@@ -5,7 +5,6 @@ import io.minikafka.text.Printable;
 import io.minikafka.topic.TopicSettings;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -41,14 +40,14 @@ public record KafkaEnv(
   public static KafkaEnv of(
       Map<String, String> environment, Path root, Function<String, Optional<String>> explicit) {
     var variables = new KafkaVariables(environment, root, explicit);
+    new ClusterVariables(variables).check();
     var listeners = new ListenerVariables(variables);
     KafkaSecurity security = new SecurityVariables(variables, root).translate(listeners.all());
     listeners.translate(security.enabled());
-    var broker = new BrokerVariables(variables);
-    TopicSettings topicDefaults = broker.translate();
-    List<String> warnings = new ArrayList<>(broker.warnings());
+    TopicSettings topicDefaults = new BrokerVariables(variables).translate();
+    new DataDirectory(variables, root).translate(environment);
     if (!variables.unread().isEmpty()) {
-      warnings.add(
+      variables.warn(
           "Ignoring Kafka settings that have no meaning here: "
               + String.join(", ", variables.unread().stream().map(variables::name).toList()));
     }
@@ -57,7 +56,7 @@ public record KafkaEnv(
         variables.derived(),
         topicDefaults,
         security,
-        warnings.stream().map(Printable::of).toList());
+        variables.warnings().stream().map(Printable::of).toList());
   }
 
   /** Applies it to this process. Call before the settings are read. */

@@ -1,11 +1,17 @@
 package io.minikafka.app.kafkaenv;
 
+import static java.util.concurrent.TimeUnit.HOURS;
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+import static java.util.concurrent.TimeUnit.MINUTES;
+
+import io.minikafka.app.settings.SettingBounds;
 import io.minikafka.app.settings.UnreadVariables;
 import io.minikafka.text.TextInput;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -15,11 +21,12 @@ import java.util.OptionalLong;
 import java.util.Properties;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
  * The input and output of a translation: Kafka's variables, a record of which were read, and the
- * settings derived so far.
+ * settings and warnings derived so far.
  *
  * <p>A key is the name of Kafka's property with a dot for every run of other characters. The images
  * write '_' as two underscores and '-' as three, and users often forget that.
@@ -31,6 +38,7 @@ final class KafkaVariables {
   private final Map<String, Variable> byKey = new TreeMap<>();
   private final Set<String> read = new HashSet<>();
   private final Map<String, String> derived = new TreeMap<>();
+  private final List<String> warnings = new ArrayList<>();
   private final Function<String, Optional<String>> explicit;
 
   private record Variable(String name, String value) {}
@@ -105,6 +113,17 @@ final class KafkaVariables {
     return scoped(listener, key);
   }
 
+  /** The same for one SASL mechanism of a listener. */
+  String keyFor(String listener, String mechanism, String key) {
+    String own = scoped(listener, mechanism + "." + key);
+    String general = keyFor(listener, key);
+    if (!has(own)) {
+      return general;
+    }
+    markRead(general);
+    return own;
+  }
+
   /** The value, without counting it as read. */
   Optional<String> peek(String key) {
     // An env file passes quotes on, and a YAML block scalar passes on line continuations.
@@ -151,6 +170,11 @@ final class KafkaVariables {
     return text.map(Boolean::parseBoolean);
   }
 
+  /** Whether the key is present and nothing has read it. */
+  boolean isUnread(String key) {
+    return has(key) && !read.contains(key);
+  }
+
   /** The keys that nothing has read, in order. */
   List<String> unread() {
     return byKey.keySet().stream().filter(key -> !read.contains(key)).toList();
@@ -166,6 +190,39 @@ final class KafkaVariables {
     if (explicit(setting).isEmpty()) {
       derived.put(setting, value.toString());
     }
+  }
+
+  /** Derives a numeric setting from a key, if that is present, within the setting's range. */
+  void setNumber(String setting, String key) {
+    OptionalLong given = number(key);
+    if (given.isEmpty()) {
+      return;
+    }
+    TimeUnit unit =
+        key.endsWith(".hours") ? HOURS : key.endsWith(".minutes") ? MINUTES : MILLISECONDS;
+    long wanted = unit.toMillis(given.getAsLong());
+    long valid =
+        SettingBounds.nearestValid(setting, wanted).orElseThrow(() -> malformed(key, "at least 0"));
+    if (wanted >= 0 && valid != wanted && explicit(setting).isEmpty()) {
+      warn("%s is outside the range of %s; using %d".formatted(name(key), setting, valid));
+    }
+    set(setting, valid);
+  }
+
+  /** The explicit or derived value of a setting, if it is a number. */
+  OptionalLong numberOfSetting(String setting) {
+    String text = explicit(setting).orElse(derived.getOrDefault(setting, ""));
+    return text.matches("[0-9]{1,18}")
+        ? OptionalLong.of(Long.parseLong(text))
+        : OptionalLong.empty();
+  }
+
+  void warn(String line) {
+    warnings.add(line);
+  }
+
+  List<String> warnings() {
+    return List.copyOf(warnings);
   }
 
   Map<String, String> derived() {

@@ -28,7 +28,6 @@ final class ListenerVariables {
 
   ListenerVariables(KafkaVariables variables) {
     this.variables = variables;
-    requireOneBroker();
     Map<String, Address> binds = addresses(LISTENERS);
     Map<String, Address> advertised = addresses(ADVERTISED);
     if (binds.isEmpty() && advertised.isEmpty()) {
@@ -64,25 +63,6 @@ final class ListenerVariables {
                         .or(() -> SecurityProtocol.named(name))
                         .orElseThrow(
                             () -> variables.refuse(PROTOCOLS, "has no protocol for " + name)))));
-  }
-
-  /** Several brokers would each serve their own data to clients that take them for one cluster. */
-  private void requireOneBroker() {
-    if (variables.peek("process.roles").filter(roles -> !roles.contains("broker")).isPresent()) {
-      throw variables.refuse(
-          "process.roles",
-          "has no broker role; minikafka needs no controller, so remove this node");
-    }
-    for (String key : List.of("controller.quorum.voters", "controller.quorum.bootstrap.servers")) {
-      int nodes = ListenerSyntax.items(variables.peek(key).orElse("")).size();
-      if (nodes > 1 && variables.explicit("minikafka.cluster.peers").isEmpty()) {
-        throw variables.refuse(
-            key,
-            ("names %d nodes, but minikafka brokers do not join a Kafka cluster; run one broker"
-                    + " without this variable, or see docs/CLUSTER.md")
-                .formatted(nodes));
-      }
-    }
   }
 
   private Map<String, Address> addresses(String key) {

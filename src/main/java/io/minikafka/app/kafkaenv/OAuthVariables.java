@@ -33,10 +33,11 @@ final class OAuthVariables {
         throw variables.malformed(handler, "Kafka's OAuthBearerValidatorCallbackHandler");
       }
     }
-    // Kafka can do without the issuer and the audience, but then accepts tokens meant for others.
     require(listeners, "jwks.endpoint.url", "jwks-url");
+    // Kafka can do without the issuer, but then accepts tokens of other tenants that share its
+    // keys.
     require(listeners, "expected.issuer", "issuer");
-    require(listeners, "expected.audience", "audience");
+    audience(listeners);
     variables
         .get(sharedKey(listeners, "sub.claim.name"))
         .ifPresent(claim -> variables.set(SETTING + "principal-claim", claim));
@@ -47,6 +48,21 @@ final class OAuthVariables {
     variables
         .number(sharedKey(listeners, "jwks.endpoint.refresh.ms"))
         .ifPresent(interval -> variables.set(SETTING + "refresh-ms", interval));
+  }
+
+  /** As in Kafka, an expected audience is verified even if the variables allow otherwise. */
+  private void audience(List<String> listeners) {
+    String setting = SETTING + "allow-unverified-audience";
+    boolean allowUnverified =
+        variables.flag(sharedKey(listeners, "allow.unverified.audience")).orElse(false);
+    boolean expected =
+        variables.peek(sharedKey(listeners, "expected.audience")).isPresent()
+            || variables.explicit(SETTING + "audience").isPresent();
+    if (!expected && variables.explicit(setting).map(Boolean::valueOf).orElse(allowUnverified)) {
+      variables.set(setting, true);
+    } else {
+      require(listeners, "expected.audience", "audience");
+    }
   }
 
   private void require(List<String> listeners, String property, String setting) {
@@ -69,12 +85,6 @@ final class OAuthVariables {
   }
 
   private String keyFor(String listener, String property) {
-    String own = KafkaVariables.scoped(listener, "oauthbearer." + property);
-    String general = variables.keyFor(listener, property);
-    if (!variables.has(own)) {
-      return general;
-    }
-    var _ = variables.get(general);
-    return own;
+    return variables.keyFor(listener, "oauthbearer", property);
   }
 }

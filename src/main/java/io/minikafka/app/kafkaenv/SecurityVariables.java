@@ -17,6 +17,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
@@ -42,6 +43,7 @@ final class SecurityVariables {
               + "|allow\\.(dn|san)\\.changes|principal\\.mapping\\.rules)"
               + "|sasl\\.(mechanism(\\..*)?|jaas\\.config|(kerberos|login|client)\\..*"
               + "|oauthbearer\\.(token|scope|client|assertion|header|jwks\\.endpoint\\.retry)\\..*"
+              + "|oauthbearer\\.allow\\.unverified\\.issuer"
               + "|server\\.max\\.receive\\.size))");
 
   /** Plug-ins that restrict clients, whatever the listener. */
@@ -82,6 +84,7 @@ final class SecurityVariables {
         access(
             !withCertificates.isEmpty()
                 || listeners.stream().anyMatch(one -> one.protocol().usesSasl()));
+    reauthentication(listeners);
     listeners.forEach(this::refuseUnsupported);
     if (!variables.flag("delete.topic.enable").orElse(true)) {
       throw variables.refuse(
@@ -207,6 +210,25 @@ final class SecurityVariables {
     return true;
   }
 
+  /** Kafka has a limit for each listener and mechanism. The shortest one applies to all. */
+  private void reauthentication(List<KafkaListener> listeners) {
+    TreeMap<Long, String> keysByLimitMs = new TreeMap<>();
+    for (KafkaListener listener : listeners) {
+      for (String mechanism : mechanisms(listener)) {
+        String key = variables.keyFor(listener.name(), mechanism, "connections.max.reauth.ms");
+        long limitMs = variables.number(key).orElse(0);
+        keysByLimitMs.put(limitMs > 0 ? limitMs : Long.MAX_VALUE, key);
+      }
+    }
+    if (!keysByLimitMs.isEmpty() && keysByLimitMs.firstKey() < Long.MAX_VALUE) {
+      String key = keysByLimitMs.firstEntry().getValue();
+      variables.setNumber("minikafka.security.max-reauth-ms", key);
+      if (keysByLimitMs.size() > 1) {
+        variables.warn(variables.name(key) + " applies to all SASL listeners and mechanisms");
+      }
+    }
+  }
+
   private void refuseUnsupported(KafkaListener listener) {
     String name = listener.name();
     if (listener.protocol().usesTls()) {
@@ -231,10 +253,7 @@ final class SecurityVariables {
           (listener.protocol().usesTls()
                   && property.startsWith("ssl.")
                   && !property.equals("ssl.client.auth"))
-              || (listener.protocol().usesSasl()
-                  && (property.startsWith("sasl.")
-                      || (property.equals("connections.max.reauth.ms")
-                          && !variables.peek(key).orElse("0").equals("0"))));
+              || (listener.protocol().usesSasl() && property.startsWith("sasl."));
       if ((applies && !HARMLESS.matcher(property).matches()) || PLUG_INS.matcher(key).matches()) {
         throw variables.refuse(key, UNSUPPORTED);
       }

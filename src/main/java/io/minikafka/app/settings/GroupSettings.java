@@ -6,22 +6,26 @@ import static io.minikafka.app.settings.Range.KIB;
 import io.minikafka.topic.SettingKey;
 import io.smallrye.config.WithConverter;
 import io.smallrye.config.WithDefault;
+import java.util.Optional;
 
 /** Consumer group limits and timers, {@code minikafka.group.*}. */
 public interface GroupSettings {
   /** Groups with members or committed offsets. */
   @WithDefault("10000")
   @Range(min = 1, max = 10_000_000)
+  @KafkaProperty({})
   int maxGroups();
 
   /** Members per group. */
   @WithDefault("1000")
   @Range(min = 1, max = 1_000_000)
+  @KafkaProperty({"group.max.size", "group.consumer.max.size"})
   int maxMembers();
 
   /** Subscribed topics per member. */
   @WithDefault("1000")
   @Range(min = 1, max = 1_000_000)
+  @KafkaProperty({})
   int maxTopics();
 
   /**
@@ -30,41 +34,49 @@ public interface GroupSettings {
    */
   @WithDefault("0")
   @Range(min = 64 * KIB, or = 0)
+  @KafkaProperty({})
   long maxBytes();
 
   /** Metadata per committed offset. */
   @WithDefault("4096")
   @Range(min = 0, max = 64 * KIB)
+  @KafkaProperty("offset.metadata.max.bytes")
   int maxMetadataBytes();
 
   /** Shortest session or rebalance timeout. Must not exceed the maximum. */
   @WithDefault("100")
   @Range(min = 10, max = DAY_MS)
+  @KafkaProperty("group.min.session.timeout.ms")
   int minSessionMs();
 
   /** Longest session or rebalance timeout. */
   @WithDefault("1800000")
   @Range(min = 10, max = DAY_MS)
+  @KafkaProperty("group.max.session.timeout.ms")
   int maxSessionMs();
 
   /** Joins within this window share one rebalance. 0 rebalances on every join. */
   @WithDefault("50")
   @Range(min = 0, max = 60_000)
+  @KafkaProperty("group.initial.rebalance.delay.ms")
   int joinWindowMs();
 
   /** Time an empty group keeps its offsets at least. */
   @WithDefault("604800000")
   @Range(min = 0)
+  @KafkaProperty("offsets.retention.minutes")
   long offsetsRetentionMs();
 
   /** Whether offsets always [expire](GROUPS.md#committed-offsets) after that time, as in Kafka. */
   @WithDefault("false")
   @WithConverter(TrueOrFalse.class)
+  @KafkaProperty({})
   boolean strictOffsetsRetention();
 
   /** Interval between checks for expired offsets. */
   @WithDefault("600000")
   @Range(min = 10, max = DAY_MS)
+  @KafkaProperty("offsets.retention.check.interval.ms")
   long offsetsCheckIntervalMs();
 
   /**
@@ -73,10 +85,20 @@ public interface GroupSettings {
    */
   @WithDefault("4194304")
   @RangeOf(SettingKey.SEGMENT_BYTES)
+  @KafkaProperty("offsets.topic.segment.bytes")
   int offsetsSegmentBytes();
 
   /** Rebalances kept in each group's history. */
   @WithDefault("20")
   @Range(min = 0, max = 10_000)
+  @KafkaProperty({})
   int rebalancesKept();
+
+  /**
+   * Defaults of [group configs](GROUPS.md#group-configs) for all groups, for example {@code
+   * share.delivery.count.limit=10,share.auto.offset.reset=earliest}.
+   */
+  @WithDefault("")
+  @KafkaProperty({})
+  Optional<String> defaults();
 }

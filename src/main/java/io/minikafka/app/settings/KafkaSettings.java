@@ -9,16 +9,19 @@ public interface KafkaSettings {
   /** Whether the data port accepts Kafka clients. */
   @WithDefault("true")
   @WithConverter(TrueOrFalse.class)
+  @KafkaProperty({})
   boolean enabled();
 
   /** Whether a Kafka client creates a missing topic by requesting its metadata. */
   @WithDefault("true")
   @WithConverter(TrueOrFalse.class)
+  @KafkaProperty("auto.create.topics.enable")
   boolean autoCreateTopics();
 
   /** Partitions of a topic that a Kafka client creates without giving a count. */
   @WithDefault("1")
   @Range(min = 1, max = Names.MAX_PARTITIONS)
+  @KafkaProperty("num.partitions")
   int defaultPartitions();
 
   /**
@@ -27,6 +30,7 @@ public interface KafkaSettings {
    */
   @WithDefault("45000")
   @Range(min = 100, max = 1_800_000)
+  @KafkaProperty("group.consumer.session.timeout.ms")
   int consumerSessionMs();
 
   /**
@@ -36,6 +40,7 @@ public interface KafkaSettings {
    */
   @WithDefault("3")
   @Range(min = 1, max = Short.MAX_VALUE)
+  @KafkaProperty({})
   int maxReplicationFactor();
 
   /**
@@ -44,11 +49,13 @@ public interface KafkaSettings {
    */
   @WithDefault("100000")
   @Range(min = 1, max = 10_000_000)
+  @KafkaProperty({})
   int maxTransactionalIds();
 
   /** Highest {@code transaction.timeout.ms} that a producer may request. */
   @WithDefault("900000")
   @Range(min = 1, max = Integer.MAX_VALUE)
+  @KafkaProperty("transaction.max.timeout.ms")
   int maxTransactionTimeoutMs();
 
   /**
@@ -57,6 +64,7 @@ public interface KafkaSettings {
    */
   @WithDefault("604800000")
   @Range(min = 1)
+  @KafkaProperty("transactional.id.expiration.ms")
   long transactionalIdExpirationMs();
 
   /**
@@ -66,5 +74,6 @@ public interface KafkaSettings {
    */
   @WithDefault("true")
   @WithConverter(TrueOrFalse.class)
+  @KafkaProperty({})
   boolean advertiseLoopback();
 }

@@ -9,35 +9,42 @@ public interface LogSettings {
   /** Default {@code segment.bytes}. Smaller segments give finer retention but more files. */
   @WithDefault("67108864")
   @RangeOf(SettingKey.SEGMENT_BYTES)
+  @KafkaProperty("log.segment.bytes")
   int segmentBytes();
 
   /** Default {@code segment.ms}. Records can outlive their retention by this much. */
   @WithDefault("604800000")
   @RangeOf(SettingKey.SEGMENT_MS)
+  @KafkaProperty({"log.roll.ms", "log.roll.hours"})
   long segmentMs();
 
   /** Default {@code index.interval.bytes}. */
   @WithDefault("4096")
   @RangeOf(SettingKey.INDEX_INTERVAL_BYTES)
+  @KafkaProperty("log.index.interval.bytes")
   int indexIntervalBytes();
 
   /** Default {@code retention.bytes}. -1 is unlimited. */
   @WithDefault("-1")
   @RangeOf(SettingKey.RETENTION_BYTES)
+  @KafkaProperty("log.retention.bytes")
   long retentionBytes();
 
   /** Default {@code retention.ms}. -1 is unlimited. */
   @WithDefault("-1")
   @RangeOf(SettingKey.RETENTION_MS)
+  @KafkaProperty({"log.retention.ms", "log.retention.minutes", "log.retention.hours"})
   long retentionMs();
 
   /** Default {@code flush.policy}. Only {@code commit} fsyncs before it acknowledges. */
   @WithDefault("commit")
+  @KafkaProperty({})
   FlushPolicy flushPolicy();
 
   /** Default {@code flush.interval.ms}. */
   @WithDefault("1000")
   @RangeOf(SettingKey.FLUSH_INTERVAL_MS)
+  @KafkaProperty({})
   long flushIntervalMs();
 
   /**
@@ -45,5 +52,6 @@ public interface LogSettings {
    */
   @WithDefault("33554432")
   @RangeOf(SettingKey.MAX_MESSAGE_BYTES)
+  @KafkaProperty("message.max.bytes")
   int maxMessageBytes();
 }

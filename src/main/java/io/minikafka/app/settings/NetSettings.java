@@ -19,6 +19,7 @@ public interface NetSettings {
    */
   @WithDefault("67108864")
   @Range(min = 64 * KIB, max = GIB)
+  @KafkaProperty("socket.request.max.bytes")
   int maxFrameBytes();
 
   /**
@@ -27,6 +28,7 @@ public interface NetSettings {
    */
   @WithDefault("10000")
   @Range(min = 1, max = 1_000_000)
+  @KafkaProperty("max.connections")
   int maxConnections();
 
   /** Share of the open-file limit ({@code ulimit -n}) available to connections. */
@@ -37,6 +39,7 @@ public interface NetSettings {
   /** Closes a silent connection that has no request in flight. 0 disables it. */
   @WithDefault("600000")
   @Range(min = 1, max = DAY_MS, or = 0)
+  @KafkaProperty("connections.max.idle.ms")
   long idleTimeoutMs();
 
   /** Time allowed to send one frame. Slow senders are closed sooner under memory pressure. */
@@ -81,6 +84,7 @@ public interface NetSettings {
   /** Cap on the record bytes in a fetch response. A larger first entry is still returned. */
   @WithDefault("16777216")
   @Range(min = KIB, max = GIB)
+  @KafkaProperty("fetch.max.bytes")
   int maxFetchBytes();
 
   /** Topics in one Metadata request. Large requests delay their event loop. */

@@ -29,6 +29,7 @@ public final class SettingBounds {
     }
     ListenerConfig.error(settings).ifPresent(found::add);
     StartupTopic.error(settings).ifPresent(found::add);
+    GroupDefaults.error(settings).ifPresent(found::add);
     if (settings.cluster().peers().isPresent()) {
       found.addAll(ClusterRules.violations(settings));
     }

@@ -39,6 +39,7 @@ public interface StorageSettings {
   /** Interval between checks for segments to roll, delete or compact. */
   @WithDefault("30000")
   @Range(min = 10, max = DAY_MS)
+  @KafkaProperty("log.retention.check.interval.ms")
   long retentionCheckIntervalMs();
 
   /**
@@ -47,6 +48,7 @@ public interface StorageSettings {
    */
   @WithDefault("86400000")
   @Range(min = 10, max = 30 * DAY_MS)
+  @KafkaProperty("producer.id.expiration.ms")
   long producerIdExpirationMs();
 
   /** Delay before an idle partition is checkpointed. Lower values shorten recovery. */

@@ -3,17 +3,31 @@ package io.minikafka.app.kafkaenv;
 import static java.nio.charset.StandardCharsets.UTF_16;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertLinesMatch;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.minikafka.app.EmbeddedBroker;
+import io.minikafka.group.GroupConfig;
+import io.minikafka.group.GroupConfigKey;
+import io.minikafka.topic.BrokerConfigNames;
+import io.minikafka.topic.SettingKey;
 import io.vertx.core.http.ClientAuth;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.DescribeConfigsOptions;
+import org.apache.kafka.common.config.ConfigResource;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -93,6 +107,14 @@ class KafkaEnvTest {
           (sasl) & (jaas)user_a="hunter2"; & security.enabled=true | security.acl-mode=
           AUTHORIZER_CLASS_NAME=kafka.security.authorizer.AclAuthorizer & SUPER_USERS=User:a;User:b | security.enabled=true & security.acl-mode= & security.super-users=User:a;User:b & listener-protocols=PLAINTEXT:PLAINTEXT
           (tls) & SSL_TRUSTSTORE_LOCATION=/t & SSL_ENDPOINT_IDENTIFICATION_ALGORITHM=https & SSL_KEYSTORE_TYPE=JKS | tls.cert-file=/k & tls.client-ca-file= & security.enabled=
+          GROUP_SHARE_DELIVERY_COUNT_LIMIT=10 & GROUP_SHARE_RECORD_LOCK_DURATION_MS=60000 & GROUP_CONSUMER_SESSION_TIMEOUT_MS=9000 | group.defaults=share.record.lock.duration.ms=60000,share.delivery.count.limit=10 & kafka.consumer-session-ms=9000
+          MESSAGE_MAX_BYTES=10000000 & SOCKET_REQUEST_MAX_BYTES=10000000 | net.max-frame-bytes=10004096
+          SOCKET_REQUEST_MAX_BYTES=2000000 & log.max-message-bytes=3000000 | net.max-frame-bytes=3004096
+          (sasl) & (jaas)user_a="hunter2"; & CONNECTIONS_MAX_REAUTH_MS=1000 | security.max-reauth-ms=1000
+          (sasl) & (jaas)user_a="hunter2"; & CONNECTIONS_MAX_REAUTH_MS=0 | security.max-reauth-ms=
+          (sasl),SCRAM-SHA-512 & (jaas)user_a="hunter2"; & LISTENER_NAME_SASL__PLAINTEXT_SCRAM___SHA___512_CONNECTIONS_MAX_REAUTH_MS=7 | security.max-reauth-ms=7
+          (oauth) & SASL_OAUTHBEARER_ALLOW_UNVERIFIED_AUDIENCE=true | security.oauth-allow-unverified-audience=true & security.oauth-audience=
+          (oauth) & SASL_OAUTHBEARER_ALLOW_UNVERIFIED_AUDIENCE=true & SASL_OAUTHBEARER_EXPECTED_AUDIENCE=a | security.oauth-allow-unverified-audience= & security.oauth-audience=a
           SSL_KEYSTORE_LOCATION=/k & SSL_CIPHER_SUITES=x | tls.cert-file=
           (oauth) & LISTENER_NAME_SASL__PLAINTEXT_OAUTHBEARER_SASL_OAUTHBEARER_EXPECTED_AUDIENCE=a & SASL_OAUTHBEARER_CLOCK_SKEW_SECONDS=5 | security.oauth-jwks-url=file:///keys & security.oauth-audience=a & security.oauth-clock-skew-ms=5000
           """)
@@ -122,6 +144,10 @@ class KafkaEnvTest {
           LISTENER_SECURITY_PROTOCOL_MAP=PLAINTEXT:SASL | NAME:PROTOCOL
           PROCESS_ROLES=controller | remove this node
           CONTROLLER_QUORUM_VOTERS=1@a:1,2@b:1,3@c:1 | names 3 nodes
+          INITIAL_CONTROLLERS=0@a:1:x,1@b:1:y | names 2 nodes
+          ZOOKEEPER_CONNECT=z & OFFSETS_TOPIC_REPLICATION_FACTOR=3 | KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR needs 3 brokers
+          CFG_PROCESS_ROLES=broker & CFG_CONTROLLER_QUORUM_VOTERS=1@c:1 & CFG_MIN_INSYNC_REPLICAS=2 | KAFKA_CFG_MIN_INSYNC_REPLICAS needs 2 brokers
+          GROUP_SHARE_DELIVERY_COUNT_LIMIT=1 | KAFKA_GROUP_SHARE_DELIVERY_COUNT_LIMIT is "1", must be 2 to 25
           NUM_PARTITIONS=3 # more | KAFKA_NUM_PARTITIONS is "3 # more"
           NUM_PARTITIONS=1 & CFG_NUM_PARTITIONS=2 | different values
           AUTO_CREATE_TOPICS_ENABLE=no | true or false
@@ -138,7 +164,7 @@ class KafkaEnvTest {
           (sasl) & (jaas)user_a=my hunter2; | expected '=' in line 1
           (sasl) & (jaas)user_ANONYMOUS="hunter2"; | reserved
           (sasl) & (jaas)user_a="${env:hunter2}"; & CONFIG_PROVIDERS=env | config provider
-          (sasl) & (jaas)user_a="hunter2"; & CONNECTIONS_MAX_REAUTH_MS=1000 | cannot honour
+          (sasl) & (jaas)user_a="hunter2"; & CONNECTIONS_MAX_REAUTH_MS=soon | a whole number
           (sasl) & (jaas)user_a="hunter2"; & LISTENER_NAME_SASL__PLAINTEXT_PLAIN_SASL_SERVER_CALLBACK_HANDLER_CLASS=x | cannot honour
           (sasl) & (jaas)user_a="hunter2"; & listener-protocols=B:SSL | must name SASL_PLAINTEXT
           (oauth) | EXPECTED_AUDIENCE must be set
@@ -172,9 +198,126 @@ class KafkaEnvTest {
   void oneLineNamesTheIgnoredVariablesWithoutTheirValues() {
     assertEquals(
         List.of(
-            "Ignoring Kafka settings that have no meaning here: KAFKA_SSL_KEY_PASSWORD, KAFKA_ZOOKEEPER_CONNECT"),
-        translate("ZOOKEEPER_CONNECT=z & SSL_KEY_PASSWORD=hunter2 & NODE_ID=2 & SERVICE_PORT=9092")
+            "Ignoring Kafka settings that have no meaning here: KAFKA_JMX_PORT, KAFKA_SSL_KEY_PASSWORD"),
+        translate("JMX_PORT=1 & SSL_KEY_PASSWORD=hunter2 & NODE_ID=2 & SERVICE_PORT=9092")
             .warnings());
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          ZOOKEEPER_CONNECT=z | KAFKA_ZOOKEEPER_CONNECT
+          ZOOKEEPER_CONNECT=z & OFFSETS_TOPIC_REPLICATION_FACTOR=1 & DEFAULT_REPLICATION_FACTOR=3 | KAFKA_ZOOKEEPER_CONNECT and KAFKA_DEFAULT_REPLICATION_FACTOR
+          PROCESS_ROLES=broker & CONTROLLER_QUORUM_VOTERS=1@c:1 | KAFKA_PROCESS_ROLES
+          PROCESS_ROLES=broker,controller & CONTROLLER_QUORUM_BOOTSTRAP_SERVERS=first:9093 | KAFKA_CONTROLLER_QUORUM_BOOTSTRAP_SERVERS
+          PROCESS_ROLES=broker,controller & OFFSETS_TOPIC_REPLICATION_FACTOR=3 | KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR
+          PROCESS_ROLES=broker,controller & CONTROLLER_QUORUM_VOTERS=1@kafka:1 & OFFSETS_TOPIC_REPLICATION_FACTOR=1 |
+          PROCESS_ROLES=broker,controller & CONTROLLER_QUORUM_BOOTSTRAP_SERVERS=localhost:9093 |
+          ZOOKEEPER_CONNECT=z & OFFSETS_TOPIC_REPLICATION_FACTOR=3 & cluster.peers=s1 |
+          """)
+  void warnsIfTheBrokerMayBeOneOfSeveral(String variables, @Nullable String named) {
+    assertEquals(
+        named == null
+            ? List.of()
+            : List.of("This broker runs alone and joins no cluster, despite " + named),
+        translate(variables).warnings().stream()
+            .filter(line -> !line.startsWith("Ignoring"))
+            .map(line -> line.substring(0, line.indexOf(". ")))
+            .toList());
+  }
+
+  @Test
+  void saysWhenASettingReplacesTheGroupVariables() {
+    assertEquals(
+        List.of(
+            "Ignoring KAFKA_GROUP_SHARE_DELIVERY_COUNT_LIMIT, because minikafka.group.defaults is set"),
+        translate("GROUP_SHARE_DELIVERY_COUNT_LIMIT=9 & group.defaults=x").warnings());
+  }
+
+  @Test
+  void readsEveryPropertyThatDescribeConfigsAttributesToASetting() throws Exception {
+    Map<String, String> environment = new HashMap<>();
+    try (var broker = EmbeddedBroker.start(root.resolve("data"));
+        Admin admin = broker.admin()) {
+      var node = new ConfigResource(ConfigResource.Type.BROKER, "1");
+      var options = new DescribeConfigsOptions().includeDocumentation(true);
+      for (ConfigEntry config :
+          admin.describeConfigs(List.of(node), options).all().get().get(node).entries()) {
+        if (config.documentation().matches("Set by minikafka\\.(?!security|tls).*")) {
+          environment.put(variable(config.name()), config.value());
+        }
+      }
+    }
+    assertTrue(environment.size() > 20, environment::toString);
+    assertEquals(List.of(), KafkaEnv.of(environment, root, _ -> Optional.empty()).warnings());
+  }
+
+  @Test
+  void readsTheBrokerPropertyOfEveryGroupAndTopicConfigWithAnEffect() {
+    Map<String, String> environment = new HashMap<>();
+    for (GroupConfigKey key : GroupConfigKey.values()) {
+      GroupConfig.brokerName(key).ifPresent(n -> environment.put(variable(n), key.byDefault()));
+    }
+    for (SettingKey key : SettingKey.values()) {
+      String value =
+          key.choices().isEmpty() ? "" + Math.max(1, key.staticMin()) : key.choices().getFirst();
+      BrokerConfigNames.of(key)
+          .filter(_ -> key.isPrimary())
+          .ifPresent(name -> environment.put(variable(name), value));
+    }
+    assertEquals(List.of(), KafkaEnv.of(environment, root, _ -> Optional.empty()).warnings());
+  }
+
+  private static String variable(String property) {
+    return "KAFKA_" + property.toUpperCase(Locale.ROOT).replace('.', '_');
+  }
+
+  private KafkaEnv withVolumeAt(String mountPoint, String... more) throws IOException {
+    Files.writeString(
+        Files.createDirectories(root.resolve("proc/self")).resolve("mountinfo"),
+        "1 0 0:1 / / rw - overlay overlay rw\n2 1 8:1 /bitnami %s rw - ext4 /dev/sda1 rw\n"
+            .formatted(mountPoint));
+    var environment = new HashMap<>(Map.of("MINIKAFKA_DEFAULT_DATA_DIR", "/var/lib/kafka/data"));
+    Stream.of(more).forEach(pair -> environment.putAll(pairs(pair)));
+    return KafkaEnv.of(environment, root, _ -> Optional.empty());
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "/bitnami, /bitnami/kafka/data",
+    "/bitnami/kafka, /bitnami/kafka/data",
+    "/bitnami/kafka/data, /bitnami/kafka/data",
+    "/tmp/kraft-combined-logs, /tmp/kraft-combined-logs",
+    "/bitnami/kafka/config,",
+    "/tmp,"
+  })
+  void dataGoesToTheVolumeOfAKafkaImage(String mountPoint, @Nullable String expected)
+      throws IOException {
+    Files.createDirectories(root.resolve("bitnami/kafka/data"));
+    assertEquals(expected, withVolumeAt(mountPoint).settings().get("minikafka.data-dir"));
+    assertEquals(
+        "/a", withVolumeAt(mountPoint, "KAFKA_LOG_DIRS=/a").settings().get("minikafka.data-dir"));
+  }
+
+  @Test
+  void dataOutsideTheVolumeStaysInUseUntilItIsMoved() throws IOException {
+    Path old = Files.createDirectories(root.resolve("var/lib/kafka/data/meta"));
+    KafkaEnv before = withVolumeAt("/bitnami/kafka");
+    assertNull(before.settings().get("minikafka.data-dir"));
+    assertLinesMatch(
+        List.of(".*move the contents of /var/lib/kafka/data to /bitnami/kafka/data"),
+        before.warnings());
+
+    Files.createDirectories(root.resolve("bitnami/kafka/data/meta"));
+    var refused = assertThrows(IllegalArgumentException.class, () -> withVolumeAt("/bitnami"));
+    assertTrue(refused.getMessage().startsWith("both /bitnami/kafka/data and /var/lib/kafka/data"));
+
+    Files.delete(old);
+    KafkaEnv after = withVolumeAt("/bitnami/kafka");
+    assertEquals("/bitnami/kafka/data", after.settings().get("minikafka.data-dir"));
+    assertEquals(List.of(), after.warnings());
   }
 
   @Test

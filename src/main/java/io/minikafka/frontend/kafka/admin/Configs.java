@@ -3,6 +3,7 @@ package io.minikafka.frontend.kafka.admin;
 import io.minikafka.broker.api.BrokerIdentity;
 import io.minikafka.broker.api.BrokerLimits;
 import io.minikafka.kafkabatch.KafkaBatch;
+import io.minikafka.topic.BrokerConfigNames;
 import io.minikafka.topic.DynamicDefaults;
 import io.minikafka.topic.SettingKey;
 import io.minikafka.topic.TopicSettings;
@@ -51,58 +52,9 @@ final class Configs {
     this.options = options;
   }
 
-  /** The broker config that holds a topic setting's default, if that can change at run time. */
-  static Optional<String> dynamicName(SettingKey key) {
-    return Optional.ofNullable(
-        switch (key) {
-          case SEGMENT_BYTES,
-              INDEX_INTERVAL_BYTES,
-              RETENTION_BYTES,
-              RETENTION_MS,
-              CLEANUP_POLICY,
-              MESSAGE_TIMESTAMP_TYPE,
-              MESSAGE_TIMESTAMP_BEFORE_MAX_MS,
-              MESSAGE_TIMESTAMP_AFTER_MAX_MS,
-              PREALLOCATE,
-              LOCAL_RETENTION_MS,
-              LOCAL_RETENTION_BYTES,
-              REMOTE_COPY_LAG_MS,
-              REMOTE_COPY_LAG_BYTES ->
-              "log." + key.key();
-          case DELETE_RETENTION_MS, MIN_COMPACTION_LAG_MS, MAX_COMPACTION_LAG_MS ->
-              "log.cleaner." + key.key();
-          case COMPRESSION_TYPE,
-              MIN_INSYNC_REPLICAS,
-              UNCLEAN_LEADER_ELECTION_ENABLE,
-              COMPRESSION_GZIP_LEVEL,
-              COMPRESSION_LZ4_LEVEL,
-              COMPRESSION_ZSTD_LEVEL,
-              MAX_DECOMPRESSED_MESSAGE_BYTES ->
-              key.key();
-          case SEGMENT_MS -> "log.roll.ms";
-          case SEGMENT_JITTER_MS -> "log.roll.jitter.ms";
-          case SEGMENT_INDEX_BYTES -> "log.index.size.max.bytes";
-          case MAX_MESSAGE_BYTES -> "message.max.bytes";
-          case MIN_CLEANABLE_DIRTY_RATIO -> "log.cleaner.min.cleanable.ratio";
-          case FILE_DELETE_DELAY_MS -> "log.segment.delete.delay.ms";
-          case FLUSH_POLICY,
-              FLUSH_INTERVAL_MS,
-              FLUSH_MS,
-              FLUSH_MESSAGES,
-              LEADER_REPLICATION_THROTTLED_REPLICAS,
-              FOLLOWER_REPLICATION_THROTTLED_REPLICAS,
-              REMOTE_STORAGE_ENABLE,
-              REMOTE_LOG_COPY_DISABLE,
-              REMOTE_LOG_DELETE_ON_DISABLE,
-              ERRORS_DEADLETTERQUEUE_GROUP_ENABLE,
-              INTERNAL_SEGMENT_BYTES ->
-              null;
-        });
-  }
-
   static Optional<SettingKey> ofDynamicName(String name) {
     return Arrays.stream(SettingKey.values())
-        .filter(key -> dynamicName(key).filter(name::equals).isPresent())
+        .filter(key -> BrokerConfigNames.of(key).filter(name::equals).isPresent())
         .findFirst();
   }
 
@@ -148,7 +100,7 @@ final class Configs {
         .own()
         .forEach(
             (key, value) -> {
-              String name = dynamicName(key).orElse(key.key());
+              String name = BrokerConfigNames.of(key).orElse(key.key());
               configs.add(
                   config(
                       name,
@@ -162,7 +114,7 @@ final class Configs {
   List<Config> ofBroker(BrokerIdentity.Node node) {
     List<Config> configs = new ArrayList<>();
     for (SettingKey key : SettingKey.values()) {
-      dynamicName(key)
+      BrokerConfigNames.of(key)
           .ifPresent(
               name -> configs.add(config(name, key, false, synonyms(key, TopicSettings.NONE))));
     }
@@ -183,7 +135,7 @@ final class Configs {
   }
 
   private List<DescribeConfigsSynonym> synonyms(SettingKey key, TopicSettings topic) {
-    String name = dynamicName(key).orElse(key.key());
+    String name = BrokerConfigNames.of(key).orElse(key.key());
     DynamicDefaults dynamic = topics.dynamicDefaults();
     String startup = key.defaultIn(topics.startupDefaults());
     return Stream.concat(

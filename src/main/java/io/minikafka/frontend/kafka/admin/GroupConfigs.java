@@ -33,12 +33,7 @@ final class GroupConfigs {
     if (config.overrides().containsKey(key)) {
       synonyms.add(Configs.synonym(key.key(), config.value(key), ConfigSource.GROUP_CONFIG));
     }
-    String brokerName =
-        switch (key) {
-          case SHARE_AUTO_OFFSET_RESET, SHARE_ISOLATION_LEVEL, SHARE_RENEW_ACKNOWLEDGE_ENABLE ->
-              key.key();
-          default -> "group." + key.key();
-        };
+    String brokerName = GroupConfig.brokerName(key).orElse(key.key());
     Configs.startupSynonyms(brokerName, config.byDefault(key), key.byDefault())
         .forEach(synonyms::add);
     return synonyms;
