@@ -1,11 +1,14 @@
 package io.minikafka.bookkeeper;
 
+import io.minikafka.cluster.ledger.CorruptEntryException;
+import io.minikafka.cluster.ledger.EntryCopies;
 import io.minikafka.cluster.ledger.LedgerReader;
 import io.minikafka.cluster.ledger.NoSuchLedgerException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.bookkeeper.client.BookKeeper;
+import org.apache.bookkeeper.client.api.BKException;
 import org.apache.bookkeeper.client.api.Handle;
 import org.apache.bookkeeper.client.api.LedgerEntries;
 import org.apache.bookkeeper.client.api.LedgerMetadata;
@@ -53,8 +56,17 @@ final class BookKeeperReader implements LedgerReader {
       entries.forEach(entry -> read.add(entry.getEntryBytes()));
       return read;
     } catch (IOException e) {
-      throw explained(e);
+      boolean badCopy =
+          e.getCause() instanceof BKException cause
+              && EntryCopy.failure(cause.getCode()) != EntryCopy.State.UNKNOWN;
+      throw explained(badCopy ? new CorruptEntryException(String.valueOf(e.getMessage())) : e);
     }
+  }
+
+  @Override
+  public List<EntryCopies> inspect(long first, int count) throws IOException {
+    return new CopyInspector(client, handle.getId(), timeoutMs)
+        .inspect(handle.getLedgerMetadata(), first, count);
   }
 
   /** A bookie cannot tell a deleted ledger from one that it has lost. */

@@ -1,5 +1,6 @@
 package io.minikafka.disk;
 
+import io.minikafka.StoredCopies;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -33,6 +34,16 @@ public interface Replication {
    * ends the process and throws, and the next leader serves the intact bytes. Reads the whole file.
    */
   void verifyLocalCopy(Path file) throws IOException;
+
+  /** The copies on the storage nodes. */
+  default Optional<StoredCopies> storedCopies() {
+    return Optional.empty();
+  }
+
+  /** Whether this broker has left its cluster. Every file then fails for that one reason. */
+  default boolean hasEnded() {
+    return false;
+  }
 
   /**
    * Until the result is closed, a read that fails for lack of storage nodes ends the process.

@@ -2,6 +2,7 @@ package io.minikafka.broker.logs;
 
 import io.minikafka.Caller;
 import io.minikafka.Counted;
+import io.minikafka.StoredCopies;
 import io.minikafka.Timers;
 import io.minikafka.broker.api.Feed;
 import io.minikafka.broker.api.Paging;
@@ -24,6 +25,7 @@ import io.minikafka.topic.Topics;
 import java.io.IOException;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -54,6 +56,7 @@ public final class LogAdministration {
   private final RecordAppends appends;
 
   private final Topics topics;
+  private final Optional<StoredCopies> copies;
   private final Surroundings around;
   private final LogRepairs repairs;
   private final Semaphore verifications = new Semaphore(MAX_VERIFICATIONS);
@@ -74,7 +77,16 @@ public final class LogAdministration {
       ParkedFetches parkedFetches,
       Coordinator coordinator) {}
 
+  /** For a single broker. */
   public LogAdministration(Topics topics, Surroundings around) {
+    this(topics, Optional.empty(), around);
+  }
+
+  /**
+   * @param copies present in a cluster
+   */
+  public LogAdministration(Topics topics, Optional<StoredCopies> copies, Surroundings around) {
+    this.copies = copies;
     this.topics = topics;
     this.targets = new Locator(topics);
     this.around = around;
@@ -96,6 +108,7 @@ public final class LogAdministration {
             all ->
                 new VerifyFeed(
                     all,
+                    copies,
                     around.verifyBytesPerSecond,
                     worker,
                     around.timers,

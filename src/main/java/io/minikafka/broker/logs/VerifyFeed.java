@@ -1,5 +1,8 @@
 package io.minikafka.broker.logs;
 
+import static java.util.stream.Collectors.toSet;
+
+import io.minikafka.StoredCopies;
 import io.minikafka.Timers;
 import io.minikafka.broker.api.Feed;
 import io.minikafka.broker.data.Locator.Target;
@@ -20,7 +23,7 @@ import java.util.stream.LongStream;
 /**
  * A verification of some partitions, one after the other: reads a little on the worker, lets others
  * have their turn, and keeps to a rate. Tells when something was found, when a partition is done,
- * and now and then how far it is.
+ * and now and then how far it is. In a cluster it first checks the copies on the storage nodes.
  */
 final class VerifyFeed implements Feed<VerifyReport> {
   /** Read in one go. */
@@ -38,6 +41,9 @@ final class VerifyFeed implements Feed<VerifyReport> {
   private final long[] bytes;
 
   // Of the one who is working on an answer.
+  private Optional<StoredCopies> stored;
+  private Optional<StoredCopies.Verification> copies;
+  private long copyBytes;
   private int at;
   private long checkedBefore;
   private long bytesToCome;
@@ -52,7 +58,14 @@ final class VerifyFeed implements Feed<VerifyReport> {
    * @param onClose runs once
    */
   VerifyFeed(
-      List<Target> targets, long bytesPerSecond, Executor worker, Timers timers, Runnable onClose) {
+      List<Target> targets,
+      Optional<StoredCopies> stored,
+      long bytesPerSecond,
+      Executor worker,
+      Timers timers,
+      Runnable onClose) {
+    this.stored = stored;
+    this.copies = Optional.empty();
     this.targets = targets;
     this.worker = worker;
     this.timers = timers;
@@ -91,6 +104,24 @@ final class VerifyFeed implements Feed<VerifyReport> {
   }
 
   private void step(CompletableFuture<Result<Optional<VerifyReport>>> answer) {
+    if (stored.isPresent()) {
+      var partitions = targets.stream().map(target -> target.partition().id()).collect(toSet());
+      copies = Optional.of(stored.get().verify(partitions));
+      stored = Optional.empty();
+    }
+    if (copies.isPresent() && !isClosed()) {
+      var _ =
+          copies
+              .get()
+              .step()
+              .thenAccept(step -> afterCopies(answer, step))
+              .exceptionally(
+                  failure -> {
+                    answer.completeExceptionally(failure);
+                    return null;
+                  });
+      return;
+    }
     Optional<LogCheck> opened = at < targets.size() ? current() : Optional.empty();
     if (opened.isEmpty()) {
       answer.complete(Result.done(Optional.empty()));
@@ -126,6 +157,29 @@ final class VerifyFeed implements Feed<VerifyReport> {
     }
   }
 
+  private void afterCopies(
+      CompletableFuture<Result<Optional<VerifyReport>>> answer, StoredCopies.Step step) {
+    copyBytes += step.bytes();
+    if (step.isLast()) {
+      copies = Optional.empty();
+    }
+    long waitNanos = pace.after(step.bytes());
+    long now = timers.nanoTime();
+    if (step.isLast() || !step.findings().isEmpty() || now - toldNanos >= TELL_NANOS) {
+      toldNanos = now;
+      var report =
+          new VerifyReport(
+              "", 0, 0, bytesToCome, 0, targets.size(), List.of(), copyBytes, step.findings());
+      tell(answer, report, waitNanos);
+    } else {
+      goOn(answer, waitNanos);
+    }
+  }
+
+  private synchronized boolean isClosed() {
+    return closed;
+  }
+
   private static Optional<Finding> offline(Target target) {
     PartitionStore.Snapshot now = target.partition().snapshot();
     return now.isOffline() ? Optional.of(new Finding.Offline(now.offline())) : Optional.empty();
@@ -149,7 +203,9 @@ final class VerifyFeed implements Feed<VerifyReport> {
         checkedBefore + (ended ? reading.checkedBytes() : reading.totalBytes()) + others,
         ended ? at + 1 : at,
         targets.size(),
-        found);
+        found,
+        copyBytes,
+        List.of());
   }
 
   private void end(LogCheck reading) {

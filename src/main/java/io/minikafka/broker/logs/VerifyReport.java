@@ -1,5 +1,6 @@
 package io.minikafka.broker.logs;
 
+import io.minikafka.StoredCopies;
 import io.minikafka.partition.admin.LogCheck.Finding;
 import java.util.List;
 
@@ -13,6 +14,8 @@ import java.util.List;
  * @param checkedPartitions that were read to their ends
  * @param partitions in all
  * @param findings in that partition
+ * @param checkedCopyBytes read from a cluster's storage nodes, which come first
+ * @param copyFindings on the storage nodes
  */
 public record VerifyReport(
     String topic,
@@ -21,7 +24,9 @@ public record VerifyReport(
     long totalBytes,
     int checkedPartitions,
     int partitions,
-    List<Finding> findings) {
+    List<Finding> findings,
+    long checkedCopyBytes,
+    List<StoredCopies.Finding> copyFindings) {
   public VerifyReport {
     findings = List.copyOf(findings);
   }

@@ -1,6 +1,8 @@
 package io.minikafka.cli.log;
 
 import io.minikafka.Counted;
+import io.minikafka.admin.v1.CopyFinding;
+import io.minikafka.admin.v1.CopyOutcome;
 import io.minikafka.admin.v1.LogServiceVerifyRequest;
 import io.minikafka.admin.v1.LogServiceVerifyResponse;
 import io.minikafka.admin.v1.OffsetRange;
@@ -21,7 +23,9 @@ import picocli.CommandLine.Mixin;
     description = "Read logs in full and verify every checksum.",
     footer = {
       "",
-      "Exits with status 1 on corruption, an offline partition or a read error.",
+      "In a cluster, it first reads every copy on the storage nodes and repairs bad",
+      "ones. Exits with status 1 on corruption that remains, an offline partition, a",
+      "read error or a storage node that does not respond.",
       "",
       "Examples:",
       "  minikafka log verify access 0",
@@ -40,6 +44,8 @@ final class LogVerifyCommand extends AdminCommand {
 
   private long checkedBytes;
   private int checkedPartitions;
+  private long copyBytes;
+  private int repairs;
 
   @Override
   public Integer call() throws IOException {
@@ -57,13 +63,23 @@ final class LogVerifyCommand extends AdminCommand {
         err().flush();
       }
     }
-    printResult(
+    JsonObject json =
         new JsonObject()
             .put("checkedBytes", checkedBytes)
             .put("checkedPartitionCount", checkedPartitions)
-            .put("findingCount", findings),
-        "%s of %s read: %s"
+            .put("findingCount", findings);
+    String copies = "";
+    if (copyBytes > 0) {
+      json.put("checkedCopyBytes", copyBytes).put("repairedLedgerCount", repairs);
+      copies =
+          "%s of copies on the storage nodes read, %s repaired\n"
+              .formatted(Counted.grouped(copyBytes, "byte"), Counted.of(repairs, "ledger"));
+    }
+    printResult(
+        json,
+        "%s%s of %s read: %s"
             .formatted(
+                copies,
                 Counted.grouped(checkedBytes, "byte"),
                 Counted.of(checkedPartitions, "partition"),
                 findings == 0 ? "no problems found" : Counted.of(findings, "finding")));
@@ -77,6 +93,8 @@ final class LogVerifyCommand extends AdminCommand {
     if (showsProgress) {
       err.print(CLEAR_LINE);
     }
+    copyBytes = part.getCheckedCopyBytes();
+    part.getCopyFindingsList().forEach(this::print);
     for (VerifyFinding finding : part.getFindingsList()) {
       print(part, finding);
     }
@@ -88,6 +106,9 @@ final class LogVerifyCommand extends AdminCommand {
   }
 
   private static String progress(LogServiceVerifyResponse part) {
+    if (part.getTopic().isEmpty()) {
+      return "%,d MiB of copies on the storage nodes".formatted(part.getCheckedCopyBytes() / MIB);
+    }
     return "%,d of %,d MiB, %d of %d partitions, at %s-%d"
         .formatted(
             part.getCheckedBytes() / MIB,
@@ -96,6 +117,23 @@ final class LogVerifyCommand extends AdminCommand {
             part.getPartitionCount(),
             part.getTopic(),
             part.getPartition());
+  }
+
+  private void print(CopyFinding finding) {
+    boolean repaired = finding.getOutcome() == CopyOutcome.COPY_OUTCOME_REPAIRED;
+    boolean unchecked = finding.getOutcome() == CopyOutcome.COPY_OUTCOME_UNCHECKED;
+    repairs += repaired ? 1 : 0;
+    findings += repaired ? 0 : 1;
+    printResult(
+        new JsonObject()
+            .put("finding", repaired ? "repairedCopy" : unchecked ? "uncheckedCopy" : "badCopy")
+            .put("ledgerId", finding.getLedgerId())
+            .put("detail", finding.getDetail()),
+        "ledger %d %s: %s"
+            .formatted(
+                finding.getLedgerId(),
+                repaired ? "was repaired" : unchecked ? "was not checked" : "is not repaired",
+                finding.getDetail()));
   }
 
   private void print(LogServiceVerifyResponse part, VerifyFinding finding) {

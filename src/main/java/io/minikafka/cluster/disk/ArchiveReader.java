@@ -3,10 +3,14 @@ package io.minikafka.cluster.disk;
 import static io.minikafka.cluster.format.Archive.ENTRY_BYTES;
 
 import io.minikafka.cluster.format.Archive;
+import io.minikafka.cluster.ledger.CorruptEntryException;
+import io.minikafka.cluster.ledger.EntryCopies;
 import io.minikafka.cluster.ledger.LedgerReader;
 import io.minikafka.cluster.ledger.Ledgers;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SequencedMap;
@@ -28,6 +32,7 @@ final class ArchiveReader {
   private record Key(long ledger, long entry) {}
 
   private final Ledgers ledgers;
+  private final LostBytes lost;
   private final long maxEntries;
   private final Semaphore reads = new Semaphore(MAX_READS_IN_FLIGHT, true);
 
@@ -36,19 +41,26 @@ final class ArchiveReader {
   private final SequencedMap<Long, LedgerReader> idleReaders = new LinkedHashMap<>();
   private boolean closed;
 
-  ArchiveReader(Ledgers ledgers, long memoryBytes) {
+  ArchiveReader(Ledgers ledgers, LostBytes lost, long memoryBytes) {
+    this.lost = lost;
     this.ledgers = ledgers;
     this.maxEntries = Math.max(1, memoryBytes / ENTRY_BYTES);
   }
 
-  /** Fills {@code target} from a position in the file, or throws. */
-  void read(Archive archive, long position, ByteBuffer target) throws IOException {
+  /**
+   * Fills {@code target} from a position in the file, or throws.
+   *
+   * @param salvage whether a corrupt copy, or zeros, may stand in for an entry with no intact copy
+   * @throws CorruptEntryException for such an entry otherwise
+   */
+  void read(Archive archive, long position, ByteBuffer target, boolean salvage) throws IOException {
     long at = archive.position() + position;
     long lastEntry = (at + target.remaining() - 1) / ENTRY_BYTES;
     while (target.hasRemaining()) {
       long first = at / ENTRY_BYTES;
       byte[] kept = kept(archive, first);
-      for (byte[] entry : kept == null ? fetch(archive, first, lastEntry) : List.of(kept)) {
+      List<byte[]> next = kept == null ? fetch(archive, first, lastEntry, salvage) : List.of(kept);
+      for (byte[] entry : next) {
         int from = (int) (at % ENTRY_BYTES);
         int bytes = Math.min(target.remaining(), entry.length - from);
         if (bytes <= 0) {
@@ -70,7 +82,8 @@ final class ArchiveReader {
     return entries.get(new Key(archive.ledger(), entry));
   }
 
-  private List<byte[]> fetch(Archive archive, long first, long last) throws IOException {
+  private List<byte[]> fetch(Archive archive, long first, long last, boolean salvage)
+      throws IOException {
     int count = 1;
     while (count < MAX_ENTRIES_PER_READ
         && first + count <= last
@@ -82,6 +95,10 @@ final class ArchiveReader {
     reads.acquireUninterruptibly();
     try {
       fetched = reader.read(first, count);
+    } catch (CorruptEntryException e) {
+      try (reader) {
+        return bestCopies(archive, first, reader.inspect(first, count), salvage);
+      }
     } catch (IOException | RuntimeException e) {
       // The next attempt opens the ledger again, and so learns where its copies are by then.
       reader.close();
@@ -91,6 +108,27 @@ final class ArchiveReader {
     }
     keep(archive.ledger(), reader, first, fetched);
     return fetched;
+  }
+
+  /** These are not kept, so that a later read finds a copy that has come back. */
+  private List<byte[]> bestCopies(
+      Archive archive, long first, List<EntryCopies> copies, boolean salvage) throws IOException {
+    List<byte[]> best = new ArrayList<>();
+    for (EntryCopies entry : copies) {
+      long number = first + best.size();
+      if (entry.isUnavailable()) {
+        throw new IOException(
+            "entry %d is corrupt or missing on %s, and %s does not respond"
+                .formatted(number, entry.bad(), entry.unchecked()));
+      }
+      lost.setLost(archive.ledger(), number, entry.isLost());
+      if (entry.isLost() && !salvage) {
+        throw new CorruptEntryException("entry %d has no intact copy".formatted(number));
+      }
+      long bytes = Math.min(ENTRY_BYTES, archive.ledgerBytes() - number * ENTRY_BYTES);
+      best.add(Arrays.copyOf(entry.bytes(), (int) bytes));
+    }
+    return best;
   }
 
   private LedgerReader takeReader(Archive archive) throws IOException {

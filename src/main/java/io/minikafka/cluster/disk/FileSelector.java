@@ -130,7 +130,7 @@ public final class FileSelector {
     return chosen;
   }
 
-  /** Visits a file once, however many names it has. */
+  /** Visits a file once, however many names it has. One with lost bytes cannot be copied. */
   private void forEachArchived(BiConsumer<FileNode, Archive> visitor) {
     Set<FileNode> linked = new HashSet<>();
     tree.names()
@@ -139,6 +139,7 @@ public final class FileSelector {
               for (Node node : directory.nodes) {
                 if (node instanceof FileNode file
                     && file.archive != null
+                    && !store.lostBytes().isIncomplete(file)
                     && (file.links == 1 || linked.add(file))) {
                   visitor.accept(file, file.archive);
                 }

@@ -4,6 +4,7 @@ import io.minikafka.cluster.format.Archive;
 import io.minikafka.cluster.format.Operation;
 import io.minikafka.cluster.format.Operation.Truncate;
 import io.minikafka.cluster.format.Operation.Write;
+import io.minikafka.cluster.ledger.CorruptEntryException;
 import io.minikafka.cluster.ledger.Ledgers;
 import io.minikafka.cluster.log.Lifecycle;
 import io.minikafka.disk.Disk;
@@ -34,11 +35,12 @@ public final class FileStore {
   private final long maxEvictableFiles;
   private final long headroomBytes;
   private final Lifecycle lifecycle;
+  private final LostBytes lost = new LostBytes();
   private final ArchiveReader archives;
   private final FileTree tree = new FileTree(this::newCacheFile);
   private final AtomicLong cacheFiles = new AtomicLong();
 
-  /** While positive, a failed archive read ends the replica. */
+  /** While positive, an archive read that fails for lack of storage nodes ends the replica. */
   final AtomicInteger recoveries = new AtomicInteger();
 
   /**
@@ -61,7 +63,7 @@ public final class FileStore {
     this.maxEvictableFiles = maxEvictableFiles;
     this.headroomBytes = Math.min(local.totalBytes(directory) / 4, MAX_HEADROOM_BYTES);
     this.lifecycle = lifecycle;
-    this.archives = new ArchiveReader(ledgers, readMemoryBytes);
+    this.archives = new ArchiveReader(ledgers, lost, readMemoryBytes);
   }
 
   Disk localDisk() {
@@ -70,6 +72,14 @@ public final class FileStore {
 
   FileTree tree() {
     return tree;
+  }
+
+  public LostBytes lostBytes() {
+    return lost;
+  }
+
+  boolean hasEnded() {
+    return lifecycle.hasEnded();
   }
 
   public FileUsage usage() {
@@ -137,12 +147,27 @@ public final class FileStore {
     }
   }
 
-  /** Reads like {@link DiskFile#read}. The caller keeps the file open. */
+  /** Reads like {@link DiskFile#read}, and only intact bytes. The caller keeps the file open. */
   int read(FileNode file, ByteBuffer target, long position) throws IOException {
+    return read(file, target, position, false);
+  }
+
+  /**
+   * Like {@link #read}, but where no copy is intact it returns corrupt bytes, as a local disk
+   * would. The log's checksums then identify the offsets. An index has none, and is rebuilt if it
+   * fails.
+   */
+  int readOrSalvage(FileNode file, ByteBuffer target, long position) throws IOException {
+    return read(file, target, position, true);
+  }
+
+  private int read(FileNode file, ByteBuffer target, long position, boolean salvage)
+      throws IOException {
     while (true) {
       long changes = file.changes;
       int bytes = Math.clamp(file.length - position, 0, target.remaining());
-      if (bytes == 0 || tryRead(file, target.slice(target.position(), bytes), position, changes)) {
+      if (bytes == 0
+          || tryRead(file, target.slice(target.position(), bytes), position, changes, salvage)) {
         target.position(target.position() + bytes);
         return bytes;
       }
@@ -151,12 +176,13 @@ public final class FileStore {
   }
 
   /** Returns false if the file was truncated, evicted, downloaded or moved meanwhile. */
-  private boolean tryRead(FileNode file, ByteBuffer target, long position, long changes)
+  private boolean tryRead(
+      FileNode file, ByteBuffer target, long position, long changes, boolean salvage)
       throws IOException {
     CacheFile cached = file.cached;
     DiskFile in = cached == null ? null : pin(cached);
     if (cached == null || in == null) {
-      return tryReadArchive(file, target, position);
+      return tryReadArchive(file, target, position, salvage);
     }
     try {
       in.read(target, position);
@@ -175,21 +201,21 @@ public final class FileStore {
     return !target.hasRemaining();
   }
 
-  private boolean tryReadArchive(FileNode file, ByteBuffer target, long position)
+  private boolean tryReadArchive(FileNode file, ByteBuffer target, long position, boolean salvage)
       throws IOException {
     Archive archive = file.archive;
     if (archive == null) {
       return false;
     }
     try {
-      archives.read(archive, position, target);
+      archives.read(archive, position, target, salvage && !ArchivedFiles.isIndex(file.name));
       return true;
     } catch (IOException e) {
       if (!archive.equals(file.archive)) {
         return false;
       }
       String what = "cannot read %s from ledger %d".formatted(file.name, archive.ledger());
-      throw recoveries.get() > 0
+      throw recoveries.get() > 0 && !(e instanceof CorruptEntryException)
           ? lifecycle.fail(what + " during recovery", e)
           : new IOException(what + ": " + e.getMessage(), e);
     }
@@ -316,8 +342,15 @@ public final class FileStore {
     try {
       ByteBuffer block = newBlock(file);
       for (long at = 0; at < file.length; at += block.limit()) {
-        read(file, block.clear(), at);
+        readOrSalvage(file, block.clear(), at);
         out.write(block.flip(), at);
+      }
+      if (lost.isIncomplete(file)) {
+        // The difference from what was written is not a fault of the cache.
+        synchronized (tree) {
+          file.checksum = null;
+        }
+        lost.addSalvaged(file.id);
       }
       tree.downloaded(file, copy);
       return copy;

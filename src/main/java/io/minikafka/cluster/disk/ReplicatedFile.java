@@ -64,7 +64,7 @@ final class ReplicatedFile implements DiskFile {
   @Override
   public int read(ByteBuffer target, long position) throws IOException {
     checkOpen();
-    int bytes = store.read(file, target, position);
+    int bytes = store.readOrSalvage(file, target, position);
     // A close by another thread empties a deleted file, which must not look like its end.
     checkOpen();
     return bytes;

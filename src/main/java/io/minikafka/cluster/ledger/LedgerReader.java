@@ -23,8 +23,21 @@ public interface LedgerReader extends AutoCloseable {
   /**
    * Reads exactly {@code count} entries, with verified checksums. They must lie below an end that
    * this reader has returned.
+   *
+   * @throws CorruptEntryException if no node that responded has an intact copy of one of them
    */
   List<byte[]> read(long first, int count) throws IOException;
+
+  /**
+   * Reads every copy of {@code count} confirmed entries. A bad copy or a node that is down is part
+   * of the result. The default is for storage with a single copy.
+   */
+  default List<EntryCopies> inspect(long first, int count) throws IOException {
+    end();
+    return read(first, count).stream()
+        .map(bytes -> new EntryCopies(bytes, 1, List.of(), List.of()))
+        .toList();
+  }
 
   /** Releases the reader without changing the ledger. Never blocks. */
   @Override

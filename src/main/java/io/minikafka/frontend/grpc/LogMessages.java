@@ -3,7 +3,10 @@ package io.minikafka.frontend.grpc;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Timestamp;
 import com.google.protobuf.util.Timestamps;
+import io.minikafka.StoredCopies;
 import io.minikafka.admin.v1.AppendRecord;
+import io.minikafka.admin.v1.CopyFinding;
+import io.minikafka.admin.v1.CopyOutcome;
 import io.minikafka.admin.v1.DamagedRange;
 import io.minikafka.admin.v1.Durability;
 import io.minikafka.admin.v1.LogServiceRepairPartitionResponse;
@@ -140,6 +143,21 @@ final class LogMessages {
         .setCheckedPartitionCount(report.checkedPartitions())
         .setPartitionCount(report.partitions())
         .addAllFindings(report.findings().stream().map(LogMessages::finding).toList())
+        .setCheckedCopyBytes(report.checkedCopyBytes())
+        .addAllCopyFindings(report.copyFindings().stream().map(LogMessages::copyFinding).toList())
+        .build();
+  }
+
+  private static CopyFinding copyFinding(StoredCopies.Finding finding) {
+    return CopyFinding.newBuilder()
+        .setLedgerId(finding.ledger())
+        .setOutcome(
+            switch (finding.outcome()) {
+              case REPAIRED -> CopyOutcome.COPY_OUTCOME_REPAIRED;
+              case UNREPAIRED -> CopyOutcome.COPY_OUTCOME_UNREPAIRED;
+              case UNCHECKED -> CopyOutcome.COPY_OUTCOME_UNCHECKED;
+            })
+        .setDetail(finding.detail())
         .build();
   }
 

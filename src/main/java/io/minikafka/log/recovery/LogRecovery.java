@@ -2,6 +2,7 @@ package io.minikafka.log.recovery;
 
 import io.minikafka.EngineObserver;
 import io.minikafka.PartitionId;
+import io.minikafka.StoredCopies;
 import io.minikafka.disk.Disk;
 import io.minikafka.disk.DiskFullException;
 import io.minikafka.disk.OpenFileLimitException;
@@ -25,6 +26,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.LongPredicate;
 
 /**
@@ -91,7 +93,9 @@ public final class LogRecovery {
 
   /** A log that can be neither read nor written; its files are not touched. */
   public RecoveredLog offline(PartitionId id, Optional<CheckpointEntry> known, String reason) {
-    observer.onOffline(id, reason);
+    if (disk.replication().filter(Replication::hasEnded).isEmpty()) {
+      observer.onOffline(id, reason);
+    }
     return new RecoveredLog(
         id,
         List.of(),
@@ -149,7 +153,7 @@ public final class LogRecovery {
       }
       verifyLocalCopies();
       long scannedBytes = survey.scannedBytes();
-      Verdict.Known knowledge = knowledge(clean, marked);
+      Verdict.Known knowledge = withLostBytes(knowledge(clean, marked));
       Verdict verdict = Verdict.of(survey.reports(), knowledge.durableTo(settled.durable()));
       // Up to here nothing was touched but what a swap had left.
       LogTruncator mend = new LogTruncator(disk, id, directory, quarantine);
@@ -193,6 +197,26 @@ public final class LogRecovery {
           replication.get().verifyLocalCopy(LogFiles.log(directory, segment.baseOffset()));
         }
       }
+    }
+
+    /** Bytes that the storage nodes have lost were acknowledged, so they are not a torn tail. */
+    private Verdict.Known withLostBytes(Verdict.Known knowledge) {
+      List<SegmentReport> segments = survey.reports();
+      Optional<StoredCopies> copies = disk.replication().flatMap(Replication::storedCopies);
+      if (copies.isEmpty() || segments.stream().allMatch(s -> s.bad().isEmpty())) {
+        return knowledge;
+      }
+      Set<StoredCopies.Segment> lost = copies.get().lostSegments();
+      Verdict.Known result = knowledge;
+      for (int i = 0; i < segments.size(); i++) {
+        if (lost.contains(new StoredCopies.Segment(id, segments.get(i).baseOffset()))) {
+          result =
+              i + 1 < segments.size()
+                  ? result.durableTo(segments.get(i + 1).baseOffset())
+                  : result.withoutCut();
+        }
+      }
+      return result;
     }
 
     /** Whether a segment that was damaged is there and good now: put back by somebody, say. */

@@ -42,6 +42,10 @@ record Verdict(long start, long end, Optional<Cut> cut, List<DamageRange> damage
     Known durableTo(long offset) {
       return new Known(start, startIsExact, Math.max(durable, offset), assigned, mayCut);
     }
+
+    Known withoutCut() {
+      return new Known(start, startIsExact, durable, assigned, false);
+    }
   }
 
   static Verdict of(List<SegmentReport> segments, Known known) {

@@ -5,6 +5,7 @@ import io.minikafka.disk.Disk;
 import io.minikafka.disk.DiskFile;
 import io.minikafka.disk.DiskFullException;
 import io.minikafka.disk.OpenFileLimitException;
+import io.minikafka.disk.Replication;
 import io.minikafka.log.file.CheckpointEntry;
 import io.minikafka.log.file.LogFiles;
 import io.minikafka.log.file.OffsetRange;
@@ -305,7 +306,10 @@ public final class OpenLog {
           .worker()
           .execute(
               () -> {
-                context.observer().onOffline(id, reason);
+                // Losing the storage nodes ends the broker, which reports it once for all logs.
+                if (disk().replication().filter(Replication::hasEnded).isEmpty()) {
+                  context.observer().onOffline(id, reason);
+                }
                 listener.onOffline(reason);
               });
     }

@@ -68,7 +68,7 @@ class VerifyFeedTest {
     List<Locator.Target> targets =
         partitions.stream().map(each -> new Locator.Target(topic, each)).toList();
     List<Finding> found = new ArrayList<>();
-    VerifyFeed feed = new VerifyFeed(targets, 0, Runnable::run, timers, () -> {});
+    VerifyFeed feed = new VerifyFeed(targets, Optional.empty(), 0, Runnable::run, timers, () -> {});
     while (feed.next().join()
         instanceof Result.Done<Optional<VerifyReport>>(Optional<VerifyReport> report)) {
       if (report.isEmpty()) {
