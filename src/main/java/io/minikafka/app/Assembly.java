@@ -39,6 +39,7 @@ import io.minikafka.frontend.kafka.KafkaOptions;
 import io.minikafka.frontend.kafka.KafkaProtocol;
 import io.minikafka.frontend.nativeprotocol.NativeProtocol;
 import io.minikafka.frontend.nativeprotocol.RequestDispatcher;
+import io.minikafka.group.Groups;
 import io.minikafka.log.LogDirectory;
 import io.minikafka.monitoring.BrokerObserver;
 import io.minikafka.monitoring.EngineGauges;
@@ -74,6 +75,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -303,6 +305,7 @@ final class Assembly {
                 topicMeters,
                 () -> coordinator.ifPresent(Coordinator::topicsChanged)));
     topics = Optional.of(made);
+    budget.lendUnused(MemoryBudget.Share.METADATA, made::memoryBytes);
     gauges(logs).register(around.registry, made::topics);
     return made;
   }
@@ -401,7 +404,19 @@ final class Assembly {
             GROUP_LOOK_MS,
             () -> groups.refresh(made).thenRun(transactions::sample))
         .start();
+    lendUnusedGroupMemory(coordinator);
     return made;
+  }
+
+  /** Only the coordinator's thread may read the groups, so their size is sampled. */
+  private void lendUnusedGroupMemory(Coordinator coordinator) {
+    var usedBytes = new AtomicLong(budget.bytes(MemoryBudget.Share.GROUPS));
+    budget.lendUnused(MemoryBudget.Share.GROUPS, usedBytes::get);
+    PeriodicTask.async(
+            threads.timers(),
+            GROUP_LOOK_MS,
+            () -> coordinator.look(Groups::memoryBytes).thenAccept(usedBytes::set))
+        .start();
   }
 
   TopicAdministration makeAdministration(Topics topics) {
@@ -450,7 +465,7 @@ final class Assembly {
             threads.search(),
             threads.timers(),
             InstantSource.system(),
-            budget.bytes(MemoryBudget.Share.SEARCHES),
+            budget::searchBytes,
             schemaRegistry));
   }
 

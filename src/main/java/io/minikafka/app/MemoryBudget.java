@@ -1,15 +1,22 @@
 package io.minikafka.app;
 
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.LongSupplier;
 import org.eclipse.microprofile.config.ConfigProvider;
 
 /**
  * Divides the heap among everything that grows with data, metadata or requests. The engine receives
  * each share as a plain number. Any thread.
  *
- * <p>The shares add up to 100% of the heap beyond {@link #BASE_BYTES}. Network buffers are direct
- * memory and have their own limit.
+ * <p>The shares add up to 90% of the heap beyond {@link #BASE_BYTES}. The rest is a margin for
+ * errors in the estimates of object sizes. Network buffers are direct memory and have their own
+ * limit.
+ *
+ * <p>Searches and compaction need memory only while they run, so they also borrow what topics and
+ * groups do not use. A lender never waits for a borrower: if it grows meanwhile, the margin covers
+ * the loan until the search or the compaction pass ends.
  */
 final class MemoryBudget {
   /** An idle broker retains 11 MiB; the rest covers fixed I/O buffers and short-lived objects. */
@@ -19,8 +26,8 @@ final class MemoryBudget {
   enum Share {
     /** Topics and open partitions; sized so that a 128 MiB heap holds 10,000 partitions. */
     METADATA(38),
-    /** The key map of the running compaction. */
-    COMPACTION(10),
+    /** The key map of the running compaction. With less memory it needs more passes. */
+    COMPACTION(2, 8),
     /** Group members and committed offsets. */
     GROUPS(10),
     /** Decoded requests, parked fetches and responses of the data port. */
@@ -38,7 +45,7 @@ final class MemoryBudget {
     /** Unsent gRPC responses, reset plans and lag caches. */
     ADMIN(4),
     /** Running searches and their responses. */
-    SEARCHES(3),
+    SEARCHES(1, 2),
     /** Cached schemas from the schema registry. */
     SCHEMAS(1),
     /** Open calls of the HTTP port, with their requests and unsent metrics pages. */
@@ -47,14 +54,21 @@ final class MemoryBudget {
     PRODUCERS(4);
 
     private final int percent;
+    private final int maxLoanPercent;
 
     Share(int percent) {
+      this(percent, 0);
+    }
+
+    Share(int percent, int maxLoanPercent) {
       this.percent = percent;
+      this.maxLoanPercent = maxLoanPercent;
     }
   }
 
   private final long heapBytes;
   private final Map<String, Long> lowered = new ConcurrentSkipListMap<>();
+  private final Map<Share, LongSupplier> lenders = new ConcurrentHashMap<>();
 
   MemoryBudget(long heapBytes) {
     this.heapBytes = heapBytes;
@@ -101,13 +115,46 @@ final class MemoryBudget {
     }
   }
 
+  /** The heap that a share always has, without loans. */
   long bytes(Share share) {
-    return Math.max(heapBytes - BASE_BYTES, heapBytes / 4) / 100 * share.percent;
+    return percent(share.percent);
   }
 
-  /** The heap for the key map of a compaction, up to the configured size. */
-  long compactionBytes(long configured) {
-    return atMost(bytes(Share.COMPACTION), "storage.compaction-memory-bytes", configured);
+  private long percent(int percent) {
+    return Math.max(heapBytes - BASE_BYTES, heapBytes / 4) / 100 * percent;
+  }
+
+  /**
+   * Lets searches and compaction borrow what this share does not use.
+   *
+   * @param usedBytes called on any thread; must not block
+   */
+  void lendUnused(Share share, LongSupplier usedBytes) {
+    lenders.put(share, usedBytes);
+  }
+
+  /** The heap for searches at present. They borrow first, because a user is waiting for them. */
+  long searchBytes() {
+    return withLoan(Share.SEARCHES, unusedBytes());
+  }
+
+  /** The heap for the key map of a compaction pass that begins now, up to the configured size. */
+  LongSupplier compactionBytes(long configured) {
+    long most = withLoan(Share.COMPACTION, Long.MAX_VALUE);
+    long limit = atMost(most, "storage.compaction-memory-bytes", configured);
+    long forSearches = percent(Share.SEARCHES.maxLoanPercent);
+    return () -> Math.min(limit, withLoan(Share.COMPACTION, unusedBytes() - forSearches));
+  }
+
+  private long withLoan(Share share, long availableBytes) {
+    return bytes(share) + Math.clamp(availableBytes, 0, percent(share.maxLoanPercent));
+  }
+
+  /** A lender that exceeds its share, as stored state may, reduces what the others lend. */
+  private long unusedBytes() {
+    return lenders.entrySet().stream()
+        .mapToLong(lender -> bytes(lender.getKey()) - lender.getValue().getAsLong())
+        .sum();
   }
 
   /** For each of the three users of {@link Share#ADMIN}. */

@@ -13,6 +13,10 @@ record MetadataLimit(long maxBytes) {
   /** Name, settings, and entries in the catalog and the registry. */
   private static final int TOPIC_BYTES = 1 << 10;
 
+  static long bytes(long topics, long partitions) {
+    return topics * TOPIC_BYTES + partitions * PARTITION_BYTES;
+  }
+
   /** Why so many topics and partitions do not fit; empty if they do. */
   Optional<String> error(long topics, long partitions) {
     long capacity = Math.max(0, maxBytes - topics * TOPIC_BYTES) / PARTITION_BYTES;

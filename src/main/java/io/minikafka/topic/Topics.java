@@ -217,6 +217,12 @@ public final class Topics {
     return registry.topics();
   }
 
+  /** The estimated heap use of all topics and their partitions. */
+  public long memoryBytes() {
+    Registry now = registry;
+    return MetadataLimit.bytes(now.topics().size(), now.partitions());
+  }
+
   /**
    * What a topic gets where it says nothing itself. The broker's own topics keep the newest record
    * of each key, on stable storage, whatever the defaults are.

@@ -1,6 +1,7 @@
 package io.minikafka.log;
 
 import io.minikafka.log.file.DirectorySettings;
+import java.util.function.LongSupplier;
 
 /** Settings for a test's data directory. By default it has no journal, padding or disk reserve. */
 public final class DirectorySettingsBuilder {
@@ -16,7 +17,7 @@ public final class DirectorySettingsBuilder {
   private long hotBytes = 64 * MIB;
   private long descriptorLimit = 1_000;
   private long quarantineBytes = 16 * MIB;
-  private long compactionMemoryBytes = MIB;
+  private LongSupplier compactionMemoryBytes = () -> MIB;
   private long reservedDiskBytes;
   private long journalBytes;
   private int paddingBytes;
@@ -72,7 +73,7 @@ public final class DirectorySettingsBuilder {
   }
 
   public DirectorySettingsBuilder compactionMemoryBytes(long value) {
-    compactionMemoryBytes = value;
+    compactionMemoryBytes = () -> value;
     return this;
   }
 

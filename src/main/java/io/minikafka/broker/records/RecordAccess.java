@@ -22,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 
 /** Starts searches, reads and resends, within their share of memory. Any thread; never blocks. */
@@ -43,13 +44,13 @@ public final class RecordAccess {
 
   /**
    * @param executor not the one that appends need
-   * @param memoryBytes the heap for all searches and reads
+   * @param memoryBytes the heap for all searches and reads at present
    */
   public record Surroundings(
       Executor executor,
       Timers timers,
       InstantSource wallClock,
-      long memoryBytes,
+      LongSupplier memoryBytes,
       Optional<SchemaRegistry> registry) {}
 
   /** The position of a stored record. */
@@ -158,7 +159,7 @@ public final class RecordAccess {
       long bytes, boolean follows, Function<Runnable, Feed<T>> start) {
     int divisor = follows ? 2 : 1;
     if (calls > 0
-        && (calls >= MAX_CALLS / divisor || usedBytes + bytes > around.memoryBytes / divisor)) {
+        && (calls >= MAX_CALLS / divisor || usedBytes + bytes > around.memoryBytes.getAsLong() / divisor)) {
       return Result.refused(
           BrokerError.LIMIT_REACHED,
           "too many searches and live tails are running (%d); retry when one ends%s"

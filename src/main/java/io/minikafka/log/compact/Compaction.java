@@ -44,7 +44,6 @@ final class Compaction {
   // Constant.
   private final OpenLog log;
   private final CompactionBuffers buffers;
-  private final long budgetBytes;
   private final Cleanup cleanup;
   private final KeyDigest digest = new KeyDigest();
 
@@ -78,7 +77,6 @@ final class Compaction {
       CompactionBuffers buffers) {
     this.log = log;
     this.buffers = buffers;
-    this.budgetBytes = log.context().settings().compactionMemoryBytes();
     this.cleanup = log.settings().cleanup();
     this.history = history;
     this.segments = segments;
@@ -170,7 +168,7 @@ final class Compaction {
     full = false;
     leftFrom = Long.MAX_VALUE;
     survivors = Optional.empty();
-    return new OffsetMap(budgetBytes);
+    return new OffsetMap(log.context().settings().compactionMemoryBytes().getAsLong());
   }
 
   private long cleanTo() {

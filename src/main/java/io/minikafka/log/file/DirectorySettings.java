@@ -1,5 +1,7 @@
 package io.minikafka.log.file;
 
+import java.util.function.LongSupplier;
+
 /**
  * The settings of a data directory; docs/SETTINGS.md explains how to tune them.
  *
@@ -15,7 +17,7 @@ package io.minikafka.log.file;
  * @param descriptorLimit the process's limit of open files
  * @param reservedDescriptors the part of that limit reserved for sockets and other non-log files
  * @param quarantineBytes size limit for the saved copies of truncated torn writes
- * @param compactionMemoryBytes memory for the key map of one compaction
+ * @param compactionMemoryBytes memory for the key map of a compaction pass that begins now
  * @param compactionBytesPerSecond limit on compaction's reads and writes; 0 for no limit
  * @param reservedDiskBytes free space that only internal logs and maintenance may use; 0 for none,
  *     -1 to derive it from the size of the volume
@@ -36,7 +38,7 @@ public record DirectorySettings(
     long descriptorLimit,
     int reservedDescriptors,
     long quarantineBytes,
-    long compactionMemoryBytes,
+    LongSupplier compactionMemoryBytes,
     long compactionBytesPerSecond,
     long reservedDiskBytes,
     long producerStateBytes,

@@ -226,7 +226,7 @@ public class FakeBroker implements BrokerAccess {
                 new RecordAccess(
                     topics,
                     new RecordAccess.Surroundings(
-                        worker, timers, logClock, 1 << 20, Optional.empty())),
+                        worker, timers, logClock, () -> 1 << 20, Optional.empty())),
                 new BrokerAdministration(
                     FACTS,
                     topics,
