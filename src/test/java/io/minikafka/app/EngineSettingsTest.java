@@ -62,7 +62,9 @@ class EngineSettingsTest {
 
     assertEquals(
         4096,
-        EngineSettings.directory(settings, new MemoryBudget(64 << 20)).compactionMemoryBytes().getAsLong());
+        EngineSettings.directory(settings, new MemoryBudget(64 << 20))
+            .compactionMemoryBytes()
+            .getAsLong());
   }
 
   @Test

@@ -159,7 +159,8 @@ public final class RecordAccess {
       long bytes, boolean follows, Function<Runnable, Feed<T>> start) {
     int divisor = follows ? 2 : 1;
     if (calls > 0
-        && (calls >= MAX_CALLS / divisor || usedBytes + bytes > around.memoryBytes.getAsLong() / divisor)) {
+        && (calls >= MAX_CALLS / divisor
+            || usedBytes + bytes > around.memoryBytes.getAsLong() / divisor)) {
       return Result.refused(
           BrokerError.LIMIT_REACHED,
           "too many searches and live tails are running (%d); retry when one ends%s"

@@ -38,7 +38,7 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 /** The clients of {@link SmallPodIT}. Each method is the loop of one client. */
 record Clients(Workload load, int port, ManagedChannel admin) {
   static final int WIDE_PARTITIONS = 1_000;
-  private static final int LARGE_BYTES = 5_000_000;
+  static final int LARGE_BYTES = 5_000_000;
   private static final int STALL_MS = 40_000;
   private static final int FETCH_VERSION = 12;
   private static final Duration POLL = Duration.ofMillis(200);

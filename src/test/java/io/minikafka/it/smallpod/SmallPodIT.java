@@ -15,8 +15,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.config.ConfigResource;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -25,8 +28,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * A broker with default settings and a 256 MiB memory limit survives demanding and stalled clients,
- * and keeps serving a well-behaved producer and consumer. {@code -Dsmallpod.seconds} sets the
- * duration.
+ * keeps serving well-behaved ones, and leaves a tenth of the limit unused. {@code
+ * -Dsmallpod.seconds} sets the duration.
  */
 @EnabledIfSystemProperty(
     named = "chaos",
@@ -37,6 +40,9 @@ class SmallPodIT {
   private static final Duration DURATION =
       Duration.ofSeconds(Long.getLong("smallpod.seconds", 900));
   private static final long MAX_WAIT_MS = 5_000;
+
+  /** The rest is for the kernel's memory and for the program's mapped files. */
+  private static final long MAX_ANONYMOUS_MIB = 230;
 
   private final Workload load = new Workload();
 
@@ -59,8 +65,9 @@ class SmallPodIT {
         Clients clients = new Clients(load, broker.port(), admin);
         createTopics(clients);
         start(clients);
+        startConsoleAndSearches(broker.httpPort(), admin);
         long endNanos = System.nanoTime() + DURATION.toNanos();
-        while (load.pause(100) && System.nanoTime() < endNanos) {
+        while (load.pause(20) && System.nanoTime() < endNanos) {
           load.max("peak anonymous MiB", cgroup.anonymousBytes() >> 20);
         }
       } finally {
@@ -97,11 +104,18 @@ class SmallPodIT {
               List.of(
                   new NewTopic("steady", 1, (short) 1),
                   new NewTopic("sink", 1, (short) 1),
+                  new NewTopic("jobs", 4, (short) 1),
                   new NewTopic("wide", Clients.WIDE_PARTITIONS, (short) 1),
                   new NewTopic("large", 1, (short) 1).configs(large),
                   new NewTopic("stalled", 1, (short) 1).configs(large)))
           .all()
           .get();
+      var earliest = new ConfigEntry("share.auto.offset.reset", "earliest");
+      for (String group : ShareClients.GROUPS) {
+        var resource = new ConfigResource(ConfigResource.Type.GROUP, group);
+        var change = new AlterConfigOp(earliest, AlterConfigOp.OpType.SET);
+        admin.incrementalAlterConfigs(Map.of(resource, List.of(change))).all().get();
+      }
     }
     try (var producer = clients.producer(Map.of("max.request.size", 7_000_000))) {
       producer.send(new ProducerRecord<>("stalled", new byte[6_000_000])).get();
@@ -111,9 +125,7 @@ class SmallPodIT {
   private void start(Clients clients) throws InterruptedException {
     load.start("steady consumer", clients::steadyConsumer);
     // The first rebalance of a group waits for more members, which is not a stall.
-    while (!load.figures().containsKey("steady consumer joined")) {
-      assertTrue(load.pause(20), "the steady consumer failed");
-    }
+    awaitProgress("steady consumer joined");
     load.start("steady producer", clients::steadyProducer);
     for (String codec : List.of("gzip", "snappy", "lz4", "zstd")) {
       load.start(codec + " producer", () -> clients.largeProducer(codec));
@@ -132,27 +144,76 @@ class SmallPodIT {
     for (int i = 0; i < 8; i++) {
       load.start("sessionless reader", clients::sessionlessReader);
     }
+    startShareGroups(new ShareClients(load, clients));
     load.start("throwaway groups", clients::throwawayGroups);
     load.start("throwaway transactional ids", clients::throwawayTransactionalIds);
     load.start("checkpointing sink", clients::checkpointingSink);
   }
 
+  private void startShareGroups(ShareClients share) throws InterruptedException {
+    load.start("job producer", share::jobProducer);
+    for (int i = 0; i < 3; i++) {
+      load.start("job worker", share::jobWorker);
+    }
+    load.start("wide share worker", share::wideWorker);
+    load.start("large share worker", share::largeWorker);
+    // The groups must exist before throwaway groups take the memory for new ones.
+    awaitProgress("jobs finished");
+    awaitProgress("wide records read, share");
+    awaitProgress("large records read, share");
+  }
+
+  private void startConsoleAndSearches(int httpPort, ManagedChannel admin)
+      throws InterruptedException {
+    var console = new ConsoleClients(load, httpPort);
+    load.start("console visitor", console::visitor);
+    // A browser starts its streams from a page that has loaded.
+    awaitProgress("console pages");
+    load.start("console record browser", console::recordBrowser);
+    load.start("console tail", console::liveTail);
+    load.start("stalled download", console::stalledDownload);
+    var searches = new SearchClients(load, admin);
+    load.start("large searcher", searches::largeSearcher);
+    load.start("wide searcher", searches::wideSearcher);
+    load.start("stalled searcher", searches::stalledSearcher);
+  }
+
+  /** Waits until a figure is above zero, or a client has failed. */
+  private void awaitProgress(String figure) throws InterruptedException {
+    while (load.figures().getOrDefault(figure, 0L) == 0) {
+      if (!load.pause(20)) {
+        return;
+      }
+    }
+  }
+
   private static void assertFigures(Map<String, Long> figures) {
+    assertTrue(figures.get("peak anonymous MiB") < MAX_ANONYMOUS_MIB, figures::toString);
     for (String wait : List.of("send", "delivery", "commit", "sessionless fetch")) {
       assertTrue(figures.get("longest " + wait + " ms") <= MAX_WAIT_MS, figures::toString);
     }
     // Records from the last five seconds may be unread; the producer sends at most 20 a second.
     long unread = figures.get("steady records sent") - figures.get("steady records read");
     assertTrue(unread <= 100, figures::toString);
+    // The same for jobs, at 10 a second.
+    assertTrue(figures.get("jobs sent") - figures.get("jobs finished") <= 50, figures::toString);
     for (String progress :
         List.of(
             "large records read, Kafka",
             "large records read, native",
             "large records read, gRPC",
+            "large records read, share",
+            "large records searched",
             "wide records read",
+            "wide records read, share",
+            "wide records searched",
+            "console pages",
+            "console record lists",
+            "console tail updates",
+            "stalled downloads",
             "throwaway groups, NONE",
             "transactions")) {
-      assertTrue(figures.containsKey(progress), () -> "no " + progress + " in " + figures);
+      assertTrue(figures.getOrDefault(progress, 0L) > 0, () -> "no " + progress + " in " + figures);
     }
   }
 }

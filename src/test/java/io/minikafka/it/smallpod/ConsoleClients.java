@@ -1,0 +1,147 @@
+package io.minikafka.it.smallpod;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.util.List;
+
+/** The console's visitors in {@link SmallPodIT}. They send the requests that a browser would. */
+record ConsoleClients(Workload load, int httpPort) {
+  private static final int STALL_MS = 40_000;
+
+  /** Marks an error in a stream, whose status has already been sent. */
+  private static final String ERROR_BANNER = "id=\"problem\"";
+
+  private static final List<String> PAGES =
+      List.of(
+          "",
+          "topics",
+          "topics/wide",
+          "topics/large/segments?partition=0",
+          "topics/wide/groups",
+          "topics/wide/settings",
+          "topics/large/records",
+          "groups",
+          "groups/lag?group=steady",
+          "groups/lag?group=" + ShareClients.WIDE_GROUP,
+          "groups/members?group=" + ShareClients.JOBS_GROUP,
+          "transactions",
+          "connections",
+          "broker");
+
+  /** Opens a page every second, which is as much as five tabs that refresh. */
+  void visitor() throws Exception {
+    try (HttpClient http = client()) {
+      for (int i = 0; load.pause(1_000); i++) {
+        if (fetch(http, get(PAGES.get(i % PAGES.size()))).contains("</html>")) {
+          load.count("console pages", 1);
+        }
+      }
+    }
+  }
+
+  /** Lists the newest records of the widest topic and of the one with the largest records. */
+  void recordBrowser() throws Exception {
+    try (HttpClient http = client()) {
+      for (int i = 0; load.pause(5_000); i++) {
+        String list = i % 4 == 3 ? "topics/large/records" : "topics/wide/records";
+        String body = fetch(http, post(list));
+        assertFalse(body.contains(ERROR_BANNER), body);
+        if (body.contains("/records/detail")) {
+          load.count("console record lists", 1);
+        }
+      }
+    }
+  }
+
+  /** Follows a topic, and starts again after a while, as a visitor who reloads the page. */
+  void liveTail() throws Exception {
+    try (HttpClient http = client()) {
+      while (load.pause(1_000)) {
+        var response =
+            http.send(post("topics/steady/records?live=1"), BodyHandlers.ofInputStream());
+        try (InputStream updates = response.body()) {
+          if (isRejected(response)) {
+            continue;
+          }
+          for (int i = 0; i < 100 && load.pause(0); i++) {
+            String update = nextUpdate(updates);
+            assertFalse(update.contains(ERROR_BANNER), update);
+            if (update.contains("/records/detail")) {
+              load.count("console tail updates", 1);
+            }
+          }
+        }
+      }
+    }
+  }
+
+  /** Starts to download the large records, and does not read them. */
+  void stalledDownload() throws Exception {
+    try (HttpClient http = client()) {
+      while (load.pause(5_000)) {
+        var response =
+            http.send(get("topics/large/records/download"), BodyHandlers.ofInputStream());
+        try (InputStream _ = response.body()) {
+          if (!isRejected(response)) {
+            load.count("stalled downloads", 1);
+            load.pause(STALL_MS);
+          }
+        }
+      }
+    }
+  }
+
+  /** A NUL ends each update. */
+  private static String nextUpdate(InputStream updates) throws IOException {
+    var update = new StringBuilder();
+    for (int next = updates.read(); next != 0; next = updates.read()) {
+      assertTrue(next > 0, () -> "the tail ended: " + update);
+      update.append((char) next);
+    }
+    return update.toString();
+  }
+
+  /** The body, or nothing if the broker asks to try again later. */
+  private String fetch(HttpClient http, HttpRequest request) throws Exception {
+    long start = System.nanoTime();
+    var response = http.send(request, BodyHandlers.ofString());
+    load.maxMsSince("longest console request ms", start);
+    return isRejected(response) ? "" : response.body();
+  }
+
+  /** The stalled clients use up limits that the console shares with them. */
+  private boolean isRejected(HttpResponse<?> response) {
+    if (response.statusCode() == 429) {
+      load.count("console requests rejected", 1);
+      return true;
+    }
+    assertEquals(200, response.statusCode(), () -> response + "\n" + response.body());
+    return false;
+  }
+
+  private static HttpClient client() {
+    return HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+  }
+
+  private HttpRequest get(String path) {
+    return request(path).build();
+  }
+
+  private HttpRequest post(String path) {
+    return request(path).POST(BodyPublishers.noBody()).build();
+  }
+
+  private HttpRequest.Builder request(String path) {
+    return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + httpPort + "/ui/" + path));
+  }
+}
