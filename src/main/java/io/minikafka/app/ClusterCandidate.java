@@ -32,12 +32,12 @@ record ClusterCandidate(
 
   /**
    * The settings with which one broker could expose, delete or misplace the cluster's data. New
-   * security settings are included by their prefix; durations and the CA of the key server are each
+   * security settings are included by their prefix; durations and the files for the key server are each
    * broker's own matter.
    */
   private static final Pattern SHARED =
       Pattern.compile(
-          "minikafka\\.(security\\.(?!admin-password-file|oauth-.*-file|.*-ms$).*"
+          "minikafka\\.(security\\.(?!oauth-.*-file|.*-ms$).*"
               + "|tls\\.(cert|client-ca)-file|console\\.(enabled|read-only)|kafka\\.enabled"
               + "|log\\.retention-.*|group\\..*offsets-retention.*"
               + "|cluster\\.(replicas|ledgers-path))");
@@ -50,7 +50,7 @@ record ClusterCandidate(
     Listeners listeners = new Listeners(settings, kafka);
     Map<String, String> shared = new TreeMap<>();
     for (ChangedSetting setting : around.changedSettings()) {
-      if (SHARED.matcher(setting.key()).matches()) {
+      if (SHARED.matcher(setting.key()).matches() && !comparable(setting).equals(setting.byDefault())) {
         shared.put(setting.key(), comparable(setting));
       }
     }
@@ -72,10 +72,13 @@ record ClusterCandidate(
         new SharedSettings(settings.cluster().settingsVersion(), shared));
   }
 
-  /** Paths may differ between machines, and the order of a list has no meaning. */
+  /** Paths may differ between machines, and the case of a keyword and the order of a list have no meaning. */
   private static String comparable(ChangedSetting setting) {
     if (setting.key().endsWith("-file")) {
       return "set";
+    }
+    if (setting.byDefault().matches("true|false") || setting.key().endsWith("acl-mode")) {
+      return setting.value().toLowerCase(Locale.ROOT);
     }
     if (!LISTS.contains(setting.key())) {
       return setting.value();
