@@ -32,8 +32,8 @@ record ClusterCandidate(
 
   /**
    * The settings with which one broker could expose, delete or misplace the cluster's data. New
-   * security settings are included by their prefix; durations and the files for the key server are each
-   * broker's own matter.
+   * security settings are included by their prefix; durations and the files for the key server are
+   * each broker's own matter.
    */
   private static final Pattern SHARED =
       Pattern.compile(
@@ -50,7 +50,8 @@ record ClusterCandidate(
     Listeners listeners = new Listeners(settings, kafka);
     Map<String, String> shared = new TreeMap<>();
     for (ChangedSetting setting : around.changedSettings()) {
-      if (SHARED.matcher(setting.key()).matches() && !comparable(setting).equals(setting.byDefault())) {
+      if (SHARED.matcher(setting.key()).matches()
+          && !comparable(setting).equals(setting.byDefault())) {
         shared.put(setting.key(), comparable(setting));
       }
     }
@@ -72,7 +73,10 @@ record ClusterCandidate(
         new SharedSettings(settings.cluster().settingsVersion(), shared));
   }
 
-  /** Paths may differ between machines, and the case of a keyword and the order of a list have no meaning. */
+  /**
+   * Paths may differ between machines, and the case of a keyword and the order of a list have no
+   * meaning.
+   */
   private static String comparable(ChangedSetting setting) {
     if (setting.key().endsWith("-file")) {
       return "set";

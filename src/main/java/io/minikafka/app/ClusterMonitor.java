@@ -158,7 +158,7 @@ final class ClusterMonitor implements ClusterAdministration {
     return status(
         registry.brokers(),
         new ClusterStatus.Connected(storage, registry.failovers()),
-        nodes.space(storage).map(this::forProducers));
+        client.space().map(this::forProducers));
   }
 
   private Capacity forProducers(Ledgers.Space space) {

@@ -97,7 +97,8 @@ public record ClusterStatus(
               .formatted(Counted.of(storage.unavailable().ledgers(), "ledger")));
     }
     if (space.filter(left -> left.freeBytes() < left.totalBytes() / 100).isPresent()) {
-      problems.add("storage is full or nearly so; delete data or add a storage node");
+      problems.add(
+          "storage is full or nearly so: more data would not fit on the other nodes if one were lost; delete data or add a storage node");
     }
     return problems;
   }

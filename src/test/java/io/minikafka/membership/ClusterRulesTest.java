@@ -86,7 +86,7 @@ class ClusterRulesTest {
     assertEquals(
         List.of(
             "storage node s1 is read-only",
-            "storage is full or nearly so; delete data or add a storage node"),
+            "storage is full or nearly so: more data would not fit on the other nodes if one were lost; delete data or add a storage node"),
         cluster(READ_ONLY, UP, UP).problems());
   }
 
