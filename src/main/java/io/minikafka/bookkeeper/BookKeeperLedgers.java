@@ -108,8 +108,12 @@ final class BookKeeperLedgers implements Ledgers {
 
   @Override
   public void delete(long id) throws IOException {
+    awaitDeletion(client.newDeleteLedgerOp().withLedgerId(id).execute(), timeoutMs);
+  }
+
+  static void awaitDeletion(CompletableFuture<Void> deletion, long timeoutMs) throws IOException {
     try {
-      Calls.await(client.newDeleteLedgerOp().withLedgerId(id).execute(), timeoutMs);
+      Calls.await(deletion, timeoutMs);
     } catch (IOException e) {
       if (!Calls.isNoSuchLedger(e)) {
         throw e;

@@ -92,7 +92,7 @@ final class BookieSpace {
     long began = System.nanoTime();
     if (began - rescanAtNanos >= 0) {
       long appended = appendedBytes.sum();
-      stored = LedgerSizes.scan(client, options.callTimeoutMs());
+      stored = LedgerSizes.byHolders(client, options.callTimeoutMs());
       appendedBytesAtScan = appended;
       long now = System.nanoTime();
       rescanAtNanos = now + Math.min((now - began) * SCAN_REUSE_FACTOR, MAX_SCAN_REUSE_NANOS);

@@ -12,19 +12,30 @@ import org.apache.bookkeeper.client.api.LedgerMetadata;
 import org.apache.bookkeeper.client.api.ReadHandle;
 import org.apache.bookkeeper.net.BookieId;
 
-/** Adds up the ledgers of all clusters by the bookies that hold them. */
+/** Reads the sizes of the ledgers of all clusters, including the open ones. */
 final class LedgerSizes {
+  interface Visitor {
+    void accept(long id, LedgerMetadata ledger, long entries, long bytes);
+  }
+
   private LedgerSizes() {}
 
-  static Map<Set<BookieId>, Long> scan(BookKeeper client, long timeoutMs) throws IOException {
+  /** The bytes by the bookies that each hold a copy of them. */
+  static Map<Set<BookieId>, Long> byHolders(BookKeeper client, long timeoutMs) throws IOException {
     Map<Set<BookieId>, Long> sizes = new HashMap<>();
+    forEach(client, timeoutMs, (_, ledger, entries, bytes) -> add(ledger, entries, bytes, sizes));
+    return sizes;
+  }
+
+  /** Skips the open ledgers of other applications, whose passwords are unknown. */
+  static void forEach(BookKeeper client, long timeoutMs, Visitor visitor) throws IOException {
     Map<Long, LedgerMetadata> open = new HashMap<>();
     LedgerScan.forEach(
         client,
         timeoutMs,
         (id, ledger) -> {
           if (ledger.isClosed()) {
-            add(ledger, ledger.getLastEntryId() + 1, ledger.getLength(), sizes);
+            visitor.accept(id, ledger, ledger.getLastEntryId() + 1, ledger.getLength());
           } else if (ledger.getCustomMetadata().containsKey(BookKeeperLedgers.TAG)) {
             open.put(id, ledger);
           }
@@ -41,13 +52,17 @@ final class LedgerSizes {
               .execute();
       try {
         ReadHandle handle = Calls.await(opened, timeoutMs, BookKeeperReader::release);
-        add(ledger.getValue(), handle.getLastAddConfirmed() + 1, handle.getLength(), sizes);
+        visitor.accept(
+            ledger.getKey(),
+            ledger.getValue(),
+            handle.getLastAddConfirmed() + 1,
+            handle.getLength());
         BookKeeperReader.release(handle);
       } catch (IOException _) {
-        // It was deleted, or no copy responds. Either way it cannot be copied now.
+        // It was deleted, or no copy responds.
+        visitor.accept(ledger.getKey(), ledger.getValue(), 0, 0);
       }
     }
-    return sizes;
   }
 
   /** Assumes that the entries have equal sizes, if the ledger has moved to other bookies. */

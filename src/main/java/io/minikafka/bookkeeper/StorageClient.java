@@ -133,6 +133,10 @@ public final class StorageClient implements Closeable {
     return nodes;
   }
 
+  public AbandonedClusters abandonedClusters() {
+    return new AbandonedClusters(zk, bookKeeper, options);
+  }
+
   public BrokerRegistry brokers() {
     return brokers;
   }

@@ -22,9 +22,16 @@ public record StorageOptions(
     int sessionTimeoutMs,
     Optional<PeerTls> tls) {
 
+  /** Has a child for each cluster ID. */
+  static final String CLUSTERS_PATH = "/minikafka";
+
   /** The znode of the cluster's only shard, and the tag of its ledgers. */
   String shardPath() {
-    return "/minikafka/" + clusterId + "/0";
+    return shardPath(clusterId);
+  }
+
+  static String shardPath(String clusterId) {
+    return CLUSTERS_PATH + "/" + clusterId + "/0";
   }
 
   /** The limit for a whole call, which may wait for an election and for several nodes in turn. */
