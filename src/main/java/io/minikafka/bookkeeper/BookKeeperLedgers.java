@@ -6,6 +6,7 @@ import io.minikafka.cluster.ledger.LedgerReader;
 import io.minikafka.cluster.ledger.LedgerWriter;
 import io.minikafka.cluster.ledger.Ledgers;
 import io.minikafka.cluster.ledger.NoSuchLedgerException;
+import io.minikafka.cluster.ledger.ScrubStore;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -119,6 +120,11 @@ final class BookKeeperLedgers implements Ledgers {
         throw e;
       }
     }
+  }
+
+  @Override
+  public ScrubStore scrubStore() {
+    return new ZooKeeperScrubStore(client, options.shardPath());
   }
 
   @Override

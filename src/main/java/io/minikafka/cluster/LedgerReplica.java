@@ -11,6 +11,9 @@ import io.minikafka.cluster.log.Lifecycle;
 import io.minikafka.cluster.log.LogFollower;
 import io.minikafka.cluster.log.RootRecord;
 import io.minikafka.cluster.log.SharedLog;
+import io.minikafka.cluster.scrub.LedgerScrub;
+import io.minikafka.cluster.scrub.LogSalvage;
+import io.minikafka.cluster.scrub.ReplicaLedgers;
 import io.minikafka.cluster.snapshot.Maintenance;
 import io.minikafka.disk.Disk;
 import java.io.IOException;
@@ -43,6 +46,8 @@ public final class LedgerReplica implements Replica {
   private final FileStore store;
   private final StorageSpace space;
   private final Replayer replayer;
+  private final ReplicaLedgers stored;
+  private final LogSalvage salvage;
   private final LogFollower follower;
 
   /** Set by the takeover. */
@@ -84,13 +89,17 @@ public final class LedgerReplica implements Replica {
             lifecycle);
     this.space = new StorageSpace(around.ledgers(), store);
     this.replayer = new Replayer(store);
-    this.follower = new LogFollower(around.ledgers(), root, replayer, lifecycle);
+    this.stored =
+        new ReplicaLedgers(around.ledgers(), around.ledgers().scrubStore(), root, store, lifecycle);
+    this.salvage = new LogSalvage(stored);
+    this.follower = new LogFollower(around.ledgers(), root, salvage::read, replayer, lifecycle);
   }
 
   @Override
   public synchronized boolean catchUp() throws IOException {
     requireStandby();
     try {
+      salvage.requireLatest();
       return follower.poll();
     } finally {
       replayer.closeFiles();
@@ -112,6 +121,7 @@ public final class LedgerReplica implements Replica {
     }
     try {
       follower.fenceAndFinish();
+      salvage.requireLatest();
     } finally {
       follower.close();
       replayer.closeFiles();
@@ -150,12 +160,7 @@ public final class LedgerReplica implements Replica {
             settings.maxQueuedBytes(),
             around.timers(),
             lifecycle);
-    Disk disk =
-        new ReplicatedDisk(
-            settings.dataDir(), store, started, space, settings.activeBytes(), settings.maxFiles());
-    log = started;
-    started.start();
-    maintenance =
+    Maintenance work =
         new Maintenance(
             new Maintenance.Settings(
                 settings.snapshotBytes(), settings.snapshotIntervalMs(), settings.deleteDelayMs()),
@@ -163,7 +168,22 @@ public final class LedgerReplica implements Replica {
             around.wallClock(),
             around.timers(),
             around.background());
-    maintenance.start();
+    LedgerScrub scrub =
+        new LedgerScrub(stored, work, around.wallClock(), around.timers(), around.background());
+    Disk disk =
+        new ReplicatedDisk(
+            settings.dataDir(),
+            store,
+            started,
+            space,
+            scrub,
+            settings.activeBytes(),
+            settings.maxFiles());
+    log = started;
+    started.start();
+    maintenance = work;
+    work.start();
+    scrub.start();
     return disk;
   }
 

@@ -1,5 +1,6 @@
 package io.minikafka.cluster.disk;
 
+import io.minikafka.StoredCopies;
 import io.minikafka.cluster.disk.Namespace.Directory;
 import io.minikafka.cluster.format.Operation;
 import io.minikafka.cluster.log.SharedLog;
@@ -28,6 +29,7 @@ public final class ReplicatedDisk implements Disk, Replication {
   private final FileTree tree;
   private final SharedLog log;
   private final StorageSpace space;
+  private final StoredCopies copies;
   private final long maxActiveBytes;
   private final long maxFiles;
   private final Set<String> locks = ConcurrentHashMap.newKeySet();
@@ -42,6 +44,7 @@ public final class ReplicatedDisk implements Disk, Replication {
       FileStore store,
       SharedLog log,
       StorageSpace space,
+      StoredCopies copies,
       long maxActiveBytes,
       long maxFiles) {
     this.mount = mount.toAbsolutePath().normalize();
@@ -49,6 +52,7 @@ public final class ReplicatedDisk implements Disk, Replication {
     this.tree = store.tree();
     this.log = log;
     this.space = space;
+    this.copies = copies;
     this.maxActiveBytes = maxActiveBytes;
     this.maxFiles = maxFiles;
     tree.lead(log);
@@ -258,6 +262,16 @@ public final class ReplicatedDisk implements Disk, Replication {
     } finally {
       store.close(file);
     }
+  }
+
+  @Override
+  public Optional<StoredCopies> storedCopies() {
+    return Optional.of(copies);
+  }
+
+  @Override
+  public boolean hasEnded() {
+    return store.hasEnded();
   }
 
   @Override

@@ -46,6 +46,9 @@ public interface Ledgers {
   /** Deletes a ledger, open or closed. It is not an error if it does not exist. */
   void delete(long id) throws IOException;
 
+  /** What the scrub knows about these ledgers. */
+  ScrubStore scrubStore();
+
   /** The space on the storage nodes. Called about once a second; may be a few seconds old. */
   Space space() throws IOException;
 

@@ -41,11 +41,17 @@ public final class LogFollower {
     void apply(Operation operation) throws IOException;
   }
 
+  /** Reads like {@link LedgerReader#read}, and decides what to do about corrupt entries. */
+  public interface Source {
+    List<byte[]> read(long ledger, LedgerReader in, long first, int count) throws IOException;
+  }
+
   /** A ledger to read, and the position that must be reached before it. */
   private record Link(long ledger, long start) {}
 
   private final Ledgers ledgers;
   private final RootRecord root;
+  private final Source source;
   private final Target target;
   private final Lifecycle lifecycle;
 
@@ -66,9 +72,11 @@ public final class LogFollower {
 
   private volatile long lagEntries;
 
-  public LogFollower(Ledgers ledgers, RootRecord root, Target target, Lifecycle lifecycle) {
+  public LogFollower(
+      Ledgers ledgers, RootRecord root, Source source, Target target, Lifecycle lifecycle) {
     this.ledgers = ledgers;
     this.root = root;
+    this.source = source;
     this.target = target;
     this.lifecycle = lifecycle;
   }
@@ -170,7 +178,7 @@ public final class LogFollower {
     if (lagEntries > 0) {
       long from = position;
       int count = entriesToRead(in);
-      for (byte[] entry : in.read(nextEntry, count)) {
+      for (byte[] entry : read(in, nextEntry, count)) {
         accept(LogEntry.decode(entry));
         lagEntries = end.entries() - nextEntry;
       }
@@ -186,11 +194,15 @@ public final class LogFollower {
     return null;
   }
 
+  private List<byte[]> read(LedgerReader in, long first, int count) throws IOException {
+    return source.read(chain.getFirst().ledger, in, first, count);
+  }
+
   private int entriesToRead(LedgerReader in) throws IOException {
     int count = (int) Math.min(lagEntries, SMALL_ENTRIES_PER_READ);
     if (count > ENTRIES_PER_READ && entriesWereSmall) {
       // The last entry's position gives the size of the whole range.
-      long end = LogEntry.decode(in.read(nextEntry + count - 1, 1).getFirst()).end();
+      long end = LogEntry.decode(read(in, nextEntry + count - 1, 1).getFirst()).end();
       if (areSmall(count, end - position)) {
         return count;
       }

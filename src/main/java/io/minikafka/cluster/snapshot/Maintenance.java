@@ -14,6 +14,7 @@ import io.minikafka.cluster.ledger.Ledgers;
 import io.minikafka.cluster.log.Lifecycle;
 import io.minikafka.cluster.log.RootRecord;
 import io.minikafka.cluster.log.SharedLog;
+import io.minikafka.cluster.scrub.LedgerRepair;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.lang.System.Logger.Level;
@@ -33,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Archives and snapshots write a copy before they free anything. They exceed the free space only
  * when no obsolete ledger is left to delete, and then only by the storage nodes' reserve.
  */
-public final class Maintenance {
+public final class Maintenance implements LedgerRepair.Writer {
   private static final System.Logger LOG = System.getLogger(Maintenance.class.getName());
 
   private static final long INTERVAL_NANOS = SECONDS.toNanos(1);
@@ -124,6 +125,7 @@ public final class Maintenance {
   }
 
   /** Archives the files now, and closes them in any case. Only on this object's executor. */
+  @Override
   public void archive(List<FileCopy> files) throws IOException {
     try {
       requireSpace(files.stream().mapToLong(FileCopy::length).sum());
@@ -136,6 +138,7 @@ public final class Maintenance {
   }
 
   /** Takes a snapshot now. Only on this object's executor. */
+  @Override
   public void snapshot() throws IOException {
     requireSpace(parts.store.usage().unarchivedBytes());
     archiver.archive(selector.sealed(), 0);

@@ -63,6 +63,11 @@ public final class EarlyConfirmation implements Ledgers {
   }
 
   @Override
+  public ScrubStore scrubStore() {
+    return ledgers.scrubStore();
+  }
+
+  @Override
   public Space space() throws IOException {
     return ledgers.space();
   }

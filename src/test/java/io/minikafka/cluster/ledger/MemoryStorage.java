@@ -44,6 +44,8 @@ public final class MemoryStorage {
     T run() throws IOException;
   }
 
+  private final ScrubStore scrubStore = new MemoryScrubStore();
+
   // Guarded by this.
   private final Map<Long, Ledger> ledgers = new TreeMap<>();
   private Optional<RootStore.Versioned> root = Optional.empty();
@@ -243,6 +245,11 @@ public final class MemoryStorage {
             }
             return id;
           });
+    }
+
+    @Override
+    public ScrubStore scrubStore() {
+      return scrubStore;
     }
 
     @Override
