@@ -36,14 +36,10 @@ public interface Replication {
   void verifyLocalCopy(Path file) throws IOException;
 
   /** The copies on the storage nodes. */
-  default Optional<StoredCopies> storedCopies() {
-    return Optional.empty();
-  }
+  Optional<StoredCopies> storedCopies();
 
   /** Whether this broker has left its cluster. Every file then fails for that one reason. */
-  default boolean hasEnded() {
-    return false;
-  }
+  boolean hasEnded();
 
   /**
    * Until the result is closed, a read that fails for lack of storage nodes ends the process.

@@ -34,7 +34,9 @@ final class LayerRules {
       Map.ofEntries(
           entry("protocol security net frontend app client cli", "javax"),
           entry("kafkabatch", "com.github.luben.zstd net.jpountz org.xerial.snappy"),
-          entry("bookkeeper", "org.apache.bookkeeper org.apache.zookeeper com.google.common"),
+          entry(
+              "bookkeeper",
+              "org.apache.bookkeeper org.apache.zookeeper com.google.common io.netty.buffer"),
           entry("bookkeeper.peer", "javax io.netty"),
           entry("group.consumer frontend.kafka", "com.google.re2j"),
           entry("security", "org.jose4j"),

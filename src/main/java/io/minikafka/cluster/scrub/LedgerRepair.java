@@ -99,16 +99,17 @@ public final class LedgerRepair {
   private Map<Long, String> replace(Set<Long> marked) {
     Map<Long, String> failures = new HashMap<>();
     Set<Long> before = replica.inUse();
-    Set<Long> replayed = replica.replayed();
+    Set<Long> archives = replica.archives().ledgers();
     for (long ledger : marked) {
       try {
-        if (before.contains(ledger) && !replayed.contains(ledger)) {
+        if (archives.contains(ledger)) {
           archiveAgain(ledger);
         }
       } catch (IOException e) {
         failures.put(ledger, String.valueOf(e.getMessage()));
       }
     }
+    Set<Long> replayed = replica.replayed();
     try {
       if (!Collections.disjoint(marked, replayed)) {
         writer.snapshot();

@@ -3,6 +3,7 @@ package io.minikafka.cluster.scrub;
 import io.minikafka.cluster.disk.ArchivedFiles;
 import io.minikafka.cluster.disk.FileStore;
 import io.minikafka.cluster.disk.LostBytes;
+import io.minikafka.cluster.disk.NeededArchives;
 import io.minikafka.cluster.format.Root;
 import io.minikafka.cluster.ledger.Ledgers;
 import io.minikafka.cluster.ledger.ScrubStore;
@@ -23,10 +24,15 @@ public record ReplicaLedgers(
     return store.lostBytes();
   }
 
-  /** The snapshot and the log ledgers. */
+  /**
+   * What the next snapshot replaces: the last one, the log ledgers, and the archives that only a
+   * replay of the log still reads.
+   */
   NavigableSet<Long> replayed() {
+    NavigableSet<Long> ids = new TreeSet<>(new NeededArchives(store).ledgers());
+    ids.removeAll(archives().ledgers());
     Root current = root.current();
-    NavigableSet<Long> ids = new TreeSet<>(current.logs());
+    ids.addAll(current.logs());
     if (current.snapshot().exists()) {
       ids.add(current.snapshot().ledger());
     }
