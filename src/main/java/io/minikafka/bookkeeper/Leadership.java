@@ -81,7 +81,8 @@ public final class Leadership {
   private boolean claim(boolean mayReplace) throws IOException {
     try {
       Term term = readTerm();
-      boolean own = term.winner.equals(token);
+      // A lower version means that ZooKeeper was restored, and the log may have lost its end.
+      boolean own = term.winner.equals(token) && term.version >= seenVersion;
       boolean mayBeLeased = mayBeLeased(term);
       Optional<String> holder = readLeader();
       leader = own ? Optional.empty() : holder;

@@ -64,6 +64,16 @@ class LeadershipTest {
   }
 
   @Test
+  void aLeaderDoesNotOutlastARestoreOfZooKeeper() throws Exception {
+    assertTrue(first.renew());
+    byte[] term = firstClient.getData(Leadership.TERM, false, null);
+    firstClient.delete(Leadership.TERM, -1);
+    firstClient.create(Leadership.TERM, term, ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
+    assertFalse(first.renew());
+    assertFalse(first.holdsLease());
+  }
+
+  @Test
   void theLoserHasNoLeaseAndKnowsTheLeader() throws Exception {
     assertFalse(second.tryAcquire());
     assertTrue(second.renew());
