@@ -174,14 +174,14 @@ public enum SettingKey {
       1,
       Integer.MAX_VALUE,
       "1",
-      "No effect: there is one replica."),
+      "No effect. In a cluster, minikafka.cluster.replicas sets the number of copies."),
   UNCLEAN_LEADER_ELECTION_ENABLE(
       "unclean.leader.election.enable",
       Unit.CHOICE,
       0,
       0,
       "false",
-      "No effect: there is one replica."),
+      "No effect. In a cluster, minikafka.cluster.replicas sets the number of copies."),
   LEADER_REPLICATION_THROTTLED_REPLICAS(
       "leader.replication.throttled.replicas",
       Unit.REPLICAS,

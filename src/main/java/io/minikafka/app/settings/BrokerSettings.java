@@ -43,7 +43,7 @@ public interface BrokerSettings {
   @Range(min = 0, max = 65_535)
   int advertisedPort();
 
-  /** Name of the listener that the four settings above describe. */
+  /** Name of the listener that {@code minikafka.host} and {@code minikafka.port} describe. */
   @WithDefault(ListenerConfig.DEFAULT_NAME)
   String listenerName();
 
@@ -51,11 +51,17 @@ public interface BrokerSettings {
   @WithDefault("")
   Optional<String> listeners();
 
-  /** Their advertised addresses, likewise. */
+  /**
+   * Advertised addresses of the listeners in {@code minikafka.listeners}, as {@code
+   * NAME://HOST:PORT,...}.
+   */
   @WithDefault("")
   Optional<String> advertisedListeners();
 
-  /** {@code NAME:PROTOCOL,...} */
+  /**
+   * Security protocol of each listener, as {@code NAME:PROTOCOL,...}. The protocols are PLAINTEXT,
+   * SSL, SASL_PLAINTEXT and SASL_SSL.
+   */
   @WithDefault("")
   Optional<String> listenerProtocols();
 

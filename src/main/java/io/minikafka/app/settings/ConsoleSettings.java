@@ -11,7 +11,7 @@ public interface ConsoleSettings {
   @WithConverter(TrueOrFalse.class)
   boolean enabled();
 
-  /** Whether it refuses all changes. */
+  /** Whether the console refuses all changes. */
   @WithDefault("false")
   @WithConverter(TrueOrFalse.class)
   boolean readOnly();

@@ -49,6 +49,7 @@ public interface LogSettings {
 
   /**
    * Default {@code max.message.bytes}, the batch size limit. A single record is limited to 16 MiB.
+   * So is a batch from a Kafka client, which is therefore told at most 16777200.
    */
   @WithDefault("33554432")
   @RangeOf(SettingKey.MAX_MESSAGE_BYTES)

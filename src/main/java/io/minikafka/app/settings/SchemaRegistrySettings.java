@@ -13,7 +13,7 @@ public interface SchemaRegistrySettings {
   @WithDefault("")
   Optional<String> user();
 
-  /** File with that user's password. */
+  /** File with the password of {@code minikafka.schema-registry.user}. */
   @WithDefault("")
   Optional<String> passwordFile();
 

@@ -9,11 +9,11 @@ public interface TlsSettings {
   @WithDefault("")
   Optional<String> certFile();
 
-  /** The certificate's unencrypted PEM key. */
+  /** The unencrypted PEM key of the certificate in {@code minikafka.tls.cert-file}. */
   @WithDefault("")
   Optional<String> keyFile();
 
-  /** File with that store's password. */
+  /** File with the password of the store in {@code minikafka.tls.cert-file}. */
   @WithDefault("")
   Optional<String> passwordFile();
 
@@ -24,7 +24,7 @@ public interface TlsSettings {
   @WithDefault("")
   Optional<String> clientCaFile();
 
-  /** File with that store's password. */
+  /** File with the password of the store in {@code minikafka.tls.client-ca-file}. */
   @WithDefault("")
   Optional<String> clientCaPasswordFile();
 }

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertIterableEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.minikafka.group.GroupConfigKey;
 import io.smallrye.config.WithConverter;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -25,11 +26,20 @@ import org.junit.jupiter.api.Test;
 /** docs/SETTINGS.md matches the declarations. {@code -Dsettings=write} updates its rows. */
 class SettingsTableTest {
   private static final Path PAGE = Path.of("docs/SETTINGS.md");
-  private static final Pattern ROW = Pattern.compile("\\| `(minikafka\\.(?:[\\w-]+\\.)?)");
+  private static final Pattern ROW =
+      Pattern.compile("\\| `(minikafka\\.(?:[\\w-]+\\.)?|consumer\\.|share\\.)");
 
   @Test
   void pageListsEverySettingAsDeclared() throws IOException {
     Map<String, SortedMap<Integer, String>> groups = rowsByPrefix();
+    for (GroupConfigKey key : GroupConfigKey.values()) {
+      groups
+          .computeIfAbsent(key.key().substring(0, key.key().indexOf('.') + 1), _ -> new TreeMap<>())
+          .put(
+              List.of(GroupConfigKey.values()).indexOf(key),
+              "| `%s` | %s | %s | %s |"
+                  .formatted(key.key(), key.byDefault(), key.bounds(), key.doc()));
+    }
     List<String> expected = new ArrayList<>();
     for (String line : Files.readAllLines(PAGE)) {
       Matcher row = ROW.matcher(line);
@@ -77,12 +87,32 @@ class SettingsTableTest {
           comment.group(1).replaceAll("\\n +\\* ", " ").replaceAll("\\{@code (.*?)}", "`$1`");
       String row =
           "| `%s` | %s | %s | %s |"
-              .formatted(name, setting.defaultValue(), validValues(setting), description.strip());
+              .formatted(name, defaultWithUnit(setting), validValues(setting), description.strip());
       groups
           .computeIfAbsent(name.substring(0, name.lastIndexOf('.') + 1), _ -> new TreeMap<>())
           .put(comment.start(), row.replace("|  |", "| |"));
     }
     return groups;
+  }
+
+  /** In the largest unit that divides it, as an operator would write it. */
+  private static String defaultWithUnit(Setting setting) {
+    String text = setting.defaultValue();
+    String unit = setting.range().map(Setting.ValidRange::unitSuffix).orElse("");
+    if (unit.isEmpty() || !text.matches("[1-9][0-9]*")) {
+      return text;
+    }
+    Map<String, Long> sizes =
+        unit.equals(" bytes")
+            ? Map.of("", 1L, "KiB", 1L << 10, "MiB", 1L << 20, "GiB", 1L << 30)
+            : Map.of("ms", 1L, "s", 1_000L, "m", 60_000L, "h", 3_600_000L, "d", 86_400_000L);
+    long value = Long.parseLong(text);
+    var largest =
+        sizes.entrySet().stream()
+            .filter(size -> value % size.getValue() == 0)
+            .max(Map.Entry.comparingByValue())
+            .orElseThrow();
+    return value / largest.getValue() + largest.getKey();
   }
 
   private static String validValues(Setting setting) {
