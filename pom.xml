@@ -8,7 +8,7 @@
   <artifactId>minikafka</artifactId>
   <version>0.3.0-SNAPSHOT</version>
   <name>minikafka</name>
-  <description>A one-node event log: a partition-log engine, a binary data port, gRPC for administration.</description>
+  <description>A durable event log for Kafka clients, as one small process or a replicated cluster.</description>
 
   <properties>
     <maven.compiler.release>25</maven.compiler.release>
