@@ -97,6 +97,8 @@
             <!-- Shared with the broker. -->
             <include>io/minikafka/bookkeeper/peer/*.java</include>
             <include>io/minikafka/cli/storage/*.java</include>
+            <include>io/minikafka/cluster/format/Root.java</include>
+            <include>io/minikafka/codec/MalformedException.java</include>
             <include>io/minikafka/protocol/KeyStoreFile.java</include>
             <include>io/minikafka/protocol/Pem.java</include>
             <include>io/minikafka/protocol/PemAlternative.java</include>

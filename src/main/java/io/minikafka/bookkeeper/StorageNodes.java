@@ -71,17 +71,34 @@ public final class StorageNodes {
               !volumes.containsKey(id)
                   ? State.MISSING
                   : refilling.contains(id) ? State.REFILLING : state);
-      return status(states, volumes, znodes.text(Peer.VOTERS_PATH).map(Peer::parseAll));
+      return status(
+          states, volumes, znodes.text(Peer.VOTERS_PATH).map(Peer::parseAll), notices(refilling));
     } catch (KeeperException | InterruptedException e) {
       throw Calls.failure(e);
     }
+  }
+
+  private List<String> notices(List<String> refilling)
+      throws KeeperException, InterruptedException {
+    List<String> notices = new ArrayList<>();
+    for (String id : refilling.stream().sorted().toList()) {
+      String address = Peer.ofBookie(id).map(Peer::toString).orElse(id);
+      znodes
+          .text(Peer.REFILLING_PATH + "/" + id)
+          .filter(obstacle -> !obstacle.isEmpty())
+          .ifPresent(obstacle -> notices.add("storage node " + address + " " + obstacle));
+    }
+    return notices;
   }
 
   /**
    * @param voters empty in an existing BookKeeper installation
    */
   private StorageStatus status(
-      Map<String, State> states, Map<String, Capacity> volumes, Optional<List<Peer>> voters)
+      Map<String, State> states,
+      Map<String, Capacity> volumes,
+      Optional<List<Peer>> voters,
+      List<String> notices)
       throws IOException {
     MissingCopies copies = missingCopies(states);
     List<StorageNodeStatus> nodes = new ArrayList<>();
@@ -99,7 +116,8 @@ public final class StorageNodes {
                   Optional.ofNullable(volumes.get(id)),
                   copies.byBookie.getOrDefault(id, LedgerTotal.NONE)));
         });
-    return new StorageStatus(nodes, copies.underReplicated, copies.unavailable, copies.mostCopies);
+    return new StorageStatus(
+        nodes, copies.underReplicated, copies.unavailable, copies.mostCopies, notices);
   }
 
   private Map<String, State> registrations() throws KeeperException, InterruptedException {

@@ -21,7 +21,7 @@ public record StorageNodeStatus(
   public enum State {
     UP,
     READ_ONLY,
-    /** It was wiped, and is copying its data back. */
+    /** It was wiped, restored or killed, and is checking its data or copying it back. */
     REFILLING,
     /** Not registered, or not responding. */
     MISSING;

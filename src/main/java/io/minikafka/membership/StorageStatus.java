@@ -9,12 +9,22 @@ import java.util.List;
  * @param underReplicated ledgers with a copy on a missing or refilling node
  * @param unavailable those of them that have entries with no other copy
  * @param mostCopies the highest number of copies that an under-replicated ledger needs
+ * @param notices what refilling nodes wait for, as sentences for the operator
  */
 public record StorageStatus(
     List<StorageNodeStatus> nodes,
     LedgerTotal underReplicated,
     LedgerTotal unavailable,
-    int mostCopies) {
+    int mostCopies,
+    List<String> notices) {
+
+  public StorageStatus(
+      List<StorageNodeStatus> nodes,
+      LedgerTotal underReplicated,
+      LedgerTotal unavailable,
+      int mostCopies) {
+    this(nodes, underReplicated, unavailable, mostCopies, List.of());
+  }
 
   public long count(State state) {
     return nodes.stream().filter(node -> node.state() == state).count();

@@ -6,6 +6,7 @@ import io.minikafka.membership.StorageNodeStatus.State;
 import io.minikafka.membership.StorageStatus;
 import java.lang.System.Logger.Level;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 
 /** Logs one line for each change in the state of a storage node. One thread. */
@@ -13,6 +14,7 @@ public final class StorageNodeLog {
   private static final System.Logger LOG = System.getLogger(StorageNodeLog.class.getName());
 
   private Map<String, State> known = Map.of();
+  private List<String> knownNotices = List.of();
 
   public void update(StorageStatus storage) {
     Map<String, State> current = new HashMap<>();
@@ -23,6 +25,12 @@ public final class StorageNodeLog {
       }
     }
     known = current;
+    for (String notice : storage.notices()) {
+      if (!knownNotices.contains(notice)) {
+        LOG.log(Level.WARNING, "The " + notice);
+      }
+    }
+    knownNotices = storage.notices();
   }
 
   private static String line(StorageNodeStatus node) {

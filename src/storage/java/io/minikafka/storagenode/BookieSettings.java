@@ -47,7 +47,7 @@ final class BookieSettings {
   private static void durability(ServerConfiguration conf) {
     conf.setJournalSyncData(true);
     conf.setJournalFlushWhenQueueEmpty(true);
-    // A wiped bookie answers "unknown", not "no such entry", until it has copied its data back.
+    // Only this storage can record that a refill is unfinished.
     conf.setLedgerStorageClass(DbLedgerStorage.class.getName());
     conf.setDataIntegrityCheckingEnabled(true);
     conf.setDataIntegrityStampMissingCookiesEnabled(true);
@@ -58,8 +58,9 @@ final class BookieSettings {
 
   private static void memory(ServerConfiguration conf) {
     conf.setProperty("dbStorage_writeCacheMaxSizeMb", 64);
-    conf.setProperty("dbStorage_readAheadCacheMaxSizeMb", 16);
-    conf.setProperty("dbStorage_readAheadCacheBatchSize", 4);
+    // A cached entry would hide from a scrub that its copy on the disk is corrupt.
+    conf.setProperty("dbStorage_readAheadCacheMaxSizeMb", 0);
+    conf.setProperty("dbStorage_readAheadCacheBatchSize", 0);
     // By default, an entry is read from its file 512 bytes at a time.
     conf.setReadBufferBytes(64 << 10);
     conf.setProperty("dbStorage_rocksDB_blockCacheSize", 16 * MIB);

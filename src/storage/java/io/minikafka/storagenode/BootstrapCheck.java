@@ -3,11 +3,7 @@ package io.minikafka.storagenode;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.minikafka.bookkeeper.peer.Peer;
-import java.io.Closeable;
 import java.io.IOException;
-import java.lang.System.Logger.Level;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,31 +17,21 @@ import java.util.List;
  * Instead, a new node sends its peer list to whoever connects to its bookie port, until it has
  * joined.
  */
-final class BootstrapCheck implements Closeable {
-  private static final System.Logger LOG = System.getLogger(BootstrapCheck.class.getName());
+final class BootstrapCheck {
   private static final String GREETING = "minikafka bootstrap ";
   private static final int MAX_GREETING_BYTES = 1024;
 
   private final NodeConfig config;
   private final String greeting;
-  private final ServerSocket server;
-  private final Thread greeter;
 
-  BootstrapCheck(NodeConfig config, InetAddress listen) throws IOException {
+  BootstrapCheck(NodeConfig config) {
     this.config = config;
     greeting = GREETING + Peer.join(config.voters());
-    server = new ServerSocket(config.self().bookiePort(), 0, listen);
-    greeter = Thread.ofPlatform().daemon().name("minikafka-bootstrap").start(this::greet);
   }
 
-  private void greet() {
-    while (!server.isClosed()) {
-      try (Socket socket = server.accept()) {
-        socket.getOutputStream().write(greeting.getBytes(UTF_8));
-      } catch (IOException e) {
-        LOG.log(Level.DEBUG, "Could not greet a peer", e);
-      }
-    }
+  /** For the {@link StartupPort}. */
+  String text() {
+    return greeting;
   }
 
   /** The other voters that have not confirmed that they are new, each with the reason. */
@@ -67,16 +53,5 @@ final class BootstrapCheck implements Closeable {
       }
     }
     return unconfirmed;
-  }
-
-  /** Returns once the port is free for the bookie. */
-  @Override
-  public void close() throws IOException {
-    server.close();
-    try {
-      greeter.join();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
   }
 }

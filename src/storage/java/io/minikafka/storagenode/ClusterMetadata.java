@@ -3,11 +3,14 @@ package io.minikafka.storagenode;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
+import com.google.common.collect.Iterables;
 import io.minikafka.bookkeeper.peer.Peer;
 import io.minikafka.bookkeeper.peer.PeerTls;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import org.apache.bookkeeper.conf.ServerConfiguration;
@@ -24,14 +27,20 @@ import org.apache.zookeeper.ZooKeeper;
  * @param instance BookKeeper's random ID of the cluster; empty until it has been initialized
  * @param peers the voters that it was created with
  * @param member whether this node's bookie has ever joined
+ * @param counters the {@link WriteCounter}s of this node and the voters
  */
-record ClusterMetadata(Optional<String> instance, Optional<String> peers, boolean member) {
+record ClusterMetadata(
+    Optional<String> instance, Optional<String> peers, boolean member, Map<Peer, Long> counters) {
   static final String LEDGERS = "/ledgers";
 
   private static final System.Logger LOG = System.getLogger(ClusterMetadata.class.getName());
   private static final int TIMEOUT_MS = 6_000;
 
-  /** Reads the metadata, with a new session each time. */
+  long counter(Peer node) {
+    return counters.getOrDefault(node, 0L);
+  }
+
+  /** Reads the metadata, with a new session each time, which sees all earlier changes. */
   record Reader(NodeConfig config, Optional<PeerTls> tls) {
     /** Empty if none of these servers has a quorum. */
     Optional<ClusterMetadata> read(List<Peer> servers) throws InterruptedException {
@@ -56,12 +65,26 @@ record ClusterMetadata(Optional<String> instance, Optional<String> peers, boolea
     }
 
     private ClusterMetadata read(ZooKeeper zk) throws KeeperException, InterruptedException {
-      String cookie =
-          "%s/cookies/%s:%d".formatted(LEDGERS, config.self().host(), config.self().bookiePort());
+      String cookie = LEDGERS + "/cookies/" + config.self().bookieId();
+      Map<Peer, Long> counters = new HashMap<>();
+      for (Peer node : Iterables.concat(config.otherVoters(), List.of(config.self()))) {
+        counters.put(node, new NodeZnodes(zk, node.bookieId()).counter());
+      }
       return new ClusterMetadata(
           text(zk, LEDGERS + "/INSTANCEID"),
           text(zk, Peer.VOTERS_PATH),
-          zk.exists(cookie, false) != null);
+          zk.exists(cookie, false) != null,
+          counters);
+    }
+
+    /** Shows in {@code cluster status} why this node does not start. */
+    void report(String obstacle) throws InterruptedException {
+      withSession(
+          config.voters(),
+          zk -> {
+            new NodeZnodes(zk, config.self().bookieId()).markRefilling(obstacle);
+            return read(zk);
+          });
     }
 
     private interface Query {

@@ -9,16 +9,17 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Optional;
 import java.util.concurrent.Executors;
+import java.util.function.Supplier;
 
 /**
- * The probes of {@code --http-port}, on the broker's paths. A node is ready when the cluster can
- * rely on it while another node is down. Any thread.
+ * The probes and metrics of {@code --http-port}, on the broker's paths. A node is ready when the
+ * cluster can rely on it while another node is down. Any thread.
  */
 final class HealthServer {
   private volatile Optional<String> problem = Optional.of("joining the cluster");
 
   /** Serves until the process ends. */
-  void start(InetAddress listen, int port) {
+  void start(InetAddress listen, int port, Supplier<String> metrics) {
     HttpServer server;
     try {
       server = HttpServer.create(new InetSocketAddress(listen, port), 0);
@@ -29,6 +30,14 @@ final class HealthServer {
     }
     server.createContext("/q/health/live", exchange -> respond(exchange, Optional.empty()));
     server.createContext("/q/health/ready", exchange -> respond(exchange, problem));
+    server.createContext(
+        "/q/metrics",
+        exchange -> {
+          exchange
+              .getResponseHeaders()
+              .set("Content-Type", "text/plain; version=0.0.4; charset=utf-8");
+          respond(exchange, 200, metrics.get());
+        });
     // A client that stalls must not delay a probe.
     server.setExecutor(Executors.newVirtualThreadPerTaskExecutor());
     server.start();
@@ -46,10 +55,21 @@ final class HealthServer {
     }
   }
 
+  boolean isReady() {
+    return problem.isEmpty();
+  }
+
   private static void respond(HttpExchange exchange, Optional<String> problem) throws IOException {
+    respond(
+        exchange,
+        problem.isPresent() ? 503 : 200,
+        problem.map(reason -> "DOWN: " + reason).orElse("UP") + "\n");
+  }
+
+  private static void respond(HttpExchange exchange, int status, String text) throws IOException {
     try (exchange) {
-      byte[] body = (problem.map(reason -> "DOWN: " + reason).orElse("UP") + "\n").getBytes(UTF_8);
-      exchange.sendResponseHeaders(problem.isPresent() ? 503 : 200, body.length);
+      byte[] body = text.getBytes(UTF_8);
+      exchange.sendResponseHeaders(status, body.length);
       exchange.getResponseBody().write(body);
     }
   }

@@ -10,10 +10,12 @@ import java.io.Reader;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
@@ -29,7 +31,7 @@ final class NodeDirectory {
 
   /** What may exist before the node has joined a cluster. */
   private static final Set<String> BEFORE_JOINING =
-      Set.of(LOCK, IDENTITY + ".tmp", "zookeeper", "tls", "lost+found");
+      Set.of(LOCK, IDENTITY + ".tmp", "zookeeper", "tls", "lost+found", Consent.FILE);
 
   private final NodeConfig config;
   private final Path root;
@@ -119,7 +121,8 @@ final class NodeDirectory {
 
   /** Neither engine fsyncs the parents of the directories that it creates. */
   void fsyncDirectories() throws IOException {
-    for (Path directory : List.of(zooKeeper(), journal(), ledgers(), root)) {
+    for (Path directory :
+        List.of(zooKeeper(), journal(), ledgers().resolve("current"), ledgers(), root)) {
       if (Files.isDirectory(directory)) {
         fsync(directory);
       }
@@ -148,6 +151,16 @@ final class NodeDirectory {
   /** Whether the bookie has stored its cookie, which it does after storing it in ZooKeeper. */
   boolean hasBookieData() {
     return Files.exists(ledgers().resolve("current").resolve("VERSION"));
+  }
+
+  /** The inode change time of the identity file, in seconds. */
+  long identityChangedS() throws IOException {
+    return ((FileTime) Files.getAttribute(root.resolve(IDENTITY), "unix:ctime"))
+        .to(TimeUnit.SECONDS);
+  }
+
+  Path counter() {
+    return root.resolve("storage.counter");
   }
 
   Path zooKeeper() {

@@ -1,80 +1,328 @@
 package io.minikafka.storagenode;
 
-import com.google.common.base.Ticker;
-import io.reactivex.rxjava3.schedulers.Schedulers;
+import com.google.common.collect.Iterables;
+import io.minikafka.bookkeeper.peer.Peer;
+import io.minikafka.storagenode.DataLoss.Gap;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.Collections;
-import java.util.Queue;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
+import org.apache.bookkeeper.bookie.BookieException;
 import org.apache.bookkeeper.bookie.LedgerStorage;
 import org.apache.bookkeeper.bookie.LedgerStorage.StorageState;
-import org.apache.bookkeeper.bookie.datainteg.DataIntegrityCheck;
-import org.apache.bookkeeper.bookie.datainteg.DataIntegrityCheckImpl;
-import org.apache.bookkeeper.bookie.datainteg.EntryCopier;
-import org.apache.bookkeeper.bookie.datainteg.EntryCopierImpl;
 import org.apache.bookkeeper.client.BKException;
 import org.apache.bookkeeper.client.BookKeeper;
-import org.apache.bookkeeper.client.BookKeeperAdmin;
+import org.apache.bookkeeper.client.api.LedgerMetadata;
 import org.apache.bookkeeper.conf.ClientConfiguration;
 import org.apache.bookkeeper.meta.LedgerManager;
 import org.apache.bookkeeper.net.BookieId;
-import org.apache.zookeeper.ZooKeeper;
+import org.apache.bookkeeper.proto.BookieClient;
+import org.apache.bookkeeper.versioning.Versioned;
+import org.apache.zookeeper.KeeperException;
 
 /**
- * Copies a wiped bookie's data back from the other nodes, with BookKeeper's integrity check.
+ * Compares this bookie's ledgers with the other holders' and copies what it lacks. That is needed
+ * when the disk is <i>outdated</i> (empty, or behind its {@link WriteCounter}), and after every
+ * unclean stop, because a snapshot from the last second before it looks the same.
  *
- * <p>BookKeeper's own service for this reads 3,000 entries at a time, which can exceed the direct
- * memory. It also keeps its first list of ledgers, so it never finishes if one of them is deleted.
+ * <p>Metadata gives the end of a closed ledger. An open one ends at the first entry that a holder
+ * denies. If no holder is sure, as after a power failure, it ends at the first entry that none has;
+ * but only a bookie that is not outdated may conclude that. The others follow it, or need the
+ * operator's consent.
+ *
+ * <p>Progress is not stored. The outdated flag and the unclean stop remain until the end, so a
+ * restart checks everything again. One thread runs it; the getters are for any thread.
  */
-record Refill(BookieId bookie, LedgerManager ledgers, LedgerStorage storage) {
+final class Refill {
   private static final System.Logger LOG = System.getLogger(Refill.class.getName());
-  private static final Duration RETRY = Duration.ofSeconds(3);
+  private static final Duration RETRY = Duration.ofSeconds(1);
+  private static final int METADATA_READS_IN_FLIGHT = 100;
+  private static final long NO_TIMEOUT = 0;
 
-  /** About 8 MiB, which a source can queue for one connection without blocking. */
-  private static final int ENTRIES_IN_FLIGHT = 32;
+  /** Another holder needs a moment to finish its own check. */
+  private static final int PASSES_BEFORE_REPORT = 5;
 
-  /** Only for the step before the bookie starts, which marks it incomplete and copies nothing. */
-  DataIntegrityCheck preBootCheck() {
-    return new DataIntegrityCheckImpl(bookie, ledgers, storage, null, null, Schedulers.io());
+  private final BookieId self;
+  private final LedgerManager ledgers;
+  private final LedgerStorage storage;
+  private final NodeZnodes znodes;
+  private final Consent consent;
+  private final PeerWait peerWait;
+  private final DataLoss loss;
+  private final Map<Long, LedgerMetadata> unchecked = new ConcurrentHashMap<>();
+
+  // The findings of the current pass.
+  private final List<Gap> gaps = new ArrayList<>();
+  private final Set<String> awaited = new TreeSet<>();
+
+  private boolean outdated;
+  private volatile int passesWithGaps;
+  private String obstacle = "";
+  private long copied;
+  private long corrupt;
+
+  Refill(
+      LedgerManager ledgers,
+      LedgerStorage storage,
+      NodeZnodes znodes,
+      Consent consent,
+      PeerWait peerWait) {
+    this.self = BookieId.parse(znodes.bookieId());
+    this.ledgers = ledgers;
+    this.storage = storage;
+    this.znodes = znodes;
+    this.consent = consent;
+    this.peerWait = peerWait;
+    this.loss = new DataLoss(znodes.zk(), ledgers);
   }
 
-  boolean isNeeded() throws IOException {
+  void markOutdated() throws IOException {
+    storage.setStorageStateFlag(StorageState.NEEDS_INTEGRITY_CHECK);
+  }
+
+  boolean isOutdated() throws IOException {
     return storage.getStorageStateFlags().contains(StorageState.NEEDS_INTEGRITY_CHECK);
   }
 
-  /** Returns when the bookie has all its data. Waits for sources that are down. */
-  void run(ClientConfiguration conf, ZooKeeper zk) throws IOException, InterruptedException {
-    while (isNeeded()) {
-      try (BookKeeper client = new BookKeeper(conf, zk)) {
-        EntryCopier copier =
-            new EntryCopierImpl(
-                bookie, client.getClientCtx().getBookieClient(), storage, Ticker.systemTicker());
-        EntryCopier limited = (id, metadata) -> limit(copier.newBatch(id, metadata));
-        BookKeeperAdmin admin = new BookKeeperAdmin(client, conf);
-        new DataIntegrityCheckImpl(bookie, ledgers, storage, limited, admin, Schedulers.io())
-            .runFullCheck()
-            .get();
-      } catch (IOException | BKException | ExecutionException e) {
-        LOG.log(Level.WARNING, "The refill will be retried: " + NodeLog.rootCause(e));
+  boolean isUnchecked(long ledger) {
+    return unchecked.containsKey(ledger);
+  }
+
+  int uncheckedLedgers() {
+    return unchecked.size();
+  }
+
+  /** Finds this bookie's ledgers. Call it before the bookie starts. */
+  void prepare() throws IOException, KeeperException, InterruptedException, ExecutionException {
+    outdated = isOutdated();
+    znodes.markRefilling("");
+    for (var ranges = ledgers.getLedgerRanges(NO_TIMEOUT); ranges.hasNext(); ) {
+      for (var batch : Iterables.partition(ranges.next().getLedgers(), METADATA_READS_IN_FLIGHT)) {
+        Map<Long, CompletableFuture<Versioned<LedgerMetadata>>> reads = new HashMap<>();
+        batch.forEach(ledger -> reads.put(ledger, ledgers.readLedgerMetadata(ledger)));
+        for (var read : reads.entrySet()) {
+          Optional<LedgerMetadata> own = await(read.getValue()).filter(this::namesThisBookie);
+          if (own.isPresent()) {
+            prepare(read.getKey(), own.get());
+          }
+        }
       }
-      Thread.sleep(RETRY);
     }
   }
 
-  /** Starts each copy when an earlier one has ended. It must not block BookKeeper's threads. */
-  private static EntryCopier.Batch limit(EntryCopier.Batch batch) {
-    Queue<CompletableFuture<Long>> latest =
-        new ArrayDeque<>(
-            Collections.nCopies(ENTRIES_IN_FLIGHT, CompletableFuture.completedFuture(0L)));
-    return entry -> {
-      CompletableFuture<Long> copy =
-          latest.remove().handle((_, _) -> entry).thenCompose(batch::copyFromAvailable);
-      latest.add(copy);
-      return copy;
-    };
+  private void prepare(long ledger, LedgerMetadata metadata) throws IOException {
+    unchecked.put(ledger, metadata);
+    if (!storage.ledgerExists(ledger)) {
+      storage.setMasterKey(ledger, new byte[0]);
+    }
+    // Left by an unfinished refill of release 0.3.0.
+    if (storage.hasLimboState(ledger)) {
+      storage.clearLimboState(ledger);
+    }
+    // The disk may have lost a fence. A recovery changes the state before it fences.
+    if (metadata.getState() != LedgerMetadata.State.OPEN) {
+      storage.setFenced(ledger);
+    }
+  }
+
+  private boolean namesThisBookie(LedgerMetadata metadata) {
+    return metadata.getAllEnsembles().values().stream().anyMatch(ids -> ids.contains(self));
+  }
+
+  /** Empty if the ledger was deleted. */
+  private static Optional<LedgerMetadata> await(CompletableFuture<Versioned<LedgerMetadata>> read)
+      throws InterruptedException, ExecutionException {
+    try {
+      return Optional.of(read.get().getValue());
+    } catch (ExecutionException e) {
+      if (e.getCause() instanceof BKException.BKNoSuchLedgerExistsOnMetadataServerException) {
+        return Optional.empty();
+      }
+      throw e;
+    }
+  }
+
+  /** Returns when the bookie has all its data. Waits for sources that are down. */
+  void run(ClientConfiguration conf) throws InterruptedException {
+    LOG.log(
+        outdated ? Level.WARNING : Level.INFO,
+        outdated
+            ? "Refilling: copying this node's data from the other nodes"
+            : "Checking: comparing this node's data with the other nodes after an unclean stop");
+    String lastFailure = "";
+    while (true) {
+      try (BookKeeper client = new BookKeeper(conf, znodes.zk())) {
+        while (!checkAll(client.getClientCtx().getBookieClient())) {
+          Thread.sleep(RETRY);
+        }
+        storage.flush();
+        storage.clearStorageStateFlag(StorageState.NEEDS_INTEGRITY_CHECK);
+        break;
+      } catch (IOException
+          | BKException
+          | BookieException
+          | KeeperException
+          | ExecutionException e) {
+        if (!lastFailure.equals(NodeLog.rootCause(e))) {
+          lastFailure = NodeLog.rootCause(e);
+          LOG.log(Level.WARNING, "The refill will be retried: " + lastFailure);
+        }
+        Thread.sleep(RETRY);
+      }
+    }
+    LOG.log(
+        corrupt == 0 ? Level.INFO : Level.ERROR,
+        (outdated ? "Refilled" : "Checked")
+            + (corrupt == 0
+                ? ": this node has all its data; entries copied: " + copied
+                : ", but no node has an intact copy of %d of the entries; run minikafka log verify"
+                    .formatted(corrupt)));
+  }
+
+  /** One pass. Open ledgers go first, because a takeover may wait for them. */
+  private boolean checkAll(BookieClient client)
+      throws IOException,
+          BookieException,
+          KeeperException,
+          InterruptedException,
+          ExecutionException {
+    gaps.clear();
+    awaited.clear();
+    List<Long> order = new ArrayList<>(unchecked.keySet());
+    order.sort(
+        Comparator.comparing((Long ledger) -> metadata(ledger).isClosed())
+            .thenComparing(Comparator.reverseOrder()));
+    for (long ledger : order) {
+      if (check(client, ledger)) {
+        unchecked.remove(ledger);
+      }
+    }
+    int earlier = passesWithGaps;
+    passesWithGaps = gaps.isEmpty() || !awaited.isEmpty() ? 0 : earlier + 1;
+    report(hasLostData() ? resolveGaps() : waiting());
+    return unchecked.isEmpty();
+  }
+
+  private LedgerMetadata metadata(long ledger) {
+    return Objects.requireNonNull(unchecked.get(ledger));
+  }
+
+  private boolean check(BookieClient client, long ledger)
+      throws IOException,
+          BookieException,
+          KeeperException,
+          InterruptedException,
+          ExecutionException {
+    LedgerMetadata metadata = metadata(ledger);
+    LedgerCopier.Result result = copy(client, ledger, false);
+    if (result instanceof LedgerCopier.Missing && loss.isAccepted(ledger)) {
+      result = copy(client, ledger, true);
+    }
+    if (result instanceof LedgerCopier.Complete) {
+      return true;
+    }
+    Optional<LedgerMetadata> current = await(ledgers.readLedgerMetadata(ledger));
+    if (current.isEmpty()) {
+      return true;
+    }
+    if (!current.get().equals(metadata)) {
+      unchecked.put(ledger, current.get());
+      return check(client, ledger);
+    }
+    long trustedFrom = outdated ? Long.MAX_VALUE : LedgerCopier.openFrom(metadata);
+    if (result instanceof LedgerCopier.Missing(long entry) && entry < trustedFrom) {
+      gaps.add(new Gap(ledger, metadata, entry));
+      return false;
+    }
+    if (result instanceof LedgerCopier.Unreachable(long entry, BookieId bookie)) {
+      String address = address(bookie);
+      if (entry >= trustedFrom && isStarting(bookie)) {
+        peerWait.restart();
+      }
+      if (entry < trustedFrom || !peerWait.isOver()) {
+        awaited.add(address);
+        return false;
+      }
+      LOG.log(
+          Level.WARNING,
+          "Trusting this node's copy of the open ledger %d, because %s does not respond"
+              .formatted(ledger, address));
+    }
+    return true;
+  }
+
+  private LedgerCopier.Result copy(BookieClient client, long ledger, boolean skipMissing)
+      throws IOException, BookieException, KeeperException, InterruptedException {
+    LedgerCopier copier = new LedgerCopier(self, storage, client, ledger, metadata(ledger));
+    LedgerCopier.Result result = copier.copy(skipMissing);
+    copied += copier.copied();
+    corrupt += copier.corrupt();
+    if (copier.corruptSource().isPresent()) {
+      loss.reportCorrupt(ledger, metadata(ledger), address(copier.corruptSource().get()));
+    }
+    // The copies bypass the journal, and another node may soon rely on this end of the ledger.
+    if (copier.copied() > 0 && !metadata(ledger).isClosed()) {
+      storage.flush();
+    }
+    return result;
+  }
+
+  /** A voter's ZooKeeper runs while its bookie replays the journal. */
+  private static boolean isStarting(BookieId bookie) {
+    return Peer.ofBookie(bookie.getId())
+        .filter(peer -> peer.probe(Optional.empty()).isEmpty())
+        .isPresent();
+  }
+
+  private static String address(BookieId bookie) {
+    return Peer.ofBookie(bookie.getId()).map(Peer::toString).orElse(bookie.getId());
+  }
+
+  private String waiting() {
+    consent.withdraw();
+    return awaited.isEmpty()
+        ? ""
+        : "waits for %s, which may have entries that it lacks; start that node, with an empty directory if its disk is lost"
+            .formatted(String.join(" and ", awaited));
+  }
+
+  private String resolveGaps()
+      throws IOException, KeeperException, InterruptedException, ExecutionException {
+    boolean brokersRun = loss.needsBrokersStopped(gaps);
+    String text = loss.describe(gaps);
+    if (brokersRun) {
+      consent.withdraw();
+      return text + ". See docs/RECOVERY.md; to accept the loss, first stop all brokers";
+    }
+    if (consent.isGiven(text)) {
+      loss.accept(gaps);
+    }
+    return consent.request().orElse("");
+  }
+
+  private void report(String next) throws KeeperException, InterruptedException {
+    if (!next.equals(obstacle)) {
+      znodes.markRefilling(next);
+      obstacle = next;
+      if (!next.isEmpty() && consent.request().isEmpty()) {
+        LOG.log(Level.WARNING, "This node " + next);
+      }
+    }
+  }
+
+  /** Whether only the operator can end the refill. */
+  boolean hasLostData() {
+    return passesWithGaps >= PASSES_BEFORE_REPORT;
   }
 }

@@ -26,6 +26,8 @@ final class StorageNode {
   private final Consumer<String> failed;
   private final ZooKeeperPeer zooKeeper = new ZooKeeperPeer();
   private final HealthServer health = new HealthServer();
+  private final WriteStats writes = new WriteStats();
+  private final Consent consent;
   private volatile @Nullable Bookie bookie;
   private volatile boolean stopping;
 
@@ -34,6 +36,7 @@ final class StorageNode {
    */
   StorageNode(NodeConfig config, Consumer<String> failed) {
     this.config = config;
+    consent = new Consent(config.dataDir());
     this.failed =
         reason -> {
           if (!stopping) {
@@ -47,19 +50,27 @@ final class StorageNode {
     InetAddress listen = config.listenAddress();
     NodeDirectory directory = openDirectory();
     requireFreePorts(listen);
-    config.httpPort().ifPresent(port -> health.start(listen, port));
+    config.httpPort().ifPresent(port -> health.start(listen, port, this::metrics));
     Optional<PeerTls> tls = installTls(directory);
     ServerConfiguration settings = BookieSettings.of(config, directory, listen, tls);
-    ClusterJoin join = new ClusterJoin(config, directory, tls);
-    try (BootstrapCheck bootstrap =
-        config.bootstrap() && config.isVoter() ? new BootstrapCheck(config, listen) : null) {
-      if (config.isVoter()) {
-        boolean newCluster = join.awaitZooKeeperStart(bootstrap);
-        zooKeeper.start(config, directory.zooKeeper(), listen, newCluster, failed);
+    WriteCounter counter = new WriteCounter(directory);
+    PeerWait peerWait = new PeerWait(counter.isCopy());
+    ClusterJoin join = new ClusterJoin(config, directory, tls, counter.value(), consent, peerWait);
+    if (config.isVoter()) {
+      BootstrapCheck bootstrap = config.bootstrap() ? new BootstrapCheck(config) : null;
+      try (var _ =
+          new StartupPort(
+              config.self(), listen, bootstrap == null ? join::statusText : bootstrap::text)) {
+        boolean votesEmpty = join.awaitZooKeeperStart(bootstrap);
+        zooKeeper.start(config, directory.zooKeeper(), listen, votesEmpty, failed);
+        join.awaitCluster(settings);
       }
+    } else {
       join.awaitCluster(settings);
     }
-    Bookie started = new Bookie(settings, failed);
+    Bookie started =
+        new Bookie(
+            settings, new Bookie.Node(directory, counter, consent, peerWait, writes), failed);
     bookie = started;
     directory.fsyncDirectories();
     ready.run();
@@ -122,21 +133,13 @@ final class StorageNode {
     }
   }
 
-  private void watch(Bookie started) throws IOException, InterruptedException {
+  private void watch(Bookie started) throws InterruptedException {
     String role = "";
     boolean readOnly = false;
-    boolean refilling = started.startedIncomplete();
-    if (refilling) {
-      LOG.log(Level.WARNING, "Refilling: copying this node's data from the other nodes");
-    }
     while (!stopping) {
       if (config.isVoter() && !role.equals(zooKeeper.role())) {
         role = zooKeeper.role();
         LOG.log(Level.INFO, "ZooKeeper " + role);
-      }
-      if (refilling && !started.isRefilling()) {
-        refilling = false;
-        LOG.log(Level.INFO, "Refilled: this node has all its data again");
       }
       if (readOnly != started.isReadOnly()) {
         readOnly = !readOnly;
@@ -146,9 +149,23 @@ final class StorageNode {
                 ? "The bookie is read-only; free space in " + config.dataDir()
                 : "The bookie is writable again");
       }
-      health.report(!role.contains("no quorum"), refilling, readOnly);
+      health.report(
+          started.hasQuorum() && !role.contains("no quorum"), started.isRefilling(), readOnly);
       Thread.sleep(WATCH_INTERVAL);
     }
+  }
+
+  private String metrics() {
+    Optional<Bookie> started = Optional.ofNullable(bookie);
+    return NodeMetrics.of(
+        new NodeMetrics.State(
+            health.isReady(),
+            started.filter(Bookie::hasQuorum).isPresent(),
+            started.filter(Bookie::isReadOnly).isPresent(),
+            consent.request().isPresent() || started.filter(Bookie::hasLostData).isPresent()),
+        started.map(Bookie::usage).orElse(new Bookie.Usage(0, 0)),
+        writes,
+        config.dataDir());
   }
 
   /** Any thread. ZooKeeper goes last, because the bookie needs it. */

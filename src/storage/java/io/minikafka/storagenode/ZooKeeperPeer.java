@@ -1,15 +1,19 @@
 package io.minikafka.storagenode;
 
 import io.minikafka.bookkeeper.peer.Peer;
+import io.minikafka.bookkeeper.peer.StartupStatus;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Objects;
 import java.util.Properties;
 import java.util.function.Consumer;
 import javax.security.sasl.SaslException;
 import org.apache.zookeeper.server.DatadirCleanupManager;
 import org.apache.zookeeper.server.admin.AdminServer.AdminServerException;
+import org.apache.zookeeper.server.persistence.FileTxnLog;
+import org.apache.zookeeper.server.persistence.Util;
 import org.apache.zookeeper.server.quorum.QuorumPeer;
 import org.apache.zookeeper.server.quorum.QuorumPeerConfig;
 import org.apache.zookeeper.server.quorum.QuorumPeerConfig.ConfigException;
@@ -23,19 +27,35 @@ final class ZooKeeperPeer extends QuorumPeerMain {
 
   private volatile @Nullable QuorumPeer peer;
 
+  /** How new the data in a stopped peer's directory is, by the measure of ZooKeeper's election. */
+  static StartupStatus inspect(Path data, long counter) throws IOException {
+    Path files = data.resolve("version-2");
+    long zxid;
+    try (FileTxnLog log = new FileTxnLog(files.toFile())) {
+      zxid = log.getLastLoggedZxid();
+    }
+    // A peer that was sent a snapshot has not logged what is in it.
+    for (String name : Objects.requireNonNullElse(files.toFile().list(), new String[0])) {
+      zxid = Math.max(zxid, Util.getZxidFromName(name, "snapshot"));
+    }
+    Path epochFile = files.resolve(QuorumPeer.CURRENT_EPOCH_FILENAME);
+    long epoch = Files.exists(epochFile) ? Long.parseLong(Files.readString(epochFile).strip()) : 0;
+    return new StartupStatus(epoch, zxid, counter, "is starting");
+  }
+
   /**
-   * @param newCluster whether the peer may vote although it is empty
+   * @param votesEmpty whether the peer may vote although it is empty
    * @param failed told if the peer ends
    */
   void start(
-      NodeConfig config, Path data, InetAddress listen, boolean newCluster, Consumer<String> failed)
+      NodeConfig config, Path data, InetAddress listen, boolean votesEmpty, Consumer<String> failed)
       throws IOException {
     Files.createDirectories(data);
     Files.writeString(data.resolve("myid"), config.id() + "\n");
     // ZooKeeper deletes this file when it starts. One that a crash left must not grant a vote.
     Path initialize = data.resolve("initialize");
     Files.deleteIfExists(initialize);
-    if (newCluster) {
+    if (votesEmpty) {
       Files.createFile(initialize);
     }
     QuorumPeerConfig parsed = new QuorumPeerConfig();

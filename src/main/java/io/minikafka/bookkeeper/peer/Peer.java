@@ -3,6 +3,7 @@ package io.minikafka.bookkeeper.peer;
 import static java.util.stream.Collectors.joining;
 
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -26,7 +27,10 @@ public record Peer(String host, int port) {
   /** The znode that lists the peers that run ZooKeeper. */
   public static final String VOTERS_PATH = "/minikafka-peers";
 
-  /** The znode with a child for each refilling node, named by its bookie ID. */
+  /**
+   * The znode with a child for each refilling node, named by its bookie ID. A child may say what
+   * the node waits for.
+   */
   public static final String REFILLING_PATH = "/minikafka-refilling";
 
   private static final int MAX_PORT = 65_536 - PORTS;
@@ -75,6 +79,10 @@ public record Peer(String host, int port) {
         : Optional.empty();
   }
 
+  public String bookieId() {
+    return host + ":" + bookiePort();
+  }
+
   public int quorumPort() {
     return port + 1;
   }
@@ -118,6 +126,10 @@ public record Peer(String host, int port) {
       return Optional.empty();
     } catch (UnknownHostException e) {
       return Optional.of("unknown host");
+    } catch (ConnectException e) {
+      return StartupStatus.of(this)
+          .map(StartupStatus::activity)
+          .or(() -> Optional.of(String.valueOf(e.getMessage())));
     } catch (IOException e) {
       return Optional.of(String.valueOf(e.getMessage()));
     }

@@ -65,8 +65,8 @@ public final class StorageCommand implements Callable<Integer> {
       names = "--http-port",
       paramLabel = "PORT",
       description =
-          "Serve /q/health/live and /q/health/ready in plain HTTP. A node is ready when it has a "
-              + "quorum and all its data, and is writable.")
+          "Serve /q/health/live, /q/health/ready and /q/metrics in plain HTTP. A node is ready "
+              + "when it has a quorum and all its data, and is writable.")
   public @Nullable Integer httpPort;
 
   @Option(

@@ -1,0 +1,94 @@
+package io.minikafka.storagenode;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+import java.io.IOException;
+import java.util.function.LongPredicate;
+import org.apache.bookkeeper.bookie.BookieException;
+import org.apache.bookkeeper.bookie.BookieImpl;
+import org.apache.bookkeeper.bookie.LedgerDirsManager;
+import org.apache.bookkeeper.bookie.LedgerStorage;
+import org.apache.bookkeeper.conf.ServerConfiguration;
+import org.apache.bookkeeper.discover.BookieServiceInfo;
+import org.apache.bookkeeper.discover.RegistrationManager;
+import org.apache.bookkeeper.proto.BookkeeperInternalCallbacks.WriteCallback;
+import org.apache.bookkeeper.stats.NullStatsLogger;
+import org.apache.bookkeeper.util.DiskChecker;
+
+/**
+ * A bookie that denies an entry only if it is sure that it never had it, and counts its writes.
+ *
+ * <p>One "no such entry" ends the recovery of a ledger. For a ledger that {@link Refill} has yet to
+ * check, the response is "unknown" instead. BookKeeper's limbo state does the same, but also
+ * refuses writes and withholds the entries that exist, so two such bookies wait for each other.
+ */
+final class GuardedBookie extends BookieImpl {
+  /** What BookKeeper builds a bookie from. */
+  record Parts(
+      LedgerStorage storage,
+      DiskChecker disks,
+      LedgerDirsManager dirs,
+      LedgerDirsManager indexDirs,
+      ByteBufAllocator allocator) {}
+
+  private final LongPredicate unchecked;
+  private final WriteStats writes;
+
+  GuardedBookie(
+      ServerConfiguration conf,
+      RegistrationManager registration,
+      Parts parts,
+      BookieServiceInfo info,
+      LongPredicate unchecked,
+      WriteStats writes)
+      throws IOException, InterruptedException, BookieException {
+    super(
+        conf,
+        registration,
+        parts.storage,
+        parts.disks,
+        parts.dirs,
+        parts.indexDirs,
+        NullStatsLogger.INSTANCE,
+        parts.allocator,
+        () -> info);
+    this.unchecked = unchecked;
+    this.writes = writes;
+  }
+
+  @Override
+  public ByteBuf readEntry(long ledger, long entry) throws IOException, BookieException {
+    // Asked first: the refill may copy the entry and finish during the read.
+    boolean mayLackEntries = unchecked.test(ledger);
+    try {
+      return super.readEntry(ledger, entry);
+    } catch (NoLedgerException | NoEntryException e) {
+      if (mayLackEntries) {
+        throw new BookieException.DataUnknownException(e);
+      }
+      throw e;
+    }
+  }
+
+  @Override
+  public void addEntry(
+      ByteBuf entry, boolean ackBeforeSync, WriteCallback done, Object context, byte[] masterKey)
+      throws IOException, BookieException, InterruptedException {
+    super.addEntry(entry, ackBeforeSync, counted(entry, done), context, masterKey);
+  }
+
+  @Override
+  public void recoveryAddEntry(ByteBuf entry, WriteCallback done, Object context, byte[] masterKey)
+      throws IOException, BookieException, InterruptedException {
+    super.recoveryAddEntry(entry, counted(entry, done), context, masterKey);
+  }
+
+  private WriteCallback counted(ByteBuf entry, WriteCallback done) {
+    int bytes = entry.readableBytes();
+    long began = System.nanoTime();
+    return (code, ledger, id, bookie, context) -> {
+      writes.add(bytes, System.nanoTime() - began);
+      done.writeComplete(code, ledger, id, bookie, context);
+    };
+  }
+}
