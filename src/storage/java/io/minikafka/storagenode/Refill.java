@@ -28,6 +28,7 @@ import org.apache.bookkeeper.conf.ClientConfiguration;
 import org.apache.bookkeeper.meta.LedgerManager;
 import org.apache.bookkeeper.net.BookieId;
 import org.apache.bookkeeper.proto.BookieClient;
+import org.apache.bookkeeper.versioning.Version;
 import org.apache.bookkeeper.versioning.Versioned;
 import org.apache.zookeeper.KeeperException;
 
@@ -60,7 +61,7 @@ final class Refill {
   private final Consent consent;
   private final PeerWait peerWait;
   private final DataLoss loss;
-  private final Map<Long, LedgerMetadata> unchecked = new ConcurrentHashMap<>();
+  private final Map<Long, Versioned<LedgerMetadata>> unchecked = new ConcurrentHashMap<>();
 
   // The findings of the current pass.
   private final List<Gap> gaps = new ArrayList<>();
@@ -112,9 +113,10 @@ final class Refill {
         Map<Long, CompletableFuture<Versioned<LedgerMetadata>>> reads = new HashMap<>();
         batch.forEach(ledger -> reads.put(ledger, ledgers.readLedgerMetadata(ledger)));
         for (var read : reads.entrySet()) {
-          Optional<LedgerMetadata> own = await(read.getValue()).filter(this::namesThisBookie);
+          var own = await(read.getValue()).filter(found -> namesThisBookie(found.getValue()));
           if (own.isPresent()) {
-            prepare(read.getKey(), own.get());
+            unchecked.put(read.getKey(), own.get());
+            prepare(read.getKey(), own.get().getValue());
           }
         }
       }
@@ -122,7 +124,6 @@ final class Refill {
   }
 
   private void prepare(long ledger, LedgerMetadata metadata) throws IOException {
-    unchecked.put(ledger, metadata);
     if (!storage.ledgerExists(ledger)) {
       storage.setMasterKey(ledger, new byte[0]);
     }
@@ -141,10 +142,11 @@ final class Refill {
   }
 
   /** Empty if the ledger was deleted. */
-  private static Optional<LedgerMetadata> await(CompletableFuture<Versioned<LedgerMetadata>> read)
+  private static Optional<Versioned<LedgerMetadata>> await(
+      CompletableFuture<Versioned<LedgerMetadata>> read)
       throws InterruptedException, ExecutionException {
     try {
-      return Optional.of(read.get().getValue());
+      return Optional.of(read.get());
     } catch (ExecutionException e) {
       if (e.getCause() instanceof BKException.BKNoSuchLedgerExistsOnMetadataServerException) {
         return Optional.empty();
@@ -215,7 +217,7 @@ final class Refill {
   }
 
   private LedgerMetadata metadata(long ledger) {
-    return Objects.requireNonNull(unchecked.get(ledger));
+    return Objects.requireNonNull(unchecked.get(ledger)).getValue();
   }
 
   private boolean check(BookieClient client, long ledger)
@@ -232,12 +234,12 @@ final class Refill {
     if (result instanceof LedgerCopier.Complete) {
       return true;
     }
-    Optional<LedgerMetadata> current = await(ledgers.readLedgerMetadata(ledger));
+    var current = await(ledgers.readLedgerMetadata(ledger));
     if (current.isEmpty()) {
       return true;
     }
-    if (!current.get().equals(metadata)) {
-      unchecked.put(ledger, current.get());
+    var checked = Objects.requireNonNull(unchecked.put(ledger, current.get()));
+    if (checked.getVersion().compare(current.get().getVersion()) != Version.Occurred.CONCURRENTLY) {
       return check(client, ledger);
     }
     long trustedFrom = outdated ? Long.MAX_VALUE : LedgerCopier.openFrom(metadata);

@@ -23,6 +23,9 @@ import java.net.ConnectException;
 import java.net.HttpURLConnection;
 import java.net.URI;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -52,6 +55,10 @@ class ClusterFailoverIT {
         first.node().start();
         Node.await("readiness", () -> status(probes, "ready") == 200);
         assertTrue(wiped.output().contains("Refilled"), wiped.output());
+        String metrics = new Operator("127.0.0.1:" + probes).metrics();
+        for (String sample : List.of("ready 1", "zookeeper_quorum 1", "refill_ledgers 0")) {
+          assertTrue(metrics.contains("\nminikafka_storage_node_" + sample + "\n"), metrics);
+        }
         traffic.awaitProgress();
 
         // Either broker may have won. The other one has only what the storage nodes gave it.
@@ -68,9 +75,18 @@ class ClusterFailoverIT {
   void storageNodeWithoutItsPeersIsLiveButNotReady() throws Exception {
     try (TestCluster cluster = new TestCluster(root)) {
       int probes = FreePorts.next();
-      cluster.addStorage().start("--bootstrap", "--http-port", "" + probes);
+      cluster
+          .addStorage()
+          .javaOptions("-XX:MaxRAM=4g")
+          .start("--bootstrap", "--http-port", "" + probes);
       Node.await("liveness", () -> status(probes, "live") == 200);
       assertEquals(503, status(probes, "ready"));
+      String metrics = new Operator("127.0.0.1:" + probes).metrics();
+      assertTrue(metrics.contains("\nminikafka_storage_node_zookeeper_quorum 0\n"), metrics);
+      Matcher heap = Pattern.compile("jvm_memory_max_bytes\\S+ (\\d+)\n").matcher(metrics);
+      assertTrue(heap.find(), metrics);
+      // The collector does not count one survivor space.
+      assertEquals(1024, Double.parseDouble(heap.group(1)) / (1 << 20), 50);
     }
   }
 
