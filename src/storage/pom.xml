@@ -95,6 +95,7 @@
           <includes>
             <include>io/minikafka/storagenode/*.java</include>
             <!-- Shared with the broker. -->
+            <include>io/minikafka/bookkeeper/FreeSpacePlacement.java</include>
             <include>io/minikafka/bookkeeper/peer/*.java</include>
             <include>io/minikafka/cli/storage/*.java</include>
             <include>io/minikafka/cluster/format/Root.java</include>

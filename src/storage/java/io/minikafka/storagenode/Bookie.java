@@ -30,7 +30,6 @@ import org.apache.bookkeeper.meta.LedgerManagerFactory;
 import org.apache.bookkeeper.meta.ZkLayoutManager;
 import org.apache.bookkeeper.net.BookieId;
 import org.apache.bookkeeper.proto.BookkeeperInternalCallbacks.GenericCallbackFuture;
-import org.apache.bookkeeper.replication.AutoRecoveryMain;
 import org.apache.bookkeeper.server.Main;
 import org.apache.bookkeeper.server.conf.BookieConfiguration;
 import org.apache.bookkeeper.server.service.BookieService;
@@ -39,7 +38,6 @@ import org.apache.bookkeeper.util.BookKeeperConstants;
 import org.apache.bookkeeper.util.DiskChecker;
 import org.apache.bookkeeper.util.ZkUtils;
 import org.apache.zookeeper.KeeperException;
-import org.jspecify.annotations.Nullable;
 
 /**
  * This node's bookie, and its share of the auto-recovery that replaces the copies of lost nodes.
@@ -72,8 +70,8 @@ final class Bookie {
   private final Node node;
   private final NodeZnodes znodes;
   private final LedgerStorage storage;
+  private final AutoRecovery autoRecovery;
   private volatile boolean refilling;
-  private volatile @Nullable AutoRecoveryMain autoRecovery;
 
   /** Starts the bookie. If it may lack entries, it refills in the background. */
   Bookie(ServerConfiguration conf, Node node, Consumer<String> failed) throws Exception {
@@ -81,6 +79,7 @@ final class Bookie {
     this.conf = conf;
     SessionDriver.install();
     zk = connect(conf);
+    autoRecovery = new AutoRecovery(conf, zk);
     Registration registration = new Registration(conf, zk);
     var layout = new ZkLayoutManager(zk, ClusterMetadata.LEDGERS, ZkUtils.getACLs(conf));
     LedgerManagerFactory metadata =
@@ -234,21 +233,9 @@ final class Bookie {
     }
   }
 
-  /** Starts auto-recovery unless it is running. Blocks while ZooKeeper is unavailable. */
+  /** Call every few seconds. Blocks while ZooKeeper is unavailable. */
   void ensureAutoRecovery() throws InterruptedException {
-    AutoRecoveryMain current = autoRecovery;
-    if (current != null && current.isAutoRecoveryRunning()) {
-      return;
-    }
-    try {
-      AutoRecoveryMain next = new AutoRecoveryMain(conf);
-      autoRecovery = next;
-      next.start();
-    } catch (InterruptedException e) {
-      throw e;
-    } catch (Exception e) {
-      LOG.log(Level.DEBUG, "Auto-recovery did not start", e);
-    }
+    autoRecovery.poll();
   }
 
   /** Whether it may still lack some of its data. */
@@ -285,10 +272,7 @@ final class Bookie {
   }
 
   void stop() {
-    AutoRecoveryMain current = autoRecovery;
-    if (current != null) {
-      current.shutdown();
-    }
+    autoRecovery.stop();
     try {
       // A refill would write to the closed storage. After an abrupt end, it runs again.
       if (!refilling) {

@@ -1,5 +1,6 @@
 package io.minikafka.storagenode;
 
+import io.minikafka.bookkeeper.FreeSpacePlacement;
 import io.minikafka.bookkeeper.peer.Peer;
 import io.minikafka.bookkeeper.peer.PeerTls;
 import io.minikafka.bookkeeper.peer.PeerTlsHandlers;
@@ -84,16 +85,19 @@ final class BookieSettings {
   /** By default, deleted data can stay for a day and old journals take 10 GiB. */
   private static void freeingSpace(ServerConfiguration conf) {
     conf.setMaxJournalSizeMB(64);
-    conf.setMaxBackupJournals(1);
+    conf.setMaxBackupJournals(0);
     conf.setEntryLogSizeLimit(128L * MIB);
     conf.setGcWaitTime(60_000);
     conf.setMinorCompactionInterval(120);
     conf.setMajorCompactionInterval(300);
     conf.setIsThrottleByBytes(true);
     conf.setCompactionRateByBytes(32 * MIB);
-    // Above this usage, garbage is collected every 10 s. Brokers refuse writes before 85%, so the
+    // Above this usage, garbage is collected every 10 s. Three nodes are full at 57%, so the
     // default of 90% would never be reached.
-    conf.setDiskUsageWarnThreshold(0.7f);
+    conf.setDiskUsageWarnThreshold(0.4f);
+    // Deleting data takes a leader, and a leader needs writable nodes. Brokers and repairs stop far
+    // below this, and earlier releases have filled nodes to the default of 95%.
+    conf.setDiskUsageThreshold(FreeSpacePlacement.READ_ONLY_PERCENT / 100f);
     conf.setIsForceGCAllowWhenNoSpace(true);
   }
 }
