@@ -1,7 +1,6 @@
 package io.minikafka.bookkeeper;
 
 import io.minikafka.bookkeeper.peer.Peer;
-import io.minikafka.cluster.ledger.Ledgers;
 import io.minikafka.membership.Capacity;
 import io.minikafka.membership.LedgerTotal;
 import io.minikafka.membership.StorageNodeStatus;
@@ -160,24 +159,6 @@ public final class StorageNodes {
       rescanAtNanos = began + (System.nanoTime() - began) * SCAN_REUSE_FACTOR;
     }
     return lastScan;
-  }
-
-  /** The space for new entries. Empty if too few nodes are writable. */
-  public Optional<Ledgers.Space> space(StorageStatus status) {
-    List<Capacity> writable =
-        status.nodes().stream()
-            .filter(node -> node.state() != State.READ_ONLY)
-            .flatMap(node -> node.volume().stream())
-            .toList();
-    int copies = options.replicas();
-    return writable.size() < copies
-        ? Optional.empty()
-        : Optional.of(
-            new Ledgers.Space(
-                BookieSpace.fitting(
-                    copies, writable.stream().mapToLong(Capacity::freeBytes).toArray()),
-                BookieSpace.fitting(
-                    copies, writable.stream().mapToLong(Capacity::totalBytes).toArray())));
   }
 
   /**

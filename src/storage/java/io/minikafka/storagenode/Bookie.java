@@ -94,6 +94,7 @@ final class Bookie {
     storage =
         BookieResources.createLedgerStorage(
             conf, ledgers, dirs, indexDirs, NullStatsLogger.INSTANCE, allocator);
+    WriteCacheLock.install(storage);
 
     BookieId id = BookieImpl.getBookieId(conf);
     znodes = new NodeZnodes(zk, id.toString());
