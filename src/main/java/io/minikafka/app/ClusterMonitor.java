@@ -17,6 +17,7 @@ import io.minikafka.cluster.ledger.Ledgers;
 import io.minikafka.log.file.FreeSpace;
 import io.minikafka.membership.BrokerStatus;
 import io.minikafka.membership.Capacity;
+import io.minikafka.membership.ClusterDeletion;
 import io.minikafka.membership.ClusterStatus;
 import io.minikafka.membership.Decommission;
 import io.minikafka.membership.StorageNodeStatus;
@@ -212,6 +213,32 @@ final class ClusterMonitor implements ClusterAdministration {
     } catch (IOException e) {
       return Result.refused(BrokerError.NOT_POSSIBLE, String.valueOf(e.getMessage()));
     }
+  }
+
+  @Override
+  public CompletableFuture<Result<ClusterDeletion>> delete(
+      Caller caller, String clusterId, boolean validateOnly) {
+    return CompletableFuture.supplyAsync(() -> deleteNow(caller, clusterId, validateOnly), thread);
+  }
+
+  private Result<ClusterDeletion> deleteNow(Caller caller, String clusterId, boolean validateOnly) {
+    Optional<StorageClient> storage = member.storage();
+    if (storage.isEmpty()) {
+      return Result.refused(BrokerError.NOT_POSSIBLE, member.activity());
+    }
+    Result<ClusterDeletion> result =
+        storage.get().abandonedClusters().delete(clusterId, validateOnly);
+    if (!validateOnly && result instanceof Result.Done<ClusterDeletion>(var step)) {
+      LOG.log(
+          Level.INFO,
+          "Cluster %s %s by %s at %s"
+              .formatted(
+                  clusterId,
+                  step.deleted() ? "was deleted" : "is being deleted",
+                  caller.principal(),
+                  caller.host()));
+    }
+    return result;
   }
 
   private static void audit(String what, StorageNodeStatus node, Caller caller) {

@@ -1,6 +1,7 @@
 package io.minikafka.broker;
 
 import io.minikafka.Caller;
+import io.minikafka.membership.ClusterDeletion;
 import io.minikafka.membership.ClusterStatus;
 import io.minikafka.membership.Decommission;
 import io.minikafka.result.Result;
@@ -14,4 +15,8 @@ public interface ClusterAdministration {
   /** Starts or continues to remove a stopped storage node. */
   CompletableFuture<Result<Decommission>> decommission(
       Caller caller, String address, boolean validateOnly);
+
+  /** Starts or continues to delete another cluster ID from the storage nodes. */
+  CompletableFuture<Result<ClusterDeletion>> delete(
+      Caller caller, String clusterId, boolean validateOnly);
 }

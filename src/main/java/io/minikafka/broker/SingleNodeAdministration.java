@@ -2,8 +2,10 @@ package io.minikafka.broker;
 
 import io.minikafka.Caller;
 import io.minikafka.membership.Capacity;
+import io.minikafka.membership.ClusterDeletion;
 import io.minikafka.membership.ClusterStatus;
 import io.minikafka.membership.Decommission;
+import io.minikafka.result.BrokerError;
 import io.minikafka.result.Result;
 import java.util.List;
 import java.util.Optional;
@@ -37,5 +39,13 @@ public record SingleNodeAdministration(BrokerAdministration broker)
                 found
                     .flatMap(status -> Decommission.check(status, address, validateOnly))
                     .map(node -> new Decommission(node, false)));
+  }
+
+  @Override
+  public CompletableFuture<Result<ClusterDeletion>> delete(
+      Caller caller, String clusterId, boolean validateOnly) {
+    return CompletableFuture.completedFuture(
+        Result.refused(
+            BrokerError.NOT_POSSIBLE, "this broker is a single node and has no storage nodes"));
   }
 }

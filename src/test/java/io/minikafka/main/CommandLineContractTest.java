@@ -78,6 +78,7 @@ class CommandLineContractTest {
           "broker info",
           "cluster status",
           "cluster decommission s4",
+          "cluster delete staging --yes",
           "connections list",
           "connections close 1");
 
@@ -163,6 +164,7 @@ class CommandLineContractTest {
           "offsets t x",
           "offsets t --time yesterday",
           "cluster decommission",
+          "cluster delete",
           "connections close x",
           "connections close 0",
           "user create a",

@@ -7,6 +7,10 @@ import picocli.CommandLine.Command;
     name = "cluster",
     mixinStandardHelpOptions = true,
     synopsisSubcommandLabel = "COMMAND",
-    description = "Inspect a cluster, or remove a storage node.",
-    subcommands = {ClusterStatusCommand.class, ClusterDecommissionCommand.class})
+    description = "Inspect a cluster, or remove a storage node or cluster ID.",
+    subcommands = {
+      ClusterStatusCommand.class,
+      ClusterDecommissionCommand.class,
+      ClusterDeleteCommand.class
+    })
 public final class ClusterCommand {}

@@ -5,6 +5,8 @@ import io.minikafka.admin.v1.ClusterBroker;
 import io.minikafka.admin.v1.ClusterService;
 import io.minikafka.admin.v1.ClusterServiceDecommissionRequest;
 import io.minikafka.admin.v1.ClusterServiceDecommissionResponse;
+import io.minikafka.admin.v1.ClusterServiceDeleteRequest;
+import io.minikafka.admin.v1.ClusterServiceDeleteResponse;
 import io.minikafka.admin.v1.ClusterServiceDescribeRequest;
 import io.minikafka.admin.v1.ClusterServiceDescribeResponse;
 import io.minikafka.admin.v1.LedgerTotal;
@@ -14,6 +16,7 @@ import io.minikafka.broker.ClusterAdministration;
 import io.minikafka.broker.ControlPlane;
 import io.minikafka.broker.SingleNodeAdministration;
 import io.minikafka.membership.BrokerStatus;
+import io.minikafka.membership.ClusterDeletion;
 import io.minikafka.membership.ClusterStatus;
 import io.minikafka.membership.StorageNodeStatus;
 import io.minikafka.membership.StorageStatus;
@@ -55,6 +58,14 @@ public class ClusterGrpcService implements ClusterService {
                 .build());
   }
 
+  @Override
+  public Uni<ClusterServiceDeleteResponse> delete(ClusterServiceDeleteRequest request) {
+    return calls.ask(
+        (controls, caller) ->
+            cluster(controls).delete(caller, request.getClusterId(), request.getValidateOnly()),
+        ClusterGrpcService::message);
+  }
+
   private ClusterAdministration cluster(ControlPlane controls) {
     return broker.cluster().orElseGet(() -> new SingleNodeAdministration(controls.broker()));
   }
@@ -84,6 +95,17 @@ public class ClusterGrpcService implements ClusterService {
     if (status.snapshotTimeMs() > 0) {
       message.setSnapshotAt(
           BrokerMessages.timestamp(Instant.ofEpochMilli(status.snapshotTimeMs())));
+    }
+    return message.build();
+  }
+
+  private static ClusterServiceDeleteResponse message(ClusterDeletion step) {
+    var message =
+        ClusterServiceDeleteResponse.newBuilder()
+            .setLedgers(message(step.ledgers()))
+            .setDeleted(step.deleted());
+    if (step.lastLeaderMs() > 0) {
+      message.setLastLeaderAt(BrokerMessages.timestamp(Instant.ofEpochMilli(step.lastLeaderMs())));
     }
     return message.build();
   }

@@ -20,6 +20,7 @@ final class RequiredFields {
       Map.ofEntries(
           Map.entry("BrokerServiceCloseConnectionRequest", List.of("id")),
           Map.entry("ClusterServiceDecommissionRequest", List.of("address")),
+          Map.entry("ClusterServiceDeleteRequest", List.of("cluster_id")),
           Map.entry("GroupServiceDescribeRequest", List.of("group")),
           Map.entry("GroupServiceDescribeConfigRequest", List.of("group")),
           Map.entry("GroupServiceUpdateConfigRequest", List.of("group")),

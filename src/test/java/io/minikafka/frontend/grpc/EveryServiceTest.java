@@ -76,6 +76,7 @@ class EveryServiceTest extends TopicServiceBench {
       Map.ofEntries(
           Map.entry("BrokerService/CloseConnection", Set.of("id")),
           Map.entry("ClusterService/Decommission", Set.of("address")),
+          Map.entry("ClusterService/Delete", Set.of("cluster_id")),
           Map.entry("GroupService/Describe", Set.of("group")),
           Map.entry("GroupService/DescribeConfig", Set.of("group")),
           Map.entry("GroupService/UpdateConfig", Set.of("group")),
