@@ -28,10 +28,12 @@ import io.minikafka.result.BrokerError;
 import io.minikafka.result.Result;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -140,7 +142,7 @@ final class ClusterMonitor implements ClusterAdministration {
     } catch (IOException | RuntimeException e) {
       LOG.log(Level.DEBUG, "Cannot check the cluster", e);
       var view = new ClusterStatus.Unreachable(String.valueOf(e.getMessage()));
-      status = status(List.of(member.self()), view, Optional.empty());
+      status = status(List.of(member.self()), view, Optional.empty(), Collections.emptySortedMap());
     }
     latest = Optional.of(status);
     return status;
@@ -159,7 +161,8 @@ final class ClusterMonitor implements ClusterAdministration {
     return status(
         registry.brokers(),
         new ClusterStatus.Connected(storage, registry.failovers()),
-        client.space().map(this::forProducers));
+        client.space().map(this::forProducers),
+        client.ledgers().scrubStore().corruptLedgers());
   }
 
   private Capacity forProducers(Ledgers.Space space) {
@@ -172,10 +175,19 @@ final class ClusterMonitor implements ClusterAdministration {
   }
 
   private ClusterStatus status(
-      List<BrokerStatus> brokers, ClusterStatus.View view, Optional<Capacity> space) {
+      List<BrokerStatus> brokers,
+      ClusterStatus.View view,
+      Optional<Capacity> space,
+      SortedMap<Long, String> corruptLedgers) {
     long snapshotTimeMs = member.replica().map(ReplicaStatus::snapshotTimeMs).orElse(0L);
     return new ClusterStatus(
-        settings.clusterId(), settings.cluster().replicas(), brokers, view, space, snapshotTimeMs);
+        settings.clusterId(),
+        settings.cluster().replicas(),
+        brokers,
+        view,
+        space,
+        snapshotTimeMs,
+        corruptLedgers);
   }
 
   @Override

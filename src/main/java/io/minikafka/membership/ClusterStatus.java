@@ -4,8 +4,10 @@ import io.minikafka.Counted;
 import io.minikafka.membership.BrokerStatus.Role;
 import io.minikafka.membership.StorageNodeStatus.State;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
 
 /**
  * A cluster at one moment, as one broker sees it.
@@ -14,6 +16,7 @@ import java.util.Optional;
  * @param brokers the leader first
  * @param space what producers can still write, and the size of the volumes per copy
  * @param snapshotTimeMs 0 if no snapshot is known
+ * @param corruptLedgers the ledgers with a bad copy that is not repaired, and what is wrong
  */
 public record ClusterStatus(
     String clusterId,
@@ -21,7 +24,19 @@ public record ClusterStatus(
     List<BrokerStatus> brokers,
     View view,
     Optional<Capacity> space,
-    long snapshotTimeMs) {
+    long snapshotTimeMs,
+    SortedMap<Long, String> corruptLedgers) {
+
+  /** Without a known bad copy. */
+  public ClusterStatus(
+      String clusterId,
+      int replicas,
+      List<BrokerStatus> brokers,
+      View view,
+      Optional<Capacity> space,
+      long snapshotTimeMs) {
+    this(clusterId, replicas, brokers, view, space, snapshotTimeMs, Collections.emptySortedMap());
+  }
 
   /** A standby that lags more would delay a failover noticeably. */
   private static final long MAX_LAG_MS = 10_000;
@@ -95,6 +110,13 @@ public record ClusterStatus(
       problems.add(
           "no complete copy of %s is available; start the missing nodes with their disks"
               .formatted(Counted.of(storage.unavailable().ledgers(), "ledger")));
+    }
+    if (!corruptLedgers.isEmpty()) {
+      var first = corruptLedgers.firstEntry();
+      problems.add(
+          "%s with a bad copy, not repaired yet (ledger %d: %s); do not replace a storage node's disk"
+              .formatted(
+                  Counted.of(corruptLedgers.size(), "ledger"), first.getKey(), first.getValue()));
     }
     if (space.filter(left -> left.freeBytes() < left.totalBytes() / 100).isPresent()) {
       problems.add(
