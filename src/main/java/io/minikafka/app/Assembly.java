@@ -20,6 +20,7 @@ import io.minikafka.broker.data.ProducerIds;
 import io.minikafka.broker.groups.GroupInspection;
 import io.minikafka.broker.groups.GroupTopics;
 import io.minikafka.broker.groups.TransactionAdministration;
+import io.minikafka.broker.logs.CopyScrubber;
 import io.minikafka.broker.logs.LogAdministration;
 import io.minikafka.broker.logs.Scrubber;
 import io.minikafka.broker.offsets.GroupDeletion;
@@ -32,6 +33,7 @@ import io.minikafka.coordinator.Surroundings;
 import io.minikafka.disk.AlreadyLockedException;
 import io.minikafka.disk.Disk;
 import io.minikafka.disk.NewerVersionException;
+import io.minikafka.disk.Replication;
 import io.minikafka.disk.SpillFiles;
 import io.minikafka.frontend.kafka.ApiTable;
 import io.minikafka.frontend.kafka.KafkaBroker;
@@ -352,8 +354,30 @@ final class Assembly {
                 threads.timers(),
                 InstantSource.system(),
                 observers));
-    new ScrubMeters(scrubber::checkedBytes, scrubber::unreadableSegments, scrubber::completedMs)
+    Optional<CopyScrubber> copies =
+        disk.replication()
+            .flatMap(Replication::storedCopies)
+            .map(
+                stored ->
+                    new CopyScrubber(
+                        topics,
+                        stored,
+                        settings.storage().scrubIntervalMs(),
+                        settings.storage().scrubBytesPerSecond(),
+                        threads.reader(),
+                        threads.timers()));
+    new ScrubMeters(
+            () -> scrubber.checkedBytes() + copies.map(CopyScrubber::checkedBytes).orElse(0L),
+            scrubber::unreadableSegments,
+            () ->
+                Math.min(
+                    scrubber.completedMs(),
+                    copies.map(CopyScrubber::completedMs).orElse(Long.MAX_VALUE)))
         .register(around.registry);
+    if (copies.isPresent()) {
+      stopping.whenStopping(copies.get()::stop);
+      copies.get().start();
+    }
     stopping.whenStopping(scrubber::stop);
     scrubber.start();
   }
@@ -443,6 +467,7 @@ final class Assembly {
             makeResets(topics, coordinator),
             new LogAdministration(
                 topics,
+                disk.replication().flatMap(Replication::storedCopies),
                 new LogAdministration.Surroundings(
                     threads.worker(),
                     threads.timers(),
