@@ -111,6 +111,7 @@ public record ClusterStatus(
           "no complete copy of %s is available; start the missing nodes with their disks"
               .formatted(Counted.of(storage.unavailable().ledgers(), "ledger")));
     }
+    problems.addAll(storage.notices());
     if (!corruptLedgers.isEmpty()) {
       var first = corruptLedgers.firstEntry();
       problems.add(
