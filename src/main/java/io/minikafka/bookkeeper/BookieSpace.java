@@ -7,7 +7,6 @@ import static org.apache.bookkeeper.proto.BookkeeperProtocol.GetBookieInfoReques
 
 import io.minikafka.cluster.ledger.Ledgers.Space;
 import java.io.IOException;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -117,19 +116,5 @@ final class BookieSpace {
                     code == BKException.Code.OK ? Optional.of(info) : Optional.empty()),
             null);
     return response;
-  }
-
-  /**
-   * The bytes that fit when each needs a copy on so many different nodes. A very large node holds
-   * only one copy, so the others limit it.
-   */
-  static long fitting(int copies, long... nodeBytes) {
-    long[] ascending = Arrays.stream(nodeBytes).sorted().toArray();
-    long fitting = Long.MAX_VALUE;
-    for (int largest = 0; largest < copies; largest++) {
-      long rest = Arrays.stream(ascending, 0, ascending.length - largest).sum();
-      fitting = Math.min(fitting, rest / (copies - largest));
-    }
-    return fitting;
   }
 }

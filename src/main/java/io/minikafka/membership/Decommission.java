@@ -14,7 +14,7 @@ import java.util.List;
  * @param removed whether the node has left the cluster
  */
 public record Decommission(StorageNodeStatus node, boolean removed) {
-  /** A node turns read-only at 95%, and brokers refuse writes from 85%. */
+  /** Brokers let data fill 85% of a volume. */
   private static final int KEEP_FREE_PERCENT = 15;
 
   /**

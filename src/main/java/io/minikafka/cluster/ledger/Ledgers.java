@@ -64,9 +64,5 @@ public interface Ledgers {
    * @param totalBytes the same if the nodes were empty
    * @param reserveBytes what work that frees space may append, even if nothing is free
    */
-  record Space(long freeBytes, long totalBytes, long reserveBytes) {
-    public Space(long freeBytes, long totalBytes) {
-      this(freeBytes, totalBytes, 0);
-    }
-  }
+  record Space(long freeBytes, long totalBytes, long reserveBytes) {}
 }
