@@ -150,6 +150,7 @@ class OAuthIT {
     succeeded(command("ops", "acl create 60-kb --operation describe --topic orders"));
     assertTrue(succeeded(command("60-kb", "topic list")).contains("orders"));
     succeeded(command("60-kb", "offsets orders"));
+    assertTrue(command("70-kb", "topic list").err().contains("the HTTP port accepts 65000"));
 
     try (var wire = new KafkaWire(broker.port())) {
       wire.call(new SaslHandshakeRequestData().setMechanism("OAUTHBEARER"), 1);

@@ -55,6 +55,10 @@ public final class AdminOption {
   /** Enough for all that is said about 10,000 partitions. */
   private static final int MAX_ANSWER_BYTES = 64 << 20;
 
+  /** With the other headers, it must fit the HTTP port's limit of 64 KiB. */
+  private static final int MAX_TOKEN_CHARS = 65_000;
+
+
   private static final int PROBE_MS = 2_000;
 
   /** The codes with which gRPC reports a peer that does not speak HTTP/2. */
@@ -243,9 +247,19 @@ public final class AdminOption {
         Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER),
         given
             .token()
-            .map(token -> "Bearer " + token.get())
+            .map(token -> bearer(token.get()))
             .orElseGet(() -> "Basic " + Base64.getEncoder().encodeToString(pair)));
     return MetadataUtils.newAttachHeadersInterceptor(headers);
+  }
+
+  /** gRPC reports oversized headers only as "http2 exception". */
+  private static String bearer(String token) {
+    if (token.length() > MAX_TOKEN_CHARS) {
+      throw new IllegalArgumentException(
+          "the token has %d characters, but the HTTP port accepts %d; remove claims such as groups"
+              .formatted(token.length(), MAX_TOKEN_CHARS));
+    }
+    return "Bearer " + token;
   }
 
   private <S extends AbstractStub<S>> S inTime(S stub) {
