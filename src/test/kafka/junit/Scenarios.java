@@ -39,7 +39,7 @@ public final class Scenarios {
                     "junit.jupiter.execution.parallel.config.strategy", "fixed",
                     "junit.jupiter.execution.parallel.config.fixed.parallelism", "4"));
     for (String name : names) {
-      request.selectors(selectClass("Scenarios$" + name));
+      request.selectors(selectClass(name.endsWith("Test") ? name : "Scenarios$" + name));
     }
     var listener = new SummaryGeneratingListener();
     LauncherFactory.create().execute(request.build(), listener);

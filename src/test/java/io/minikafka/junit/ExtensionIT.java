@@ -13,6 +13,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.AfterEach;
@@ -31,6 +33,7 @@ class ExtensionIT {
           System.getProperty("it.artifact.prefix")
                   .replaceFirst("minikafka-(?=[^/]*$)", "minikafka-junit-")
               + ".jar");
+  private static final Path GUIDE = Path.of("docs/TESTING.md");
   private static final Path JAVA_17 = Path.of("/usr/lib/jvm/java-17-openjdk-amd64");
   private static final String LIBRARIES =
       ".*/(junit-(jupiter|platform)-|opentest4j|apiguardian|kafka-clients|slf4j-api)[^/]*";
@@ -43,13 +46,23 @@ class ExtensionIT {
   private final List<Process> started = new ArrayList<>();
 
   @BeforeAll
-  static void compileScenarios() {
+  static void compileScenarios() throws IOException {
+    Matcher program =
+        Pattern.compile("(?s)```java\n(import .*?)```").matcher(Files.readString(GUIDE));
+    assertTrue(program.find());
+    Path guideTest = Files.writeString(shared.resolve("OrdersTest.java"), program.group(1));
     classPath =
         Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
             .filter(entry -> entry.matches(LIBRARIES))
             .collect(joining(":", shared + ":" + JAR + ":", ""));
     String[] args = {
-      "--release=17", "-cp", classPath, "-d", shared + "", "src/test/kafka/junit/Scenarios.java"
+      "--release=17",
+      "-cp",
+      classPath,
+      "-d",
+      shared + "",
+      "src/test/kafka/junit/Scenarios.java",
+      guideTest + ""
     };
     assertEquals(0, ToolProvider.getSystemJavaCompiler().run(null, null, null, args));
   }
@@ -74,6 +87,15 @@ class ExtensionIT {
     assertContains(output, "sometimes");
     assertContains(output, "'num.partitions=3' is not of the form minikafka.NAME=VALUE");
     assertEquals(List.of(), leftovers());
+  }
+
+  @Test
+  void theManualNamesThisJarAndItsTestPasses() throws Exception {
+    String version = JAR.getFileName().toString().replaceAll("^minikafka-junit-|\\.jar$", "");
+    assertContains(Files.readString(GUIDE), "<version>" + version + "</version>");
+    assertContains(Files.readString(GUIDE), "io.minikafka:minikafka-junit:" + version + "\"");
+
+    assertContains(finish(scenarios("", "OrdersTest")), "1 passed, 0 failed");
   }
 
   @Test

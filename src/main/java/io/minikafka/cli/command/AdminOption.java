@@ -58,7 +58,6 @@ public final class AdminOption {
   /** With the other headers, it must fit the HTTP port's limit of 64 KiB. */
   private static final int MAX_TOKEN_CHARS = 65_000;
 
-
   private static final int PROBE_MS = 2_000;
 
   /** The codes with which gRPC reports a peer that does not speak HTTP/2. */
