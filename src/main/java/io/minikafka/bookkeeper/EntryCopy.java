@@ -57,7 +57,9 @@ public record EntryCopy(BookieId bookie, State state, byte[] stored) {
   public static State failure(int code) {
     return switch (code) {
       case Code.OK, Code.DigestMatchException, Code.ReadException -> State.CORRUPT;
-      case Code.NoSuchEntryException, Code.NoSuchLedgerExistsException -> State.MISSING;
+      // A refilling bookie gives the last code for an entry that it does not have.
+      case Code.NoSuchEntryException, Code.NoSuchLedgerExistsException, Code.DataUnknownException ->
+          State.MISSING;
       default -> State.UNKNOWN;
     };
   }

@@ -68,21 +68,21 @@ final class LogVerifyCommand extends AdminCommand {
             .put("checkedBytes", checkedBytes)
             .put("checkedPartitionCount", checkedPartitions)
             .put("findingCount", findings);
-    String copies = "";
-    if (copyBytes > 0) {
-      json.put("checkedCopyBytes", copyBytes).put("repairedLedgerCount", repairs);
-      copies =
-          "%s of copies on the storage nodes read, %s repaired\n"
-              .formatted(Counted.grouped(copyBytes, "byte"), Counted.of(repairs, "ledger"));
-    }
-    printResult(
-        json,
-        "%s%s of %s read: %s"
+    String logs =
+        "%s of %s read: %s"
             .formatted(
-                copies,
                 Counted.grouped(checkedBytes, "byte"),
                 Counted.of(checkedPartitions, "partition"),
-                findings == 0 ? "no problems found" : Counted.of(findings, "finding")));
+                findings == 0 ? "no problems found" : Counted.of(findings, "finding"));
+    if (copyBytes == 0) {
+      printResult(json, logs);
+    } else {
+      printResult(
+          json.put("checkedCopyBytes", copyBytes).put("repairedLedgerCount", repairs),
+          "%s of copies on the storage nodes read, %s repaired"
+              .formatted(Counted.grouped(copyBytes, "byte"), Counted.of(repairs, "ledger")),
+          logs);
+    }
     return findings == 0 ? 0 : 1;
   }
 

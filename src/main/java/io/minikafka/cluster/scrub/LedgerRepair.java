@@ -35,7 +35,7 @@ public final class LedgerRepair {
   private static final System.Logger LOG = System.getLogger(LedgerRepair.class.getName());
 
   private static final String LOST =
-      "a segment has bytes with no intact copy; log verify lists the offsets, and log repair skips them";
+      "records are lost; log verify lists their offsets, and log repair skips them";
 
   /** Writes the replacements. */
   public interface Writer {
