@@ -27,6 +27,9 @@ final class BookieSpace {
   /** A scan of the ledgers is reused for this many times its duration, within the limit. */
   private static final int SCAN_REUSE_FACTOR = 50;
 
+  /** The same once three quarters are used, when deletions should show soon. */
+  private static final int TIGHT_SCAN_REUSE_FACTOR = 10;
+
   private static final long MAX_SCAN_REUSE_NANOS = SECONDS.toNanos(60);
   private static final long REUSE_NANOS = MILLISECONDS.toNanos(500);
 
@@ -38,7 +41,8 @@ final class BookieSpace {
   // Guarded by this.
   private Map<Set<BookieId>, Long> stored = Map.of();
   private long appendedBytesAtScan;
-  private long rescanAtNanos = System.nanoTime();
+  private long scannedNanos;
+  private long scanDurationNanos;
   private long measuredNanos;
 
   BookieSpace(BookKeeper client, StorageOptions options) {
@@ -69,10 +73,12 @@ final class BookieSpace {
     }
     Set<BookieId> lost = new HashSet<>(await(registry.getAllBookies()).getValue());
     lost.removeAll(writable.keySet());
-    scanIfDue();
-    long recentBytes = appendedBytes.sum() - appendedBytesAtScan;
-    latest =
-        Optional.of(new SpaceRule(options.replicas(), writable, lost, stored, recentBytes).space());
+    Space space = space(writable, lost);
+    if (latest.isEmpty() || isScanDue(space)) {
+      scan();
+      space = space(writable, lost);
+    }
+    latest = Optional.of(space);
     measuredNanos = System.nanoTime();
     return latest;
   }
@@ -87,15 +93,32 @@ final class BookieSpace {
     return volumes;
   }
 
-  private synchronized void scanIfDue() throws IOException {
-    long began = System.nanoTime();
-    if (began - rescanAtNanos >= 0) {
-      long appended = appendedBytes.sum();
-      stored = LedgerSizes.byHolders(client, options.callTimeoutMs());
-      appendedBytesAtScan = appended;
-      long now = System.nanoTime();
-      rescanAtNanos = now + Math.min((now - began) * SCAN_REUSE_FACTOR, MAX_SCAN_REUSE_NANOS);
+  private synchronized Space space(Map<BookieId, BookieInfo> writable, Set<BookieId> lost) {
+    return new SpaceRule(options.replicas(), writable, lost, stored, recentBytes()).space();
+  }
+
+  private synchronized long recentBytes() {
+    return appendedBytes.sum() - appendedBytesAtScan;
+  }
+
+  private synchronized boolean isScanDue(Space space) {
+    // The rule assumes the worst about recent entries, which must not be why writes are refused.
+    if (recentBytes() > Math.max(space.freeBytes() / 2, space.totalBytes() / 100)) {
+      return true;
     }
+    int factor =
+        space.freeBytes() < space.totalBytes() / 4 ? TIGHT_SCAN_REUSE_FACTOR : SCAN_REUSE_FACTOR;
+    return System.nanoTime() - scannedNanos
+        > Math.min(scanDurationNanos * factor, MAX_SCAN_REUSE_NANOS);
+  }
+
+  private synchronized void scan() throws IOException {
+    long began = System.nanoTime();
+    long appended = appendedBytes.sum();
+    stored = LedgerSizes.byHolders(client, options.callTimeoutMs());
+    appendedBytesAtScan = appended;
+    scannedNanos = System.nanoTime();
+    scanDurationNanos = scannedNanos - began;
   }
 
   private <T> T await(CompletableFuture<T> call) throws IOException {
