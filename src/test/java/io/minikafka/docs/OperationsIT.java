@@ -28,7 +28,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Runs the {@code console} blocks of each manual page against a new broker and compares the output.
- * A page that calls grpcurl is skipped if grpcurl is not on the path.
+ * The commands can run the programs that the page tells the reader to save. A page that calls
+ * grpcurl is skipped if grpcurl is not on the path. Without kcat or Python's Kafka client, the
+ * page's other commands are still checked.
  *
  * <p>{@code -Dtranscripts=write} replaces outdated output in the pages.
  */
@@ -36,6 +38,16 @@ class OperationsIT {
   private static final boolean HAS_GRPCURL =
       Stream.of(System.getenv("PATH").split(":", -1))
           .anyMatch(directory -> Files.isExecutable(Path.of(directory, "grpcurl")));
+
+  /** Debian's Python packages are visible only to Debian's interpreter. */
+  private static final String PYTHON = System.getProperty("interop.python", "/usr/bin/python3");
+
+  private static final String FUNCTIONS =
+      """
+      minikafka() { "$LAUNCHER" "$@"; }
+      java() { "$TEST_JAVA" -XX:TieredStopAtLevel=1 "$@"; }
+      python3() { "$TEST_PYTHON" "$@"; }
+      """;
 
   /** What only looks is asked again until it sees what others bring about. */
   private static final long PATIENCE_S = 30;
@@ -84,7 +96,14 @@ class OperationsIT {
         "grpcurl is not on the PATH; .ci/run installs it");
     List<String> answers = new ArrayList<>();
     List<String> different = new ArrayList<>();
+    List<String> skipped = new ArrayList<>();
+    PagePrograms.save(Files.readString(page), temp, address());
     for (Step step : transcript.steps()) {
+      if (lacksClient(step.line())) {
+        skipped.add(step.line());
+        answers.add(step.answer());
+        continue;
+      }
       String answer = run(step);
       boolean alike = likeness.alike(step.answer(), answer);
       if (!alike) {
@@ -99,10 +118,21 @@ class OperationsIT {
     } else {
       assertEquals("", String.join("\n\n", different));
     }
+    assumeTrue(skipped.isEmpty(), "the client is not installed (see .ci/tools.txt): " + skipped);
+  }
+
+  private boolean lacksClient(String line) throws IOException, InterruptedException {
+    return (line.contains("kcat ") && shell("command -v kcat").isEmpty())
+        || (line.startsWith("python3 ") && !shell("python3 -c 'import confluent_kafka'").isEmpty());
+  }
+
+  private String address() {
+    return "127.0.0.1:" + broker.port();
   }
 
   private String run(Step step) throws IOException, InterruptedException {
-    String line = likeness.typed(step.line());
+    String line =
+        likeness.typed(step.line()).replace("-b " + PagePrograms.ADDRESS, "-b " + address());
     long endNanos = System.nanoTime() + SECONDS.toNanos(PATIENCE_S);
     while (true) {
       String answer = line.startsWith("grpcurl ") ? snakeCase(grpcurl(line)) : shell(line);
@@ -141,15 +171,14 @@ class OperationsIT {
     boolean background = line.endsWith("&");
     Path out = Files.createTempFile(temp, "out", ".txt");
     ProcessBuilder builder =
-        new ProcessBuilder(
-                "bash",
-                "-c",
-                "minikafka() { \"$LAUNCHER\" \"$@\"; }; " + line + (background ? " wait" : ""))
+        new ProcessBuilder("bash", "-c", FUNCTIONS + line + (background ? " wait" : ""))
             .directory(temp.toFile())
             .redirectErrorStream(true)
             .redirectOutput(out.toFile());
     builder.environment().put("LAUNCHER", Path.of("target/minikafka").toAbsolutePath().toString());
-    builder.environment().put("MINIKAFKA_BROKER", "127.0.0.1:" + broker.port());
+    builder.environment().put("TEST_JAVA", System.getProperty("java.home") + "/bin/java");
+    builder.environment().put("TEST_PYTHON", PYTHON);
+    builder.environment().put("MINIKAFKA_BROKER", address());
     builder.environment().put("MINIKAFKA_ADMIN", "127.0.0.1:" + broker.httpPort());
     Process process = builder.start();
     process.getOutputStream().close();

@@ -12,15 +12,15 @@ import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import javax.tools.ToolProvider;
+import org.apache.kafka.clients.producer.KafkaProducer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Whole programs in the documents compile as they stand there, with the client and nothing else.
- */
+/** Whole programs in the documents compile as they stand there, with their client alone. */
 class ProgramsTest {
   private static final List<Path> DOCUMENTS =
-      List.of(Path.of("docs/GETTING-STARTED.md"), Path.of("docs/CLIENT.md"));
+      List.of(
+          Path.of("docs/GETTING-STARTED.md"), Path.of("docs/CLIENT.md"), Path.of("docs/QUEUES.md"));
 
   /** One that begins with its imports. */
   private static final Pattern PROGRAM =
@@ -39,7 +39,7 @@ class ProgramsTest {
       }
     }
     assertEquals(List.of(), problems);
-    assertEquals(List.of("Hello", "Billing"), compiled);
+    assertEquals(List.of("Orders", "Hello", "Billing", "Worker"), compiled);
   }
 
   private List<String> problems(String name, String program) throws IOException {
@@ -52,7 +52,9 @@ class ProgramsTest {
             out,
             "-Xlint:all",
             "-cp",
-            "target/classes",
+            program.contains("import org.apache.kafka.")
+                ? PagePrograms.jarOf(KafkaProducer.class).toString()
+                : "target/classes",
             "-d",
             dir.toString(),
             source.toString());
