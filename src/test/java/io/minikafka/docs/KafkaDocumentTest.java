@@ -1,6 +1,5 @@
 package io.minikafka.docs;
 
-import static java.util.stream.Collectors.joining;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.minikafka.app.EmbeddedBroker;
@@ -18,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class KafkaDocumentTest {
   @Test
-  void apiListMatchesWhatTheBrokerAdvertises(@TempDir Path directory) throws IOException {
+  void apiTableMatchesWhatTheBrokerAdvertises(@TempDir Path directory) throws IOException {
     try (var broker = EmbeddedBroker.start(directory);
         var wire = new KafkaWire(broker.port())) {
       ApiVersionsResponseData response = wire.call(new ApiVersionsRequestData(), 0);
@@ -26,16 +25,17 @@ class KafkaDocumentTest {
           response.apiKeys().stream()
               .sorted(Comparator.comparingInt(ApiVersion::apiKey))
               .map(KafkaDocumentTest::entry)
-              .collect(joining(", ")),
-          Files.readString(Path.of("docs/KAFKA.md"))
-              .replace('\n', ' ')
-              .replaceAll(".*## APIs and versions.*```text (.*?) ```.*", "$1"));
+              .toList(),
+          Files.readAllLines(Path.of("docs/KAFKA.md")).stream()
+              .dropWhile(line -> !line.equals("## APIs and versions"))
+              .filter(line -> line.matches("\\| \\d.*"))
+              .toList());
     }
   }
 
   private static String entry(ApiVersion api) {
     String versions =
         api.minVersion() + (api.maxVersion() > api.minVersion() ? "-" + api.maxVersion() : "");
-    return ApiKeys.forId(api.apiKey()).name + " " + versions;
+    return "| %d | %s | %s |".formatted(api.apiKey(), ApiKeys.forId(api.apiKey()).name, versions);
   }
 }
