@@ -8,6 +8,7 @@ import static io.minikafka.group.GroupConfigKey.SHARE_RECORD_LOCK_DURATION_MS;
 import static io.minikafka.group.GroupConfigKey.SHARE_SESSION_TIMEOUT_MS;
 
 import io.minikafka.app.settings.BrokerSettings;
+import io.minikafka.app.settings.GroupDefaults;
 import io.minikafka.app.settings.ListenerConfig;
 import io.minikafka.frontend.kafka.KafkaRelease;
 import io.minikafka.frontend.kafka.admin.AdminOptions;
@@ -40,7 +41,9 @@ final class KafkaConfigs {
         settings.kafka().maxReplicationFactor(),
         configs.topicDefaults(),
         Stream.of(
-                configs.readOnly(settings), groupDefaults(GroupConfig.DEFAULT), security(settings))
+                configs.readOnly(settings),
+                groupDefaults(GroupDefaults.of(settings)),
+                security(settings))
             .flatMap(List::stream)
             .toList());
   }
@@ -91,7 +94,12 @@ final class KafkaConfigs {
             "kafka.consumer-session-ms",
             settings.kafka().consumerSessionMs()),
         mapped("group.consumer.max.size", "group.max-members", group.maxMembers()),
-        mapped("group.share.max.size", "group.max-members", group.maxMembers()),
+        // Not an equivalent: a low value of Kafka's must not limit consumer groups too.
+        new ReadOnly(
+            "group.share.max.size",
+            group.maxMembers(),
+            builtIn("group.max-members"),
+            "minikafka.group.max-members limits groups of every kind."),
         mapped(
             "offsets.retention.check.interval.ms",
             "group.offsets-check-interval-ms",
@@ -147,10 +155,10 @@ final class KafkaConfigs {
 
   private static ReadOnly groupDefault(GroupConfigKey key, int value) {
     return new ReadOnly(
-        "group." + key.key(),
+        GroupConfig.brokerName(key).orElseThrow(),
         value,
         key.byDefault(),
-        "The default of the group config " + key.key() + ".");
+        "Set by " + GroupDefaults.SETTING + ".");
   }
 
   private static List<ReadOnly> security(BrokerSettings settings) {
@@ -182,6 +190,11 @@ final class KafkaConfigs {
                 : List.of(),
             "",
             bySecurity),
+        new ReadOnly(
+            "connections.max.reauth.ms",
+            settings.security().maxReauthMs(),
+            "0",
+            "Set by minikafka.security.max-reauth-ms."),
         new ReadOnly(
             "ssl.client.auth",
             settings.tls().clientCaFile().isPresent() ? "requested" : "none",

@@ -74,6 +74,19 @@ class BrokerDescriptionTest {
     }
   }
 
+  @Test
+  void groupDefaultsAreThoseOfTheSettings() throws Exception {
+    String defaults = "share.delivery.count.limit=10,share.session.timeout.ms=3000";
+    try (var broker = EmbeddedBroker.start(directory, "group.defaults", defaults);
+        Admin admin = broker.admin()) {
+      Config config = describe(admin);
+      assertEquals("10", config.get("group.share.delivery.count.limit").value());
+      assertFalse(config.get("group.share.delivery.count.limit").isDefault());
+      assertTrue(config.get("group.share.record.lock.duration.ms").isDefault());
+      assertEquals("1000", config.get("group.share.heartbeat.interval.ms").value());
+    }
+  }
+
   private static Config describe(Admin admin) throws Exception {
     var node = new ConfigResource(ConfigResource.Type.BROKER, "1");
     return admin.describeConfigs(List.of(node)).all().get().get(node);
