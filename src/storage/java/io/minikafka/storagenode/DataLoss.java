@@ -90,7 +90,7 @@ final class DataLoss {
     String log =
         "its latest changes, at most those since "
             + Instant.ofEpochMilli(root.snapshot().timeMs()).truncatedTo(ChronoUnit.SECONDS);
-    String older = "the older records in %d ledger%s".formatted(others, others == 1 ? "" : "s");
+    String older = "up to %d ledger%s of older records".formatted(others, others == 1 ? "" : "s");
     return others == 0 ? log : others == lost.size() ? older : log + ", and " + older;
   }
 

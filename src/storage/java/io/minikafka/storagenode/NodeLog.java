@@ -32,6 +32,7 @@ final class NodeLog extends Handler {
   private static final List<String> NOISY =
       List.of(
           "org.apache.bookkeeper.proto.ReadLacProcessorV3",
+          "org.apache.bookkeeper.client.BookieInfoReader",
           "org.apache.bookkeeper.net.NetworkTopologyImpl");
 
   /** Held, because the log manager forgets the level of a logger that is collected. */

@@ -2,6 +2,7 @@ package io.minikafka.storagenode;
 
 import com.google.common.collect.Iterables;
 import io.minikafka.bookkeeper.peer.Peer;
+import io.minikafka.codec.MalformedException;
 import io.minikafka.storagenode.DataLoss.Gap;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
@@ -175,6 +176,7 @@ final class Refill {
           | BKException
           | BookieException
           | KeeperException
+          | MalformedException
           | ExecutionException e) {
         if (!lastFailure.equals(NodeLog.rootCause(e))) {
           lastFailure = NodeLog.rootCause(e);

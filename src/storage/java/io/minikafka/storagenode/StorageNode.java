@@ -59,8 +59,9 @@ final class StorageNode {
     if (config.isVoter()) {
       BootstrapCheck bootstrap = config.bootstrap() ? new BootstrapCheck(config) : null;
       try (var _ =
-          new StartupPort(
-              config.self(), listen, bootstrap == null ? join::statusText : bootstrap::text)) {
+          bootstrap == null
+              ? new StartupPort(config.self(), listen, true, join::statusText)
+              : new StartupPort(config.self(), listen, false, bootstrap::text)) {
         boolean votesEmpty = join.awaitZooKeeperStart(bootstrap);
         zooKeeper.start(config, directory.zooKeeper(), listen, votesEmpty, failed);
         join.awaitCluster(settings);

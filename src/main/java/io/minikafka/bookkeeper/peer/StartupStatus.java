@@ -9,8 +9,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What a voter sends to whoever connects to its bookie port, until its bookie starts. Without a
- * quorum, ZooKeeper tells nothing about a node.
+ * What a voter sends on its bookie port in response to {@link #REQUEST}, until its bookie starts.
+ * Without a quorum, ZooKeeper tells nothing about a node.
  *
  * @param epoch of its ZooKeeper data; {@link #EMPTY} if it has none
  * @param zxid the last transaction in that data
@@ -20,6 +20,9 @@ import java.util.regex.Pattern;
 public record StartupStatus(long epoch, long zxid, long counter, String activity) {
   public static final long EMPTY = -1;
 
+  /** No BookKeeper request begins with it. A BookKeeper client would log a corrupt frame. */
+  public static final int REQUEST = '?';
+
   private static final int MAX_BYTES = 2_048;
   private static final Pattern FORM =
       Pattern.compile("minikafka starting (-?[0-9]{1,18}) (-?[0-9]{1,18}) ([0-9]{1,18}) (.*)");
@@ -27,6 +30,7 @@ public record StartupStatus(long epoch, long zxid, long counter, String activity
   /** Empty if the node is down, or past its startup. The latter takes two seconds. */
   public static Optional<StartupStatus> of(Peer peer) {
     try (Socket socket = peer.connect(peer.bookiePort())) {
+      socket.getOutputStream().write(REQUEST);
       Matcher form = FORM.matcher(new String(socket.getInputStream().readNBytes(MAX_BYTES), UTF_8));
       return form.matches()
           ? Optional.of(
