@@ -1,5 +1,8 @@
 package io.minikafka.cli.importer;
 
+import static org.apache.kafka.common.IsolationLevel.READ_COMMITTED;
+import static org.apache.kafka.common.IsolationLevel.READ_UNCOMMITTED;
+
 import io.minikafka.client.ServerAddress;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -26,12 +29,15 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.errors.ClusterAuthorizationException;
 import org.apache.kafka.common.errors.CorruptRecordException;
 import org.apache.kafka.common.errors.OffsetOutOfRangeException;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.AbstractRequest;
+import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.FetchRequest;
 import org.apache.kafka.common.requests.FetchResponse;
 import org.apache.kafka.common.requests.MetadataRequest;
@@ -47,12 +53,14 @@ final class Cluster implements AutoCloseable {
   static final int NAMES_PER_REQUEST = 100;
 
   private static final short LAST_FETCH_BY_NAME = 12;
+  private static final String OFFSETS_TOPIC = "__consumer_offsets";
 
   private final Endpoint endpoint;
   private @Nullable Network network;
   private @Nullable Admin admin;
   private List<Node> brokers = List.of();
   private SortedMap<String, Topic> topics = new TreeMap<>();
+  private boolean groupsOffline;
 
   /**
    * @param id zero before Kafka 2.8
@@ -80,6 +88,11 @@ final class Cluster implements AutoCloseable {
    */
   record Extent(long start, long stable, long end) {
     static final Extent EMPTY = new Extent(0, 0, 0);
+  }
+
+  /** Decides whether the failure of one topic's step ends the call. */
+  interface TopicSteps {
+    void attempt(String topic, Report.Step step) throws IOException;
   }
 
   Cluster(Endpoint endpoint) {
@@ -143,7 +156,11 @@ final class Cluster implements AutoCloseable {
     brokers = List.copyOf(response.brokers());
     Map<Integer, Node> nodes = response.brokersById();
     topics = new TreeMap<>();
+    groupsOffline = false;
     for (var topic : response.data().topics()) {
+      if (topic.name().equals(OFFSETS_TOPIC)) {
+        groupsOffline = topic.partitions().stream().anyMatch(one -> one.leaderId() < 0);
+      }
       if (!topic.isInternal()) {
         Leader[] leaders = new Leader[topic.partitions().size()];
         for (var partition : topic.partitions()) {
@@ -161,8 +178,7 @@ final class Cluster implements AutoCloseable {
     var failure = new RetryException("the %s lists no brokers".formatted(name()), true);
     for (Node node : candidates) {
       try {
-        Network.Call call = network().send(node, MetadataRequest.Builder.allTopics());
-        return (MetadataResponse) network().await(call).responseBody();
+        return (MetadataResponse) call(node, MetadataRequest.Builder.allTopics());
       } catch (RetryException e) {
         failure = e;
       }
@@ -170,30 +186,74 @@ final class Cluster implements AutoCloseable {
     throw failure;
   }
 
-  /** The high watermark is read before the last stable offset: only an older transaction shows. */
-  Map<TopicPartition, Extent> extents(Collection<TopicPartition> partitions) throws IOException {
-    var starts = offsets(partitions, OffsetSpec.earliest(), IsolationLevel.READ_UNCOMMITTED);
-    var ends = offsets(partitions, OffsetSpec.latest(), IsolationLevel.READ_UNCOMMITTED);
-    var stables = offsets(partitions, OffsetSpec.latest(), IsolationLevel.READ_COMMITTED);
-    Map<TopicPartition, Extent> extents = new HashMap<>();
-    for (TopicPartition partition : partitions) {
-      long stable = Objects.requireNonNull(stables.get(partition));
-      long end = Math.max(stable, Objects.requireNonNull(ends.get(partition)));
-      extents.put(
-          partition, new Extent(Objects.requireNonNull(starts.get(partition)), stable, end));
+  AbstractResponse call(Node node, AbstractRequest.Builder<?> request) throws IOException {
+    return network().await(network().send(node, request)).responseBody();
+  }
+
+  /** Call it after {@link #refresh}. */
+  Node anyBroker() {
+    return brokers.getFirst();
+  }
+
+  /** Kafka lists the groups of the remaining coordinators without an error. */
+  void checkCoordinators() throws RetryException {
+    if (groupsOffline) {
+      throw new RetryException(
+          "a partition of %s has no leader on the %s, so its groups cannot be listed"
+              .formatted(OFFSETS_TOPIC, name()),
+          false);
     }
+  }
+
+  Map<TopicPartition, Extent> extents(Collection<TopicPartition> partitions) throws IOException {
+    return extents(partitions, (_, step) -> step.run());
+  }
+
+  /** The high watermark is read before the last stable offset: only an older transaction shows. */
+  Map<TopicPartition, Extent> extents(Collection<TopicPartition> partitions, TopicSteps steps)
+      throws IOException {
+    // The admin client would wait for a leader until its timeout.
+    List<TopicPartition> led = new ArrayList<>();
+    for (TopicPartition partition : partitions) {
+      steps.attempt(
+          partition.topic(),
+          () -> {
+            leader(partition);
+            led.add(partition);
+          });
+    }
+    var starts = offsets(led, OffsetSpec.earliest(), READ_UNCOMMITTED, steps);
+    var ends = offsets(starts.keySet(), OffsetSpec.latest(), READ_UNCOMMITTED, steps);
+    Map<TopicPartition, Extent> extents = new HashMap<>();
+    offsets(ends.keySet(), OffsetSpec.latest(), READ_COMMITTED, steps)
+        .forEach(
+            (partition, stable) -> {
+              long start = Objects.requireNonNull(starts.get(partition));
+              long end = Math.max(stable, Objects.requireNonNull(ends.get(partition)));
+              extents.put(partition, new Extent(start, stable, end));
+            });
     return extents;
   }
 
   private Map<TopicPartition, Long> offsets(
-      Collection<TopicPartition> partitions, OffsetSpec spec, IsolationLevel isolation)
+      Collection<TopicPartition> partitions,
+      OffsetSpec spec,
+      IsolationLevel isolation,
+      TopicSteps steps)
       throws IOException {
     Map<TopicPartition, Long> offsets = new HashMap<>();
     for (List<TopicPartition> some : chunks(partitions, 1000)) {
       Map<TopicPartition, OffsetSpec> request = new HashMap<>();
       some.forEach(partition -> request.put(partition, spec));
-      get(admin().listOffsets(request, new ListOffsetsOptions(isolation)).all())
-          .forEach((partition, found) -> offsets.put(partition, found.offset()));
+      var result = admin().listOffsets(request, new ListOffsetsOptions(isolation));
+      for (TopicPartition partition : some) {
+        steps.attempt(
+            partition.topic(),
+            () -> {
+              String what = "cannot read the offsets of " + partition;
+              offsets.put(partition, get(what, result.partitionResult(partition)).offset());
+            });
+      }
     }
     return offsets;
   }
@@ -235,10 +295,17 @@ final class Cluster implements AutoCloseable {
   }
 
   <T> T get(Future<T> future) throws IOException {
+    return get("", future);
+  }
+
+  /**
+   * @param what starts the message of a failure
+   */
+  <T> T get(String what, Future<T> future) throws IOException {
     try {
       return future.get();
     } catch (ExecutionException e) {
-      throw failure("", Objects.requireNonNullElse(e.getCause(), e));
+      throw failure(what.isEmpty() ? "" : what + ": ", Objects.requireNonNullElse(e.getCause(), e));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new InterruptedIOException("interrupted");
@@ -247,7 +314,12 @@ final class Cluster implements AutoCloseable {
 
   /** An offset is out of range if retention or another writer was faster. */
   private IOException failure(String prefix, Throwable cause) {
-    String message = "%sthe %s reports: %s".formatted(prefix, name(), cause.getMessage());
+    // For a denied request, Kafka's message is a dump of the request.
+    String reason =
+        cause instanceof ClusterAuthorizationException
+            ? Errors.CLUSTER_AUTHORIZATION_FAILED.message()
+            : cause.getMessage();
+    String message = "%sthe %s reports: %s".formatted(prefix, name(), reason);
     boolean temporary =
         cause instanceof OffsetOutOfRangeException
             || (cause instanceof RetriableException && !(cause instanceof CorruptRecordException));

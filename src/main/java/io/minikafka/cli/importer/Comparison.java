@@ -6,6 +6,9 @@ import static org.apache.kafka.common.IsolationLevel.READ_UNCOMMITTED;
 import io.minikafka.cli.importer.Cluster.Extent;
 import io.minikafka.cli.importer.TopicConfig.Cleanup;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashMap;
@@ -19,8 +22,11 @@ import org.apache.kafka.common.record.internal.RecordBatch;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compares one partition on both sides, and throws at the first difference that retention or
- * compaction does not explain. The target is read uncommitted, so any other writer shows.
+ * Compares one partition on both sides, and throws at the first difference. Only compaction may
+ * have removed a record from the target, by replacing it. The target is read uncommitted, so any
+ * other writer shows.
+ *
+ * @param skipsExpired whether the target may also have deleted records and tombstones by their age
  */
 record Comparison(
     Cluster source,
@@ -28,9 +34,12 @@ record Comparison(
     TopicPartition partition,
     Extent onSource,
     Extent onTarget,
-    Cleanup cleanup) {
+    Cleanup cleanup,
+    boolean skipsExpired) {
   /** Limits the memory for keys whose latest record has not been found on the target yet. */
   private static final int MAX_KEYS = 200_000;
+
+  private static final long NONE = -1;
 
   /**
    * Checks that the target holds a prefix of the source. Its last batch is enough: each import
@@ -51,10 +60,17 @@ record Comparison(
               .formatted(onTarget.end()),
           onSource.stable());
     }
-    // Size retention keeps the newest records, so it does not explain an empty log.
-    var byAge = new Cleanup(cleanup.compacts(), cleanup.retentionMs(), -1);
-    new Comparison(source, target, partition, onSource, onTarget, byAge)
+    // Expired records do not prevent copying the newer ones.
+    new Comparison(source, target, partition, onSource, onTarget, cleanup, true)
         .compareFrom(last == null ? 0 : Math.max(last.baseOffset(), onTarget.start()), _ -> {});
+  }
+
+  /** Checks that the source has nothing that the target has already deleted. */
+  void checkStart() throws IOException {
+    if (onTarget.start() > onSource.start()) {
+      // Under compaction, any later record may replace a deleted one.
+      compare(0, cleanup.compacts() ? onTarget.end() : onTarget.start(), _ -> {});
+    }
   }
 
   /** Steps back from the end, which may be a gap of any length, and then bisects. */
@@ -81,9 +97,21 @@ record Comparison(
    * @param onEqual is given the size of each record that both sides have
    */
   void compareFrom(long offset, IntConsumer onEqual) throws IOException {
-    long from = Math.max(offset, onSource.start());
-    long to = Math.min(onSource.stable(), onTarget.end());
-    Map<Integer, Long> missingKeys = new HashMap<>();
+    compare(offset, onTarget.end(), onEqual);
+  }
+
+  private void compare(long offset, long end, IntConsumer onEqual) throws IOException {
+    long to = Math.min(onSource.stable(), end);
+    long unchecked = compareOnce(Math.max(offset, onSource.start()), to, onEqual);
+    while (unchecked != NONE) {
+      unchecked = compareOnce(unchecked, to, _ -> {});
+    }
+  }
+
+  /** Returns the first missing offset whose key did not fit into memory, or {@link #NONE}. */
+  private long compareOnce(long from, long to, IntConsumer onEqual) throws IOException {
+    Map<Long, Long> missingKeys = new HashMap<>();
+    long unchecked = NONE;
     try (var originals = new PartitionReader(source, partition, READ_COMMITTED, from, to);
         var copies =
             new PartitionReader(
@@ -97,11 +125,17 @@ record Comparison(
           }
           copy = copies.next();
         } else if (original != null) {
-          if (!missingKeys.isEmpty()) {
-            missingKeys.remove(Objects.hashCode(original.key()));
+          if (!missingKeys.isEmpty() && original.hasKey()) {
+            missingKeys.remove(hash(original.key()));
           }
           if (copy == null || copy.offset() > original.offset()) {
-            checkMissing(original, missingKeys);
+            if (needsReplacement(original) && unchecked == NONE) {
+              if (missingKeys.size() < MAX_KEYS) {
+                missingKeys.put(hash(original.key()), original.offset());
+              } else {
+                unchecked = original.offset();
+              }
+            }
           } else if (equal(original, copy)
               && originals.isLogAppendTime() == copies.isLogAppendTime()) {
             onEqual.accept(original.sizeInBytes());
@@ -117,21 +151,35 @@ record Comparison(
     if (!missingKeys.isEmpty() && currentTargetEnd() == to) {
       throw missing(Collections.min(missingKeys.values()));
     }
+    return unchecked;
   }
 
-  private void checkMissing(Record original, Map<Integer, Long> missingKeys) throws IOException {
-    boolean mayBeDeleted =
-        cleanup.retentionBytes() >= 0
-            || (cleanup.retentionMs() >= 0
-                && original.timestamp() <= System.currentTimeMillis() - cleanup.retentionMs());
-    if (original.offset() < onTarget.start() && mayBeDeleted) {
-      return;
+  /** Throws if nothing can explain that the target lacks the record. */
+  private boolean needsReplacement(Record missing) throws IOException {
+    if (skipsExpired && hasExpired(missing)) {
+      return false;
     }
-    if (!cleanup.compacts() || !original.hasKey()) {
-      throw missing(original.offset());
+    if (!cleanup.compacts() || !missing.hasKey()) {
+      throw missing(missing.offset());
     }
-    if (original.hasValue() && missingKeys.size() < MAX_KEYS) {
-      missingKeys.put(original.key().hashCode(), original.offset());
+    return true;
+  }
+
+  private boolean hasExpired(Record missing) {
+    return (cleanup.compacts() && missing.hasKey() && !missing.hasValue())
+        || (missing.offset() < onTarget.start()
+            && cleanup.retentionMs() >= 0
+            && missing.timestamp() <= System.currentTimeMillis() - cleanup.retentionMs());
+  }
+
+  /** Keys with equal hashes would hide each other's loss, so {@code hashCode} is too weak. */
+  private static long hash(ByteBuffer key) {
+    try {
+      MessageDigest digest = MessageDigest.getInstance("SHA-256");
+      digest.update(key);
+      return ByteBuffer.wrap(digest.digest()).getLong();
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException(e);
     }
   }
 
@@ -147,7 +195,16 @@ record Comparison(
   }
 
   private IOException missing(long offset) {
-    return differs("has a record only on the source at offset", offset);
+    boolean mayHaveExpired =
+        cleanup.compacts() || (offset < onTarget.start() && cleanup.retentionMs() >= 0);
+    return new IOException(
+        "%s has a record only on the source at offset %d; delete the topic on the target and import it again%s"
+            .formatted(
+                partition,
+                offset,
+                mayHaveExpired && !skipsExpired
+                    ? ", or pass --skip expired if nothing needs records and tombstones that are past their retention"
+                    : ""));
   }
 
   private IOException differs(String what, long offset) {

@@ -1,65 +1,137 @@
 package io.minikafka.cli.importer;
 
+import io.minikafka.text.Listing;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.Future;
 import java.util.function.Predicate;
 import org.apache.kafka.clients.admin.GroupListing;
 import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsSpec;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.GroupNotEmptyException;
 import org.apache.kafka.common.errors.UnknownMemberIdException;
 
 /**
- * Copies and compares committed offsets. Leader epochs are dropped, because they describe the
- * source's log.
+ * Copies and compares committed offsets, and the start offsets of share groups. Leader epochs are
+ * dropped, because they describe the source's log.
  */
 final class GroupOffsets {
   private final Cluster source;
   private final Cluster target;
   private final Predicate<String> selected;
   private final Report report;
+  private final ShareOffsets sourceShares;
+  private final ShareOffsets targetShares;
 
   /** What this process last found on the target or wrote to it, by group. */
   private final Map<String, Map<TopicPartition, OffsetAndMetadata>> copied = new HashMap<>();
+
+  private Map<String, GroupType> types = Map.of();
 
   GroupOffsets(Cluster source, Cluster target, Predicate<String> selected, Report report) {
     this.source = source;
     this.target = target;
     this.selected = selected;
     this.report = report;
+    this.sourceShares = new ShareOffsets(source, true);
+    this.targetShares = new ShareOffsets(target, false);
+  }
+
+  /** The source's selected groups, as of the last {@link #read}. */
+  Map<String, GroupType> types() {
+    return types;
   }
 
   /** The source's offsets in these topics, by group. */
   Map<String, Map<TopicPartition, OffsetAndMetadata>> read(Set<String> topics) throws IOException {
-    Map<String, Boolean> isShare = new TreeMap<>();
-    for (GroupListing group : source.get(source.admin().listGroups().all())) {
-      if (selected.test(group.groupId())) {
-        isShare.put(group.groupId(), group.type().equals(Optional.of(GroupType.SHARE)));
+    types = list();
+    var offsets = read(source, types.keySet(), topics::contains);
+    offsets.values().removeIf(Map::isEmpty);
+    for (var group : offsets.entrySet()) {
+      if (types.get(group.getKey()) == GroupType.STREAMS) {
+        report.note(
+            "group %s needs group.protocol=classic on the target".formatted(group.getKey()));
+      } else if (isShare(group.getKey())) {
+        noteMissingStarts(group.getKey(), group.getValue().keySet());
       }
     }
-    isShare.forEach(
-        (group, share) -> {
-          if (share) {
-            report.note("share group %s is not copied".formatted(group));
-          }
-        });
-    isShare.values().removeIf(share -> share);
-    var offsets = read(source, isShare.keySet(), topics::contains);
-    offsets.values().removeIf(Map::isEmpty);
     return offsets;
+  }
+
+  /**
+   * Kafka stores a share group's start in a partition only after the first acknowledgement there.
+   */
+  private void noteMissingStarts(String group, Set<TopicPartition> started) throws IOException {
+    for (String topic : started.stream().map(TopicPartition::topic).distinct().toList()) {
+      var others =
+          source.topic(topic).partitions().stream()
+              .filter(partition -> !started.contains(partition))
+              .map(TopicPartition::toString)
+              .toList();
+      if (!others.isEmpty()) {
+        report.note(
+            "group %s has no start offset in %s, and receives all records there on the target"
+                .formatted(group, Listing.of(others, 3)));
+      }
+    }
+  }
+
+  /** One broker's error does not hide the groups of the others. */
+  private Map<String, GroupType> list() throws IOException {
+    Map<String, GroupType> found = new TreeMap<>();
+    var result = source.admin().listGroups();
+    for (GroupListing group : source.get(result.valid())) {
+      if (selected.test(group.groupId())) {
+        found.put(group.groupId(), group.type().orElse(GroupType.CLASSIC));
+      }
+    }
+    report.attemptOther(
+        "group",
+        "groups",
+        () -> {
+          source.checkCoordinators();
+          source.get("cannot list all of them", result.all());
+        });
+    return found;
+  }
+
+  private boolean isShare(String group) {
+    return types.get(group) == GroupType.SHARE;
   }
 
   private Map<String, Map<TopicPartition, OffsetAndMetadata>> read(
       Cluster cluster, Collection<String> groups, Predicate<String> topics) throws IOException {
     Map<String, Map<TopicPartition, OffsetAndMetadata>> all = new TreeMap<>();
-    for (List<String> some : Cluster.chunks(groups, Cluster.NAMES_PER_REQUEST)) {
+    List<String> consumerGroups = new ArrayList<>();
+    for (String group : groups) {
+      if (report.isGroupUnavailable(group)) {
+        continue;
+      }
+      if (isShare(group)) {
+        report.attemptGroup(
+            group,
+            () -> {
+              Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>();
+              (cluster == source ? sourceShares : targetShares)
+                  .read(group, topics)
+                  .forEach(
+                      (partition, start) -> offsets.put(partition, new OffsetAndMetadata(start)));
+              all.put(group, offsets);
+            });
+      } else {
+        consumerGroups.add(group);
+      }
+    }
+    for (List<String> some : Cluster.chunks(consumerGroups, Cluster.NAMES_PER_REQUEST)) {
       Map<String, ListConsumerGroupOffsetsSpec> request = new HashMap<>();
       some.forEach(group -> request.put(group, new ListConsumerGroupOffsetsSpec()));
       var result = cluster.admin().listConsumerGroupOffsets(request);
@@ -69,7 +141,7 @@ final class GroupOffsets {
             () -> {
               Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>();
               cluster
-                  .get(result.partitionsToOffsetAndMetadata(group))
+                  .get("cannot read its offsets", result.partitionsToOffsetAndMetadata(group))
                   .forEach(
                       (partition, commit) -> {
                         if (commit != null && topics.test(partition.topic())) {
@@ -115,8 +187,7 @@ final class GroupOffsets {
       Map<TopicPartition, OffsetAndMetadata> wanted,
       Map<TopicPartition, OffsetAndMetadata> current)
       throws IOException {
-    Map<TopicPartition, OffsetAndMetadata> changes = new HashMap<>(wanted);
-    changes.entrySet().removeIf(change -> change.getValue().equals(current.get(change.getKey())));
+    Map<TopicPartition, OffsetAndMetadata> changes = differences(group, wanted, current);
     for (var change : changes.entrySet()) {
       OffsetAndMetadata present = current.get(change.getKey());
       // The consumers may have moved to the target and be restarting.
@@ -131,9 +202,10 @@ final class GroupOffsets {
     if (!changes.isEmpty()) {
       try {
         // The target refuses this atomically while the group has members.
-        target.get(target.admin().alterConsumerGroupOffsets(group, changes).all());
+        target.get("cannot set its offsets", alter(group, changes));
       } catch (IOException e) {
         throw e.getCause() instanceof UnknownMemberIdException
+                || e.getCause() instanceof GroupNotEmptyException
             ? new IOException("it has members on the target, so its offsets were not copied", e)
             : e;
       }
@@ -141,17 +213,55 @@ final class GroupOffsets {
     copied.put(group, wanted);
   }
 
+  private Future<Void> alter(String group, Map<TopicPartition, OffsetAndMetadata> offsets)
+      throws IOException {
+    if (!isShare(group)) {
+      return target.admin().alterConsumerGroupOffsets(group, offsets).all();
+    }
+    Map<TopicPartition, Long> starts = new HashMap<>();
+    offsets.forEach((partition, start) -> starts.put(partition, start.offset()));
+    return target.admin().alterShareGroupOffsets(group, starts).all();
+  }
+
+  /** The wanted offsets that the target does not have. */
+  private Map<TopicPartition, OffsetAndMetadata> differences(
+      String group,
+      Map<TopicPartition, OffsetAndMetadata> wanted,
+      Map<TopicPartition, OffsetAndMetadata> current)
+      throws IOException {
+    Map<TopicPartition, OffsetAndMetadata> changes = new HashMap<>(wanted);
+    changes.entrySet().removeIf(change -> change.getValue().equals(current.get(change.getKey())));
+    if (isShare(group)) {
+      // A share group cannot start before its log, so all offsets up to there mean the same.
+      for (var log : target.extents(List.copyOf(changes.keySet())).entrySet()) {
+        OffsetAndMetadata present = current.get(log.getKey());
+        long start = Objects.requireNonNull(wanted.get(log.getKey())).offset();
+        if (present != null && Math.max(start, present.offset()) <= log.getValue().start()) {
+          changes.remove(log.getKey());
+        }
+      }
+    }
+    return changes;
+  }
+
   void verify(Map<String, Map<TopicPartition, OffsetAndMetadata>> wanted) throws IOException {
     for (var current : read(target, wanted.keySet(), _ -> true).entrySet()) {
-      wanted.getOrDefault(current.getKey(), Map.of()).entrySet().stream()
-          .filter(commit -> !commit.getValue().equals(current.getValue().get(commit.getKey())))
-          .findFirst()
-          .ifPresent(
-              commit ->
-                  report.failGroup(
-                      current.getKey(),
-                      "the target lacks its commit at offset %d of %s"
-                          .formatted(commit.getValue().offset(), commit.getKey())));
+      String group = current.getKey();
+      report.attemptGroup(
+          group,
+          () -> {
+            var lacking =
+                differences(group, wanted.getOrDefault(group, Map.of()), current.getValue());
+            if (!lacking.isEmpty()) {
+              var first = lacking.entrySet().iterator().next();
+              throw new IOException(
+                  "the target lacks its %s at offset %d of %s"
+                      .formatted(
+                          isShare(group) ? "start" : "commit",
+                          first.getValue().offset(),
+                          first.getKey()));
+            }
+          });
     }
   }
 }

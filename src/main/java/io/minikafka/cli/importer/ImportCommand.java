@@ -2,6 +2,7 @@ package io.minikafka.cli.importer;
 
 import io.minikafka.cli.command.BaseCommand;
 import io.minikafka.cli.command.Failures;
+import io.minikafka.cli.importer.Scope.Part;
 import io.minikafka.cli.option.BrokerOption;
 import io.minikafka.client.Admin;
 import io.minikafka.client.ClientSettings;
@@ -9,6 +10,7 @@ import io.minikafka.client.ServerAddress;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -26,17 +28,16 @@ import picocli.CommandLine.Option;
 /** Copies a running Kafka into this broker, with the same offsets. */
 @Command(
     name = "import",
-    description = "Copy topics, records and group offsets from Kafka, keeping their offsets.",
+    description = "Copy topics, records and groups from Kafka, keeping their offsets.",
     footer = {
       "",
       "Run it again to continue after an interruption. It only reads from the source. LAG counts"
-          + " the source's offsets that the target does not have. It exits with 1 if a topic or"
-          + " group was refused, an open transaction held records back, or --verify found a"
-          + " difference.",
+          + " the source's offsets that the target does not have. It exits with 0 only if the"
+          + " target has everything that was not left out with an option.",
       "",
       "Examples:",
       "  minikafka import --from kafka:9092 --dry-run",
-      "  minikafka import --from kafka:9093 --from-config client.properties --follow",
+      "  minikafka import --from kafka:9093 --from-config client.properties --copy acls --follow",
       "  minikafka import --from kafka:9092 --pattern 'orders.*' --verify"
     })
 public final class ImportCommand extends BaseCommand {
@@ -73,8 +74,30 @@ public final class ImportCommand extends BaseCommand {
   @Option(
       names = "--group-pattern",
       paramLabel = "REGEX",
-      description = "Only the offsets of groups whose whole name matches. Default: all groups.")
+      description = "Only groups whose whole name matches. Default: all groups.")
   String groupPattern = "(?s).*";
+
+  @Option(
+      names = "--exclude-groups",
+      paramLabel = "REGEX",
+      description = "Leave out groups whose whole name matches.")
+  String excludeGroups = "(?!)";
+
+  @Option(
+      names = "--copy",
+      split = ",",
+      paramLabel = "PART",
+      description = "Also copy acls or quotas. Separate several with commas.")
+  List<Part> copy = List.of();
+
+  @Option(
+      names = "--skip",
+      split = ",",
+      paramLabel = "PART",
+      description =
+          "Accept that the target lacks acls, quotas, users, group-configs or expired (records"
+              + " past their retention that only the source still has).")
+  List<Part> skip = List.of();
 
   @Option(
       names = "--follow",
@@ -99,12 +122,24 @@ public final class ImportCommand extends BaseCommand {
     if ((follow && verify) || (dryRun && (follow || verify))) {
       throw usageError("--follow, --verify and --dry-run cannot be combined");
     }
-    Predicate<String> topics = matcher("--pattern", pattern);
-    Predicate<String> selected = topics.and(matcher("--exclude", exclude).negate());
-    Predicate<String> groups = matcher("--group-pattern", groupPattern);
+    for (Part part : copy) {
+      if (part != Part.ACLS && part != Part.QUOTAS) {
+        throw usageError("--copy takes acls or quotas, not " + part);
+      }
+      if (skip.contains(part)) {
+        throw usageError("--copy and --skip both name " + part);
+      }
+    }
+    Scope scope =
+        new Scope(
+            matcher("--pattern", pattern).and(matcher("--exclude", exclude).negate()),
+            matcher("--group-pattern", groupPattern)
+                .and(matcher("--exclude-groups", excludeGroups).negate()),
+            Set.copyOf(copy),
+            Set.copyOf(skip));
     kafkaLog = Logger.getLogger("org.apache.kafka");
     kafkaLog.setLevel(Level.OFF);
-    return follow ? runUntilSignal(selected, groups) : run(selected, groups);
+    return follow ? runUntilSignal(scope) : run(scope);
   }
 
   private Predicate<String> matcher(String option, String regex) {
@@ -115,8 +150,7 @@ public final class ImportCommand extends BaseCommand {
     }
   }
 
-  private int run(Predicate<String> topics, Predicate<String> groups)
-      throws IOException, InterruptedException {
+  private int run(Scope scope) throws IOException, InterruptedException {
     ClientSettings settings = broker.settings();
     Endpoint source = Endpoint.source(from, fromConfig, settings.connectTimeoutMs());
     int maxFrameBytes;
@@ -126,13 +160,13 @@ public final class ImportCommand extends BaseCommand {
     }
     Endpoint target = Endpoint.target(settings, broker.tlsServerName());
     Report report = new Report(err(), verify ? "compared" : "copied");
-    try (Sides sides = new Sides(source, target, topics, report)) {
+    try (Sides sides = new Sides(source, target, scope, report)) {
       if (verify) {
-        new Verifier(sides, groups).run();
+        new Verifier(sides).run();
       } else if (follow) {
-        new Importer(sides, groups, maxFrameBytes, false).follow(cutover);
+        new Importer(sides, maxFrameBytes, false).follow(cutover);
       } else {
-        new Importer(sides, groups, maxFrameBytes, dryRun).once();
+        new Importer(sides, maxFrameBytes, dryRun).once();
       }
     } finally {
       report.endProgress();
@@ -146,13 +180,13 @@ public final class ImportCommand extends BaseCommand {
   }
 
   /** A signal is the normal end here, so the exit code is that of the last pass if it finishes. */
-  private int runUntilSignal(Predicate<String> topics, Predicate<String> groups) {
+  private int runUntilSignal(Scope scope) {
     CompletableFuture<Integer> exitCode = new CompletableFuture<>();
     Thread hook = new Thread(() -> awaitLastPass(exitCode), "cutover");
     Runtime.getRuntime().addShutdownHook(hook);
     int code = ExitCode.SOFTWARE;
     try {
-      code = run(topics, groups);
+      code = run(scope);
     } catch (IOException | InterruptedException | RuntimeException e) {
       code = Failures.failed(e, spec.commandLine(), output.isJson());
     } finally {

@@ -15,13 +15,14 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 
 /**
  * Imports in passes. A pass checks what the target holds, aligns its topics, copies the records
- * that were committed when the pass began, and then the group offsets from just before that.
+ * that were committed when the pass began, and then the group offsets from just before that. The
+ * last pass also sets the size limits and copies ACLs and quotas.
  *
  * <p>The target's logs are the only state. What is remembered here just saves repeating work, so an
  * interruption is handled by starting a new pass.
@@ -46,6 +47,7 @@ final class Importer {
   private final Map<String, TopicConfig> configs = new HashMap<>();
   private final Map<TopicPartition, Prefix> prefixes = new HashMap<>();
   private Map<TopicPartition, Extent> previous = Map.of();
+  private boolean reviewIsDue = true;
 
   /** The target's log up to {@code end} is known to be a copy of this leader's. */
   private record Prefix(Uuid sourceId, int leaderEpoch, Uuid targetId, long end) {}
@@ -56,12 +58,12 @@ final class Importer {
     CUTOVER
   }
 
-  Importer(Sides sides, Predicate<String> selectedGroups, int maxFrameBytes, boolean dryRun) {
+  Importer(Sides sides, int maxFrameBytes, boolean dryRun) {
     this.sides = sides;
     this.source = sides.source;
     this.target = sides.target;
     this.report = sides.report;
-    this.groups = new GroupOffsets(source, target, selectedGroups, report);
+    this.groups = new GroupOffsets(source, target, sides.scope.groups(), report);
     this.targetTopics = new TargetTopics(target, report, dryRun);
     this.fetchBytes = Math.min(MAX_FETCH_BYTES, maxFrameBytes / 2);
     this.dryRun = dryRun;
@@ -81,7 +83,10 @@ final class Importer {
       }
       sides.retry(() -> pass(Pass.FOLLOWING), () -> cutover.getCount() > 0, this::onInterruption);
       report.progress(0);
-      report.note("caught up; at the cutover, stop the applications and then press Ctrl-C");
+      report.note(
+          report.hasFindings()
+              ? "caught up, except for the problems above"
+              : "caught up; at the cutover, stop the applications and then press Ctrl-C");
     } while (!cutover.await(PAUSE.toMillis(), TimeUnit.MILLISECONDS));
     review();
     sides.retry(() -> pass(Pass.CUTOVER), () -> false, this::onInterruption);
@@ -89,6 +94,7 @@ final class Importer {
 
   private void review() {
     configs.clear();
+    reviewIsDue = true;
     report.clearFindings();
   }
 
@@ -105,8 +111,8 @@ final class Importer {
     readConfigs(all.values());
     var commits = groups.read(all.keySet());
     // The target first: it cannot then be ahead because of another importer.
-    var onTarget = target.extents(sides.targetPartitions(all.keySet()));
-    var onSource = source.extents(Sides.partitions(all.values()));
+    var onTarget = sides.extents(target, sides.targetPartitions(all.keySet()));
+    var onSource = sides.extents(source, Sides.partitions(all.values()));
     for (Topic topic : healthy(all)) {
       report.attempt(topic.name(), () -> check(topic, onSource, onTarget));
     }
@@ -129,12 +135,56 @@ final class Importer {
         later.keySet().forEach(group -> report.failGroup(group, "it still commits on the source"));
       }
     }
+    if (kind != Pass.FOLLOWING) {
+      targetTopics.limitSizes(healthy(all), configs);
+    }
     var now =
         kind == Pass.FOLLOWING || dryRun
             ? onSource
-            : source.extents(Sides.partitions(all.values()));
+            : sides.extents(source, Sides.partitions(all.values()));
     all.values().forEach(topic -> summarize(kind, topic, onSource, now, ends));
     previous = onSource;
+    if (kind != Pass.FOLLOWING) {
+      checkStarts(healthy(all), now);
+    }
+    if (reviewIsDue) {
+      Mode mode = dryRun ? Mode.DRY_RUN : Mode.COPY;
+      new GroupConfigs(source, target, sides.scope, report).run(groups.types(), mode);
+      // An ACL that was copied early would stay on the target if the source revoked it later.
+      new AccessControl(source, target, sides.scope, report)
+          .run(kind == Pass.FOLLOWING ? Mode.DRY_RUN : mode);
+      reviewIsDue = false;
+    }
+  }
+
+  /** Retention on the target may have deleted records that the source still has. */
+  private void checkStarts(List<Topic> topics, Map<TopicPartition, Extent> onSource)
+      throws IOException {
+    var names = topics.stream().map(Topic::name).collect(Collectors.toSet());
+    var onTarget = sides.extents(target, sides.targetPartitions(names));
+    for (Topic topic : topics) {
+      report.attempt(
+          topic.name(),
+          () -> {
+            for (TopicPartition partition : topic.partitions()) {
+              comparison(partition, onSource, onTarget).checkStart();
+            }
+          });
+    }
+  }
+
+  private Comparison comparison(
+      TopicPartition partition,
+      Map<TopicPartition, Extent> onSource,
+      Map<TopicPartition, Extent> onTarget) {
+    return new Comparison(
+        source,
+        target,
+        partition,
+        extent(onSource, partition),
+        extent(onTarget, partition),
+        Objects.requireNonNull(configs.get(partition.topic())).cleanup(),
+        sides.scope.skips(Scope.Part.EXPIRED));
   }
 
   private List<Topic> healthy(Map<String, Topic> topics) {
@@ -174,13 +224,12 @@ final class Importer {
           "it has %d partitions on the target, but %d on the source"
               .formatted(copy.leaders().size(), topic.leaders().size()));
     }
-    var cleanup = Objects.requireNonNull(configs.get(topic.name())).cleanup();
     for (TopicPartition partition : copy.partitions()) {
       Extent original = extent(onSource, partition);
       Extent copied = extent(onTarget, partition);
       Prefix prefix = prefix(partition, copied.end());
       if (!prefix.equals(prefixes.get(partition)) || copied.end() > original.stable()) {
-        new Comparison(source, target, partition, original, copied, cleanup).checkResumable();
+        comparison(partition, onSource, onTarget).checkResumable();
         prefixes.put(partition, prefix);
       }
     }
@@ -234,6 +283,10 @@ final class Importer {
       Map<TopicPartition, Extent> before,
       Map<TopicPartition, Extent> now,
       Map<TopicPartition, Long> ends) {
+    if (!topic.partitions().stream().allMatch(now::containsKey)) {
+      report.setTopic(topic.name(), topic.leaders().size(), -1);
+      return;
+    }
     long lag = 0;
     boolean growing = false;
     for (TopicPartition partition : topic.partitions()) {

@@ -1,6 +1,7 @@
 package io.minikafka.cli.importer;
 
 import io.minikafka.Counted;
+import io.minikafka.cli.output.Formats;
 import io.minikafka.cli.output.JsonObject;
 import io.minikafka.cli.output.StandardOutput;
 import io.minikafka.cli.output.Table;
@@ -16,6 +17,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /** What an import or verification has done and found. Progress and findings are shown at once. */
 final class Report {
@@ -29,9 +31,14 @@ final class Report {
   private final SortedMap<String, Row> rows = new TreeMap<>();
   private final Set<Finding> findings = new LinkedHashSet<>();
   private final Set<String> failedTopics = new HashSet<>();
+
+  /** The items, as messages name them, whose temporary errors did not end. */
+  private final Set<String> unavailable = new HashSet<>();
+
   private final Set<String> shown = new HashSet<>();
   private long shownNanos = beganNanos;
   private boolean lineIsOpen;
+  private boolean retriesExhausted;
   private long records;
   private long bytes;
   private int groups;
@@ -42,7 +49,7 @@ final class Report {
     long lag;
   }
 
-  /** One of {@code topic} and {@code group} is empty. */
+  /** At most one of {@code topic} and {@code group} is set. */
   private record Finding(String kind, String topic, String group, String problem) {}
 
   interface Step {
@@ -56,23 +63,66 @@ final class Report {
 
   /** Runs a step for one topic. If it fails for good, the other topics continue. */
   void attempt(String topic, Step step) throws IOException {
-    try {
-      step.run();
-    } catch (RetryException | InterruptedIOException e) {
-      throw e;
-    } catch (IOException e) {
-      fail(topic, e);
+    IOException failure = failure("topic " + topic, step);
+    if (failure != null) {
+      fail(topic, failure);
     }
   }
 
   void attemptGroup(String group, Step step) throws IOException {
+    IOException failure = failure("group " + group, step);
+    if (failure != null) {
+      failGroup(group, String.valueOf(failure.getMessage()));
+    }
+  }
+
+  /**
+   * @param kind the {@code finding} of the JSON output
+   */
+  void attemptOther(String kind, String item, Step step) throws IOException {
+    IOException failure = failure(item, step);
+    if (failure != null) {
+      String problem = item + ": " + failure.getMessage();
+      findings.add(new Finding(kind, "", "", problem));
+      note(problem);
+    }
+  }
+
+  /** Returns a failure of the item, and throws one after which the pass is repeated. */
+  private @Nullable IOException failure(String item, Step step) throws IOException {
     try {
-      step.run();
-    } catch (RetryException | InterruptedIOException e) {
+      if (!unavailable.contains(item)) {
+        step.run();
+      }
+      return null;
+    } catch (RetryException e) {
+      if (e.unreachable || e.ofOneItem) {
+        throw e;
+      }
+      if (!retriesExhausted) {
+        throw new RetryException(item, e);
+      }
+      unavailable.add(item);
+      return e;
+    } catch (InterruptedIOException e) {
       throw e;
     } catch (IOException e) {
-      failGroup(group, String.valueOf(e.getMessage()));
+      return e;
     }
+  }
+
+  /** While this is set, a temporary error fails its topic or group instead of the pass. */
+  void setRetriesExhausted(boolean exhausted) {
+    retriesExhausted = exhausted;
+  }
+
+  /** Whether asking for the topic again would only delay the others. */
+  boolean isUnavailable(String topic) {
+    return unavailable.contains("topic " + topic);
+  }
+
+  boolean isGroupUnavailable(String group) {
+    return unavailable.contains("group " + group);
   }
 
   void fail(String topic, IOException why) {
@@ -101,6 +151,7 @@ final class Report {
   void clearFindings() {
     findings.clear();
     failedTopics.clear();
+    unavailable.clear();
   }
 
   boolean hasFindings() {
@@ -126,7 +177,7 @@ final class Report {
   }
 
   /**
-   * @param lag the source's offsets that the target does not have
+   * @param lag the source's offsets that the target does not have; -1 if they are unknown
    */
   void setTopic(String topic, int partitions, long lag) {
     row(topic).partitions = partitions;
@@ -174,7 +225,9 @@ final class Report {
 
   void printText(PrintWriter out, boolean dryRun) {
     Table table = new Table("TOPIC", "PARTITIONS", "RECORDS", "LAG");
-    rows.forEach((topic, row) -> table.row(topic, row.partitions, row.records, row.lag));
+    rows.forEach(
+        (topic, row) ->
+            table.row(topic, row.partitions, row.records, Formats.orDash(row.lag >= 0, row.lag)));
     table.print(out);
     out.println(
         "%s; %s; %s"
@@ -190,7 +243,7 @@ final class Report {
           .put("topic", row.getKey())
           .put("partitionCount", row.getValue().partitions)
           .put("recordCount", row.getValue().records)
-          .put("lagRecords", row.getValue().lag)
+          .putIf(row.getValue().lag >= 0, "lagRecords", row.getValue().lag)
           .print();
     }
     for (Finding finding : findings) {

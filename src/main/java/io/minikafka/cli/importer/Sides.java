@@ -1,16 +1,17 @@
 package io.minikafka.cli.importer;
 
+import io.minikafka.cli.importer.Cluster.Extent;
 import io.minikafka.cli.importer.Cluster.Topic;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.ConnectException;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import java.util.function.Predicate;
 import org.apache.kafka.common.TopicPartition;
 
 /** The source and target of an import, and the retries after an interruption of either. */
@@ -23,16 +24,16 @@ final class Sides implements AutoCloseable {
   final Cluster source;
   final Cluster target;
   final Report report;
-  private final Predicate<String> selected;
+  final Scope scope;
   private final long timeoutNanos;
   private boolean connected;
   private int failures;
   private long firstFailureNanos;
 
-  Sides(Endpoint source, Endpoint target, Predicate<String> selected, Report report) {
+  Sides(Endpoint source, Endpoint target, Scope scope, Report report) {
     this.source = new Cluster(source);
     this.target = new Cluster(target);
-    this.selected = selected;
+    this.scope = scope;
     this.report = report;
     this.timeoutNanos = TimeUnit.MILLISECONDS.toNanos(source.timeoutMs());
   }
@@ -49,7 +50,7 @@ final class Sides implements AutoCloseable {
         throw new IOException(
             "the source and the target are the same broker; check their advertised addresses too");
       }
-      if (selected.test(topic.name()) && !topic.name().equals(TIERED_STORAGE_TOPIC)) {
+      if (scope.topics().test(topic.name()) && !topic.name().equals(TIERED_STORAGE_TOPIC)) {
         topics.put(topic.name(), topic);
       }
     }
@@ -66,9 +67,17 @@ final class Sides implements AutoCloseable {
         target.topics().values().stream().filter(copy -> topics.contains(copy.name())).toList());
   }
 
+  /** Topics whose offsets cannot be read are reported and left out. */
+  Map<TopicPartition, Extent> extents(Cluster side, Collection<TopicPartition> partitions)
+      throws IOException {
+    return side.extents(
+        partitions.stream().filter(one -> !report.isUnavailable(one.topic())).toList(),
+        report::attempt);
+  }
+
   /**
    * Repeats a step on new connections until it succeeds, or has failed without progress for the
-   * timeout.
+   * timeout. If single topics or groups fail for that long, it runs once more without them.
    *
    * @param forever whether to ignore the timeout, once both sides have been reached
    * @param onFailure runs before each retry
@@ -78,6 +87,7 @@ final class Sides implements AutoCloseable {
       try {
         step.run();
         onProgress();
+        report.setRetriesExhausted(false);
         return;
       } catch (RetryException e) {
         close();
@@ -98,7 +108,9 @@ final class Sides implements AutoCloseable {
         report.say(e.getMessage() + "; retrying");
       }
     }
-    if (!forever && System.nanoTime() - firstFailureNanos >= timeoutNanos) {
+    boolean timedOut = System.nanoTime() - firstFailureNanos >= timeoutNanos;
+    report.setRetriesExhausted(timedOut && e.ofOneItem);
+    if (timedOut && !forever && !e.ofOneItem) {
       String message =
           e.getMessage()
               + (connected ? "; run again to continue" : "; check the address, TLS and SASL");

@@ -10,9 +10,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Future;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.AlterConfigsOptions;
-import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.CreatePartitionsOptions;
 import org.apache.kafka.clients.admin.CreateTopicsOptions;
 import org.apache.kafka.clients.admin.NewPartitions;
@@ -43,7 +43,7 @@ final class TargetTopics {
       Map<String, NewPartitions> smaller = new HashMap<>();
       Map<String, Applied> changed = new HashMap<>();
       for (Topic topic : some) {
-        var config = Objects.requireNonNull(configs.get(topic.name())).copied();
+        var config = Objects.requireNonNull(configs.get(topic.name())).whileCopying();
         int count = topic.leaders().size();
         Topic copy = target.topics().get(topic.name());
         if (copy == null) {
@@ -71,16 +71,45 @@ final class TargetTopics {
     }
   }
 
+  /** Ends the suspension of size retention, with limits that keep everything that was copied. */
+  void limitSizes(Collection<Topic> topics, Map<String, TopicConfig> configs) throws IOException {
+    SizeRetention retention = new SizeRetention(target);
+    Map<String, Applied> limits = new HashMap<>();
+    for (Topic topic : topics) {
+      String name = topic.name();
+      long original = Objects.requireNonNull(configs.get(name)).cleanup().retentionBytes();
+      if (original < 0) {
+        continue;
+      }
+      if (dryRun) {
+        report.note("topic %s: retention.bytes is raised if the copy exceeds it".formatted(name));
+        continue;
+      }
+      report.attempt(
+          name,
+          () -> {
+            long limit = SizeRetention.limit(original, retention.heldBytes(name));
+            var config = Map.of(TopicConfig.RETENTION_BYTES, String.valueOf(limit));
+            limits.put(name, new Applied(target.topic(name).id(), config));
+            // If the pass is repeated, it must suspend the limit again.
+            applied.remove(name);
+            if (limit > original) {
+              report.note(
+                  "topic %s: retention.bytes is raised from %d to %d to keep all records"
+                      .formatted(name, original, limit));
+            }
+          });
+    }
+    for (List<String> some : Cluster.chunks(limits.keySet(), Cluster.NAMES_PER_REQUEST)) {
+      configure(some.stream().collect(Collectors.toMap(name -> name, limits::get)));
+    }
+  }
+
   private void configure(Map<String, Applied> changed) throws IOException {
     Map<ConfigResource, Collection<AlterConfigOp>> changes = new HashMap<>();
     changed.forEach(
         (topic, wanted) ->
-            changes.put(
-                TopicConfig.resource(topic),
-                wanted.config.entrySet().stream()
-                    .map(entry -> new ConfigEntry(entry.getKey(), entry.getValue()))
-                    .map(entry -> new AlterConfigOp(entry, AlterConfigOp.OpType.SET))
-                    .toList()));
+            changes.put(TopicConfig.resource(topic), TopicConfig.operations(wanted.config)));
     var options = new AlterConfigsOptions().validateOnly(dryRun);
     for (var result :
         target.admin().incrementalAlterConfigs(changes, options).values().entrySet()) {
@@ -88,7 +117,7 @@ final class TargetTopics {
       report.attempt(
           topic,
           () -> {
-            target.get(result.getValue());
+            target.get("cannot set its configs", result.getValue());
             applied.put(topic, Objects.requireNonNull(changed.get(topic)));
           });
     }

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.common.config.ConfigResource;
@@ -21,7 +22,7 @@ import org.apache.kafka.common.config.ConfigResource;
 record TopicConfig(Map<String, String> copied, List<String> ignored) {
   private static final String CLEANUP_POLICY = "cleanup.policy";
   private static final String RETENTION_MS = "retention.ms";
-  private static final String RETENTION_BYTES = "retention.bytes";
+  static final String RETENTION_BYTES = "retention.bytes";
 
   /** They decide what is accepted and kept, so the source broker's defaults are copied too. */
   private static final Set<String> ALWAYS =
@@ -61,7 +62,10 @@ record TopicConfig(Map<String, String> copied, List<String> ignored) {
           cluster.admin().describeConfigs(some.stream().map(TopicConfig::resource).toList());
       for (var result : results.values().entrySet()) {
         String topic = result.getKey().name();
-        report.attempt(topic, () -> configs.put(topic, of(cluster.get(result.getValue()))));
+        report.attempt(
+            topic,
+            () ->
+                configs.put(topic, of(cluster.get("cannot read its configs", result.getValue()))));
       }
     }
     return configs;
@@ -69,6 +73,13 @@ record TopicConfig(Map<String, String> copied, List<String> ignored) {
 
   static ConfigResource resource(String topic) {
     return new ConfigResource(ConfigResource.Type.TOPIC, topic);
+  }
+
+  static List<AlterConfigOp> operations(Map<String, String> values) {
+    return values.entrySet().stream()
+        .map(entry -> new ConfigEntry(entry.getKey(), entry.getValue()))
+        .map(entry -> new AlterConfigOp(entry, AlterConfigOp.OpType.SET))
+        .toList();
   }
 
   private static TopicConfig of(Config config) {
@@ -85,6 +96,15 @@ record TopicConfig(Map<String, String> copied, List<String> ignored) {
       }
     }
     return new TopicConfig(copied, ignored.stream().sorted().toList());
+  }
+
+  /** No size limit applies until the copy's size is known. */
+  Map<String, String> whileCopying() {
+    Map<String, String> config = new TreeMap<>(copied);
+    if (cleanup().retentionBytes() >= 0) {
+      config.put(RETENTION_BYTES, "-1");
+    }
+    return config;
   }
 
   Cleanup cleanup() {

@@ -2,6 +2,7 @@ package io.minikafka.cli.importer;
 
 import io.minikafka.cli.importer.Cluster.Extent;
 import io.minikafka.cli.importer.Cluster.Topic;
+import io.minikafka.cli.importer.TopicConfig.Cleanup;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
@@ -9,10 +10,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.Predicate;
 import org.apache.kafka.common.TopicPartition;
 
-/** Compares topics, records and group offsets on both sides, and changes nothing. */
+/** Compares topics, records, groups and access control on both sides, and changes nothing. */
 final class Verifier {
   private final Sides sides;
   private final Report report;
@@ -24,10 +24,10 @@ final class Verifier {
 
   private long offsetsLeft;
 
-  Verifier(Sides sides, Predicate<String> selectedGroups) {
+  Verifier(Sides sides) {
     this.sides = sides;
     this.report = sides.report;
-    this.groups = new GroupOffsets(sides.source, sides.target, selectedGroups, report);
+    this.groups = new GroupOffsets(sides.source, sides.target, sides.scope.groups(), report);
   }
 
   void run() throws IOException {
@@ -42,27 +42,30 @@ final class Verifier {
     }
     offsetsLeft = 0;
     sides
-        .source
-        .extents(Sides.partitions(all.values()))
+        .extents(sides.source, Sides.partitions(all.values()))
         .forEach(
             (partition, extent) ->
                 offsetsLeft += ends.containsKey(partition) ? 0 : extent.end() - extent.start());
+    SizeRetention retention = new SizeRetention(sides.target);
     for (Topic topic : all.values()) {
       if (!topics.contains(topic.name())) {
-        report.attempt(topic.name(), () -> verify(topic));
+        report.attempt(topic.name(), () -> verify(topic, retention));
         topics.add(topic.name());
       }
     }
     // Read last, because comparing the records takes long enough for the source to move on.
-    var onSource = sides.source.extents(Sides.partitions(all.values()));
+    var onSource = sides.extents(sides.source, Sides.partitions(all.values()));
     all.values().forEach(topic -> verifyEnds(topic, onSource));
     var commits = groups.read(all.keySet());
     GroupOffsets.limit(commits, ends);
     groups.verify(commits);
     report.setGroups(commits.size());
+    new GroupConfigs(sides.source, sides.target, sides.scope, report)
+        .run(groups.types(), Mode.VERIFY);
+    new AccessControl(sides.source, sides.target, sides.scope, report).run(Mode.VERIFY);
   }
 
-  private void verify(Topic topic) throws IOException {
+  private void verify(Topic topic, SizeRetention retention) throws IOException {
     Topic copy = sides.target.topics().get(topic.name());
     if (copy == null || copy.leaders().size() != topic.leaders().size()) {
       throw new IOException(
@@ -76,9 +79,17 @@ final class Verifier {
     if (original == null || copied == null) {
       return;
     }
-    if (!original.cleanup().equals(copied.cleanup())) {
-      throw new IOException("its cleanup.policy or retention differs on the target");
+    Cleanup wanted = original.cleanup();
+    Cleanup actual = copied.cleanup();
+    boolean raised =
+        wanted.retentionBytes() >= 0 && actual.retentionBytes() > wanted.retentionBytes();
+    if (wanted.compacts() != actual.compacts()
+        || wanted.retentionMs() != actual.retentionMs()
+        || (wanted.retentionBytes() != actual.retentionBytes() && !raised)) {
+      throw new IOException(
+          "its cleanup.policy or retention differs on the target; run the import again");
     }
+    boolean skipsExpired = sides.scope.skips(Scope.Part.EXPIRED);
     var onTarget = sides.target.extents(topic.partitions());
     var onSource = sides.source.extents(topic.partitions());
     for (TopicPartition partition : topic.partitions()) {
@@ -86,7 +97,7 @@ final class Verifier {
         Extent from = Objects.requireNonNull(onSource.get(partition));
         Extent to = Objects.requireNonNull(onTarget.get(partition));
         long after = offsetsLeft - (from.end() - from.start());
-        new Comparison(sides.source, sides.target, partition, from, to, original.cleanup())
+        new Comparison(sides.source, sides.target, partition, from, to, wanted, skipsExpired)
             .compareFrom(
                 0,
                 bytes -> {
@@ -98,9 +109,19 @@ final class Verifier {
         sides.onProgress();
       }
     }
+    // Retention may not have run yet.
+    if (actual.retentionBytes() >= 0
+        && retention.heldBytes(topic.name()) > actual.retentionBytes()) {
+      throw new IOException(
+          "it exceeds its retention.bytes on the target, which is about to delete records; run the import again");
+    }
   }
 
   private void verifyEnds(Topic topic, Map<TopicPartition, Extent> onSource) {
+    if (!topic.partitions().stream().allMatch(onSource::containsKey)) {
+      report.setTopic(topic.name(), topic.leaders().size(), -1);
+      return;
+    }
     long lag = 0;
     for (TopicPartition partition : topic.partitions()) {
       Extent original = Objects.requireNonNull(onSource.get(partition));
