@@ -11,11 +11,16 @@ import io.minikafka.frontend.kafka.DataRequests;
 import io.minikafka.frontend.kafka.KafkaWire;
 import io.minikafka.it.BrokerProcess;
 import io.minikafka.kafkabatch.ImportRange;
+import io.minikafka.result.Result;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.stream.Stream;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.protocol.types.RawTaggedField;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -75,6 +80,70 @@ class ImportSecurityIT {
     }
   }
 
+  @Test
+  void aclsQuotasAndUsersAreCopiedListedOrSkipped() throws Exception {
+    try (EmbeddedBroker source = secured("source", TestAcls.PASSWORD);
+        EmbeddedBroker target = secured("target", TestAcls.PASSWORD);
+        EmbeddedBroker open = EmbeddedBroker.start(dir.resolve("open"))) {
+      source.createTopic("t", 1, "retention.bytes", "100");
+      try (KafkaWire wire = TestAcls.kafkaLogin(source.port(), "admin")) {
+        wire.call(
+            new DataRequests("t", Uuid.ZERO_UUID).produce(-1, DataRequests.batch("none", "a")), 11);
+      }
+      var security = source.controls().security();
+      TestAcls.done(security.users().create(Caller.BROKER, "bob", "x", false).join());
+      var rate = new Quotas.Change(Optional.of("bob"), OptionalLong.of(5000), OptionalLong.empty());
+      TestAcls.done(security.quotas().alter(Caller.BROKER, rate, false).join());
+      TestAcls.set(
+          security,
+          "allow alice read topic t",
+          "allow alice describe-configs topic t",
+          "allow CN=web write topic t...",
+          "allow bob read topic other",
+          "deny bob write topic other ::1");
+      grant(target, Stream.of("all topic t"));
+
+      // Neither side lets alice describe the cluster.
+      run("alice", source, target)
+          .expect(1, "cannot list the acls", "cannot list the quotas", "cannot list the users");
+      run("alice", source, target, "--skip", "acls,quotas,users").expect(0, "raised from 100");
+      run("admin", source, open, "--skip", "quotas,users")
+          .expect(1, "cannot compare the source's 4 ACLs", "1 problem");
+      run("admin", source, target)
+          .expect(
+              1, "lacks 4 ACLs", "producer_byte_rate of user bob", "create' for bob\n", "CN=web");
+      run("admin", source, target, "--copy", "acls,quotas", "--dry-run").expect(1, "1 problem");
+      run("admin", source, target, "--copy", "acls,quotas", "--verify").expect(1, "3 problems");
+      run("admin", source, target, "--copy", "acls,quotas", "--skip", "users").expect(0);
+      run("admin", source, target, "--verify").expect(1, "1 problem");
+
+      var copy = target.controls().security();
+      assertEquals(security.quotas().list(), copy.quotas().list());
+      assertEquals(5, TestAcls.done(copy.authorizer()).list().size());
+      TestAcls.done(copy.users().create(Caller.BROKER, "bob", "y", false).join());
+      run("admin", source, target, "--verify").expect(0);
+    }
+  }
+
+  private ImportRun run(String user, EmbeddedBroker from, EmbeddedBroker to, String... options)
+      throws IOException {
+    String login =
+        """
+        consumer.security.protocol=SASL_PLAINTEXT
+        consumer.sasl.mechanism=SCRAM-SHA-256
+        consumer.sasl.jaas.config=org.apache.kafka.common.security.scram.ScramLoginModule \\
+          required username="%s" password="%s";
+        """
+            .formatted(user, TestAcls.PASSWORD);
+    Path file = Files.writeString(dir.resolve("login"), login);
+    List<String> words = new ArrayList<>(List.of("--pattern", "t", "--from-config", "" + file));
+    if (to.controls().security().authorizer() instanceof Result.Done) {
+      words.addAll(List.of("--user", user, "--password-file", "" + dir.resolve("password")));
+    }
+    words.addAll(List.of(options));
+    return new ImportRun(from.address(), to.address(), words.toArray(String[]::new));
+  }
+
   /** Continues an embedded broker's directory in a process, which can speak TLS. */
   private BrokerProcess withTls(String name, TestCertificate server) throws Exception {
     return BrokerProcess.launch(
@@ -121,7 +190,7 @@ class ImportSecurityIT {
       Path file = dir.resolve("client.properties");
       Path password = Files.writeString(dir.resolve("odd"), ODD_PASSWORD);
       String[] options =
-          "--timeout 20 --from-config %s --ca-file %s --user alice --password-file %s"
+          "--timeout 20 --skip acls,quotas,users --from-config %s --ca-file %s --user alice --password-file %s"
               .formatted(file, ca.cert(), password)
               .split(" ", -1);
 

@@ -6,10 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.FreePorts;
+import io.minikafka.PartitionId;
 import io.minikafka.app.EmbeddedBroker;
 import io.minikafka.frontend.kafka.DataRequests;
 import io.minikafka.frontend.kafka.KafkaWire;
 import io.minikafka.kafkabatch.ImportRange;
+import io.minikafka.log.file.LogFiles;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -17,6 +19,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
@@ -30,6 +33,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
 import org.apache.kafka.common.protocol.Errors;
@@ -430,6 +434,155 @@ class ImportTest {
     assertSame(added, "0..1", 1);
     assertSame(later, "0..1", 1);
     assertEquals(3, committed().offset());
+  }
+
+  /** One batch for each record, as from a producer that does not linger. */
+  private void writeSingly(int count) throws Exception {
+    try (var producer = source.producer("batch.size", "0")) {
+      for (int i = 0; i < count; i++) {
+        var _ = producer.send(new ProducerRecord<>(topic, new byte[20]));
+      }
+    }
+  }
+
+  @Test
+  void aSizeLimitIsRaisedToKeepWhatTheSourceHolds() throws Exception {
+    source.createTopic(topic, 1, "flush.policy", "none");
+    source.createTopic(topic + "-fits", 1, "retention.bytes", "1000000");
+    write(source, new TopicPartition(topic + "-fits", 0), "a=1");
+    writeSingly(300);
+    // The source's records stay, because they are in its active segment.
+    configure(sourceAdmin, "retention.bytes", "30000");
+    target.createTopic(topic, 1, "segment.bytes", "4096");
+
+    run("--dry-run").expect(0, "retention.bytes is raised if the copy exceeds it");
+    try (ImportRun follower = run("--follow")) {
+      await(follower, () -> follower.toString().contains("caught up"));
+      run("--verify").expect(1, "retention differs on the target");
+      follower.close();
+      follower.expect(0, topic + ": retention.bytes is raised from 30000 to 1048576");
+      assertFalse(follower.toString().contains("-fits: retention"));
+    }
+    assertSame(first, "0..300", 300);
+    run("--verify").expect(0);
+
+    configure(targetAdmin, "retention.bytes", "30000");
+    await("retention", () -> !read(target, first).getFirst().startsWith("0.."));
+    run("--verify").expect(1, "only on the source at offset 0");
+    run("--skip", "expired").expect(1, "only on the source at offset 0");
+  }
+
+  @Test
+  void verifyFailsBeforeSizeRetentionHasRun() throws Exception {
+    source.createTopic(topic, 1, "retention.bytes", "100");
+    write(source, first, "a=1");
+    run().expect(0);
+    configure(targetAdmin, "retention.bytes", "100");
+    run("--verify").expect(1, "exceeds its retention.bytes on the target");
+  }
+
+  @Test
+  void recordsThatExpiredOnlyOnTheTargetMustBeSkippedExplicitly() throws Exception {
+    source.createTopic(topic, 1, "retention.ms", "86400000");
+    write(source, first, "a=1");
+    write(source, first, "b=2");
+    run().expect(0);
+    deleteBefore(targetAdmin, first, 1);
+    write(source, first, "c=3");
+    run().expect(1, "only on the source at offset 0", "--skip expired", topic + " 1 1 0");
+    run("--verify").expect(1, "only on the source at offset 0", "--skip expired");
+    run("--skip", "expired").expect(0);
+    run("--verify", "--skip", "expired").expect(0);
+  }
+
+  @Test
+  void aLostKeyIsNotHiddenByAnotherWithTheSameHashCode() throws Exception {
+    assertEquals(UTF_8.encode("aA").hashCode(), UTF_8.encode("BB").hashCode());
+    source.createTopic(topic, 1, "cleanup.policy", "compact,delete");
+    write(source, first, "aA=1");
+    write(source, first, "BB=1");
+    run().expect(0);
+    deleteBefore(targetAdmin, first, 1);
+    run("--verify").expect(1, "only on the source at offset 0");
+  }
+
+  @Test
+  void aShareGroupKeepsItsWaitingRecordsAndConfigs() throws Exception {
+    source.createTopic(topic, 1);
+    write(source, first, "a=1", "b=2", "c=3", "d=4");
+    sourceAdmin.alterShareGroupOffsets(group, Map.of(first, 1L)).all().get();
+    var resource = new ConfigResource(ConfigResource.Type.GROUP, group);
+    var limit = TopicConfig.operations(Map.of("share.delivery.count.limit", "9"));
+    var unstarted = new ConfigResource(ConfigResource.Type.GROUP, group + "-unstarted");
+    sourceAdmin.incrementalAlterConfigs(Map.of(resource, limit, unstarted, limit)).all().get();
+
+    run("--exclude-groups", group + ".*").expect(0, "0 groups");
+    run("--verify")
+        .expect(1, "lacks its start at offset 1", "-unstarted: share.delivery.count.limit is 5");
+    run("--skip", "group-configs").expect(0, "1 group");
+    run("--verify").expect(1, group + ": share.delivery.count.limit is 5 on the target, but 9");
+    run().expect(0);
+    run("--verify").expect(0);
+
+    // The group's start is now before the log, and it has none in the new partition.
+    deleteBefore(sourceAdmin, first, 2);
+    sourceAdmin.createPartitions(Map.of(topic, NewPartitions.increaseTo(2))).all().get();
+    write(source, new TopicPartition(topic, 1), "e=5");
+    run().expect(0);
+    run().expect(0);
+    run("--verify").expect(0);
+    assertEquals(
+        List.of("c", "d", "e"),
+        ShareWorker.accept(target.address(), group, topic, all -> all.size() == 3).stream()
+            .map(record -> new String(record.key(), UTF_8))
+            .sorted()
+            .toList());
+    run().expect(1, group + ": it is further on the target");
+  }
+
+  @Test
+  void anOfflinePartitionOrAnUnusableGroupDoesNotStopTheOthers() throws Exception {
+    Path data = dir.resolve(topic);
+    var other = new TopicPartition(topic + "-other", 0);
+    try (EmbeddedBroker own = EmbeddedBroker.start(data)) {
+      UUID id = own.createTopic(topic, 1);
+      own.createTopic(other.topic(), 1);
+      write(own, first, "a=1");
+      write(own, other, "b=2");
+      try (Admin admin = own.admin()) {
+        for (String name : List.of(group, group + "-taken")) {
+          admin
+              .alterConsumerGroupOffsets(name, Map.of(other, new OffsetAndMetadata(1)))
+              .all()
+              .get();
+        }
+      }
+      own.stop();
+      own.failToOpen(LogFiles.log(LogFiles.partition(data, new PartitionId(id, 0)), 0));
+      own.restart();
+      target.createTopic(other.topic(), 1);
+      targetAdmin.alterShareGroupOffsets(group + "-taken", Map.of(other, 0L)).all().get();
+
+      new ImportRun(own.address(), target.address(), "--timeout", "2")
+          .expect(1, "topic " + topic + ": ", "group " + group + "-taken: ", "2 problems");
+      assertEquals(read(own, other), read(target, other));
+      var commits = targetAdmin.listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata();
+      assertEquals(1, commits.get().get(other).offset());
+    }
+  }
+
+  @Test
+  void aBatchThatIsTooLargeFailsOnlyItsTopic() throws Exception {
+    source.createTopic(topic, 1);
+    source.createTopic(topic + "-small", 1);
+    write(source, first, "a=" + "x".repeat(3 << 20));
+    write(source, new TopicPartition(topic + "-small", 0), "a=1");
+    try (EmbeddedBroker small =
+        EmbeddedBroker.start(
+            dir.resolve(topic), "net.max-frame-bytes", "2MiB", "log.max-message-bytes", "1MiB")) {
+      new ImportRun(source.address(), small.address(), "--pattern", topic + ".*")
+          .expect(1, "cannot copy " + first, topic + "-small 1 1 0", "1 problem");
+    }
   }
 
   @Test

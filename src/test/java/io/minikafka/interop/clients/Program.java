@@ -51,6 +51,12 @@ record Program(List<String> command) {
         "org.apache.kafka.connect.cli.ConnectDistributed");
   }
 
+  static Program mirrorMaker() throws IOException, InterruptedException {
+    return jvm(
+        KafkaInstallation.resolve(SOURCES.resolve("mirror/pom.xml")),
+        "org.apache.kafka.connect.mirror.MirrorMaker");
+  }
+
   /** Compiles a main class into {@code classes}, against the pom.xml in its directory. */
   static Program compile(String directory, String mainClass, Path classes)
       throws IOException, InterruptedException {
