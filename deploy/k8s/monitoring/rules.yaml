@@ -221,6 +221,14 @@ spec:
           annotations:
             summary: Some data has no copy on a running storage node.
             runbook: docs/MONITORING.md#minikafkadataunavailable
+        - alert: MinikafkaCorruptCopy
+          expr: max by (namespace, cluster_id) (minikafka_cluster_corrupt_ledgers) > 0
+          for: 10m
+          labels:
+            severity: critical
+          annotations:
+            summary: A bad copy on a storage node has not been repaired.
+            runbook: docs/MONITORING.md#minikafkacorruptcopy
         - alert: MinikafkaSnapshotOld
           expr: minikafka_cluster_snapshot_age_seconds > 3600 and ignoring (cluster_id) increase(minikafka_produced_bytes_total[1h]) > 0
           for: 15m

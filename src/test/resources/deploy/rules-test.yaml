@@ -232,6 +232,14 @@ tests:
         exp_samples: [{labels: '{cluster_id="broken"}', value: 1}]
   - interval: 1m
     input_series:
+      - {series: 'minikafka_cluster_corrupt_ledgers{cluster_id="healthy"}', values: 0x55 1x4}
+      - {series: 'minikafka_cluster_corrupt_ledgers{cluster_id="broken"}', values: 1x60}
+    promql_expr_test:
+      - expr: count by (cluster_id) (ALERTS{alertname="MinikafkaCorruptCopy",alertstate="firing"})
+        eval_time: 1h
+        exp_samples: [{labels: '{cluster_id="broken"}', value: 1}]
+  - interval: 1m
+    input_series:
       - {series: 'minikafka_cluster_snapshot_age_seconds{instance="idle",cluster_id="healthy"}', values: 3600+60x60}
       - {series: 'minikafka_produced_bytes_total{instance="idle"}', values: 5x60}
       - {series: 'minikafka_cluster_snapshot_age_seconds{instance="busy",cluster_id="broken"}', values: 3600+60x60}

@@ -41,10 +41,7 @@ public record ClusterGauges(
     meters.gauge(MeterNames.CLUSTER_LAG, () -> self.get().lagMs() / 1000.0, clusterId);
     meters.gauge(
         MeterNames.CLUSTER_STANDBYS,
-        () ->
-            value(
-                latest.get().filter(status -> status.connected().isPresent()),
-                ClusterStatus::readyStandbys),
+        whileConnected(ClusterStatus::readyStandbys),
         clusterId);
     meters.gauge(
         MeterNames.CLUSTER_FAILOVERS,
@@ -72,8 +69,16 @@ public record ClusterGauges(
         clusterId);
     meters.gauge(
         MeterNames.CLUSTER_UNAVAILABLE_LEDGERS, storage(s -> s.unavailable().ledgers()), clusterId);
+    meters.gauge(
+        MeterNames.CLUSTER_CORRUPT_LEDGERS,
+        whileConnected(status -> status.corruptLedgers().size()),
+        clusterId);
     meters.gauge(MeterNames.CLUSTER_USABLE_BYTES, space(Capacity::freeBytes), clusterId);
     meters.gauge(MeterNames.CLUSTER_CAPACITY_BYTES, space(Capacity::totalBytes), clusterId);
+  }
+
+  private DoubleSupplier whileConnected(ToLongFunction<ClusterStatus> field) {
+    return () -> value(latest.get().filter(status -> status.connected().isPresent()), field);
   }
 
   private DoubleSupplier storage(ToLongFunction<StorageStatus> field) {

@@ -375,13 +375,19 @@ public enum MeterNames {
       "",
       "Ledgers without a complete copy on the running nodes.",
       "cluster_id"),
+  CLUSTER_CORRUPT_LEDGERS(
+      "cluster.corrupt.ledgers",
+      Kind.GAUGE,
+      "",
+      "Ledgers with a corrupt or missing copy that has been found and not repaired.",
+      "cluster_id"),
   CLUSTER_USABLE_BYTES(
       "cluster.usable", Kind.GAUGE, "bytes", "Bytes that producers can still write.", "cluster_id"),
   CLUSTER_CAPACITY_BYTES(
       "cluster.capacity",
       Kind.GAUGE,
       "bytes",
-      "Size of the writable volumes, divided by the number of copies.",
+      "Bytes that an empty cluster could store and still repair the loss of any one node.",
       "cluster_id"),
 
   ALLOCATED_BYTES(
