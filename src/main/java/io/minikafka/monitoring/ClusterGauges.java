@@ -40,9 +40,7 @@ public record ClusterGauges(
     }
     meters.gauge(MeterNames.CLUSTER_LAG, () -> self.get().lagMs() / 1000.0, clusterId);
     meters.gauge(
-        MeterNames.CLUSTER_STANDBYS,
-        whileConnected(ClusterStatus::readyStandbys),
-        clusterId);
+        MeterNames.CLUSTER_STANDBYS, whileConnected(ClusterStatus::readyStandbys), clusterId);
     meters.gauge(
         MeterNames.CLUSTER_FAILOVERS,
         () -> value(connected(), ClusterStatus.Connected::failovers),

@@ -53,8 +53,8 @@ class ClusterChaosIT {
   private static final String ONLY = System.getProperty("faults.only", "");
   private static final boolean TLS = Boolean.parseBoolean(System.getProperty("tls", "true"));
 
-  /** A storage node turns read-only at this usage. */
-  private static final int READ_ONLY_PERCENT = 95;
+  /** Well above the 85% that a repair may reach, and below where a node turns read-only. */
+  private static final int MAX_USED_PERCENT = 95;
 
   private static final int CORRUPT_ONE_IN = 100;
 
@@ -100,7 +100,7 @@ class ClusterChaosIT {
       log("%s", workload.verify());
     }
     cluster.operator(leader).run(0, "log verify");
-    assertTrue(cluster.fullestPercent() < READ_ONLY_PERCENT, cluster.fullestPercent() + "% full");
+    assertTrue(cluster.fullestPercent() < MAX_USED_PERCENT, cluster.fullestPercent() + "% full");
     log(
         "seed %d, TLS %s, %d faults in %d s, %d broker exits, volumes up to %d%% full; %s %s %s",
         SEED,

@@ -52,7 +52,14 @@ class StoredStorageNodesIT {
 
     Operator operator = new Operator("127.0.0.1:" + httpPort);
     Process consume =
-        new ProcessBuilder(Node.launcher(), "consume", "numbers", "--broker", "127.0.0.1:" + port, "--from", "beginning")
+        new ProcessBuilder(
+                Node.launcher(),
+                "consume",
+                "numbers",
+                "--broker",
+                "127.0.0.1:" + port,
+                "--from",
+                "beginning")
             .redirectError(Redirect.INHERIT)
             .start();
     assertEquals(

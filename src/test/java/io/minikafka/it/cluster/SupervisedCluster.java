@@ -240,7 +240,9 @@ final class SupervisedCluster implements AutoCloseable {
   /** ZooKeeper's leader, if every storage node follows it, is registered and has all its data. */
   Optional<Node> zooKeeperLeader() throws IOException {
     for (Node node : storage()) {
-      if (!node.output().contains(refilling.contains(node) ? "Refilled" : " serves: ")) {
+      String output = node.output();
+      boolean refilled = output.contains("this node has all its data");
+      if (!output.contains(" serves: ") || (refilling.contains(node) && !refilled)) {
         return Optional.empty();
       }
       refilling.remove(node);
