@@ -3,22 +3,26 @@ package io.minikafka.it.cluster;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.minikafka.admin.v1.ClusterServiceDescribeResponse;
 import io.minikafka.admin.v1.StorageNodeState;
 import io.minikafka.it.cluster.TestCluster.Broker;
 import java.io.File;
-import java.nio.file.Files;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -27,7 +31,6 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
@@ -42,14 +45,9 @@ class ClusterSpaceIT {
   private static final int RECORDS = 128;
 
   @TempDir Path root;
-  private final List<Path> mounts = new ArrayList<>();
-
-  @AfterEach
-  void unmount() throws Exception {
-    for (Path mount : mounts) {
-      run("umount", "-l", mount.toString());
-    }
-  }
+  private final List<Volume> volumes = new ArrayList<>();
+  private final List<Broker> brokers = new ArrayList<>();
+  private int peakPercent;
 
   @Test
   void retentionCompactionAndTopicDeletionFreeSpace() throws Exception {
@@ -114,14 +112,8 @@ class ClusterSpaceIT {
   /** No snapshot or compaction is due by its interval here; only the lack of space starts them. */
   @Test
   void fullStorageRefusesOnlyProducersAndRecoversAfterADeletion() throws Exception {
-    for (int id = 1; id <= 3; id++) {
-      Path volume = Files.createDirectory(root.resolve("storage" + id));
-      assumeTrue(
-          run("mount", "-t", "tmpfs", "-o", "size=320m", "tmpfs", volume.toString()) == 0,
-          "may not mount a tmpfs");
-      mounts.add(volume);
-    }
     try (TestCluster cluster = new TestCluster(root).patient()) {
+      mount(cluster, 3, 320);
       bootstrap(
           cluster,
           "-Dbookie.logSizeLimit=" + 8 * MIB,
@@ -166,31 +158,239 @@ class ClusterSpaceIT {
     }
   }
 
+  @Test
+  void fullStorageRefusesWritesEarlyEnoughToSurviveLeaderCrashesAndALostNode() throws Exception {
+    try (TestCluster cluster = new TestCluster(root).patient().smallVolumes()) {
+      startOnSmallVolumes(cluster);
+      int filled = fill(cluster);
+      int before = usedPercentInAll();
+      for (int i = 0; i < 4; i++) {
+        // Longer than a leader lives here.
+        failOver("-Dminikafka.cluster.delete-delay-ms=300000");
+        System.out.printf("after a takeover: %s%%%n", usedPercents());
+        assertTrue(usedPercentInAll() <= before + 12, before + " then " + usedPercents());
+      }
+
+      cluster.storage().getFirst().kill();
+      awaitStatus("the loss", status -> status.getUnderReplicated().getLedgerCount() > 0);
+      awaitStatus(
+          "the repair",
+          status ->
+              status.hasUnderReplicated() && status.getUnderReplicated().getLedgerCount() == 0);
+      System.out.printf("after the repair: %s%%%n", usedPercents());
+      assertTrue(peakPercent <= 85, "peak: " + peakPercent);
+      failOver();
+      assertServesAndDeletes(cluster, filled);
+    }
+  }
+
+  @Test
+  void largerNodesTakeTheNewData() throws Exception {
+    try (TestCluster cluster = new TestCluster(root).patient().smallVolumes()) {
+      startOnSmallVolumes(cluster);
+      int filled = fill(cluster);
+      System.out.printf("three nodes: %s%%%n", usedPercents());
+      mount(cluster, 2, 512);
+      cluster.addStorage().start().awaitOutput(" serves: ");
+      cluster.addStorage().start().awaitOutput(" serves: ");
+      awaitStatus("more space", status -> status.getUsableBytes() > 64 * MIB);
+      int more = fillTopic(cluster, filled) - filled;
+      System.out.printf("five nodes: %s%% after %d MiB more%n", usedPercents(), more / 4);
+      assertTrue(more > filled, "only " + more + " more records fit");
+      assertTrue(peakPercent <= 85, "peak: " + peakPercent);
+    }
+  }
+
+  /** Set {@code -Dit.previous.launcher} to the launcher of release 0.3.0. */
+  @Test
+  @EnabledIfSystemProperty(named = "it.previous.launcher", matches = ".+")
+  void nodesThatTheReleaseHasFilledServeAndDeleteAfterAnUpgrade() throws Exception {
+    try (TestCluster cluster = new TestCluster(root).patient().smallVolumes()) {
+      cluster.useLauncher(System.getProperty("it.previous.launcher"));
+      startOnSmallVolumes(cluster);
+      int filled = fill(cluster);
+      int emptiest = usedPercents().indexOf(Collections.min(usedPercents()));
+      cluster.storage().get(emptiest).kill();
+      Node.await(
+          "a read-only node",
+          () -> {
+            for (Node node : cluster.storage()) {
+              if (node.output().contains("is read-only")) {
+                return true;
+              }
+            }
+            return false;
+          });
+      System.out.printf("filled by the release: %s%%%n", usedPercents());
+
+      brokers.forEach(broker -> broker.node().kill());
+      cluster.storage().forEach(Node::kill);
+      for (Node node : cluster.storage()) {
+        if (!node.equals(cluster.storage().get(emptiest))) {
+          node.useLauncher(Node.launcher()).start();
+        }
+      }
+      brokers.getFirst().node().useLauncher(Node.launcher()).start().awaitOutput(" serves: ");
+      System.out.printf("after the upgrade: %s%%%n", usedPercents());
+      assertFalse(operator().status().getHealthy());
+      assertServesAndDeletes(cluster, filled);
+    }
+  }
+
+  /** One of the three nodes is the one that BookKeeper would have elected as its auditor. */
+  @Test
+  void theRecoveryDelayHoldsWhicheverNodeIsLost() throws Exception {
+    try (TestCluster cluster = new TestCluster(root).patient().bootstrap()) {
+      brokers.add(cluster.addBroker("-Dminikafka.cluster.snapshot-interval-ms=1000"));
+      brokers.getFirst().node().start().awaitOutput(" serves: ");
+      // Each snapshot leaves ledgers behind, so that every node gets some.
+      try (var producer = producer(cluster)) {
+        operator().run(0, "topic create kept");
+        for (int i = 0; i < 10; i++) {
+          var snapshotAt = operator().status().getSnapshotAt();
+          send(producer, "kept", i);
+          awaitStatus("a snapshot", status -> !status.getSnapshotAt().equals(snapshotAt));
+        }
+      }
+      for (Node node : cluster.storage()) {
+        node.kill();
+        long ledgers = ledgersOnMissingNode();
+        // Nothing marks the absence of a repair. It took a session timeout and a few seconds.
+        Thread.sleep(TestCluster.PATIENT_SESSION_MS + 20_000);
+        assertTrue(ledgersOnMissingNode() >= ledgers, "the copies of " + node + " were replaced");
+        node.start().awaitOutput(" serves: ");
+        awaitStatus(
+            "its return",
+            status ->
+                status.hasUnderReplicated() && status.getUnderReplicated().getLedgerCount() == 0);
+      }
+    }
+  }
+
+  private long ledgersOnMissingNode() throws Exception {
+    return awaitStatus(
+            "the loss",
+            status ->
+                status.hasUnderReplicated()
+                    && status.getProblemsList().toString().contains("is missing"))
+        .getUnderReplicated()
+        .getLedgerCount();
+  }
+
+  private void mount(TestCluster cluster, int nodes, int mebibytes) throws IOException {
+    for (int i = 0; i < nodes; i++) {
+      volumes.add(cluster.tmpfs("storage" + (volumes.size() + 1), mebibytes));
+    }
+  }
+
+  /** The first of {@link #brokers} leads. */
+  private void startOnSmallVolumes(TestCluster cluster) throws Exception {
+    mount(cluster, 3, 256);
+    cluster.bootstrap();
+    brokers.addAll(List.of(cluster.addBroker(), cluster.addBroker()));
+    brokers.getFirst().node().start().awaitOutput(" serves: ");
+    operator().run(0, "topic create kept --config segment.bytes=4194304");
+    operator().run(0, "topic create filler --config segment.bytes=4194304");
+  }
+
+  private void failOver(String... flags) throws Exception {
+    brokers.getLast().node().start(flags).awaitOutput(" stands by: ");
+    brokers.getFirst().node().kill();
+    Collections.reverse(brokers);
+    brokers.getFirst().node().awaitOutput(" serves: ");
+  }
+
+  private void assertServesAndDeletes(TestCluster cluster, int filled) throws Exception {
+    assertHolds(cluster, "kept", RECORDS);
+    assertHolds(cluster, "filler", filled);
+    operator().run(0, "topic delete filler --yes");
+    awaitStatus("the topic's space", status -> status.getUsableBytes() > 32 * MIB);
+    System.out.printf("after the deletion: %s%%%n", usedPercents());
+    try (var producer = producer(cluster)) {
+      Node.await("a write", () -> trySend(producer, "kept", RECORDS));
+    }
+    assertHolds(cluster, "kept", RECORDS + 1);
+  }
+
+  private Operator operator() {
+    return new Operator(brokers.getFirst().adminAddress());
+  }
+
+  private ClusterServiceDescribeResponse awaitStatus(
+      String what, Predicate<ClusterServiceDescribeResponse> condition) throws Exception {
+    return operator()
+        .await(
+            what,
+            status -> {
+              var _ = usedPercents();
+              return condition.test(status);
+            });
+  }
+
+  /** Also raises {@link #peakPercent}. */
+  private List<Integer> usedPercents() {
+    List<Integer> percents = new ArrayList<>();
+    for (Volume volume : volumes) {
+      try {
+        percents.add(volume.usedPercent());
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+      peakPercent = Math.max(peakPercent, percents.getLast());
+    }
+    return percents;
+  }
+
+  private int usedPercentInAll() {
+    return usedPercents().stream().mapToInt(Integer::intValue).sum();
+  }
+
   /**
    * Writes until no garbage is left to make space. Returns the number of records in the filler
    * topic.
    */
-  private static int fill(TestCluster cluster) throws Exception {
-    int filled = 0;
+  private int fill(TestCluster cluster) throws Exception {
     try (var producer = producer(cluster)) {
       for (int i = 0; i < RECORDS; i++) {
-        send(producer, "kept", i);
+        int offset = i;
+        Node.await("space", () -> trySend(producer, "kept", offset));
       }
-      for (int refusals = 0; refusals < 32; ) {
-        try {
-          send(producer, "filler", filled);
+    }
+    int filled = fillTopic(cluster, 0);
+    assertTrue(filled > RECORDS, "only " + filled + " records fit");
+    return filled;
+  }
+
+  /** Returns the filler topic's end offset. */
+  private int fillTopic(TestCluster cluster, int endOffset) throws Exception {
+    int filled = endOffset;
+    try (var producer = producer(cluster)) {
+      for (int refusals = 0; refusals < 48; ) {
+        var _ = usedPercents();
+        if (trySend(producer, "filler", filled)) {
           filled++;
           refusals = 0;
-        } catch (ExecutionException e) {
-          assertInstanceOf(KafkaStorageException.class, e.getCause());
-          assertTrue(e.getMessage().contains("is full"), e::toString);
+        } else {
           refusals++;
           Thread.sleep(250);
         }
       }
     }
-    assertTrue(filled > RECORDS, "only " + filled + " records fit");
+    System.out.printf("full after %d MiB: %s%%%n", (RECORDS + filled) / 4, usedPercents());
     return filled;
+  }
+
+  /** Returns false if storage is full. */
+  private static boolean trySend(KafkaProducer<byte[], byte[]> producer, String topic, int offset)
+      throws Exception {
+    try {
+      send(producer, topic, offset);
+      return true;
+    } catch (ExecutionException e) {
+      assertInstanceOf(KafkaStorageException.class, e.getCause());
+      assertTrue(e.getMessage().contains("is full"), e::toString);
+      return false;
+    }
   }
 
   private static void assertIsFull(Operator operator) throws Exception {
@@ -254,9 +454,5 @@ class ClusterSpaceIT {
 
   private static long secondsSince(long nanos) {
     return NANOSECONDS.toSeconds(System.nanoTime() - nanos);
-  }
-
-  private static int run(String... command) throws Exception {
-    return new ProcessBuilder(command).inheritIO().start().waitFor();
   }
 }
