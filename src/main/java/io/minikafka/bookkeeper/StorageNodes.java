@@ -1,6 +1,7 @@
 package io.minikafka.bookkeeper;
 
 import io.minikafka.bookkeeper.peer.Peer;
+import io.minikafka.cluster.format.Root;
 import io.minikafka.membership.Capacity;
 import io.minikafka.membership.LedgerTotal;
 import io.minikafka.membership.StorageNodeStatus;
@@ -87,7 +88,24 @@ public final class StorageNodes {
           .filter(obstacle -> !obstacle.isEmpty())
           .ifPresent(obstacle -> notices.add("storage node " + address + " " + obstacle));
     }
+    if (hasLostItsSnapshot()) {
+      notices.add(
+          "snapshot of this cluster is lost, so no broker can take over; see docs/RECOVERY.md");
+    }
     return notices;
+  }
+
+  private boolean hasLostItsSnapshot() throws KeeperException, InterruptedException {
+    List<String> lost = znodes.children(Peer.LOST_PATH);
+    if (lost.isEmpty()) {
+      return false;
+    }
+    try {
+      Root root = Root.decode(zk.getData(options.shardPath() + "/root", false, null));
+      return lost.contains(Long.toString(root.snapshot().ledger()));
+    } catch (KeeperException.NoNodeException _) {
+      return false;
+    }
   }
 
   /**

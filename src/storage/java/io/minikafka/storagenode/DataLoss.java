@@ -3,6 +3,7 @@ package io.minikafka.storagenode;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.joining;
 
+import io.minikafka.bookkeeper.peer.Peer;
 import io.minikafka.cluster.format.Root;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -26,8 +27,6 @@ import org.apache.zookeeper.data.Stat;
  * other ledger is recorded as lost, so that no node waits for its entries again.
  */
 final class DataLoss {
-  private static final String ACCEPTED_PATH = "/minikafka-lost";
-
   /** A ledger and its first lost entry. */
   record Gap(long ledger, LedgerMetadata metadata, long entry) {
     String shard() {
@@ -61,7 +60,7 @@ final class DataLoss {
   }
 
   boolean isAccepted(long ledger) throws KeeperException, InterruptedException {
-    return zk.exists(ACCEPTED_PATH + "/" + ledger, false) != null;
+    return zk.exists(Peer.LOST_PATH + "/" + ledger, false) != null;
   }
 
   /** A phrase that follows the node's address. */
@@ -114,7 +113,7 @@ final class DataLoss {
       if (stored.isPresent()) {
         truncateLog(stored.get(), gap);
       } else {
-        NodeZnodes.put(zk, ACCEPTED_PATH, Long.toString(gap.ledger), "");
+        NodeZnodes.put(zk, Peer.LOST_PATH, Long.toString(gap.ledger), "");
       }
     }
   }

@@ -33,6 +33,9 @@ public record Peer(String host, int port) {
    */
   public static final String REFILLING_PATH = "/minikafka-refilling";
 
+  /** The znode with a child for each ledger whose loss an operator has accepted. */
+  public static final String LOST_PATH = "/minikafka-lost";
+
   private static final int MAX_PORT = 65_536 - PORTS;
   private static final int PROBE_TIMEOUT_MS = 2_000;
 

@@ -86,6 +86,8 @@ class ClusterAdminIT {
     assertEquals(0, status.getUnavailable().getLedgerCount());
     assertTrue(atLeader.run(1, "cluster status --check").contains("do not stop another"));
 
+    // Otherwise the refill could begin and end between two checks.
+    wiped.javaOptions(PatchAgent.delayOnce(root, "io.minikafka.storagenode.Refill#run", 5_000));
     wiped.start();
     atLeader.awaitHealthy();
     assertTrue(wiped.output().contains("Refilled"));

@@ -98,6 +98,9 @@ class RecoveryProceduresIT {
     accept(first, "lacks data that no other node has");
     first.awaitOutput("Refilled");
     second.awaitOutput("Refilled");
+    broker.node().start();
+    awaitProblem("snapshot of this cluster is lost");
+    broker.node().terminate();
     restore(backup, "orders-2");
     assertServes(kept, "-Dminikafka.cluster-id=orders-2");
 
