@@ -56,9 +56,11 @@ final class BookKeeperReader implements LedgerReader {
       entries.forEach(entry -> read.add(entry.getEntryBytes()));
       return read;
     } catch (IOException e) {
+      // The client has no exception for a refilling bookie's "unknown", and calls it unexpected.
       boolean badCopy =
           e.getCause() instanceof BKException cause
-              && EntryCopy.failure(cause.getCode()) != EntryCopy.State.UNKNOWN;
+              && (cause.getCode() == BKException.Code.UnexpectedConditionException
+                  || EntryCopy.failure(cause.getCode()) != EntryCopy.State.UNKNOWN);
       throw explained(badCopy ? new CorruptEntryException(String.valueOf(e.getMessage())) : e);
     }
   }

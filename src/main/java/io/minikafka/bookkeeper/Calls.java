@@ -69,6 +69,10 @@ final class Calls {
           "the ledger was fenced or closed";
       case BKException.Code.LedgerRecoveryException ->
           "the last ledger cannot be recovered until more storage nodes respond";
+      case BKException.Code.UnexpectedConditionException ->
+          "a storage node gave an unexpected response; it may still be checking or refilling its copy";
+      case BKException.Code.NoSuchEntryException, BKException.Code.NoSuchLedgerExistsException ->
+          "no storage node has the entry; see docs/RECOVERY.md";
       default -> "BookKeeper: " + e.getMessage();
     };
   }
