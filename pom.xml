@@ -6,7 +6,7 @@
 
   <groupId>io.minikafka</groupId>
   <artifactId>minikafka</artifactId>
-  <version>0.3.0-SNAPSHOT</version>
+  <version>0.4.0-SNAPSHOT</version>
   <name>minikafka</name>
   <description>A durable event log for Kafka clients, as one small process or a replicated cluster.</description>
 
