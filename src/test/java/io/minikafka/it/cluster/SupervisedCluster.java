@@ -49,6 +49,8 @@ final class SupervisedCluster implements AutoCloseable {
   private static final String[] BROKER_FLAGS = {
     "-Dminikafka.cluster.connect-timeout-ms=600000",
     "-Dminikafka.cluster.snapshot-interval-ms=1000",
+    // A tenth of it applies, because space is low. A starting standby needs that long.
+    "-Dminikafka.cluster.delete-delay-ms=50000",
     "-Dminikafka.cluster.cache-bytes=1MiB",
     "-Dminikafka.log.segment-bytes=64KiB",
     "-Dminikafka.group.offsets-segment-bytes=64KiB",
