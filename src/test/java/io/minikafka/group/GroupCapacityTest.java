@@ -274,7 +274,8 @@ class GroupCapacityTest {
             new ShareRequest.Heartbeat("m", -1, null, "c", "h", null))) {
       driver.ask(ticket -> new GroupEvent.Kafka(ticket, "g", request)).resultNow();
     }
-    assertEquals(partitions, driver.groups.positions("g").orElseThrow().commits().size());
+    // A share group starts all partitions of a topic at once.
+    assertEquals(PARTITIONS, driver.groups.positions("g").orElseThrow().commits().size());
   }
 
   private void join(GroupSummary.Kind kind, String instance) {
