@@ -48,7 +48,7 @@ final class SupervisedCluster implements AutoCloseable {
 
   private static final String[] BROKER_FLAGS = {
     "-Dminikafka.cluster.connect-timeout-ms=600000",
-    "-Dminikafka.cluster.snapshot-interval-ms=1000",
+    "-Dminikafka.cluster.snapshot-interval-ms=2500",
     // A tenth of it applies, because space is low. A starting standby needs that long.
     "-Dminikafka.cluster.delete-delay-ms=50000",
     "-Dminikafka.cluster.cache-bytes=1MiB",
