@@ -1,5 +1,7 @@
 package io.minikafka.storagenode;
 
+import static java.util.concurrent.TimeUnit.MINUTES;
+
 import io.minikafka.bookkeeper.FreeSpacePlacement;
 import io.minikafka.bookkeeper.peer.Peer;
 import io.minikafka.bookkeeper.peer.PeerTls;
@@ -88,6 +90,9 @@ final class BookieSettings {
     conf.setMaxBackupJournals(0);
     conf.setEntryLogSizeLimit(128L * MIB);
     conf.setGcWaitTime(60_000);
+    // A node that returns after its copies were replaced still holds them, by default for a day.
+    // Until they are gone it has no space to repair another node, so brokers may refuse writes.
+    conf.setGcOverreplicatedLedgerWaitTime(5, MINUTES);
     conf.setMinorCompactionInterval(120);
     conf.setMajorCompactionInterval(300);
     conf.setIsThrottleByBytes(true);

@@ -106,6 +106,7 @@ public final class TestCluster implements AutoCloseable {
         "-Dbookie.diskCheckInterval=1000",
         "-Dbookie.flushInterval=1000",
         "-Dbookie.gcWaitTime=2000",
+        "-Dbookie.gcOverreplicatedLedgerWaitTime=10000",
         "-Dbookie.journalMaxSizeMB=4",
         "-Dbookie.journalPreAllocSizeMB=1",
         "-Dbookie.dbStorage_writeCacheMaxSizeMb=4",
