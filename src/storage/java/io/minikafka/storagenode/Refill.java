@@ -19,6 +19,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
+import org.apache.bookkeeper.bookie.Bookie.NoLedgerException;
 import org.apache.bookkeeper.bookie.BookieException;
 import org.apache.bookkeeper.bookie.LedgerStorage;
 import org.apache.bookkeeper.bookie.LedgerStorage.StorageState;
@@ -208,14 +209,30 @@ final class Refill {
         Comparator.comparing((Long ledger) -> metadata(ledger).isClosed())
             .thenComparing(Comparator.reverseOrder()));
     for (long ledger : order) {
-      if (check(client, ledger)) {
-        unchecked.remove(ledger);
+      try {
+        if (check(client, ledger)) {
+          unchecked.remove(ledger);
+        }
+      } catch (NoLedgerException _) {
+        prepareAgain(ledger);
       }
     }
     int earlier = passesWithGaps;
     passesWithGaps = gaps.isEmpty() || !awaited.isEmpty() ? 0 : earlier + 1;
     report(hasLostData() ? resolveGaps() : waiting());
     return unchecked.isEmpty();
+  }
+
+  /** Garbage collection has removed the ledger: it was deleted, or its copies here were replaced. */
+  private void prepareAgain(long ledger)
+      throws IOException, InterruptedException, ExecutionException {
+    var own = await(ledgers.readLedgerMetadata(ledger)).filter(now -> namesThisBookie(now.getValue()));
+    if (own.isPresent()) {
+      unchecked.put(ledger, own.get());
+      prepare(ledger, own.get().getValue());
+    } else {
+      unchecked.remove(ledger);
+    }
   }
 
   private LedgerMetadata metadata(long ledger) {
