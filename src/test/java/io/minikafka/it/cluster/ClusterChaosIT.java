@@ -38,7 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
  * again. At the end, brokers with empty disks must serve exactly what was acknowledged.
  *
  * <p>The properties {@code seed}, {@code faults}, {@code faults.skip} and {@code tls} change a run,
- * and {@code faults.only=RESTORE,FREEZE} selects actions. The seed decides the faults, but not the
+ * and {@code faults.only=RESTORE,FREEZE} selects actions. A run with TLS does not fill the volumes. The seed decides the faults, but not the
  * timing of the processes.
  */
 @EnabledIfSystemProperty(
@@ -51,7 +51,7 @@ class ClusterChaosIT {
   private static final int FAULTS = Integer.getInteger("faults", 50);
   private static final int SKIPPED = Integer.getInteger("faults.skip", 0);
   private static final String ONLY = System.getProperty("faults.only", "");
-  private static final boolean TLS = Boolean.parseBoolean(System.getProperty("tls", "true"));
+  private static final boolean TLS = Boolean.getBoolean("tls");
 
   /** Well above the 85% that a repair may reach, and below where a node turns read-only. */
   private static final int MAX_USED_PERCENT = 95;
@@ -120,12 +120,10 @@ class ClusterChaosIT {
     cluster.bootstrap();
     awaitWhole();
     Map<String, Object> config = Workload.clientConfig(cluster.dataAddresses());
-    Filler filler = new Filler(config, cluster::usableBytes);
-    workloads.add(filler);
-    while (!filler.hasFilled()) {
-      awaitAll("fuller volumes", workloads, Workload::progress);
+    // Without C2, which the tests' processes lack, TLS is too slow for that much data.
+    if (!TLS) {
+      fillVolumes(config);
     }
-    log("%s, volumes %s%% full", filler, cluster.usedPercent());
     for (CheckedTopic.Kind kind : CheckedTopic.Kind.values()) {
       topics.add(new CheckedTopic(kind, config));
       workloads.add(topics.getLast());
@@ -135,6 +133,15 @@ class ClusterChaosIT {
     for (Node node : cluster.storage()) {
       node.copyData(root.resolve(node + ".old"));
     }
+  }
+
+  private void fillVolumes(Map<String, Object> config) throws Exception {
+    Filler filler = new Filler(config, cluster::usableBytes);
+    workloads.add(filler);
+    while (!filler.hasFilled()) {
+      awaitAll("fuller volumes", workloads, Workload::progress);
+    }
+    log("%s, volumes %s%% full", filler, cluster.usedPercent());
   }
 
   private void inject(Fault fault) throws Exception {

@@ -126,7 +126,7 @@ record Fault(
           case SIGSTOP, PARTITION, CUT_LINK -> random.nextInt(1_500, brief ? 4_500 : 7_000);
           // Around the time after which a broker gives up on its disk.
           case FREEZE -> brief ? random.nextInt(8_000, 11_000) : 0;
-          case OUTAGE -> 30_000;
+          case OUTAGE -> 40_000;
           case KILL, WIPE, SIGTERM, RESTORE, CORRUPT -> 0;
         };
     return new Fault(
