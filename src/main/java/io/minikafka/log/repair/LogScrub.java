@@ -3,6 +3,7 @@ package io.minikafka.log.repair;
 import io.minikafka.disk.DiskFile;
 import io.minikafka.log.file.DamageRange;
 import io.minikafka.log.segment.LogSegment;
+import io.minikafka.log.segment.SegmentFile;
 import io.minikafka.log.segment.SegmentScan;
 import io.minikafka.log.segment.Window;
 import io.minikafka.log.state.KnownDamage;
@@ -19,6 +20,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The check of one log: segment after segment, each as it is when its turn comes, under a lease so
@@ -42,6 +44,10 @@ public final class LogScrub implements LogCheck {
   private final List<Finding> found = new ArrayList<>();
   private long cursor;
   private int lastEpoch;
+
+  /** The last file that was read. What is appended to it afterwards is not part of this check. */
+  private @Nullable SegmentFile finished;
+
   private Optional<Part> part = Optional.empty();
   private boolean begun;
   private boolean done;
@@ -208,15 +214,19 @@ public final class LogScrub implements LogCheck {
   private Stream<LogState.View> remaining(LogState now) {
     return now.views()
         .filter(view -> view.nextOffset() > cursor && view.bytes() > 0)
-        .filter(view -> view.segment().baseOffset() < endOffset);
+        .filter(view -> view.segment().baseOffset() < endOffset)
+        .filter(view -> !view.segment().file().equals(finished));
   }
 
   private void open(LogState now, LogState.View view, DiskFile file) {
     totalBytes = checkedBytes + remaining(now).mapToLong(LogState.View::bytes).sum();
     window.open(file, view.bytes());
     long base = view.segment().baseOffset();
+    // A segment that compaction has merged meanwhile begins before the highest epoch so far.
+    int epochBefore = base < cursor ? 0 : lastEpoch;
     SegmentScan scan =
-        new SegmentScan(window, log.rules(), base, view.nextOffset(), lastEpoch, Integer.MAX_VALUE);
+        new SegmentScan(
+            window, log.rules(), base, view.nextOffset(), epochBefore, Integer.MAX_VALUE);
     part = Optional.of(new Part(view, file, scan));
   }
 
@@ -259,6 +269,7 @@ public final class LogScrub implements LogCheck {
       current.check.lost().forEach(gap -> found.add(new Finding.Skipped(gap.from(), gap.to())));
     }
     cursor = current.view.nextOffset();
+    finished = segment.file();
     if (!background || look.narrowed()) {
       log.used(segment);
     }
