@@ -223,10 +223,13 @@ final class Refill {
     return unchecked.isEmpty();
   }
 
-  /** Garbage collection has removed the ledger: it was deleted, or its copies here were replaced. */
+  /**
+   * Garbage collection has removed the ledger: it was deleted, or its copies here were replaced.
+   */
   private void prepareAgain(long ledger)
       throws IOException, InterruptedException, ExecutionException {
-    var own = await(ledgers.readLedgerMetadata(ledger)).filter(now -> namesThisBookie(now.getValue()));
+    var own =
+        await(ledgers.readLedgerMetadata(ledger)).filter(now -> namesThisBookie(now.getValue()));
     if (own.isPresent()) {
       unchecked.put(ledger, own.get());
       prepare(ledger, own.get().getValue());

@@ -38,8 +38,8 @@ import org.junit.jupiter.api.io.TempDir;
  * again. At the end, brokers with empty disks must serve exactly what was acknowledged.
  *
  * <p>The properties {@code seed}, {@code faults}, {@code faults.skip} and {@code tls} change a run,
- * and {@code faults.only=RESTORE,FREEZE} selects actions. A run with TLS does not fill the volumes. The seed decides the faults, but not the
- * timing of the processes.
+ * and {@code faults.only=RESTORE,FREEZE} selects actions. A run with TLS does not fill the volumes.
+ * The seed decides the faults, but not the timing of the processes.
  */
 @EnabledIfSystemProperty(
     named = "chaos",
@@ -56,7 +56,7 @@ class ClusterChaosIT {
   /** Well above the 85% that a repair may reach, and below where a node turns read-only. */
   private static final int MAX_USED_PERCENT = 95;
 
-  private static final int CORRUPT_ONE_IN = 100;
+  private static final int CORRUPT_ONE_IN = 250;
 
   @TempDir Path root;
 

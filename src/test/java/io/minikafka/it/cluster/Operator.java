@@ -13,6 +13,8 @@ import io.minikafka.admin.v1.ClusterServiceGrpc;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
@@ -64,15 +66,18 @@ public record Operator(String adminAddress) {
   public String run(int exitCode, String line) throws Exception {
     List<String> words = new ArrayList<>(List.of(Node.launcher()));
     words.addAll(List.of((line + " --admin " + adminAddress).split(" ", -1)));
-    Process process = new ProcessBuilder(words).redirectErrorStream(true).start();
+    Path out = Files.createTempFile("command", ".out");
+    Process process =
+        new ProcessBuilder(words).redirectErrorStream(true).redirectOutput(out.toFile()).start();
     try {
       Node.await(line, () -> !process.isAlive());
-      String output = new String(process.getInputStream().readAllBytes(), UTF_8);
+      String output = Files.readString(out);
       System.out.printf("$ minikafka %s%n%s", line, output);
       assertEquals(exitCode, process.exitValue(), output);
       return output;
     } finally {
       process.destroyForcibly();
+      Files.delete(out);
     }
   }
 

@@ -71,7 +71,8 @@ final class SupervisedCluster implements AutoCloseable {
   SupervisedCluster(Path root, PrivateNetwork network, boolean tls) throws Exception {
     cluster = new TestCluster(root, network::machine).smallVolumes();
     // Most restarts end before the others replace a node's copies, and an outage does not.
-    cluster.storageFlags("-Dzookeeper.4lw.commands.whitelist=srvr,dump", "-Dbookie.lostBookieRecoveryDelay=20");
+    cluster.storageFlags(
+        "-Dzookeeper.4lw.commands.whitelist=srvr,dump", "-Dbookie.lostBookieRecoveryDelay=20");
     if (tls) {
       TestCertificate ca = TestCertificate.ca(root, "ca", TestCertificate.EC);
       TestCertificate node = ca.issue("node", 1, network.addresses());
