@@ -44,8 +44,13 @@ public record SingleNodeAdministration(BrokerAdministration broker)
   @Override
   public CompletableFuture<Result<ClusterDeletion>> delete(
       Caller caller, String clusterId, boolean validateOnly) {
-    return CompletableFuture.completedFuture(
-        Result.refused(
-            BrokerError.NOT_POSSIBLE, "this broker is a single node and has no storage nodes"));
+    return describe()
+        .thenApply(
+            found ->
+                found.flatMap(
+                    _ ->
+                        Result.refused(
+                            BrokerError.NOT_POSSIBLE,
+                            "this broker is a single node and has no storage nodes")));
   }
 }
