@@ -64,6 +64,8 @@ final class MemberProcess implements AutoCloseable {
             "-Xmx128m",
             "-XX:TieredStopAtLevel=1",
             "-XX:+UseSerialGC",
+            // A signal during the JVM's startup makes it print an error, which is not a report.
+            "-XX:+DisplayVMOutputToStderr",
             "-cp",
             System.getProperty("java.class.path"),
             MemberProgram.class.getName(),
