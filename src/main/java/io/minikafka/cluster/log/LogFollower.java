@@ -27,7 +27,10 @@ public final class LogFollower {
 
   private static final int SMALL_ENTRY_BYTES = 8 << 10;
 
-  /** A follower that lags must learn of each ledger before a snapshot drops it from the root. */
+  /**
+   * A follower that lags must learn of each ledger before a snapshot drops it from the root. One
+   * that is a whole ledger behind refreshes at every poll.
+   */
   private static final int POLLS_PER_REFRESH = 20;
 
   private static final long ANY_POSITION = -1;
@@ -93,7 +96,7 @@ public final class LogFollower {
   /** Applies a few entries, and returns whether it reached the end of the log. */
   public boolean poll() throws IOException {
     try {
-      if (chain.isEmpty() || ++polls % POLLS_PER_REFRESH == 0) {
+      if (chain.size() != 1 || ++polls % POLLS_PER_REFRESH == 0) {
         refresh();
       }
       if (chain.isEmpty()) {
