@@ -50,7 +50,7 @@ final class SupervisedCluster implements AutoCloseable {
     "-Dminikafka.cluster.connect-timeout-ms=600000",
     "-Dminikafka.cluster.snapshot-interval-ms=2500",
     // A tenth of it applies, because space is low. A starting standby needs that long.
-    "-Dminikafka.cluster.delete-delay-ms=50000",
+    "-Dminikafka.cluster.delete-delay-ms=120000",
     "-Dminikafka.cluster.cache-bytes=1MiB",
     "-Dminikafka.log.segment-bytes=64KiB",
     "-Dminikafka.group.offsets-segment-bytes=64KiB",
