@@ -22,6 +22,10 @@
     <argLine/>
     <jvm.flags>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</jvm.flags>
 
+    <it.forks>2</it.forks>
+    <!-- true: @Scaled tests run their long form. -->
+    <long>false</long>
+
     <!-- Those that boot Quarkus, and those whose threads race. -->
     <tests.apart>%regex[io/minikafka/(frontend/grpc/.*|it/HttpWindows|.*(Race|Races|Stress))Test.class]</tests.apart>
 
@@ -765,6 +769,7 @@
             <java.util.logging.manager>org.jboss.logmanager.LogManager</java.util.logging.manager>
             <io.netty.leakDetection.level>paranoid</io.netty.leakDetection.level>
             <test.fork>${surefire.forkNumber}</test.fork>
+            <long>${long}</long>
           </systemPropertyVariables>
         </configuration>
       </plugin>
@@ -779,13 +784,14 @@
             <it.launcher>${project.build.directory}/minikafka</it.launcher>
             <it.client.jar>${artifact.prefix}-client.jar</it.client.jar>
             <it.artifact.prefix>${artifact.prefix}</it.artifact.prefix>
+            <long>${long}</long>
           </systemPropertyVariables>
           <!-- What most of these start is over before C2 has done anything for it; Launcher.AS_SHIPPED is for the others. -->
           <environmentVariables>
             <JAVA_OPTS>-XX:TieredStopAtLevel=1</JAVA_OPTS>
           </environmentVariables>
           <!-- The long ones do not come last, so that both forks end together. -->
-          <forkCount>2</forkCount>
+          <forkCount>${it.forks}</forkCount>
           <runOrder>alphabetical</runOrder>
         </configuration>
         <executions>
@@ -996,6 +1002,13 @@
           </plugin>
         </plugins>
       </build>
+    </profile>
+    <!-- More seeds, crash points and kills in the @Scaled tests. -->
+    <profile>
+      <id>long</id>
+      <properties>
+        <long>true</long>
+      </properties>
     </profile>
     <!-- target/plain: the same program packaged as Quarkus does by default, without AOT caches. What bench
          start compares the start of target/minikafka with. -->

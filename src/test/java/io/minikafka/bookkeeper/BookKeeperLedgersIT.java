@@ -4,6 +4,7 @@ import io.minikafka.cluster.ledger.Ledgers;
 import io.minikafka.cluster.ledger.LedgersContract;
 import io.minikafka.cluster.ledger.RootStore;
 import io.minikafka.it.cluster.TestCluster;
+import io.minikafka.suite.Chaos;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -12,10 +13,9 @@ import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
-@EnabledIfSystemProperty(named = "chaos", matches = "true")
+@Chaos
 class BookKeeperLedgersIT extends LedgersContract {
   @TempDir static Path root;
   private static TestCluster storage;

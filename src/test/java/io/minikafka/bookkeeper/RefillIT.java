@@ -8,6 +8,7 @@ import io.minikafka.cluster.ledger.LedgerWriter;
 import io.minikafka.cluster.ledger.Ledgers;
 import io.minikafka.it.cluster.Node;
 import io.minikafka.it.cluster.TestCluster;
+import io.minikafka.suite.Chaos;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -18,10 +19,9 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
-@EnabledIfSystemProperty(named = "chaos", matches = "true")
+@Chaos
 class RefillIT {
   private static final int ENTRY_BYTES = 256 << 10;
 

@@ -8,18 +8,15 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.minikafka.FreePorts;
 import io.minikafka.bookkeeper.peer.Peer;
 import io.minikafka.it.cluster.TestCluster;
+import io.minikafka.suite.Chaos;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the commands that docs/CLUSTER.md starts with, on free ports. */
-@EnabledIfSystemProperty(
-    named = "chaos",
-    matches = "true",
-    disabledReason = "starts five servers with their default timeouts; enable with -Pchaos")
+@Chaos
 class ClusterGuideIT {
   private static final Pattern BLOCK = Pattern.compile("```sh\n(.*?)```", Pattern.DOTALL);
 

@@ -2,6 +2,8 @@ package io.minikafka.group;
 
 import static org.junit.jupiter.api.Assertions.fail;
 
+import io.minikafka.suite.Scale;
+import io.minikafka.suite.Scaled;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -9,8 +11,9 @@ import org.junit.jupiter.api.Test;
  * Random lives of a group keep every promise. {@code -Dseed=17} replays one, {@code -Dseeds=100000}
  * widens, {@code -Dsteps=1000} makes each longer.
  */
+@Scaled
 class GroupSimulationTest {
-  private static final int USUAL_SEEDS = 5_000;
+  private static final int USUAL_SEEDS = Scale.of(500, 50_000);
   private static final int USUAL_STEPS = 250;
 
   @Test

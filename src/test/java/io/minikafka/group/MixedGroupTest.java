@@ -11,6 +11,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.minikafka.group.MixedMember.Kind;
 import io.minikafka.group.consumer.ConsumerResponse;
 import io.minikafka.result.CoordinatorError;
+import io.minikafka.suite.Scale;
+import io.minikafka.suite.Scaled;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -21,8 +23,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Groups whose members change between the classic protocol and KIP-848, on a fake clock. */
+@Scaled
 class MixedGroupTest {
-  private static final int SEEDS = Integer.getInteger("mixed.seeds", 60);
+  private static final int SEEDS = Integer.getInteger("mixed.seeds", Scale.of(12, 300));
   private static final int STEPS = 800;
 
   /** What goes wrong in a simulation. The last two are bugs that it must find. */

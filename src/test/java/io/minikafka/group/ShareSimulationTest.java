@@ -15,6 +15,8 @@ import io.minikafka.group.share.OffsetRange;
 import io.minikafka.group.share.ShareRequest;
 import io.minikafka.group.share.ShareResponse;
 import io.minikafka.group.share.Worker;
+import io.minikafka.suite.Scale;
+import io.minikafka.suite.Scaled;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -27,8 +29,9 @@ import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 
 /** Workers, crashes and retention in a random order, against a model of each single record. */
+@Scaled
 class ShareSimulationTest {
-  private static final int SEEDS = Integer.getInteger("seeds", 25);
+  private static final int SEEDS = Integer.getInteger("seeds", Scale.of(8, 200));
 
   @Test
   void everyRecordFinishesOnceAndNeverReturns() {

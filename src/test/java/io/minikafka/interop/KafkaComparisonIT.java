@@ -3,18 +3,15 @@ package io.minikafka.interop;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.minikafka.suite.Interop;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
-@EnabledIfSystemProperty(
-    named = "interop",
-    matches = "true",
-    disabledReason = "starts Apache Kafka; enable with -Dinterop=true")
+@Interop
 class KafkaComparisonIT {
   @TempDir Path dir;
 

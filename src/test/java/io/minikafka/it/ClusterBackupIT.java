@@ -10,6 +10,7 @@ import io.minikafka.it.cluster.SharedStorage;
 import io.minikafka.it.cluster.TestCluster;
 import io.minikafka.security.TestCertificate;
 import io.minikafka.security.TestStore;
+import io.minikafka.suite.Chaos;
 import java.io.File;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -25,11 +26,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Backups between a single broker and clusters with a 1 MiB cache, over TLS. */
-@EnabledIfSystemProperty(named = "chaos", matches = "true")
+@Chaos
 class ClusterBackupIT {
   private static final int MIB = 1 << 20;
 

@@ -13,6 +13,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.Timeout;
  * deploy/k8s/base} runs it: nothing can be written but its volume and /tmp, and it may do nothing
  * that others may not.
  */
+@Tag("image")
 @Timeout(900)
 class ContainerImageIT {
   private static final String IMAGE = "localhost/minikafka-it:" + ProcessHandle.current().pid();

@@ -9,6 +9,7 @@ import io.minikafka.client.Producer;
 import io.minikafka.client.ProducerRecord;
 import io.minikafka.client.ProducerSettings;
 import io.minikafka.client.ServerAddress;
+import io.minikafka.suite.Chaos;
 import java.io.Writer;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -29,7 +30,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Busy producers write every record once and in order while the broker process restarts. */
@@ -69,10 +69,7 @@ class ExactlyOnceIT {
   }
 
   @Test
-  @EnabledIfSystemProperty(
-      named = "chaos",
-      matches = "true",
-      disabledReason = "starts the broker 21 times; enable with -Pchaos")
+  @Chaos
   void defaultProducersOfBothProtocolsSurvive20Sigkills() throws Exception {
     rig.ok(
         "topic",

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.FreePorts;
 import io.minikafka.interop.KafkaNode;
+import io.minikafka.suite.Interop;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -29,7 +30,6 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code serve --kafka-env} as a process, where the variables compete with flags. */
@@ -101,7 +101,7 @@ class KafkaEnvIT {
 
   @Test
   @Timeout(400)
-  @EnabledIfSystemProperty(named = "interop", matches = "true", disabledReason = "needs -Pinterop")
+  @Interop
   void theSamePropertiesApplyOnKafka() throws Exception {
     Map<String, String> config =
         Map.of(

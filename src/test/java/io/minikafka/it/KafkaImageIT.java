@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.minikafka.interop.KafkaInstallation;
 import io.minikafka.it.Launcher.Result;
+import io.minikafka.suite.Interop;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -12,14 +13,15 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Testcontainers and Quarkus Dev Services start the image target {@code kafka}. */
+@Tag("image")
 @Timeout(900)
-@EnabledIfSystemProperty(named = "interop", matches = "true", disabledReason = "needs -Pinterop")
+@Interop
 class KafkaImageIT {
   private static final String IMAGE = "localhost/minikafka-kafka:" + ProcessHandle.current().pid();
   private static final Path PROGRAM = Path.of("src/test/kafka/testcontainers/StartImage.java");

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.it.smallpod.MemoryCgroup;
+import io.minikafka.suite.Chaos;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,7 +32,6 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Share groups on the packaged broker. */
@@ -63,10 +63,7 @@ class ShareGroupsIT {
   }
 
   @Test
-  @EnabledIfSystemProperty(
-      named = "chaos",
-      matches = "true",
-      disabledReason = "kills the broker and a worker 20 times each; enable with -Pchaos")
+  @Chaos
   void noRecordIsLostOrReturnsThrough20Sigkills() throws Exception {
     List<Process> workers = new ArrayList<>();
     var producing = new AtomicBoolean(true);
@@ -143,10 +140,7 @@ class ShareGroupsIT {
   }
 
   @Test
-  @EnabledIfSystemProperty(
-      named = "chaos",
-      matches = "true",
-      disabledReason = "runs 100 consumers against a broker in a cgroup; enable with -Pchaos")
+  @Chaos
   void hundredGroupsRunIn256MiB() throws Exception {
     int records = 20_000;
     try (var cgroup = cgroupOrSkip();

@@ -25,6 +25,8 @@ import io.minikafka.client.RebalanceListener;
 import io.minikafka.client.ResetPolicy;
 import io.minikafka.client.SendCallback;
 import io.minikafka.client.ServerAddress;
+import io.minikafka.suite.Scale;
+import io.minikafka.suite.Scaled;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -58,6 +60,7 @@ import org.junit.jupiter.api.io.TempDir;
  * sent after that belongs to the next one.
  */
 @Timeout(300)
+@Scaled
 class TopicRebirthIT {
   private static final String TOPIC = "phoenix";
   private static final int PARTITIONS = 2;
@@ -105,7 +108,7 @@ class TopicRebirthIT {
   @Test
   void nothingOutlivesItsTopicAndNothingOfTheNextOneIsLost() throws Exception {
     long seed = Long.getLong("seed", 1);
-    int rounds = Integer.getInteger("rounds", 20);
+    int rounds = Integer.getInteger("rounds", Scale.of(6, 20));
     System.out.println("seed " + seed + ", rounds " + rounds);
     Random random = new Random(seed);
     String id = create();

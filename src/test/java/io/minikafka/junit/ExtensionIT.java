@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.interop.KafkaInstallation;
+import io.minikafka.suite.Interop;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -22,7 +23,6 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs {@code Scenarios.java} on Java 17, if that is installed, and the Spring project. */
@@ -131,7 +131,7 @@ class ExtensionIT {
 
   /** Two forks start with an empty cache directory, and one of them creates the AOT caches. */
   @Test
-  @EnabledIfSystemProperty(named = "interop", matches = "true", disabledReason = "needs -Pinterop")
+  @Interop
   void aSpringProjectNeedsOnlyTheDependencyAndTheAnnotation(@TempDir Path cache) throws Exception {
     String output =
         finish(

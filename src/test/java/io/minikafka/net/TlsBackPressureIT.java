@@ -1,12 +1,9 @@
 package io.minikafka.net;
 
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import io.minikafka.suite.Interop;
 
 /** The memory limits hold without sendfile too. */
-@EnabledIfSystemProperty(
-    named = "interop",
-    matches = "true",
-    disabledReason = "slow; enable with -Pinterop")
+@Interop
 class TlsBackPressureIT extends BackPressureTest {
   @Override
   boolean usesTls() {

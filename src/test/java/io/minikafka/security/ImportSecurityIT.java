@@ -12,6 +12,7 @@ import io.minikafka.frontend.kafka.KafkaWire;
 import io.minikafka.it.BrokerProcess;
 import io.minikafka.kafkabatch.ImportRange;
 import io.minikafka.result.Result;
+import io.minikafka.suite.Interop;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,7 +27,6 @@ import org.apache.kafka.common.protocol.types.RawTaggedField;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -155,10 +155,7 @@ class ImportSecurityIT {
   }
 
   @Test
-  @EnabledIfSystemProperty(
-      named = "interop",
-      matches = "true",
-      disabledReason = "slow; enable with -Pinterop")
+  @Interop
   void bothSidesUseTlsAndTheSourceNeedsOnlyReadAccess() throws Exception {
     TestCertificate ca = TestCertificate.ca(dir, "ca", TestCertificate.EC);
     TestCertificate server = ca.issue("server", 1);

@@ -9,6 +9,8 @@ import io.minikafka.partition.AppendResult;
 import io.minikafka.partition.AppendResult.Appended;
 import io.minikafka.partition.CleanupPolicy;
 import io.minikafka.partition.FlushPolicy;
+import io.minikafka.suite.Scale;
+import io.minikafka.suite.Scaled;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -22,10 +24,11 @@ import org.junit.jupiter.api.Test;
  * Producers retry through lost responses, kills and power failures while retention or compaction
  * runs. Every record must take exactly one offset, in order.
  */
+@Scaled
 class IdempotenceCrashTest {
   @Test
   void retriesAreWrittenExactlyOnceAndInOrder() {
-    Seeds.each(40, seed -> new Run(seed, false).verify());
+    Seeds.each(Scale.of(15, 400), seed -> new Run(seed, false).verify());
   }
 
   @Test

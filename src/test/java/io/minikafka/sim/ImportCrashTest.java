@@ -15,6 +15,8 @@ import io.minikafka.record.BatchMarker;
 import io.minikafka.record.CheckedBatch;
 import io.minikafka.record.Entry;
 import io.minikafka.record.RecordReader;
+import io.minikafka.suite.Scale;
+import io.minikafka.suite.Scaled;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -34,15 +36,16 @@ import org.junit.jupiter.api.Test;
  * Two importers append gaps and sparse batches through kills and power failures, while compaction
  * runs in half of the seeds. The log must always be a prefix of the source, without corruption.
  */
+@Scaled
 class ImportCrashTest {
   @Test
   void everyCrashLeavesAPrefixWithAllThatWasAcknowledged() {
-    Seeds.each(40, seed -> new Run(seed, Stack.local(), 0).verify());
+    Seeds.each(Scale.of(15, 400), seed -> new Run(seed, Stack.local(), 0).verify());
   }
 
   @Test
   void soDoesEveryFailover() {
-    Seeds.each(8, seed -> new Run(seed, new ClusterStack(), 0).verify());
+    Seeds.each(Scale.of(4, 80), seed -> new Run(seed, new ClusterStack(), 0).verify());
   }
 
   @Test

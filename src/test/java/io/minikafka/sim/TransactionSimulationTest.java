@@ -6,6 +6,8 @@ import io.minikafka.partition.PartitionStore;
 import io.minikafka.partition.TransactionIndex;
 import io.minikafka.record.BatchMarker;
 import io.minikafka.sim.TransactionWorld.Coverage;
+import io.minikafka.suite.Scale;
+import io.minikafka.suite.Scaled;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
@@ -16,11 +18,14 @@ import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
 /** Runs {@link TransactionWorld}. Each negative control removes one safeguard. */
+@Scaled
 class TransactionSimulationTest {
   @Test
   void transactionsAreAtomicDurableAndWrittenOnce() {
     List<Coverage> runs = new ArrayList<>();
-    Seeds.each(12, seed -> runs.add(new TransactionWorld(seed, Stack.local(), false).run()));
+    Seeds.each(
+        Scale.of(12, 200),
+        seed -> runs.add(new TransactionWorld(seed, Stack.local(), false).run()));
     var total =
         new Coverage(
             runs.stream().mapToLong(Coverage::committed).sum(),

@@ -8,6 +8,7 @@ import io.minikafka.client.Producer;
 import io.minikafka.client.ProducerRecord;
 import io.minikafka.client.ProducerSettings;
 import io.minikafka.client.ServerAddress;
+import io.minikafka.suite.Interop;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -123,7 +124,7 @@ abstract class ClientContract extends ClientFixture {
   }
 
   @Test
-  @InteropOnly
+  @Interop
   void takesOverAtTheCommitOfAMemberThatLeft() throws Exception {
     broker.createTopic("events", 2);
     ChildProcess first = consume(1);
@@ -141,7 +142,7 @@ abstract class ClientContract extends ClientFixture {
   }
 
   @Test
-  @InteropOnly
+  @Interop
   void keepsConsumingAcrossABrokerRestart() throws Exception {
     broker.createTopic("events", 1);
     writeValues("events", 0, "before");
@@ -155,7 +156,7 @@ abstract class ClientContract extends ClientFixture {
   }
 
   @Test
-  @InteropOnly
+  @Interop
   void readsPastOffsetsThatCompactionRemoved() throws Exception {
     createCompactedTopic("events");
     ChildProcess consumer = consume(3);
@@ -168,7 +169,7 @@ abstract class ClientContract extends ClientFixture {
   }
 
   @Test
-  @InteropOnly
+  @Interop
   void roundTripsABacklogOfManyFetches() throws Exception {
     List<String> lines = IntStream.range(0, 20_000).mapToObj(i -> line(i + COMPRESSIBLE)).toList();
 

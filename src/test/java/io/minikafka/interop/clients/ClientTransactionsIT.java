@@ -3,6 +3,7 @@ package io.minikafka.interop.clients;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.minikafka.interop.KafkaNode;
+import io.minikafka.suite.Interop;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -27,7 +28,7 @@ class ClientTransactionsIT extends ClientFixture {
   }
 
   @Test
-  @InteropOnly
+  @Interop
   void apacheKafkaGivesTheSameResults() throws Exception {
     List<Program> clients = List.of(python(), node());
     Integer port = Integer.getInteger("interop.kafka.port");

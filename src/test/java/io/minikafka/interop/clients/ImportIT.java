@@ -13,6 +13,7 @@ import io.minikafka.interop.KafkaNode;
 import io.minikafka.it.BrokerProcess;
 import io.minikafka.security.TestIssuer;
 import io.minikafka.security.TestKey;
+import io.minikafka.suite.Interop;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -72,7 +73,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Imports from Apache Kafka with the packaged command. */
-@InteropOnly
+@Interop
 @Timeout(600)
 class ImportIT {
   private static final Program MINIKAFKA =

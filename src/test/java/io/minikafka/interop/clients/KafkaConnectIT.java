@@ -3,6 +3,7 @@ package io.minikafka.interop.clients;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.minikafka.FreePorts;
+import io.minikafka.suite.Interop;
 import java.net.ConnectException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -17,7 +18,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
-@InteropOnly
+@Interop
 class KafkaConnectIT extends ClientFixture {
   private final String rest = "http://127.0.0.1:" + FreePorts.next();
   @AutoClose private final HttpClient http = HttpClient.newHttpClient();

@@ -2,11 +2,12 @@ package io.minikafka.interop.clients;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.minikafka.suite.Interop;
 import java.util.List;
 import org.apache.kafka.clients.admin.RemoveMembersFromConsumerGroupOptions;
 import org.junit.jupiter.api.Test;
 
-@InteropOnly
+@Interop
 class KafkaStreamsIT extends ClientFixture {
   @Test
   void restoresItsStateFromTheChangelogAfterABrokerRestart() throws Exception {

@@ -4,13 +4,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.minikafka.suite.Interop;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** The main classes of the scripts in Kafka's bin directory. */
-@InteropOnly
+@Interop
 class KafkaToolsIT extends ClientFixture {
   private static final String TOPICS = "org.apache.kafka.tools.TopicCommand";
   private static final String CONFIGS = "org.apache.kafka.tools.ConfigCommand";

@@ -3,12 +3,13 @@ package io.minikafka.interop.clients;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 
+import io.minikafka.suite.Interop;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-@InteropOnly
+@Interop
 class SpringKafkaIT extends ClientFixture {
   @Test
   void listenerRepliesPublishesDeadLettersAndCommits() throws Exception {

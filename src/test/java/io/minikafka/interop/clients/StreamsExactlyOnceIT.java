@@ -1,6 +1,7 @@
 package io.minikafka.interop.clients;
 
 import io.minikafka.it.BrokerProcess;
+import io.minikafka.suite.Chaos;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Random;
@@ -8,14 +9,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A Streams application moves amounts between accounts while it and the broker are killed. */
-@EnabledIfSystemProperty(
-    named = "chaos",
-    matches = "true",
-    disabledReason = "starts 32 JVMs; enable with -Pchaos")
+@Chaos
 @Timeout(1200)
 class StreamsExactlyOnceIT {
   private static final int KILLS = 30;

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.it.cluster.TestCluster.Broker;
+import io.minikafka.suite.Chaos;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -16,11 +17,10 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** With the timeouts of production, a leader that is only busy keeps its place. */
-@EnabledIfSystemProperty(named = "chaos", matches = "true")
+@Chaos
 class BusyMachineIT {
   private static final int BUSY_S = 60;
   private static final int SPINNERS_PER_CORE = 4;

@@ -10,15 +10,15 @@ import io.minikafka.admin.v1.ClusterBroker;
 import io.minikafka.admin.v1.ClusterServiceDescribeResponse;
 import io.minikafka.admin.v1.StorageNode;
 import io.minikafka.it.cluster.TestCluster.Broker;
+import io.minikafka.suite.Chaos;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** An operator watches one cluster while its nodes are lost, replaced, added and removed. */
-@EnabledIfSystemProperty(named = "chaos", matches = "true")
+@Chaos
 class ClusterAdminIT {
   /** Many small ledgers, so that every node gets some. */
   private static final String[] SNAPSHOTS = {"-Dminikafka.cluster.snapshot-interval-ms=1000"};

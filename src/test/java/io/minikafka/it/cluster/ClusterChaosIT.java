@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.it.cluster.Fault.Action;
 import io.minikafka.it.cluster.Fault.Moment;
+import io.minikafka.suite.Chaos;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -29,7 +30,6 @@ import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -41,10 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
  * and {@code faults.only=RESTORE,FREEZE} selects actions. A run with TLS does not fill the volumes.
  * The seed decides the faults, but not the timing of the processes.
  */
-@EnabledIfSystemProperty(
-    named = "chaos",
-    matches = "true",
-    disabledReason = "takes about 30 minutes; enable with -Pchaos")
+@Chaos
 @Timeout(7200)
 class ClusterChaosIT {
   private static final long SEED = Long.getLong("seed", 1);

@@ -5,14 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.it.cluster.TestCluster.Broker;
 import io.minikafka.it.cluster.TestCluster.Machine;
+import io.minikafka.suite.Chaos;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code cluster delete}, with two clusters on the same storage nodes. */
-@EnabledIfSystemProperty(named = "chaos", matches = "true")
+@Chaos
 class ClusterDeleteIT {
   @Test
   void onlyAStoppedClusterIsDeletedAndOnlyWithConsent(@TempDir Path root) throws Exception {

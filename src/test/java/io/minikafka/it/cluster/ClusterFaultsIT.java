@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.minikafka.bookkeeper.peer.Peer;
 import io.minikafka.it.cluster.TestCluster.Broker;
 import io.minikafka.security.TestCertificate;
+import io.minikafka.suite.Chaos;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.ByteBuffer;
@@ -15,11 +16,10 @@ import java.nio.file.Path;
 import java.util.List;
 import org.apache.bookkeeper.proto.BookieProtocol;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Faults that {@link ClusterChaosIT} does not make, and mistakes that need a running cluster. */
-@EnabledIfSystemProperty(named = "chaos", matches = "true")
+@Chaos
 class ClusterFaultsIT {
   @TempDir Path root;
 

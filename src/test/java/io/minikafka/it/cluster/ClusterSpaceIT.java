@@ -10,6 +10,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.minikafka.admin.v1.ClusterServiceDescribeResponse;
 import io.minikafka.admin.v1.StorageNodeState;
 import io.minikafka.it.cluster.TestCluster.Broker;
+import io.minikafka.suite.Chaos;
+import io.minikafka.suite.Upgrade;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -32,11 +34,10 @@ import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Deleted data leaves the storage nodes' disks, and full disks stop nothing but producers. */
-@EnabledIfSystemProperty(named = "chaos", matches = "true")
+@Chaos
 class ClusterSpaceIT {
   private static final long MIB = 1 << 20;
   private static final int RECORD_BYTES = 256 << 10;
@@ -203,7 +204,7 @@ class ClusterSpaceIT {
 
   /** Set {@code -Dit.previous.launcher} to the launcher of release 0.3.0. */
   @Test
-  @EnabledIfSystemProperty(named = "it.previous.launcher", matches = ".+")
+  @Upgrade
   void nodesThatTheReleaseHasFilledServeAndDeleteAfterAnUpgrade() throws Exception {
     try (TestCluster cluster = new TestCluster(root).patient().smallVolumes()) {
       cluster.useLauncher(System.getProperty("it.previous.launcher"));

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.it.cluster.TestCluster.Broker;
+import io.minikafka.suite.Chaos;
+import io.minikafka.suite.Upgrade;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,21 +15,17 @@ import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Follows the upgrade steps of docs/CLUSTER.md under idempotent, transactional and compacted
  * traffic: from the previous release to this build, back, and forward again.
  */
-@EnabledIfSystemProperty(named = "chaos", matches = "true")
-@EnabledIfSystemProperty(
-    named = ClusterUpgradeIT.PREVIOUS,
-    matches = ".+",
-    disabledReason = "needs -Dit.previous.launcher=PATH, of the last release built with -Pcluster")
+@Chaos
+@Upgrade
 @Timeout(1800)
 class ClusterUpgradeIT {
-  static final String PREVIOUS = "it.previous.launcher";
+  private static final String PREVIOUS = "it.previous.launcher";
 
   @TempDir Path root;
 

@@ -20,6 +20,7 @@ import io.minikafka.frontend.kafka.KafkaWire;
 import io.minikafka.it.cluster.TestCluster.Broker;
 import io.minikafka.protocol.Fetch;
 import io.minikafka.protocol.Frames;
+import io.minikafka.suite.Chaos;
 import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -48,7 +49,6 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -56,7 +56,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Clients keep their connections to a leader while it is replaced. It must respond to nothing
  * afterwards: neither to new requests, nor to those that it accepted while it held the lease.
  */
-@EnabledIfSystemProperty(named = "chaos", matches = "true")
+@Chaos
 class DeposedLeaderIT {
   private static final DataRequests TOPIC = new DataRequests("t", Uuid.ZERO_UUID);
 

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.minikafka.FreePorts;
 import io.minikafka.bookkeeper.peer.Peer;
 import io.minikafka.it.BrokerProcess;
+import io.minikafka.suite.Chaos;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,11 +14,10 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A cluster on ZooKeeper's and BookKeeper's own main classes, with their default settings. */
-@EnabledIfSystemProperty(named = "chaos", matches = "true")
+@Chaos
 class ExistingBookKeeperIT {
   private final Peer zooKeeper = new Peer("127.0.0.1", FreePorts.next());
   private final List<Process> processes = new ArrayList<>();

@@ -1,10 +1,10 @@
 package io.minikafka.it.cluster;
 
+import io.minikafka.suite.Chaos;
 import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
@@ -13,6 +13,6 @@ import org.junit.jupiter.api.extension.ExtendWith;
  */
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)
-@EnabledIfSystemProperty(named = "chaos", matches = "true")
+@Chaos
 @ExtendWith(SharedStorage.class)
 public @interface OnCluster {}

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.minikafka.bookkeeper.peer.Peer;
 import io.minikafka.bookkeeper.peer.ZooKeeperSession;
 import io.minikafka.it.cluster.TestCluster.Broker;
+import io.minikafka.suite.Chaos;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,11 +26,10 @@ import org.apache.kafka.common.serialization.IntegerSerializer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The procedures of docs/RECOVERY.md that lose data. Stopping a node decides who holds what. */
-@EnabledIfSystemProperty(named = "chaos", matches = "true")
+@Chaos
 class RecoveryProceduresIT {
   private static final String SERVES = " serves: ";
   private static final TopicPartition ORDERS = new TopicPartition("orders", 0);

@@ -10,6 +10,7 @@ import io.minikafka.bookkeeper.StorageOptions;
 import io.minikafka.cluster.ledger.LedgerReader;
 import io.minikafka.cluster.ledger.LedgerWriter;
 import io.minikafka.disk.LocalDisk;
+import io.minikafka.suite.Chaos;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,11 +20,10 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Storage nodes whose directories went back in time or moved. The first two hold the ledgers. */
-@EnabledIfSystemProperty(named = "chaos", matches = "true")
+@Chaos
 class RestoredVolumeIT {
   private static final String SERVES = " serves: ";
   private static final String BOOKIE_START = "io.minikafka.storagenode.SessionDriver#install";

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.minikafka.FreePorts;
 import io.minikafka.it.cluster.TestCluster.Broker;
 import io.minikafka.it.cluster.TestCluster.Machine;
+import io.minikafka.suite.Chaos;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.InetAddress;
@@ -20,7 +21,6 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A broker is ready only if it could lead. Each test has a cluster ID of its own. */
@@ -112,7 +112,7 @@ class StandbyReadinessIT {
   }
 
   @Test
-  @EnabledIfSystemProperty(named = "chaos", matches = "true")
+  @Chaos
   void aMistypedClusterIdDoesNotStartAnEmptyClusterAtTheSameAddress() throws Exception {
     String[] address = {"-Dminikafka.advertised-host=brokers", "-Dminikafka.advertised-port=9092"};
     Broker leader = broker();
@@ -127,7 +127,7 @@ class StandbyReadinessIT {
   }
 
   @Test
-  @EnabledIfSystemProperty(named = "chaos", matches = "true")
+  @Chaos
   void aLeaderWhoseCacheDiskHangsGivesWay() throws Exception {
     Broker leader = broker();
     Volume cache = cluster.loopVolume(leader.node().toString(), 128);

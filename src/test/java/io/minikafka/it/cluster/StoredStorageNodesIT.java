@@ -3,6 +3,7 @@ package io.minikafka.it.cluster;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.minikafka.FreePorts;
+import io.minikafka.suite.Chaos;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Path;
@@ -10,7 +11,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Starts the storage nodes that each release left with {@code write-fixture.sh}. */
-@EnabledIfSystemProperty(named = "chaos", matches = "true")
+@Chaos
 @EnabledOnOs(value = OS.LINUX, disabledReason = "needs further loopback addresses")
 class StoredStorageNodesIT {
   private static final String PEERS = "127.3.0.1:12181,127.3.0.2:12181,127.3.0.3:12181";

@@ -3,6 +3,7 @@ package io.minikafka.it.cluster;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import io.minikafka.suite.Chaos;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -12,7 +13,6 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
  * <p>Either of two checks prevents that. An empty node starts ZooKeeper only once the others have a
  * quorum, and {@code db.autocreate=false} denies an empty ZooKeeper its vote.
  */
-@EnabledIfSystemProperty(named = "chaos", matches = "true")
+@Chaos
 class WipedVoterIT {
   private static final String WAITING = "Waiting for ZooKeeper";
 

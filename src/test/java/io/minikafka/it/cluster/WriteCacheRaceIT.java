@@ -2,15 +2,15 @@ package io.minikafka.it.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.minikafka.suite.Chaos;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The storage node's {@code WriteCacheLock}, with its own version of BookKeeper. */
-@EnabledIfSystemProperty(named = "chaos", matches = "true")
+@Chaos
 class WriteCacheRaceIT {
   @TempDir Path root;
 

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import io.minikafka.it.BrokerProcess;
+import io.minikafka.suite.Chaos;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -23,7 +24,6 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -31,10 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
  * keeps serving well-behaved ones, and leaves a tenth of the limit unused. {@code
  * -Dsmallpod.seconds} sets the duration.
  */
-@EnabledIfSystemProperty(
-    named = "chaos",
-    matches = "true",
-    disabledReason = "runs for 15 minutes in a cgroup; enable with -Pchaos")
+@Chaos
 @Timeout(value = 30, unit = TimeUnit.MINUTES)
 class SmallPodIT {
   private static final Duration DURATION =

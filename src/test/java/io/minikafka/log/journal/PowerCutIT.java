@@ -13,6 +13,7 @@ import io.minikafka.log.LogBench;
 import io.minikafka.log.LogDirectory;
 import io.minikafka.partition.PartitionStore;
 import io.minikafka.sim.JournalFaults;
+import io.minikafka.suite.Chaos;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -29,15 +30,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Cuts the power of a real file system while the storage engine writes to 100 partitions. */
 @Timeout(900)
-@EnabledIfSystemProperty(
-    named = "chaos",
-    matches = "true",
-    disabledReason = "mounts a loop device; enable with -Pchaos")
+@Chaos
 class PowerCutIT {
   private static final int PARTITIONS = 100;
 

@@ -1,6 +1,7 @@
 package io.minikafka.frontend.kafka.compat;
 
 import io.minikafka.interop.KafkaNode;
+import io.minikafka.suite.Interop;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -9,17 +10,13 @@ import java.util.logging.Level;
 import java.util.logging.Logger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Checks that the scenarios describe Kafka. While writing one, {@code -Dinterop.kafka.port=N}
  * reuses a local node that already runs with {@link #CONFIG}.
  */
-@EnabledIfSystemProperty(
-    named = "interop",
-    matches = "true",
-    disabledReason = "starts Apache Kafka; enable with -Pinterop")
+@Interop
 class ApacheKafkaScenariosIT extends ScenarioSuite {
   /** Held so that the level is not garbage collected. */
   private static final Logger KAFKA_LOG = Logger.getLogger("org.apache.kafka");

@@ -12,6 +12,7 @@ import io.minikafka.frontend.kafka.KafkaWire;
 import io.minikafka.interop.KafkaNode;
 import io.minikafka.security.TestIssuer;
 import io.minikafka.security.TestKey;
+import io.minikafka.suite.Interop;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -30,16 +31,12 @@ import org.apache.kafka.common.security.plain.PlainLoginModule;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The same OAUTHBEARER scenarios on Apache Kafka and on minikafka, with one issuer. */
-@EnabledIfSystemProperty(
-    named = "interop",
-    matches = "true",
-    disabledReason = "starts Apache Kafka; enable with -Pinterop")
+@Interop
 @Timeout(60)
 class OAuthScenariosIT {
   private static final int KAFKA_PORT = FreePorts.next();

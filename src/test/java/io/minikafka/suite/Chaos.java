@@ -1,0 +1,15 @@
+package io.minikafka.suite;
+
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+
+/** A long process test with faults, heavy load or a cluster. It runs with {@code -Pchaos}. */
+@Target({ElementType.TYPE, ElementType.METHOD})
+@Retention(RetentionPolicy.RUNTIME)
+@Tag("chaos")
+@EnabledIfSystemProperty(named = "chaos", matches = "true", disabledReason = "needs -Pchaos")
+public @interface Chaos {}
