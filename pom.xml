@@ -40,6 +40,7 @@
     <!-- The client of cluster mode. 4.18 needs Netty 4.2; the storage node has its own POM, src/storage. -->
     <bookkeeper.version>4.17.3</bookkeeper.version>
     <zookeeper.version>3.9.5</zookeeper.version>
+    <aws.version>2.59.7</aws.version>
     <htmx.version>2.0.8</htmx.version>
     <uplot.version>1.6.30</uplot.version>
     <selenium.version>4.53.0</selenium.version>
@@ -249,6 +250,18 @@
           <artifactId>netty-tcnative-boringssl-static</artifactId>
         </exclusion>
       </exclusions>
+    </dependency>
+    <!-- Signs requests to a bucket; loaded only with one. The SDK's S3 client would take 24 MB more memory. -->
+    <dependency>
+      <groupId>software.amazon.awssdk</groupId>
+      <artifactId>http-auth-aws</artifactId>
+      <version>${aws.version}</version>
+    </dependency>
+    <!-- Parses ~/.aws/credentials and ~/.aws/config. -->
+    <dependency>
+      <groupId>software.amazon.awssdk</groupId>
+      <artifactId>profiles</artifactId>
+      <version>${aws.version}</version>
     </dependency>
     <!-- Plain picocli, not the Quarkus extension: a command line must not boot the service. -->
     <dependency>
