@@ -37,6 +37,7 @@ final class LayerRules {
           entry(
               "bookkeeper",
               "org.apache.bookkeeper org.apache.zookeeper com.google.common io.netty.buffer"),
+          entry("bucket.s3", "javax software.amazon.awssdk"),
           entry("bookkeeper.peer", "javax io.netty"),
           entry("group.consumer frontend.kafka", "com.google.re2j"),
           entry("security", "org.jose4j"),
@@ -68,6 +69,7 @@ final class LayerRules {
           entry("transaction group security coordinator broker", "disk log"),
           entry("topic net frontend.kafka frontend.nativeprotocol", "log"),
           entry("transaction group", "partition"),
+          entry("log cluster broker frontend monitoring", "bucket.s3"),
           // Only app knows whether the disk is replicated on ledgers.
           entry(
               "transaction group topic security coordinator broker net frontend monitoring",
