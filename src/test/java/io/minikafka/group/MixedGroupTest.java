@@ -45,19 +45,19 @@ class MixedGroupTest {
   @ParameterizedTest
   @EnumSource(names = {"NONE", "CRASHES"})
   void noPartitionHasTwoOwnersAndTheGroupConverges(Trouble trouble) {
-    simulate(trouble);
+    simulate(trouble, SEEDS);
     assertTrue(upgrades > SEEDS && downgrades > SEEDS / 2, upgrades + " and " + downgrades);
   }
 
   @ParameterizedTest
   @EnumSource(names = {"BROKER_IGNORES_OWNED_PARTITIONS", "CLASSIC_MEMBERS_ARE_NOT_STORED"})
   void secondOwnerIsFound(Trouble bug) {
-    String found = assertThrows(AssertionError.class, () -> simulate(bug)).getMessage();
+    String found = assertThrows(AssertionError.class, () -> simulate(bug, 60)).getMessage();
     assertTrue(found.contains("two owners"), found);
   }
 
-  private void simulate(Trouble trouble) {
-    for (int seed = 0; seed < SEEDS; seed++) {
+  private void simulate(Trouble trouble, int seeds) {
+    for (int seed = 0; seed < seeds; seed++) {
       try {
         simulate(trouble, new Random(seed));
       } catch (AssertionError | RuntimeException e) {
