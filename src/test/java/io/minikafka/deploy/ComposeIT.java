@@ -1,0 +1,47 @@
+package io.minikafka.deploy;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.minikafka.FreePorts;
+import io.minikafka.it.BrokerProcess;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.Node;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Starts the broker of the Compose example with its variables. The registry is not started. */
+@Timeout(120)
+class ComposeIT {
+  @Test
+  void theRegistryAndTheBrokerHaveEachOthersAddress(@TempDir Path dir) throws Exception {
+    int servicesPort = FreePorts.next();
+    var compose =
+        ComposeFile.read(
+            "compose.yaml",
+            yaml ->
+                yaml.replace("19092", "" + servicesPort)
+                    .replace("://:", "://127.0.0.1:")
+                    .replaceAll(
+                        "\\b(kafka|schema-registry|0\\.0\\.0\\.0):(?=\\d{4})", "localhost:"));
+    List<String> prefix = new ArrayList<>(List.of("env"));
+    compose.environment("kafka").forEach((name, value) -> prefix.add(name + "=" + value));
+    Map<String, String> registry = compose.environment("schema-registry");
+    String bootstrap = registry.get("SCHEMA_REGISTRY_KAFKASTORE_BOOTSTRAP_SERVERS");
+
+    try (var _ = BrokerProcess.startBy(prefix, dir.resolve("data"), "--kafka-env");
+        Admin admin = Admin.create(Map.of("bootstrap.servers", bootstrap))) {
+      Node broker = admin.describeCluster().nodes().get().iterator().next();
+      assertEquals(bootstrap, broker.host() + ":" + broker.port());
+      assertEquals(Set.of("orders"), admin.listTopics().names().get());
+    }
+    assertEquals(
+        registry.get("SCHEMA_REGISTRY_LISTENERS"),
+        compose.environment("kafka").get("MINIKAFKA_SCHEMA_REGISTRY_URL"));
+  }
+}
