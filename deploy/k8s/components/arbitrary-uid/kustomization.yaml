@@ -12,3 +12,13 @@ patches:
         path: /spec/template/spec/securityContext/runAsGroup
       - op: remove
         path: /spec/template/spec/securityContext/fsGroup
+  - target:
+      kind: CronJob
+      name: minikafka-backup
+    patch: |-
+      - op: remove
+        path: /spec/jobTemplate/spec/template/spec/securityContext/runAsUser
+      - op: remove
+        path: /spec/jobTemplate/spec/template/spec/securityContext/runAsGroup
+      - op: remove
+        path: /spec/jobTemplate/spec/template/spec/securityContext/fsGroup

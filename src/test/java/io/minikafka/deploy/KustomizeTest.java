@@ -13,6 +13,7 @@ import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
 import java.io.IOException;
@@ -22,6 +23,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -83,28 +85,13 @@ class KustomizeTest {
     var broker = pod.getContainers().getFirst();
     assertEquals(List.of(), broker.getArgs());
     broker.getEnv().forEach(variable -> assertTrue(variable.getName().startsWith("POD_")));
-    String name = broker.getEnvFrom().getFirst().getConfigMapRef().getName();
-    assertEquals(
-        List.of("events.example"),
-        only(ConfigMap.class, resources).stream()
-            .filter(map -> map.getMetadata().getName().equals(name))
-            .map(map -> map.getData().get("MINIKAFKA_ADVERTISED_HOST"))
-            .toList());
+    assertEquals("events.example", settings(broker, resources).get("MINIKAFKA_ADVERTISED_HOST"));
   }
 
   @Test
   void productionProbesUseTlsAndTheClusterMayChooseTheUser() throws Exception {
-    Path root = dir.toRealPath().relativize(Path.of("deploy/k8s").toRealPath());
-    Files.writeString(
-        dir.resolve("kustomization.yaml"),
-        "resources: ['%s/overlays/production']\ncomponents: ['%s/components/arbitrary-uid']\n"
-            .formatted(root, root));
     var pod =
-        only(StatefulSet.class, Manifests.resources(build(dir)))
-            .getFirst()
-            .getSpec()
-            .getTemplate()
-            .getSpec();
+        pod(only(StatefulSet.class, combine("overlays/production", "arbitrary-uid")).getFirst());
     assertNull(pod.getSecurityContext().getRunAsUser());
     assertNull(pod.getSecurityContext().getFsGroup());
     assertTrue(pod.getSecurityContext().getRunAsNonRoot());
@@ -140,15 +127,7 @@ class KustomizeTest {
 
   @Test
   void theClusterCombinesWithProductionAndAnAssignedUser() throws Exception {
-    Path root = dir.toRealPath().relativize(Path.of("deploy/k8s").toRealPath());
-    Files.writeString(
-        dir.resolve("kustomization.yaml"),
-        """
-        resources: ['%1$s/overlays/production']
-        components: ['%1$s/components/cluster', '%1$s/components/arbitrary-uid']
-        """
-            .formatted(root));
-    List<HasMetadata> resources = Manifests.resources(build(dir));
+    List<HasMetadata> resources = combine("overlays/production", "cluster", "arbitrary-uid");
     List<StatefulSet> sets = only(StatefulSet.class, resources);
     assertEquals(List.of(2, 3), sets.stream().map(set -> set.getSpec().getReplicas()).toList());
     sets.forEach(set -> assertNull(pod(set).getSecurityContext().getRunAsUser()));
@@ -163,8 +142,31 @@ class KustomizeTest {
   }
 
   @Test
+  void theBackupJobIsAClientOfAProductionBroker() throws Exception {
+    List<HasMetadata> resources = combine("overlays/production", "backup", "arbitrary-uid");
+    var template =
+        only(CronJob.class, resources)
+            .getFirst()
+            .getSpec()
+            .getJobTemplate()
+            .getSpec()
+            .getTemplate();
+    var admitted =
+        only(NetworkPolicy.class, resources).getFirst().getSpec().getIngress().getFirst();
+    assertEquals(
+        admitted.getFrom().getFirst().getPodSelector().getMatchLabels(),
+        template.getMetadata().getLabels());
+    assertNull(template.getSpec().getSecurityContext().getRunAsUser());
+    Container job = template.getSpec().getContainers().getFirst();
+    assertEquals(broker(resources).getImage(), job.getImage());
+    for (String file : List.of("MINIKAFKA_CA_FILE", "MINIKAFKA_PASSWORD_FILE")) {
+      assertMounted(job, settings(job, resources).get(file));
+    }
+  }
+
+  @Test
   void theManualsEgressPolicyIsValidAndSelectsOnlyTheBrokers() throws Exception {
-    String yaml = DeployingPage.blocks("yaml").getLast();
+    String yaml = ManualPage.blocks("DEPLOYING", "yaml").getLast();
     assertEquals(List.of(), Manifests.problems(yaml));
     var policy = (NetworkPolicy) Manifests.resources(yaml).getFirst();
     assertEquals(
@@ -213,6 +215,40 @@ class KustomizeTest {
         new String(
             shell.redirectErrorStream(true).start().getInputStream().readAllBytes(),
             StandardCharsets.UTF_8));
+  }
+
+  private List<HasMetadata> combine(String overlay, String... components) throws Exception {
+    Path root = dir.toRealPath().relativize(Path.of("deploy/k8s").toRealPath());
+    Files.writeString(
+        dir.resolve("kustomization.yaml"),
+        "resources: [%s/%s]\ncomponents: %s\n"
+            .formatted(
+                root,
+                overlay,
+                Stream.of(components).map(name -> root + "/components/" + name).toList()));
+    String yaml = build(dir);
+    assertEquals(List.of(), Manifests.problems(yaml));
+    return Manifests.resources(yaml);
+  }
+
+  private static Container broker(List<HasMetadata> resources) {
+    return pod(only(StatefulSet.class, resources).getFirst()).getContainers().getFirst();
+  }
+
+  private static Map<String, String> settings(Container container, List<HasMetadata> resources) {
+    String name = container.getEnvFrom().getFirst().getConfigMapRef().getName();
+    return only(ConfigMap.class, resources).stream()
+        .filter(map -> map.getMetadata().getName().equals(name))
+        .findFirst()
+        .orElseThrow()
+        .getData();
+  }
+
+  private static void assertMounted(Container container, String file) {
+    assertTrue(
+        container.getVolumeMounts().stream()
+            .anyMatch(mount -> file.startsWith(mount.getMountPath() + "/")),
+        file);
   }
 
   private static PodSpec pod(StatefulSet set) {

@@ -23,9 +23,12 @@ final class Tools {
   /** Fails with the program's output unless it exits with 0. */
   static void run(Path directory, String... command) throws Exception {
     require(command[0]);
-    Process process =
-        new ProcessBuilder(command).directory(directory.toFile()).redirectErrorStream(true).start();
+    run(new ProcessBuilder(command).directory(directory.toFile()), 0);
+  }
+
+  static void run(ProcessBuilder builder, int exitCode) throws Exception {
+    Process process = builder.redirectErrorStream(true).start();
     String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    assertEquals(0, process.waitFor(), output);
+    assertEquals(exitCode, process.waitFor(), output);
   }
 }

@@ -32,7 +32,8 @@ import org.junit.jupiter.params.provider.MethodSource;
  * grpcurl is skipped if grpcurl is not on the path. Without kcat or Python's Kafka client, the
  * page's other commands are still checked.
  *
- * <p>{@code -Dtranscripts=write} replaces outdated output in the pages.
+ * <p>{@code -Dtranscripts=write} replaces outdated output in the pages, and {@code -Dpage=BACKUP}
+ * runs one page.
  */
 class OperationsIT {
   private static final boolean HAS_GRPCURL =
@@ -83,6 +84,8 @@ class OperationsIT {
       }
     }
     assertTrue(pages.contains(Path.of("docs/ADMIN.md")), pages::toString);
+    String only = System.getProperty("page");
+    pages.removeIf(page -> only != null && !page.endsWith(only + ".md"));
     return pages;
   }
 

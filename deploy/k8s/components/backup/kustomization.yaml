@@ -1,0 +1,6 @@
+# A nightly backup to a volume of its own; see docs/BACKUP.md.
+apiVersion: kustomize.config.k8s.io/v1alpha1
+kind: Component
+resources:
+  - volume.yaml
+  - cronjob.yaml
