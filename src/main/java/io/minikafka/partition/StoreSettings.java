@@ -25,7 +25,32 @@ public record StoreSettings(
     FlushPolicy flushPolicy,
     long flushIntervalMs,
     Cleanup cleanup,
-    boolean internal) {
+    boolean internal,
+    Tiering tiering) {
+
+  /** With {@link Tiering#byDefault}. */
+  public StoreSettings(
+      int segmentBytes,
+      long segmentMs,
+      int indexIntervalBytes,
+      long retentionBytes,
+      long retentionMs,
+      FlushPolicy flushPolicy,
+      long flushIntervalMs,
+      Cleanup cleanup,
+      boolean internal) {
+    this(
+        segmentBytes,
+        segmentMs,
+        indexIntervalBytes,
+        retentionBytes,
+        retentionMs,
+        flushPolicy,
+        flushIntervalMs,
+        cleanup,
+        internal,
+        Tiering.byDefault(cleanup, internal));
+  }
 
   /** With the usual {@link Cleanup#DEFAULT}. */
   public StoreSettings(
@@ -48,6 +73,7 @@ public record StoreSettings(
         false);
   }
 
+  /** Also resets the tiering to the default for that cleanup. */
   public StoreSettings withCleanup(Cleanup changed) {
     return new StoreSettings(
         segmentBytes,
@@ -71,7 +97,34 @@ public record StoreSettings(
         changed,
         flushIntervalMs,
         cleanup,
-        internal);
+        internal,
+        tiering);
+  }
+
+  public StoreSettings withTiering(Tiering changed) {
+    return new StoreSettings(
+        segmentBytes,
+        segmentMs,
+        indexIntervalBytes,
+        retentionBytes,
+        retentionMs,
+        flushPolicy,
+        flushIntervalMs,
+        cleanup,
+        internal,
+        changed);
+  }
+
+  public boolean remoteStorage() {
+    return tiering.enabled();
+  }
+
+  public long localRetentionMs() {
+    return tiering.localRetentionMs();
+  }
+
+  public long localRetentionBytes() {
+    return tiering.localRetentionBytes();
   }
 
   /** The age at which the active segment rolls. Only a sealed segment can be compacted. */

@@ -7,6 +7,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongPredicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Refuses produced batches that would use the free space reserved for offset commits, metadata,
@@ -26,6 +28,8 @@ public final class FreeSpace {
   /** Bytes that may be appended before the volume is measured again. */
   private final AtomicLong allowance = new AtomicLong();
 
+  private volatile @Nullable LongPredicate cache;
+
   /**
    * @param reservedBytes 0 for no reserve; -1 for an eighth of the volume, up to 256 MiB
    */
@@ -35,6 +39,16 @@ public final class FreeSpace {
     // A cluster needs the check: its storage nodes do not refuse a write, they stop the leader.
     boolean derived = reservedBytes < 0 || (reservedBytes == 0 && disk.replication().isPresent());
     this.reservedBytes = derived ? defaultReserve(disk.totalBytes(data)) : reservedBytes;
+  }
+
+  /**
+   * Lets appends take the space of a cache on this volume.
+   *
+   * @param release deletes about so many bytes, and returns whether it deleted any
+   */
+  public void reclaimFrom(LongPredicate release) {
+    // In a cluster the free space is that of the storage nodes.
+    cache = disk.replication().isPresent() ? null : release;
   }
 
   public static long defaultReserve(long volumeBytes) {
@@ -49,12 +63,19 @@ public final class FreeSpace {
     if (limit.isPresent()) {
       throw new NoRoomException(limit.get());
     }
-    if (reservedBytes == 0 || allowance.addAndGet(-Math.max(bytes, BLOCK_BYTES)) >= 0) {
+    LongPredicate release = cache;
+    boolean unchecked = reservedBytes == 0 && release == null;
+    if (unchecked || allowance.addAndGet(-Math.max(bytes, BLOCK_BYTES)) >= 0) {
       return;
     }
     long free = disk.usableBytes(data);
+    while (release != null
+        && free - reservedBytes < bytes
+        && release.test(bytes + reservedBytes - free)) {
+      free = disk.usableBytes(data);
+    }
     long spare = free - reservedBytes;
-    if (spare < bytes) {
+    if (spare < bytes && reservedBytes > 0) {
       throw new NoRoomException(
           disk.replication().isPresent()
               ? "the storage nodes, or the broker's cache, are full; see minikafka cluster status"

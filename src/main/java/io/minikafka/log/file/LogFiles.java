@@ -18,9 +18,9 @@ import java.util.stream.Stream;
  * &lt;data&gt;/checkpoint, checkpoint.previous, reserve
  * &lt;data&gt;/journal, journal.0, journal.1
  * &lt;data&gt;/meta/&lt;name&gt;
- * &lt;data&gt;/quarantine/, set-aside/
+ * &lt;data&gt;/quarantine/, set-aside/, bucket-cache/
  * &lt;data&gt;/&lt;topic id&gt;/&lt;partition&gt;/&lt;base offset, 20 digits&gt;.log, .index, .timeindex
- * &lt;data&gt;/&lt;topic id&gt;/&lt;partition&gt;/spare.log, damage, compaction
+ * &lt;data&gt;/&lt;topic id&gt;/&lt;partition&gt;/spare.log, damage, compaction, remote
  * &lt;data&gt;/&lt;topic id&gt;/&lt;partition&gt;/&lt;base offset&gt;.cleaned, &lt;base offset&gt;-&lt;next offset&gt;.swap
  * </pre>
  *
@@ -74,6 +74,11 @@ public final class LogFiles {
   /** The snapshot of a running backup. */
   public static Path backupLinks(Path data) {
     return data.resolve("backup-links" + TEMPORARY);
+  }
+
+  /** Local copies of parts of remote segments. */
+  public static Path bucketCache(Path data) {
+    return data.resolve("bucket-cache");
   }
 
   public static Path journalManifest(Path data) {
@@ -150,6 +155,7 @@ public final class LogFiles {
             "journal.0",
             "journal.1",
             "meta",
+            "bucket-cache",
             "quarantine",
             "set-aside")
         .contains(name);
@@ -243,6 +249,11 @@ public final class LogFiles {
     return partition.resolve("compaction");
   }
 
+  /** The list of a log's remote segments. */
+  public static Path remote(Path partition) {
+    return partition.resolve("remote");
+  }
+
   /** Where the damaged ranges of a log are written down. */
   public static Path damage(Path partition) {
     return partition.resolve("damage");
@@ -254,6 +265,7 @@ public final class LogFiles {
         name.endsWith(TEMPORARY) ? name.substring(0, name.length() - TEMPORARY.length()) : name;
     return whole.equals(SPARE)
         || whole.equals("damage")
+        || whole.equals("remote")
         || name.equals(KAFKA_BATCHES)
         || TransactionFiles.owns(whole)
         || whole.equals("compaction")

@@ -16,17 +16,17 @@ import java.nio.file.Path;
  * @param magic four ASCII characters
  * @param version the version that is written; versions from 1 up to it are read
  */
-record MetadataEnvelope(String magic, int version) {
+public record MetadataEnvelope(String magic, int version) {
   private static final int HEADER_BYTES = 8;
 
-  record Contents(int version, int flags, ByteBuffer body) {}
+  public record Contents(int version, int flags, ByteBuffer body) {}
 
   /** The same framing for writing an older version. */
   MetadataEnvelope withVersion(int written) {
     return new MetadataEnvelope(magic, written);
   }
 
-  <T> ByteBuffer encode(int flags, Codec<T> codec, T body) {
+  public <T> ByteBuffer encode(int flags, Codec<T> codec, T body) {
     BufferSink out = new BufferSink(256);
     out.raw(magicBytes());
     out.u16(version);
@@ -42,7 +42,7 @@ record MetadataEnvelope(String magic, int version) {
    *
    * @throws MalformedException if the bytes are corrupt
    */
-  Contents decode(Path file, ByteBuffer bytes) throws NewerVersionException {
+  public Contents decode(Path file, ByteBuffer bytes) throws NewerVersionException {
     ByteBuffer in = bytes.slice().order(ByteOrder.LITTLE_ENDIAN);
     if (in.limit() < HEADER_BYTES + TrailingCrc.BYTES) {
       throw new MalformedException("truncated to %d bytes".formatted(in.limit()));

@@ -72,6 +72,10 @@ public final class IndexFiles {
     return rebuild(segment);
   }
 
+  List<DamageRange> damageIn(SealedSegment segment) {
+    return damage.get().in(segment.baseOffset());
+  }
+
   /** Counts indexes that were just loaded or rebuilt against the cache limit. */
   void loaded(SealedSegment segment) {
     cache.used(segment);

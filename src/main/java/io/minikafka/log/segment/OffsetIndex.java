@@ -50,6 +50,14 @@ public final class OffsetIndex {
     count = n + 1;
   }
 
+  /** Adds a pair unless it does not lie after the last one, or after the segment's start. */
+  void addIfRising(long offset, int position) {
+    int last = count - 1;
+    if (offset > (last < 0 ? baseOffset : offset(last)) && position > positionOrZero(last)) {
+      add(offset, position);
+    }
+  }
+
   long baseOffset() {
     return baseOffset;
   }

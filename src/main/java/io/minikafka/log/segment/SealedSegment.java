@@ -1,6 +1,7 @@
 package io.minikafka.log.segment;
 
 import io.minikafka.log.file.OffsetRange;
+import io.minikafka.log.part.RemoteSegment;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
@@ -10,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Any thread. {@link #indexes} may block.
  */
-public final class SealedSegment extends LogSegment {
+public sealed class SealedSegment extends LogSegment permits OffloadedSegment {
   /** See {@link #lastAppendTime}: the segment is damaged. */
   public static final long TIME_NOT_KNOWN = Long.MAX_VALUE;
 
@@ -21,7 +22,7 @@ public final class SealedSegment extends LogSegment {
 
   private final long nextOffset;
   private final int bytes;
-  private final IndexFiles indexFiles;
+  final IndexFiles indexFiles;
 
   /** In memory or not; published by being written. */
   private volatile @Nullable SegmentIndexes indexes;
@@ -66,6 +67,19 @@ public final class SealedSegment extends LogSegment {
 
   public int bytes() {
     return bytes;
+  }
+
+  /** Where its bytes are in the bucket; null for a local segment. */
+  public @Nullable RemoteSegment remote() {
+    return null;
+  }
+
+  /** Makes the next reads of a remote segment use the bucket's bytes. May block. */
+  public void discardCachedParts() throws IOException {}
+
+  /** When its first batch was appended, ms; {@link #NO_BATCH} if it has none. May block. */
+  public long firstAppendTime() throws IOException {
+    return indexes().firstAppendTime();
   }
 
   @Override

@@ -32,6 +32,7 @@ public final class SegmentFile {
   private int leases;
   private boolean keep = true;
   private boolean retired;
+  private @Nullable OffloadedSegment offloaded;
 
   /**
    * @param open the file if it is open already; it then belongs to this
@@ -45,6 +46,12 @@ public final class SegmentFile {
     this.open = open;
   }
 
+  /** The bytes are in the bucket. Called before the first lease. */
+  synchronized void readFrom(OffloadedSegment segment) {
+    offloaded = segment;
+  }
+
+  /** For a remote segment, the name that its file would have. */
   public Path path() {
     return LogFiles.log(directory, baseOffset);
   }
@@ -60,9 +67,10 @@ public final class SegmentFile {
     }
     DiskFile file = open;
     if (file == null) {
-      file = disk.open(path(), Disk.Mode.READ);
+      file = offloaded == null ? disk.open(path(), Disk.Mode.READ) : offloaded.openFile();
       open = file;
-      keep = true;
+      // An open remote file keeps an evicted part on the disk, and its objects in the bucket.
+      keep = offloaded == null;
     }
     leases++;
     return file;

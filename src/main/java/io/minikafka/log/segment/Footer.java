@@ -1,0 +1,159 @@
+package io.minikafka.log.segment;
+
+import static io.minikafka.codec.Field.field;
+
+import io.minikafka.codec.Bytes;
+import io.minikafka.codec.Codec;
+import io.minikafka.codec.Codecs;
+import io.minikafka.codec.MalformedException;
+import io.minikafka.codec.Messages;
+import io.minikafka.disk.NewerVersionException;
+import io.minikafka.log.file.DamageRange;
+import io.minikafka.log.file.MetadataEnvelope;
+import io.minikafka.log.part.ObjectRange;
+import io.minikafka.log.part.RemoteSegment;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import java.util.function.LongPredicate;
+
+/**
+ * The parts and indexes of a remote segment. It follows the records in the last part of each
+ * upload, in a {@link MetadataEnvelope} with the magic {@code MKF1}:
+ *
+ * <pre>
+ * id segment, u64 baseOffset
+ * list(id part, u32 bytes, u32 crc32c, u32 span)   bytes and crc32c exclude a footer
+ * blob offset index, blob time index               as in their files
+ * </pre>
+ *
+ * <p>Immutable.
+ */
+record Footer(List<Part> parts, OffsetIndex offsets, TimeIndex times) {
+  /** A footer is downloaded before the first read, so its indexes take at most 48 KiB. */
+  private static final int MAX_OFFSET_ENTRIES = 4096;
+
+  private static final int MAX_TIME_ENTRIES = 800;
+
+  private static final int PART_HEAP_BYTES = 120;
+  private static final MetadataEnvelope ENVELOPE = new MetadataEnvelope("MKF1", 1);
+
+  private record Row(UUID part, int bytes, int crc, int span) {}
+
+  private record Body(UUID segment, long baseOffset, List<Row> rows, Bytes offsets, Bytes times) {}
+
+  private static final Codec<Row> ROW =
+      Messages.of(
+          Row::new,
+          field("part", Codecs.ID, Row::part),
+          field("bytes", Codecs.U32, Row::bytes),
+          field("crc32c", Codecs.U32, Row::crc),
+          field("span", Codecs.U32, Row::span));
+
+  private static final Codec<Body> BODY =
+      Messages.of(
+          Body::new,
+          field("segment", Codecs.ID, Body::segment),
+          field("baseOffset", Codecs.U64, Body::baseOffset),
+          field("parts", Codecs.list(ROW), Body::rows),
+          field("offsets", Codecs.BYTES, Body::offsets),
+          field("times", Codecs.BYTES, Body::times));
+
+  ByteBuffer encode(UUID segment) {
+    List<Row> rows = new ArrayList<>();
+    for (Part part : parts) {
+      int span = Math.toIntExact(part.nextOffset() - part.firstOffset());
+      rows.add(new Row(part.range().part(), part.range().bytes(), part.range().crc(), span));
+    }
+    return ENVELOPE.encode(
+        0,
+        BODY,
+        new Body(
+            segment,
+            offsets.baseOffset(),
+            rows,
+            Bytes.of(offsets.sampled(MAX_OFFSET_ENTRIES).encode()),
+            Bytes.of(times.sampled(MAX_TIME_ENTRIES).encode())));
+  }
+
+  /**
+   * @throws MalformedException if the bytes are corrupt or describe another segment
+   */
+  static Footer decode(RemoteSegment segment, ByteBuffer bytes) throws NewerVersionException {
+    Path name = Path.of(RemoteSegment.key(segment.id(), segment.footer().part()));
+    Body body = BODY.readAll(ENVELOPE.decode(name, bytes).body());
+    List<Part> parts = new ArrayList<>(body.rows.size());
+    int position = 0;
+    long offset = body.baseOffset;
+    for (Row row : body.rows) {
+      if (row.bytes <= 0 || row.bytes > segment.bytes() - position || row.span <= 0) {
+        throw new MalformedException("a part has an invalid size");
+      }
+      ObjectRange range = new ObjectRange(row.part, 0, row.bytes, row.crc);
+      parts.add(new Part(range, position, offset, offset + row.span));
+      position += row.bytes;
+      offset += row.span;
+    }
+    long base = segment.baseOffset();
+    if (!body.segment.equals(segment.id())
+        || body.baseOffset != base
+        || offset != segment.nextOffset()
+        || position != segment.bytes()) {
+      throw new MalformedException("it describes another segment");
+    }
+    return new Footer(
+        parts,
+        OffsetIndex.decode(body.offsets.buffer(), base, offset, position)
+            .orElseThrow(() -> new MalformedException("invalid offset index")),
+        TimeIndex.decode(body.times.buffer(), base, offset)
+            .orElseThrow(() -> new MalformedException("invalid time index")));
+  }
+
+  /**
+   * The footer for readers. Each part begins with an index entry, so that a read needs no earlier
+   * part, and no entry points into a corrupt range.
+   */
+  Footer forReading(List<DamageRange> corrupt) {
+    LongPredicate intact =
+        offset ->
+            corrupt.isEmpty()
+                || corrupt.stream().noneMatch(bad -> bad.from() <= offset && offset < bad.to());
+    OffsetIndex merged = new OffsetIndex(offsets.baseOffset());
+    int next = 0;
+    for (Part part : parts) {
+      if (intact.test(part.firstOffset())) {
+        merged.addIfRising(part.firstOffset(), part.position());
+      }
+      for (; next < offsets.count() && offsets.position(next) < part.end(); next++) {
+        if (intact.test(offsets.offset(next))) {
+          merged.addIfRising(offsets.offset(next), offsets.position(next));
+        }
+      }
+    }
+    TimeIndex kept = new TimeIndex(offsets.baseOffset());
+    for (int i = 0; i < times.count(); i++) {
+      if (intact.test(times.offset(i))) {
+        kept.add(times.maxTimestamp(i), times.appendTime(i), times.offset(i));
+      }
+    }
+    return new Footer(parts, merged, kept);
+  }
+
+  int ordinalByOffset(long offset) {
+    return Floor.ordinal(parts.size(), i -> parts.get(i).firstOffset(), offset);
+  }
+
+  Part partByOffset(long offset) {
+    return parts.get(ordinalByOffset(offset));
+  }
+
+  Part partByPosition(long position) {
+    return parts.get(Floor.ordinal(parts.size(), i -> parts.get(i).position(), position));
+  }
+
+  int memoryBytes() {
+    return parts.size() * PART_HEAP_BYTES + offsets.memoryBytes() + times.memoryBytes();
+  }
+}

@@ -1,0 +1,15 @@
+package io.minikafka.log.segment;
+
+import io.minikafka.log.part.ObjectRange;
+
+/**
+ * The whole batches that one object contributes to a remote segment.
+ *
+ * @param position of its first byte in the segment
+ */
+public record Part(ObjectRange range, int position, long firstOffset, long nextOffset) {
+  /** The position after its last byte. */
+  public int end() {
+    return position + range.bytes();
+  }
+}

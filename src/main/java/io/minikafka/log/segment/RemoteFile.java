@@ -1,0 +1,126 @@
+package io.minikafka.log.segment;
+
+import io.minikafka.disk.DiskFile;
+import io.minikafka.disk.FileSlice;
+import io.minikafka.log.part.CachedPart;
+import io.minikafka.log.part.RemoteSegment;
+import io.minikafka.log.part.RemoteStore;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.NonWritableChannelException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The parts of a remote segment as one read-only file. Opening it costs no I/O, and its objects are
+ * not deleted until it is closed. Any thread.
+ */
+final class RemoteFile implements DiskFile {
+  /** A smaller read looks for a header, and says nothing about what will be read next. */
+  private static final int SEQUENTIAL_BYTES = 4 * EntryCursor.CHUNK_BYTES;
+
+  private final OffloadedSegment segment;
+  private final RemoteStore store;
+
+  // Guarded by this. The part that was read last stays open for the next read.
+  private @Nullable CachedPart current;
+  private boolean closed;
+
+  RemoteFile(OffloadedSegment segment, RemoteStore store) {
+    this.segment = segment;
+    this.store = store;
+    store.onFileOpened(segment.remote().id());
+  }
+
+  @Override
+  public int read(ByteBuffer target, long position) throws IOException {
+    boolean sequential = target.remaining() >= SEQUENTIAL_BYTES;
+    long at = position;
+    while (target.hasRemaining() && at < size()) {
+      Part part = segment.footer().partByPosition(at);
+      try (CachedPart cached = open(part)) {
+        at += cached.read(target, (int) at - part.position());
+      }
+      if (sequential && at == part.end()) {
+        segment.finished(part, null);
+      }
+    }
+    return (int) (at - position);
+  }
+
+  /** A range within one part is sent from the cache, and so never waits for the bucket. */
+  @Override
+  public FileSlice slice(long position, int length, Runnable lease) throws IOException {
+    Part part = segment.footer().partByPosition(position);
+    if (position + length > part.end()) {
+      return DiskFile.super.slice(position, length, lease);
+    }
+    try (CachedPart cached = open(part)) {
+      return cached.slice((int) position - part.position(), length, lease);
+    }
+  }
+
+  /** Returns a reference that the caller closes. */
+  private CachedPart open(Part part) throws IOException {
+    synchronized (this) {
+      if (current != null && current.range().equals(part.range())) {
+        return current.retain();
+      }
+    }
+    CachedPart opened = segment.open(part);
+    replaceCurrent(opened.retain());
+    return opened;
+  }
+
+  private void replaceCurrent(@Nullable CachedPart next) {
+    CachedPart unused = next;
+    synchronized (this) {
+      if (!closed || next == null) {
+        unused = current;
+        current = next;
+      }
+    }
+    if (unused != null) {
+      unused.close();
+    }
+  }
+
+  @Override
+  public boolean isLocal() {
+    return false;
+  }
+
+  @Override
+  public long size() {
+    return segment.bytes();
+  }
+
+  @Override
+  public void write(ByteBuffer source, long position) {
+    throw new NonWritableChannelException();
+  }
+
+  @Override
+  public void truncate(long size) {
+    throw new NonWritableChannelException();
+  }
+
+  @Override
+  public void force() {}
+
+  @Override
+  public void close() {
+    synchronized (this) {
+      if (closed) {
+        return;
+      }
+      closed = true;
+    }
+    replaceCurrent(null);
+    store.onFileClosed(segment.remote().id());
+  }
+
+  @Override
+  public String toString() {
+    return store.bucket() + "/" + RemoteSegment.KEY_PREFIX + segment.remote().id();
+  }
+}
