@@ -2,6 +2,14 @@ package io.minikafka.app;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.minikafka.app.kafkaenv.KafkaEnv;
+import io.minikafka.app.listener.AdvertisedAddress;
+import io.minikafka.app.listener.Listeners;
+import io.minikafka.app.process.DataDirectory;
+import io.minikafka.app.process.FatalExit;
+import io.minikafka.app.process.MemoryBudget;
+import io.minikafka.app.process.NodeThreads;
+import io.minikafka.app.process.StartRefused;
+import io.minikafka.app.security.SecuritySetup;
 import io.minikafka.app.settings.BrokerSettings;
 import io.minikafka.app.settings.TopicDefaults;
 import io.minikafka.broker.BrokerAdministration;
@@ -169,7 +177,7 @@ final class Assembly {
             around.registry,
             new EventLog(threads.timers(), this::topicName),
             topicMeters,
-            Ending::outOfMemory);
+            FatalExit::outOfMemory);
     this.partitionMeters =
         new PartitionMeters(
             around.registry, metered("metrics.max-partitions", settings.metrics().maxPartitions()));

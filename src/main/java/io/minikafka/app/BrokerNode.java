@@ -1,13 +1,23 @@
 package io.minikafka.app;
 
 import io.micrometer.core.instrument.MeterRegistry;
+import io.minikafka.app.cluster.ClusterCandidate;
+import io.minikafka.app.cluster.ClusterMember;
+import io.minikafka.app.cluster.ClusterSetup;
 import io.minikafka.app.kafkaenv.KafkaEnv;
+import io.minikafka.app.process.Descriptors;
+import io.minikafka.app.process.FatalExit;
+import io.minikafka.app.process.MemoryBudget;
+import io.minikafka.app.process.NodeThreads;
+import io.minikafka.app.process.StartRefused;
+import io.minikafka.app.security.SecuritySetup;
 import io.minikafka.app.settings.BrokerSettings;
 import io.minikafka.app.settings.ChangedSettings;
 import io.minikafka.app.settings.SettingBounds;
 import io.minikafka.app.settings.SettingsFile;
 import io.minikafka.app.settings.TextSettings;
 import io.minikafka.app.settings.UnreadVariables;
+import io.minikafka.app.tls.TlsSetup;
 import io.minikafka.broker.ClusterAdministration;
 import io.minikafka.broker.HttpUse;
 import io.minikafka.coordinator.Status;
@@ -49,7 +59,7 @@ import org.eclipse.microprofile.config.inject.ConfigProperty;
  * metrics answer during it and while draining.
  *
  * <p><b>Errors.</b> What keeps the broker from starting, or from going on, ends the process with
- * one line; see {@link Ending}.
+ * one line; see {@link FatalExit}.
  */
 @ApplicationScoped
 public class BrokerNode implements NodeStatus, BrokerAccess {
@@ -126,8 +136,8 @@ public class BrokerNode implements NodeStatus, BrokerAccess {
     ClusterSetup.unusedWarning(settings, around.changedSettings())
         .ifPresent(line -> LOG.log(Level.WARNING, line));
     if (settings.cluster().peers().isPresent()) {
-      ClusterMember member =
-          new ClusterMember(ClusterCandidate.of(settings, around), this::nodeState);
+      var candidate = ClusterCandidate.of(settings, version, around.changedSettings(), kafkaEnv);
+      var member = new ClusterMember(candidate, this::nodeState);
       cluster = Optional.of(member);
       member.monitor().register(registry);
     }
@@ -159,10 +169,10 @@ public class BrokerNode implements NodeStatus, BrokerAccess {
       }
     } catch (StartRefused e) {
       LOG.log(Level.DEBUG, "Startup refused", e);
-      Ending.because(String.valueOf(e.getMessage()));
+      FatalExit.because(String.valueOf(e.getMessage()));
     } catch (RuntimeException | Error e) {
       LOG.log(Level.ERROR, "Startup failed", e);
-      Ending.because("startup failed: " + e);
+      FatalExit.because("startup failed: " + e);
     }
   }
 
@@ -228,12 +238,12 @@ public class BrokerNode implements NodeStatus, BrokerAccess {
     }
     LOG.log(Level.ERROR, "Storage failed: {0}", reason);
     if (Files.notExists(settings.dataDir())) {
-      Ending.because(
+      FatalExit.because(
           "the data directory %s no longer exists: %s"
               .formatted(settings.dataDir().toAbsolutePath().normalize(), reason));
       return;
     }
-    Ending.because(
+    FatalExit.because(
         ("storage in %s failed: %s. Acknowledged records are safe; recovery will check the "
                 + "rest. Check the disk, then restart")
             .formatted(settings.dataDir().toAbsolutePath().normalize(), reason));
@@ -252,7 +262,7 @@ public class BrokerNode implements NodeStatus, BrokerAccess {
 
   void stop(@Observes ShutdownEvent event) {
     stopEngine();
-    if (httpOpened.isDone() && Ending.reason().isEmpty()) {
+    if (httpOpened.isDone() && FatalExit.reason().isEmpty()) {
       engine.ifPresent(
           stopped ->
               print(

@@ -4,6 +4,10 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import io.minikafka.Caller;
+import io.minikafka.app.listener.DataPorts;
+import io.minikafka.app.listener.Listeners;
+import io.minikafka.app.process.NodeThreads;
+import io.minikafka.app.process.StartRefused;
 import io.minikafka.app.settings.BrokerSettings;
 import io.minikafka.app.settings.ListenerConfig;
 import io.minikafka.app.settings.StartupTopic;

@@ -1,7 +1,11 @@
 package io.minikafka.app;
 
 import com.sun.management.OperatingSystemMXBean;
-import io.minikafka.app.MemoryBudget.Share;
+import io.minikafka.app.cluster.ClusterSetup;
+import io.minikafka.app.listener.AdvertisedAddress;
+import io.minikafka.app.process.Descriptors;
+import io.minikafka.app.process.MemoryBudget;
+import io.minikafka.app.process.MemoryBudget.Share;
 import io.minikafka.app.settings.BrokerSettings;
 import io.minikafka.app.settings.GroupDefaults;
 import io.minikafka.app.settings.GroupSettings;
@@ -20,7 +24,6 @@ import io.minikafka.topic.SettingKey;
 import io.minikafka.transaction.TransactionLimits;
 import java.lang.management.ManagementFactory;
 import java.util.List;
-import java.util.Set;
 import java.util.function.IntSupplier;
 
 /**
@@ -28,8 +31,6 @@ import java.util.function.IntSupplier;
  * setting leaves it open. Stateless; any thread.
  */
 final class EngineSettings {
-  static final Set<String> EVERY_ADDRESS = Set.of("0.0.0.0", "::", "[::]", "0:0:0:0:0:0:0:0");
-
   private static final long LEAST_HOT_BYTES = 64 << 20;
 
   /** Of groups, members and instances, in chars. */
@@ -179,7 +180,7 @@ final class EngineSettings {
   /** What clients are told to connect to: an address that stands for all of them is none. */
   static String advertisedHost(BrokerSettings settings) {
     String host = settings.advertisedHost();
-    return EVERY_ADDRESS.contains(host) ? AdvertisedAddress.machineName() : host;
+    return AdvertisedAddress.EVERY_ADDRESS.contains(host) ? AdvertisedAddress.machineName() : host;
   }
 
   /** The port clients are told to connect to: the data port, unless it has another name outside. */

@@ -1,11 +1,11 @@
 package io.minikafka.app;
 
-import static io.minikafka.group.GroupConfigKey.CONSUMER_HEARTBEAT_INTERVAL_MS;
-import static io.minikafka.group.GroupConfigKey.SHARE_DELIVERY_COUNT_LIMIT;
-import static io.minikafka.group.GroupConfigKey.SHARE_HEARTBEAT_INTERVAL_MS;
-import static io.minikafka.group.GroupConfigKey.SHARE_PARTITION_MAX_RECORD_LOCKS;
-import static io.minikafka.group.GroupConfigKey.SHARE_RECORD_LOCK_DURATION_MS;
-import static io.minikafka.group.GroupConfigKey.SHARE_SESSION_TIMEOUT_MS;
+import static io.minikafka.group.config.GroupConfigKey.CONSUMER_HEARTBEAT_INTERVAL_MS;
+import static io.minikafka.group.config.GroupConfigKey.SHARE_DELIVERY_COUNT_LIMIT;
+import static io.minikafka.group.config.GroupConfigKey.SHARE_HEARTBEAT_INTERVAL_MS;
+import static io.minikafka.group.config.GroupConfigKey.SHARE_PARTITION_MAX_RECORD_LOCKS;
+import static io.minikafka.group.config.GroupConfigKey.SHARE_RECORD_LOCK_DURATION_MS;
+import static io.minikafka.group.config.GroupConfigKey.SHARE_SESSION_TIMEOUT_MS;
 
 import io.minikafka.app.settings.BrokerSettings;
 import io.minikafka.app.settings.GroupDefaults;
@@ -13,8 +13,8 @@ import io.minikafka.app.settings.ListenerConfig;
 import io.minikafka.frontend.kafka.KafkaRelease;
 import io.minikafka.frontend.kafka.admin.AdminOptions;
 import io.minikafka.frontend.kafka.admin.AdminOptions.ReadOnly;
-import io.minikafka.group.GroupConfig;
-import io.minikafka.group.GroupConfigKey;
+import io.minikafka.group.config.GroupConfig;
+import io.minikafka.group.config.GroupConfigKey;
 import io.minikafka.group.consumer.Subscription;
 import io.minikafka.group.share.ShareProtocol;
 import io.minikafka.security.AclMode;

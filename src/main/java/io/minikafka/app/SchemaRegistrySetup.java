@@ -2,6 +2,9 @@ package io.minikafka.app;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.minikafka.app.process.MemoryBudget;
+import io.minikafka.app.process.NodeThreads;
+import io.minikafka.app.process.StartRefused;
 import io.minikafka.app.settings.SchemaRegistrySettings;
 import io.minikafka.broker.schema.SchemaRegistry;
 import io.minikafka.text.PasswordFile;

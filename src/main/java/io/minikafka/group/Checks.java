@@ -45,7 +45,7 @@ public final class Checks {
   }
 
   /** Kafka clients may create groups with any id, and operators must be able to manage those. */
-  static Optional<Refused> groupName(GroupTable table, String group) {
+  public static Optional<Refused> groupName(GroupTable table, String group) {
     return !group.isEmpty() && table.groups.containsKey(group)
         ? Optional.empty()
         : name("group", group, false, table.limits);
@@ -92,7 +92,7 @@ public final class Checks {
   }
 
   /** The group of that name; if there is none, the request has been answered. */
-  static Optional<Group> known(Turn turn, long ticket, String name) {
+  public static Optional<Group> known(Turn turn, long ticket, String name) {
     Optional<Group> group = turn.table.group(name);
     group.ifPresentOrElse(
         turn::begin,

@@ -46,12 +46,12 @@ public record CommittedOffset(
         offset, epoch, committedAtMs, metadata, leaderEpoch, List.copyOf(changed));
   }
 
-  CommittedOffset withLeaderEpoch(int changed) {
+  public CommittedOffset withLeaderEpoch(int changed) {
     return new CommittedOffset(offset, epoch, committedAtMs, metadata, changed, deliveries);
   }
 
   /** The same position as a new commit, without what only its client could vouch for. */
-  CommittedOffset recommitted(long wallMs) {
+  public CommittedOffset recommitted(long wallMs) {
     return new CommittedOffset(offset, epoch, wallMs, metadata, NO_LEADER_EPOCH, deliveries);
   }
 

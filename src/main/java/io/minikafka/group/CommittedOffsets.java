@@ -5,6 +5,7 @@ import io.minikafka.group.GroupRecord.CommitKey;
 import io.minikafka.group.GroupRecord.ResetKey;
 import io.minikafka.group.GroupResult.FetchedOffset;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -70,6 +71,11 @@ public final class CommittedOffsets {
     return commits.keySet().stream().map(PartitionId::topicId).distinct().toList();
   }
 
+  /** The undo data of the last reset, in partition order. */
+  public Map<PartitionId, ResetOffset> resets() {
+    return Collections.unmodifiableMap(resets);
+  }
+
   boolean isEmpty() {
     return commits.isEmpty() && resets.isEmpty();
   }
@@ -101,11 +107,11 @@ public final class CommittedOffsets {
     turn.write(new GroupRecord.Commit(new CommitKey(group, partition), value));
   }
 
-  void saveReset(Turn turn, PartitionId partition, ResetOffset reset) {
+  public void saveReset(Turn turn, PartitionId partition, ResetOffset reset) {
     turn.write(new GroupRecord.Reset(new ResetKey(group, partition), reset));
   }
 
-  void delete(Turn turn, PartitionId partition) {
+  public void delete(Turn turn, PartitionId partition) {
     turn.delete(new CommitKey(group, partition));
   }
 
@@ -115,7 +121,7 @@ public final class CommittedOffsets {
     deleteResetsIf(turn, which);
   }
 
-  void deleteResetsIf(Turn turn, Predicate<PartitionId> which) {
+  public void deleteResetsIf(Turn turn, Predicate<PartitionId> which) {
     for (PartitionId id : resets.keySet().stream().filter(which).toList()) {
       turn.delete(new ResetKey(group, id));
     }

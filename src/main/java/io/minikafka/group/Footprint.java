@@ -1,5 +1,6 @@
 package io.minikafka.group;
 
+import io.minikafka.group.config.GroupConfig;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -33,11 +34,11 @@ public final class Footprint {
    * The surcharge per offset for a very long Kafka group id. Every offset's key repeats the id, and
    * deleting the group encodes all keys at once.
    */
-  static long ofOffsetKey(String group) {
+  public static long ofOffsetKey(String group) {
     return 3L * Math.max(0, group.length() - USUAL_NAME_CHARS);
   }
 
-  static long ofConfig(String group, GroupConfig config) {
+  public static long ofConfig(String group, GroupConfig config) {
     return config.overrides().isEmpty()
         ? 0
         : CONFIG_BYTES + of(group) + ofTexts(List.copyOf(config.overrides().values()));
@@ -72,11 +73,11 @@ public final class Footprint {
     return (long) DELIVERY_BYTES * ranges;
   }
 
-  static long ofCommit(String metadata) {
+  public static long ofCommit(String metadata) {
     return COMMIT_BYTES + of(metadata);
   }
 
-  static long of(@Nullable ResetOffset reset) {
+  public static long of(@Nullable ResetOffset reset) {
     return reset == null ? 0 : COMMIT_BYTES + reset.previous().map(Footprint::of).orElse(0L);
   }
 

@@ -84,7 +84,7 @@ public abstract class Group extends Timed {
   }
 
   /** Reacts to a change of {@link GroupTable#config}, if that cannot wait for the next request. */
-  protected void configChanged(Turn turn) {}
+  public void configChanged(Turn turn) {}
 
   /** Called when the group leaves the table. */
   protected void detach() {

@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.function.Predicate;
 
 /**
@@ -30,7 +29,7 @@ public sealed interface GroupEvent {
   /** A request of a Kafka client. */
   record Kafka(long ticket, String group, KafkaRequest request) implements GroupEvent {}
 
-  /** An event that one group protocol defines and handles. */
+  /** An event that a sub-package, such as a group protocol, defines and handles. */
   non-sealed interface ProtocolEvent extends GroupEvent {
     void handle(Turn turn);
 
@@ -72,61 +71,6 @@ public sealed interface GroupEvent {
   record Sweep(LogStarts starts, LogEnds ends) implements GroupEvent {}
 
   /**
-   * Sets committed offsets from outside, all or none; what they were is kept for an {@link
-   * UndoReset}. A group that does not exist is made.
-   *
-   * @param changes at most {@link #MAX_CHANGES}; none changes nothing
-   * @param force also while the group has members: the touched partitions get new grants
-   * @param validateOnly only says what would be answered
-   * @param generation the group's generation when the plan was made, 0 if there was none; empty:
-   *     whatever it is
-   */
-  record SetOffsets(
-      long ticket,
-      String group,
-      List<OffsetChange> changes,
-      boolean force,
-      boolean validateOnly,
-      OptionalLong generation,
-      LogStarts starts,
-      LogEnds ends)
-      implements GroupEvent {
-    /** So that the records of a reset, in the worst case some 60 MB, fit in one batch. */
-    public static final int MAX_CHANGES = 10_000;
-
-    public SetOffsets {
-      changes = List.copyOf(changes);
-    }
-  }
-
-  /**
-   * One partition of {@link SetOffsets}.
-   *
-   * @param expected the commit the plan was made for; empty: there was none
-   */
-  record OffsetChange(
-      PartitionId partition,
-      Optional<CommittedOffset> expected,
-      long offset,
-      int epoch,
-      String metadata) {
-    public OffsetChange {
-      if (offset < 0) {
-        throw new IllegalArgumentException("offset " + offset);
-      }
-    }
-  }
-
-  /**
-   * Puts back what the group's last reset replaced, all or none; once.
-   *
-   * @param force also while the group has members, as for {@link SetOffsets}
-   * @param validateOnly only says what would be answered
-   */
-  record UndoReset(long ticket, String group, boolean force, boolean validateOnly, LogEnds ends)
-      implements GroupEvent {}
-
-  /**
    * Drops commits of a group without members; no partitions: all.
    *
    * @param validateOnly only says what would be answered
@@ -145,20 +89,6 @@ public sealed interface GroupEvent {
    * @param validateOnly only says what would be answered
    */
   record DeleteGroup(long ticket, String group, boolean validateOnly) implements GroupEvent {}
-
-  /**
-   * Changes the configs of a group, all or none. The group need not exist.
-   *
-   * @param set values that {@link GroupConfigKey#valueError} accepts
-   * @param reset the configs that return to their defaults
-   */
-  record AlterConfig(
-      long ticket,
-      String group,
-      Map<GroupConfigKey, String> set,
-      Set<GroupConfigKey> reset,
-      boolean validateOnly)
-      implements GroupEvent {}
 
   /** A request for a transactional id. */
   record Transactional(long ticket, String id, TransactionRequest request) implements GroupEvent {}
@@ -237,11 +167,8 @@ public sealed interface GroupEvent {
       case Kafka e -> e.request.effect();
       case ProtocolEvent e -> e.effect();
       case PrepareRepair _ -> Effect.WRITE;
-      case SetOffsets e -> e.validateOnly ? Effect.MAY_WRITE : Effect.ATOMIC_WRITE;
-      case UndoReset e -> e.validateOnly ? Effect.MAY_WRITE : Effect.ATOMIC_WRITE;
       case DeleteOffsets e -> e.validateOnly ? Effect.MAY_WRITE : Effect.WRITE;
       case DeleteGroup e -> e.validateOnly ? Effect.MAY_WRITE : Effect.WRITE;
-      case AlterConfig e -> e.validateOnly ? Effect.READ : Effect.WRITE;
       case Tick _, Stalled _, Sweep _, ConnectionEvent _ -> Effect.MAY_WRITE;
       case TopicsChanged _, PartitionOpened _ -> Effect.MAY_WRITE;
       case Transactional _, TransactionalCommit _, TaskFinished _ -> Effect.ATOMIC_WRITE;

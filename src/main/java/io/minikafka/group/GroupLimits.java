@@ -1,5 +1,7 @@
 package io.minikafka.group;
 
+import io.minikafka.group.config.GroupConfig;
+
 /**
  * The bounds of groups. Each refusal names the bound it hit. Immutable.
  *

@@ -2,6 +2,7 @@ package io.minikafka.group;
 
 import io.minikafka.PartitionId;
 import io.minikafka.codec.Sink;
+import io.minikafka.group.config.GroupConfigKey;
 import io.minikafka.transaction.Transaction;
 import java.nio.ByteBuffer;
 import java.util.Map;

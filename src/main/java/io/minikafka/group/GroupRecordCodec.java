@@ -20,6 +20,7 @@ import io.minikafka.group.GroupRecord.GroupKey;
 import io.minikafka.group.GroupRecord.MemberKey;
 import io.minikafka.group.GroupRecord.OpeningKey;
 import io.minikafka.group.GroupRecord.ResetKey;
+import io.minikafka.group.config.GroupConfigCodec;
 import io.minikafka.transaction.TransactionCodec;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;

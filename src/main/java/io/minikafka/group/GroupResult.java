@@ -1,6 +1,7 @@
 package io.minikafka.group;
 
 import io.minikafka.PartitionId;
+import io.minikafka.group.config.GroupConfig;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.CoordinatorError;
 import io.minikafka.transaction.ProducerEpoch;
@@ -17,7 +18,7 @@ public sealed interface GroupResult {
   /** The request was carried out and has no more to say. */
   record Done() implements GroupResult {}
 
-  /** Answers {@link GroupEvent.AlterConfig}. */
+  /** The configs after a change. */
   record Configured(GroupConfig config) implements GroupResult {}
 
   /** The response to a transaction request. The producer is NONE after an error. */
@@ -38,8 +39,7 @@ public sealed interface GroupResult {
   record FetchedOffset(PartitionId partition, Optional<CommittedOffset> commit) {}
 
   /**
-   * Answers {@link GroupEvent.SetOffsets}, {@link GroupEvent.DeleteOffsets} and {@link
-   * GroupEvent.DeleteGroup}.
+   * The response to a reset, or to the deletion of offsets or a group.
    *
    * @param generation the group's, after the change
    * @param previous what was committed before
@@ -47,7 +47,7 @@ public sealed interface GroupResult {
   record OffsetsSet(long generation, List<FetchedOffset> previous) implements GroupResult {}
 
   /**
-   * Answers {@link GroupEvent.UndoReset}.
+   * The response to undoing a reset.
    *
    * @param generation the group's, after the change
    * @param resetAtMs wall clock: when the reset was made that is undone now

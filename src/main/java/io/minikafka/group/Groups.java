@@ -1,5 +1,6 @@
 package io.minikafka.group;
 
+import io.minikafka.group.config.GroupConfig;
 import io.minikafka.result.CoordinatorError;
 import io.minikafka.transaction.TransactionLimits;
 import io.minikafka.transaction.TransactionTable;
@@ -98,12 +99,9 @@ public final class Groups {
       case GroupEvent.Tick tick -> tick(turn);
       case GroupEvent.Stalled stalled ->
           table.groups.values().forEach(group -> group.extendSessions(stalled.stalledMs()));
-      case GroupEvent.Sweep sweep -> new AdminRules(turn).on(sweep);
-      case GroupEvent.SetOffsets set -> new ResetRules(turn).on(set);
-      case GroupEvent.UndoReset undo -> new ResetRules(turn).on(undo);
-      case GroupEvent.DeleteOffsets delete -> new AdminRules(turn).on(delete);
-      case GroupEvent.DeleteGroup delete -> new AdminRules(turn).on(delete);
-      case GroupEvent.AlterConfig alter -> new ConfigRules(turn).on(alter);
+      case GroupEvent.Sweep sweep -> new DeletionRules(turn).on(sweep);
+      case GroupEvent.DeleteOffsets delete -> new DeletionRules(turn).on(delete);
+      case GroupEvent.DeleteGroup delete -> new DeletionRules(turn).on(delete);
       case GroupEvent.Transactional(long ticket, String id, var request) ->
           new TransactionRules(turn).request(ticket, id).on(request);
       case GroupEvent.TransactionalCommit commit -> new TransactionRules(turn).on(commit);

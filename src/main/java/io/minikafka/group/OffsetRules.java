@@ -1,9 +1,12 @@
 package io.minikafka.group;
 
+import io.minikafka.Counted;
 import io.minikafka.PartitionId;
 import io.minikafka.group.GroupEvent.LogEnds;
 import io.minikafka.group.GroupResult.Refused;
 import io.minikafka.result.BrokerError;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 
@@ -43,6 +46,23 @@ public final class OffsetRules {
               turn.table.protocol(group.saved.kind()).emptyState()));
     }
     return group;
+  }
+
+  /** Refuses a group that has members, or offsets in an open transaction. */
+  public Optional<Refused> checkIdle(String group) {
+    return turn.table
+        .group(group)
+        .flatMap(Checks::unused)
+        .or(() -> new TransactionRules(turn).checkNonePending(group));
+  }
+
+  /** Keeps members and open transactions from overwriting offsets that are about to be set. */
+  public void fence(Group group, List<PartitionId> partitions, String reason) {
+    new TransactionRules(turn).abortPending(group.name);
+    group.fence(
+        turn,
+        new HashSet<>(partitions),
+        reason.formatted(Counted.of(partitions.size(), "partition")));
   }
 
   void on(GroupEvent.FetchOffsets fetch) {

@@ -79,7 +79,7 @@ public final class TopicsView {
   }
 
   /** The partition as people call it; by its id if its topic is gone. */
-  String title(PartitionId partition) {
+  public String title(PartitionId partition) {
     String name = nameOf(partition);
     return name.isEmpty()
         ? partition.toString()

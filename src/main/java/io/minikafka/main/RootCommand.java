@@ -1,6 +1,6 @@
 package io.minikafka.main;
 
-import io.minikafka.app.ClusterRestore;
+import io.minikafka.app.cluster.ClusterRestore;
 import io.minikafka.cli.backup.RestoreTarget;
 import java.nio.file.Path;
 import java.util.Map;

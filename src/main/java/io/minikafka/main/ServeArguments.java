@@ -1,15 +1,15 @@
 package io.minikafka.main;
 
-import io.minikafka.app.Descriptors;
-import io.minikafka.app.DirectoryKind;
-import io.minikafka.app.Ending;
-import io.minikafka.app.HttpAddress;
-import io.minikafka.app.ListenAddress;
 import io.minikafka.app.NearbyData;
-import io.minikafka.app.TlsSetup;
 import io.minikafka.app.kafkaenv.KafkaEnv;
+import io.minikafka.app.listener.HttpAddress;
+import io.minikafka.app.listener.ListenAddress;
+import io.minikafka.app.process.Descriptors;
+import io.minikafka.app.process.DirectoryKind;
+import io.minikafka.app.process.FatalExit;
 import io.minikafka.app.settings.BrokerSettings;
 import io.minikafka.app.settings.SettingsReader;
+import io.minikafka.app.tls.TlsSetup;
 import io.minikafka.text.Printable;
 import io.quarkus.runtime.Quarkus;
 import java.nio.file.Path;
@@ -198,7 +198,7 @@ record ServeArguments(
           }
         });
     if (!reported.get()) {
-      Ending.reason().ifPresent(report);
+      FatalExit.reason().ifPresent(report);
     }
     return exitCode.get();
   }

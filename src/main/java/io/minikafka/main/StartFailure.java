@@ -1,7 +1,7 @@
 package io.minikafka.main;
 
-import io.minikafka.app.HttpAddress;
-import io.minikafka.app.StartRefused;
+import io.minikafka.app.listener.HttpAddress;
+import io.minikafka.app.process.StartRefused;
 import io.minikafka.app.settings.ConfigProblems;
 import io.smallrye.config.ConfigValidationException;
 import java.io.IOException;

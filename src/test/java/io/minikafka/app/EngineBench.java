@@ -21,7 +21,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
 /** Engines on a {@link SteeredDisk}, without the framework around them; stops those it started. */
-final class EngineBench implements AutoCloseable {
+public final class EngineBench implements AutoCloseable {
   private static final long LIMIT_S = 30;
 
   private final Vertx vertx = Vertx.vertx(new VertxOptions().setPreferNativeTransport(true));
@@ -38,7 +38,7 @@ final class EngineBench implements AutoCloseable {
   final List<String> fatal = Collections.synchronizedList(new ArrayList<>());
 
   @FunctionalInterface
-  interface Condition {
+  public interface Condition {
     boolean holds() throws Exception;
   }
 
@@ -103,7 +103,7 @@ final class EngineBench implements AutoCloseable {
     }
   }
 
-  static void await(Condition condition) throws Exception {
+  public static void await(Condition condition) throws Exception {
     long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(LIMIT_S);
     while (!condition.holds()) {
       if (System.nanoTime() > end) {

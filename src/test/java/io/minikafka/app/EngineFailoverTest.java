@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.minikafka.FreePorts;
+import io.minikafka.app.cluster.TakeoverCheck;
+import io.minikafka.app.process.NodeThreads;
 import io.minikafka.cluster.LedgerReplica;
 import io.minikafka.cluster.Replica;
 import io.minikafka.cluster.ReplicaSettings;

@@ -4,7 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.LogLines;
-import io.minikafka.app.MemoryBudget.Share;
+import io.minikafka.app.cluster.ClusterSetup;
+import io.minikafka.app.process.MemoryBudget;
+import io.minikafka.app.process.MemoryBudget.Share;
 import io.minikafka.partition.FlushPolicy;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;

@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.minikafka.FreePorts;
 import io.minikafka.LogLines;
 import io.minikafka.TopicPartition;
+import io.minikafka.app.process.StartRefused;
 import io.minikafka.app.settings.BrokerSettings;
 import io.minikafka.client.ClientSettings;
 import io.minikafka.client.Consumer;

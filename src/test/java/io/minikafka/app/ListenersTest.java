@@ -10,7 +10,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.minikafka.app.kafkaenv.KafkaEnv;
+import io.minikafka.app.process.StartRefused;
 import io.minikafka.app.settings.BrokerSettings;
+import io.minikafka.app.tls.TestEngines;
 import io.minikafka.client.AuthenticationException;
 import io.minikafka.client.ClientSettings;
 import io.minikafka.client.ServerAddress;
@@ -115,7 +117,7 @@ class ListenersTest {
     BrokerSettings settings = TestSettings.of(dir.resolve("data"), namesAndValues);
     Optional<Supplier<SSLEngine>> tls = Optional.empty();
     if (settings.tls().certFile().isPresent()) {
-      tls = Optional.of(TlsSetup.load(settings.tls(), kafka.security())::newEngine);
+      tls = Optional.of(TestEngines.of(settings.tls(), kafka.security()));
     }
     metrics = new SimpleMeterRegistry();
     var around =

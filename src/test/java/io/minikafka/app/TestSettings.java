@@ -8,14 +8,14 @@ import java.util.HashMap;
 import java.util.Map;
 
 /** Settings as a broker reads them, with some of them said by the test. */
-final class TestSettings {
+public final class TestSettings {
   /** Above system properties and the environment. */
   private static final int ORDINAL = 1000;
 
   private TestSettings() {}
 
   /** On free ports of the loopback address. */
-  static BrokerSettings of(Path dataDir, String... namesAndValues) {
+  public static BrokerSettings of(Path dataDir, String... namesAndValues) {
     Map<String, String> said = new HashMap<>();
     said.put("minikafka.data-dir", dataDir.toString());
     said.put("minikafka.host", "127.0.0.1");

@@ -82,7 +82,7 @@ final class LayerRules {
           entry("frontend.grpc", "frontend.kafka frontend.nativeprotocol"),
           entry(
               "frontend.grpc monitoring app cli main",
-              "log.segment log.recovery log.journal log.state log.read log.write log.compact log.repair"));
+              "log.segment log.recovery log.journal log.state log.flush log.producer log.read log.write log.compact log.repair"));
 
   /** These receive their threads and clocks through constructors. */
   private static final String ENGINE =

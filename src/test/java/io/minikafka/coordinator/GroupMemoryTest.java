@@ -6,12 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.PartitionId;
-import io.minikafka.group.GroupConfig;
 import io.minikafka.group.GroupDescription;
 import io.minikafka.group.GroupEvent;
 import io.minikafka.group.GroupLimits;
 import io.minikafka.group.GroupResult;
 import io.minikafka.group.TestLimits;
+import io.minikafka.group.admin.AdminEvent;
+import io.minikafka.group.config.GroupConfig;
 import io.minikafka.group.nativeprotocol.NativeRequest;
 import io.minikafka.group.nativeprotocol.NativeRequest.CommitPart;
 import io.minikafka.group.nativeprotocol.NativeResult;
@@ -182,12 +183,12 @@ class GroupMemoryTest {
 
   private Rig.Reply reset(long offset) {
     var change =
-        new GroupEvent.OffsetChange(
+        new AdminEvent.OffsetChange(
             FIRST, describe("g").commits().getFirst().commit(), offset, 0, "");
     return rig.ask(
         1,
         ticket ->
-            new GroupEvent.SetOffsets(
+            new AdminEvent.SetOffsets(
                 ticket,
                 "g",
                 List.of(change),

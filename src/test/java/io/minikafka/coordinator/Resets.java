@@ -2,8 +2,8 @@ package io.minikafka.coordinator;
 
 import io.minikafka.PartitionId;
 import io.minikafka.group.CommittedOffset;
-import io.minikafka.group.GroupEvent;
 import io.minikafka.group.GroupResult;
+import io.minikafka.group.admin.AdminEvent;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -53,10 +53,10 @@ final class Resets {
     life.coordinator.ask(
         0,
         ticket ->
-            new GroupEvent.SetOffsets(
+            new AdminEvent.SetOffsets(
                 ticket,
                 GROUP,
-                List.of(new GroupEvent.OffsetChange(partition, committed, offset, 0, "")),
+                List.of(new AdminEvent.OffsetChange(partition, committed, offset, 0, "")),
                 false,
                 false,
                 OptionalLong.empty(),
@@ -80,7 +80,7 @@ final class Resets {
     List<GroupReply> replies = new ArrayList<>();
     life.coordinator.ask(
         0,
-        ticket -> new GroupEvent.UndoReset(ticket, GROUP, false, true, life.coordinator.logEnds()),
+        ticket -> new AdminEvent.UndoReset(ticket, GROUP, false, true, life.coordinator.logEnds()),
         replies::add);
     life.run();
     GroupReply reply = replies.getFirst();

@@ -12,6 +12,8 @@ import io.minikafka.group.classic.ClassicResponse.MemberIdRequired;
 import io.minikafka.group.classic.GroupMetadata;
 import io.minikafka.group.classic.MemberMetadata;
 import io.minikafka.group.classic.MemberMetadata.Protocol;
+import io.minikafka.group.config.GroupConfig;
+import io.minikafka.group.config.GroupConfigKey;
 import io.minikafka.group.nativeprotocol.NativeRequest;
 import io.minikafka.transaction.PartitionOffset;
 import java.nio.charset.StandardCharsets;

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.group.ClassicDriver.Client;
+import io.minikafka.group.admin.AdminEvent;
 import io.minikafka.group.classic.ClassicResponse.Joined;
 import io.minikafka.group.classic.ClassicResponse.Synced;
 import io.minikafka.group.classic.ClassicState;
@@ -89,11 +90,11 @@ class ClassicSimulationTest {
   private void reset() {
     var current =
         driver.groups.positions("g").map(group -> group.commits().get(ClassicDriver.PARTITION));
-    var change = new GroupEvent.OffsetChange(ClassicDriver.PARTITION, current, 0, 0, "");
+    var change = new AdminEvent.OffsetChange(ClassicDriver.PARTITION, current, 0, 0, "");
     var result =
         driver.ask(
             ticket ->
-                new GroupEvent.SetOffsets(
+                new AdminEvent.SetOffsets(
                     ticket,
                     "g",
                     List.of(change),

@@ -3,6 +3,7 @@ package io.minikafka.group;
 import io.minikafka.PartitionId;
 import io.minikafka.group.GroupDescription.MemberView;
 import io.minikafka.group.GroupDescription.OwnedView;
+import io.minikafka.group.admin.AdminEvent;
 import io.minikafka.group.nativeprotocol.NativeMemberRecord;
 import io.minikafka.group.nativeprotocol.NativeRequest;
 import io.minikafka.group.nativeprotocol.NativeRequest.CommitPart;
@@ -142,8 +143,8 @@ final class Faults {
       @Override
       public GroupEvent bend(GroupEvent event, Groups groups, long nowMs) {
         return switch (event) {
-          case GroupEvent.SetOffsets set -> with(set, true, set.validateOnly());
-          case GroupEvent.UndoReset undo -> with(undo, true, undo.validateOnly());
+          case AdminEvent.SetOffsets set -> with(set, true, set.validateOnly());
+          case AdminEvent.UndoReset undo -> with(undo, true, undo.validateOnly());
           default -> event;
         };
       }
@@ -156,16 +157,16 @@ final class Faults {
       @Override
       public GroupEvent bend(GroupEvent event, Groups groups, long nowMs) {
         return switch (event) {
-          case GroupEvent.SetOffsets set -> with(set, set.force(), false);
-          case GroupEvent.UndoReset undo -> with(undo, undo.force(), false);
+          case AdminEvent.SetOffsets set -> with(set, set.force(), false);
+          case AdminEvent.UndoReset undo -> with(undo, undo.force(), false);
           default -> event;
         };
       }
     };
   }
 
-  private static GroupEvent with(GroupEvent.SetOffsets set, boolean force, boolean trial) {
-    return new GroupEvent.SetOffsets(
+  private static GroupEvent with(AdminEvent.SetOffsets set, boolean force, boolean trial) {
+    return new AdminEvent.SetOffsets(
         set.ticket(),
         set.group(),
         set.changes(),
@@ -176,8 +177,8 @@ final class Faults {
         set.ends());
   }
 
-  private static GroupEvent with(GroupEvent.UndoReset undo, boolean force, boolean trial) {
-    return new GroupEvent.UndoReset(undo.ticket(), undo.group(), force, trial, undo.ends());
+  private static GroupEvent with(AdminEvent.UndoReset undo, boolean force, boolean trial) {
+    return new AdminEvent.UndoReset(undo.ticket(), undo.group(), force, trial, undo.ends());
   }
 
   private static GroupEvent with(

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.PartitionId;
+import io.minikafka.group.admin.AdminEvent;
 import io.minikafka.group.classic.ClassicResponse;
 import io.minikafka.group.consumer.ConsumerHeartbeat;
 import io.minikafka.group.consumer.ConsumerMember;
@@ -120,11 +121,11 @@ class GroupCapacityTest {
   void dryRunEvictsNothing() {
     int admitted = fillWithGroups();
     driver.advance(RETENTION_MS);
-    var change = new GroupEvent.OffsetChange(PARTITION, Optional.empty(), 0, 0, "");
+    var change = new AdminEvent.OffsetChange(PARTITION, Optional.empty(), 0, 0, "");
     var result =
         driver.ask(
             ticket ->
-                new GroupEvent.SetOffsets(
+                new AdminEvent.SetOffsets(
                     ticket,
                     "new",
                     List.of(change),

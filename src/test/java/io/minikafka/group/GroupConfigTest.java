@@ -1,13 +1,16 @@
 package io.minikafka.group;
 
-import static io.minikafka.group.GroupConfigKey.CONSUMER_HEARTBEAT_INTERVAL_MS;
-import static io.minikafka.group.GroupConfigKey.CONSUMER_SESSION_TIMEOUT_MS;
-import static io.minikafka.group.GroupConfigKey.SHARE_AUTO_OFFSET_RESET;
+import static io.minikafka.group.config.GroupConfigKey.CONSUMER_HEARTBEAT_INTERVAL_MS;
+import static io.minikafka.group.config.GroupConfigKey.CONSUMER_SESSION_TIMEOUT_MS;
+import static io.minikafka.group.config.GroupConfigKey.SHARE_AUTO_OFFSET_RESET;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.minikafka.group.admin.AdminEvent;
+import io.minikafka.group.config.GroupConfig;
+import io.minikafka.group.config.GroupConfigKey;
 import io.minikafka.group.consumer.ConsumerHeartbeat;
 import io.minikafka.group.consumer.ConsumerMember;
 import io.minikafka.group.consumer.ConsumerResponse;
@@ -85,13 +88,13 @@ class GroupConfigTest {
 
   private Object set(String group, GroupConfigKey key, String value) {
     return driver
-        .ask(t -> new GroupEvent.AlterConfig(t, group, Map.of(key, value), Set.of(), false))
+        .ask(t -> new AdminEvent.AlterConfig(t, group, Map.of(key, value), Set.of(), false))
         .resultNow();
   }
 
   private Object reset(String group) {
     var all = Set.of(GroupConfigKey.values());
-    return driver.ask(t -> new GroupEvent.AlterConfig(t, group, Map.of(), all, false)).resultNow();
+    return driver.ask(t -> new AdminEvent.AlterConfig(t, group, Map.of(), all, false)).resultNow();
   }
 
   private ConsumerResponse.Accepted heartbeat(int epoch) {

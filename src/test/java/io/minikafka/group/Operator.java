@@ -2,7 +2,8 @@ package io.minikafka.group;
 
 import io.minikafka.PartitionId;
 import io.minikafka.TopicPartition;
-import io.minikafka.group.GroupEvent.OffsetChange;
+import io.minikafka.group.admin.AdminEvent;
+import io.minikafka.group.admin.AdminEvent.OffsetChange;
 import io.minikafka.result.BrokerError;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -93,7 +94,7 @@ final class Operator {
     GroupResult result =
         ask(
             ticket ->
-                new GroupEvent.SetOffsets(
+                new AdminEvent.SetOffsets(
                     ticket,
                     GroupWorld.GROUP,
                     List.copyOf(changes.values()),
@@ -137,7 +138,7 @@ final class Operator {
     boolean trial = world.chance(5);
     boolean members = hasMembers();
     GroupResult result =
-        ask(ticket -> new GroupEvent.UndoReset(ticket, GroupWorld.GROUP, force, trial, world.ends));
+        ask(ticket -> new AdminEvent.UndoReset(ticket, GroupWorld.GROUP, force, trial, world.ends));
     if (group().isPresent()) {
       forced(result, force, members);
     }

@@ -3,6 +3,7 @@ package io.minikafka.group;
 import io.minikafka.PartitionId;
 import io.minikafka.coordinator.GroupProtocols;
 import io.minikafka.group.TopicsView.TopicView;
+import io.minikafka.group.admin.AdminEvent;
 import io.minikafka.group.nativeprotocol.AssignedPartition;
 import io.minikafka.group.nativeprotocol.NativeRequest;
 import io.minikafka.group.nativeprotocol.NativeRequest.CommitPart;
@@ -122,7 +123,7 @@ final class Script {
           event(new GroupEvent.DeleteGroup(ticket(words), group(words), words.has("trial")));
       case "undo" ->
           event(
-              new GroupEvent.UndoReset(
+              new AdminEvent.UndoReset(
                   ticket(words), group(words), words.has("force"), words.has("trial"), this::end));
       case "describe" -> groups.describe(group(words), nowMs).ifPresent(transcript::description);
       default -> throw new IllegalArgumentException("no command " + words.verb());
@@ -275,13 +276,13 @@ final class Script {
                     .commits()
                     .forEach(
                         one -> one.commit().ifPresent(at -> committed.put(one.partition(), at))));
-    List<GroupEvent.OffsetChange> changes = new ArrayList<>();
+    List<AdminEvent.OffsetChange> changes = new ArrayList<>();
     for (String word : words.rest()) {
       if (word.contains(":")) {
         String[] halves = word.split(":");
         PartitionId partition = partition(halves[0]);
         changes.add(
-            new GroupEvent.OffsetChange(
+            new AdminEvent.OffsetChange(
                 partition,
                 words.has("fresh")
                     ? Optional.empty()
@@ -293,7 +294,7 @@ final class Script {
     }
     long start = words.number("start", 0);
     event(
-        new GroupEvent.SetOffsets(
+        new AdminEvent.SetOffsets(
             ticket(words),
             group(words),
             changes,

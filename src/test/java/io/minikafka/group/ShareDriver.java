@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.minikafka.PartitionId;
 import io.minikafka.coordinator.GroupProtocols;
+import io.minikafka.group.config.GroupConfig;
+import io.minikafka.group.config.GroupConfigKey;
 import io.minikafka.group.share.Acknowledgement;
 import io.minikafka.group.share.LogBounds;
 import io.minikafka.group.share.ShareRequest;

@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.minikafka.group.admin.AdminEvent;
 import io.minikafka.group.nativeprotocol.NativeRequest;
 import io.minikafka.group.share.Acknowledgement;
 import io.minikafka.group.share.OffsetRange;
@@ -50,11 +51,11 @@ class ShareGroupTest {
 
   private GroupResult reset(long offset, boolean force) {
     var current = driver.groups.positions("g").map(at -> at.commits().get(PARTITION));
-    var change = new GroupEvent.OffsetChange(PARTITION, current, offset, 0, "");
+    var change = new AdminEvent.OffsetChange(PARTITION, current, offset, 0, "");
     return driver
         .ask(
             ticket ->
-                new GroupEvent.SetOffsets(
+                new AdminEvent.SetOffsets(
                     ticket,
                     "g",
                     List.of(change),
@@ -68,7 +69,7 @@ class ShareGroupTest {
 
   private GroupResult undo() {
     return driver
-        .ask(ticket -> new GroupEvent.UndoReset(ticket, "g", true, false, UNKNOWN_ENDS))
+        .ask(ticket -> new AdminEvent.UndoReset(ticket, "g", true, false, UNKNOWN_ENDS))
         .resultNow();
   }
 

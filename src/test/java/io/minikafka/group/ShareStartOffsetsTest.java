@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.PartitionId;
+import io.minikafka.group.admin.AdminEvent;
+import io.minikafka.group.config.GroupConfigKey;
 import io.minikafka.group.share.LogBounds;
 import io.minikafka.group.share.ShareRequest;
 import io.minikafka.group.share.ShareResponse;
@@ -91,7 +93,7 @@ class ShareStartOffsetsTest {
   private Worker join(String reset) {
     var config = Map.of(GroupConfigKey.SHARE_AUTO_OFFSET_RESET, reset);
     driver
-        .ask(ticket -> new GroupEvent.AlterConfig(ticket, "g", config, Set.of(), false))
+        .ask(ticket -> new AdminEvent.AlterConfig(ticket, "g", config, Set.of(), false))
         .resultNow();
     return driver.join("a");
   }

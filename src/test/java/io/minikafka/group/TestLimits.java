@@ -1,5 +1,6 @@
 package io.minikafka.group;
 
+import io.minikafka.group.config.GroupConfig;
 import io.minikafka.transaction.TransactionLimits;
 
 /** Limits like the default settings, with ample memory. */

@@ -11,7 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.minikafka.Caller;
 import io.minikafka.LogLines;
 import io.minikafka.app.EmbeddedBroker;
-import io.minikafka.app.StartRefused;
+import io.minikafka.app.process.StartRefused;
 import io.minikafka.bench.load.IdleConnections;
 import io.minikafka.client.AuthenticationException;
 import io.minikafka.client.ClientSettings;

@@ -2,7 +2,6 @@ package io.minikafka.transaction;
 
 import io.minikafka.PartitionId;
 import io.minikafka.coordinator.GroupProtocols;
-import io.minikafka.group.GroupConfig;
 import io.minikafka.group.GroupEvent;
 import io.minikafka.group.GroupLimits;
 import io.minikafka.group.GroupRecord;
@@ -13,6 +12,7 @@ import io.minikafka.group.KafkaCommit;
 import io.minikafka.group.MemberIdentity;
 import io.minikafka.group.Step;
 import io.minikafka.group.TopicsView;
+import io.minikafka.group.config.GroupConfig;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

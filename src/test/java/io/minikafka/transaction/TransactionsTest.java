@@ -21,6 +21,7 @@ import io.minikafka.group.GroupEvent;
 import io.minikafka.group.GroupRecord;
 import io.minikafka.group.GroupResult;
 import io.minikafka.group.TopicsView;
+import io.minikafka.group.admin.AdminEvent;
 import io.minikafka.result.CoordinatorError;
 import java.util.List;
 import java.util.Map;
@@ -234,10 +235,10 @@ class TransactionsTest {
   }
 
   private CompletableFuture<GroupResult> reset(boolean force) {
-    var change = new GroupEvent.OffsetChange(PARTITION, Optional.empty(), 3, 0, "");
+    var change = new AdminEvent.OffsetChange(PARTITION, Optional.empty(), 3, 0, "");
     return driver.ask(
         ticket ->
-            new GroupEvent.SetOffsets(
+            new AdminEvent.SetOffsets(
                 ticket,
                 "g",
                 List.of(change),

@@ -1,7 +1,7 @@
 package io.minikafka.app.settings;
 
-import io.minikafka.group.GroupConfig;
-import io.minikafka.group.GroupConfigKey;
+import io.minikafka.group.config.GroupConfig;
+import io.minikafka.group.config.GroupConfigKey;
 import io.minikafka.result.Echo;
 import java.util.EnumMap;
 import java.util.Map;

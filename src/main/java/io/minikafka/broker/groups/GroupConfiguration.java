@@ -2,11 +2,11 @@ package io.minikafka.broker.groups;
 
 import io.minikafka.Caller;
 import io.minikafka.coordinator.Coordinator;
-import io.minikafka.group.GroupConfig;
-import io.minikafka.group.GroupConfigKey;
-import io.minikafka.group.GroupEvent;
 import io.minikafka.group.GroupResult;
 import io.minikafka.group.Groups;
+import io.minikafka.group.admin.AdminEvent;
+import io.minikafka.group.config.GroupConfig;
+import io.minikafka.group.config.GroupConfigKey;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Echo;
 import io.minikafka.result.Refusal;
@@ -91,7 +91,7 @@ public final class GroupConfiguration {
       return CompletableFuture.completedFuture(Result.refused(Refusal.invalid(errors)));
     }
     return coordinator
-        .ask(ticket -> new GroupEvent.AlterConfig(ticket, group, values, defaults, validateOnly))
+        .ask(ticket -> new AdminEvent.AlterConfig(ticket, group, values, defaults, validateOnly))
         .thenApply(
             result -> {
               if (result instanceof Result.Refused<?>(Refusal why)

@@ -2,7 +2,7 @@ package io.minikafka.broker.offsets;
 
 import io.minikafka.PartitionId;
 import io.minikafka.TopicPartition;
-import io.minikafka.group.GroupEvent.SetOffsets;
+import io.minikafka.group.admin.AdminEvent.SetOffsets;
 import io.minikafka.partition.Partition;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Echo;

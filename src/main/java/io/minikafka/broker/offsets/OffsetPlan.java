@@ -2,8 +2,8 @@ package io.minikafka.broker.offsets;
 
 import io.minikafka.PartitionId;
 import io.minikafka.TopicPartition;
-import io.minikafka.group.GroupEvent.OffsetChange;
 import io.minikafka.group.GroupSummary;
+import io.minikafka.group.admin.AdminEvent.OffsetChange;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;

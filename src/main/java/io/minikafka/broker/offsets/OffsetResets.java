@@ -9,11 +9,11 @@ import io.minikafka.broker.groups.GroupInspection;
 import io.minikafka.broker.offsets.PartitionReset.Clamp;
 import io.minikafka.coordinator.Coordinator;
 import io.minikafka.group.CommittedOffset;
-import io.minikafka.group.GroupEvent;
-import io.minikafka.group.GroupEvent.OffsetChange;
 import io.minikafka.group.GroupPositions;
 import io.minikafka.group.GroupResult;
 import io.minikafka.group.GroupResult.UndoneOffset;
+import io.minikafka.group.admin.AdminEvent;
+import io.minikafka.group.admin.AdminEvent.OffsetChange;
 import io.minikafka.partition.Partition;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Echo;
@@ -142,7 +142,7 @@ public final class OffsetResets {
     return coordinator
         .ask(
             ticket ->
-                new GroupEvent.SetOffsets(
+                new AdminEvent.SetOffsets(
                     ticket,
                     plan.group(),
                     plan.changes(),
@@ -221,7 +221,7 @@ public final class OffsetResets {
     return coordinator
         .ask(
             ticket ->
-                new GroupEvent.UndoReset(ticket, group, force, validateOnly, coordinator.logEnds()))
+                new AdminEvent.UndoReset(ticket, group, force, validateOnly, coordinator.logEnds()))
         .thenApply(
             reply ->
                 reply.map(done -> undone(caller, group, validateOnly, (GroupResult.Undone) done)));

@@ -89,14 +89,14 @@ public class CallContext implements ServerInterceptor {
   @Override
   public <Q, A> ServerCall.Listener<Q> interceptCall(
       ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-    CallAuthentication.Verdict verdict = CallAuthentication.verdict(call);
+    AuthenticationResult verdict = AuthenticationResult.current(call);
     Caller caller =
         new Caller(
             lastNumber.decrementAndGet(),
             verdict.principal(),
             clientName(headers.get(USER_AGENT)),
             host(call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR)));
-    DisconnectDetector.Exchange exchange = DisconnectDetector.current();
+    HttpExchange exchange = HttpExchange.current();
     CompletableFuture<Void> cancelled = exchange.over();
     EventLoopCall<Q, A> bound = new EventLoopCall<>(call, Vertx.currentContext(), exchange, memory);
     if (verdict.refuses(bound)) {

@@ -40,11 +40,7 @@ final class EventLoopCall<Q, A> extends SimpleForwardingServerCall<Q, A> impleme
   /** Whether the call has failed for lack of memory; its service does not know. */
   private volatile boolean refused;
 
-  EventLoopCall(
-      ServerCall<Q, A> call,
-      Context loop,
-      DisconnectDetector.Exchange exchange,
-      ResponseMemory memory) {
+  EventLoopCall(ServerCall<Q, A> call, Context loop, HttpExchange exchange, ResponseMemory memory) {
     super(call);
     this.loop = loop;
     this.flush = exchange.written();

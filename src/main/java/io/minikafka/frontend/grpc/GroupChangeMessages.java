@@ -18,9 +18,9 @@ import io.minikafka.broker.offsets.PartitionReset;
 import io.minikafka.broker.offsets.PartitionSelection;
 import io.minikafka.broker.offsets.ResetTarget;
 import io.minikafka.broker.offsets.UndoneReset;
-import io.minikafka.group.GroupConfig;
-import io.minikafka.group.GroupConfigKey;
 import io.minikafka.group.GroupSummary;
+import io.minikafka.group.config.GroupConfig;
+import io.minikafka.group.config.GroupConfigKey;
 import java.util.Arrays;
 import java.util.List;
 

@@ -49,7 +49,7 @@ final class LocalCall<Q, A> extends ClientCall<Q, A> {
 
   /** What the filters of the HTTP port provide for a call from the network. */
   record Origin(
-      CallAuthentication.Verdict verdict,
+      AuthenticationResult verdict,
       Attributes attributes,
       Context loop,
       CompletableFuture<Void> over) {}
@@ -84,10 +84,8 @@ final class LocalCall<Q, A> extends ClientCall<Q, A> {
   }
 
   private void startService() {
-    loop.putLocal(CallAuthentication.Verdict.class, origin.verdict);
-    loop.putLocal(
-        DisconnectDetector.Exchange.class,
-        new DisconnectDetector.Exchange(Future::succeededFuture, over));
+    loop.putLocal(AuthenticationResult.class, origin.verdict);
+    loop.putLocal(HttpExchange.class, new HttpExchange(Future::succeededFuture, over));
     ServerCall.Listener<Q> started = handler.startCall(new ServiceSide(), headers());
     started.onMessage(Objects.requireNonNull(request));
     started.onHalfClose();

@@ -105,7 +105,7 @@ public class LocalChannels {
     var peer = InetSocketAddress.createUnresolved(address.hostAddress(), address.port());
     var origin =
         new LocalCall.Origin(
-            new CallAuthentication.Verdict(identity.login, null),
+            new AuthenticationResult(identity.login, null),
             Attributes.newBuilder().set(Grpc.TRANSPORT_ATTR_REMOTE_ADDR, peer).build(),
             loop,
             over);

@@ -15,7 +15,7 @@ import java.util.Objects;
 import java.util.function.UnaryOperator;
 
 /** Translates the broker's errors to gRPC statuses with google.rpc details. Stateless. */
-final class Statuses {
+public final class Statuses {
   static final String DOMAIN = "minikafka";
 
   /** Most clients limit trailers to 8 KiB in total. */
@@ -51,7 +51,7 @@ final class Statuses {
   }
 
   /** Always retriable, whatever the reason. */
-  static StatusRuntimeException of(BrokerAccess.State.Unavailable unavailable) {
+  public static StatusRuntimeException of(BrokerAccess.State.Unavailable unavailable) {
     ErrorInfo.Builder info =
         ErrorInfo.newBuilder().setReason(unavailable.why().name()).setDomain(DOMAIN);
     unavailable.leader().ifPresent(leader -> info.putMetadata("leader", leader));

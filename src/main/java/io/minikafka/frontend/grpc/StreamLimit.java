@@ -46,7 +46,7 @@ public class StreamLimit implements ServerInterceptor {
     }
     String client =
         broker.requiresAuthentication()
-            ? CallAuthentication.verdict(call).principal()
+            ? AuthenticationResult.current(call).principal()
             : String.valueOf(call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR));
     Optional<Refusal> refusal =
         broker
@@ -58,7 +58,7 @@ public class StreamLimit implements ServerInterceptor {
       Statuses.refuse(call, refusal.get());
       return new ServerCall.Listener<>() {};
     }
-    var _ = DisconnectDetector.current().over().thenRun(() -> release(client));
+    var _ = HttpExchange.current().over().thenRun(() -> release(client));
     return next.startCall(call, headers);
   }
 

@@ -1,7 +1,7 @@
 package io.minikafka.group.consumer;
 
-import io.minikafka.group.GroupConfig;
 import io.minikafka.group.TopicsView;
+import io.minikafka.group.config.GroupConfig;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;

@@ -2,8 +2,8 @@ package io.minikafka.group.share;
 
 import io.minikafka.PartitionId;
 import io.minikafka.group.DeliveredRange;
-import io.minikafka.group.GroupConfig;
 import io.minikafka.group.GroupResult;
+import io.minikafka.group.config.GroupConfig;
 import io.minikafka.result.CoordinatorError;
 import java.util.List;
 import java.util.Map;

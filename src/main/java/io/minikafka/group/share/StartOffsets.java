@@ -1,9 +1,9 @@
 package io.minikafka.group.share;
 
 import io.minikafka.PartitionId;
-import io.minikafka.group.GroupConfig.OffsetReset;
 import io.minikafka.group.TopicsView.TopicView;
 import io.minikafka.group.Turn;
+import io.minikafka.group.config.GroupConfig.OffsetReset;
 import io.minikafka.group.share.ShareRequest.Demand;
 import io.minikafka.group.share.ShareResponse.Acquired;
 import io.minikafka.group.share.ShareResponse.LimitReached;

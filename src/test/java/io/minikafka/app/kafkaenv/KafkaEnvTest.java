@@ -9,8 +9,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.app.EmbeddedBroker;
-import io.minikafka.group.GroupConfig;
-import io.minikafka.group.GroupConfigKey;
+import io.minikafka.group.config.GroupConfig;
+import io.minikafka.group.config.GroupConfigKey;
 import io.minikafka.topic.BrokerConfigNames;
 import io.minikafka.topic.SettingKey;
 import io.vertx.core.http.ClientAuth;

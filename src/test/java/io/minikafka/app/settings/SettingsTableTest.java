@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertIterableEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.minikafka.group.GroupConfigKey;
+import io.minikafka.group.config.GroupConfigKey;
 import io.smallrye.config.WithConverter;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -12,7 +12,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.app.EmbeddedBroker;
-import io.minikafka.app.StartRefused;
+import io.minikafka.app.process.StartRefused;
 import io.minikafka.broker.schema.FakeRegistry;
 import io.minikafka.record.Header;
 import java.io.IOException;

@@ -4,7 +4,7 @@ import io.minikafka.broker.api.BrokerIdentity;
 import io.minikafka.broker.topics.TopicAdministration;
 import io.minikafka.frontend.kafka.KafkaBroker;
 import io.minikafka.frontend.kafka.KafkaCall;
-import io.minikafka.group.GroupConfigKey;
+import io.minikafka.group.config.GroupConfigKey;
 import io.minikafka.result.Echo;
 import io.minikafka.topic.DynamicDefaults;
 import io.minikafka.topic.SettingChange;

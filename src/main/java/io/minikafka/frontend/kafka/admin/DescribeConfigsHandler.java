@@ -3,7 +3,7 @@ package io.minikafka.frontend.kafka.admin;
 import io.minikafka.frontend.kafka.KafkaBroker;
 import io.minikafka.frontend.kafka.KafkaCall;
 import io.minikafka.frontend.kafka.KafkaHandler;
-import io.minikafka.group.GroupConfig;
+import io.minikafka.group.config.GroupConfig;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Result;
 import io.minikafka.topic.Topic;

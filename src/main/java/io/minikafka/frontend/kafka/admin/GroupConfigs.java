@@ -1,7 +1,7 @@
 package io.minikafka.frontend.kafka.admin;
 
-import io.minikafka.group.GroupConfig;
-import io.minikafka.group.GroupConfigKey;
+import io.minikafka.group.config.GroupConfig;
+import io.minikafka.group.config.GroupConfigKey;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

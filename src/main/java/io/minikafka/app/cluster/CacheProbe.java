@@ -1,0 +1,72 @@
+package io.minikafka.app.cluster;
+
+import static java.util.concurrent.TimeUnit.SECONDS;
+
+import io.minikafka.disk.Disk;
+import io.minikafka.disk.DiskFile;
+import io.minikafka.disk.DiskFullException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Notices that the disk of a cluster broker's cache has stopped completing writes. One thread
+ * writes a small file every second, so that an idle broker notices too. Another asks {@link
+ * #isStalled} at intervals.
+ *
+ * <p>A busy broker is not stalled: its log advances, even if the probe waits. The wait is counted
+ * in checks and not in time, so a process that was paused or had no CPU is not stalled either.
+ */
+final class CacheProbe {
+  /** Enough new pages that the kernel throttles the probe when it cannot write any back. */
+  private static final int PROBE_BYTES = 32 << 10;
+
+  private final int stallChecks;
+
+  /** Odd while a write is in flight. Written by one thread. */
+  private volatile long steps;
+
+  // Touched only by the checking thread.
+  private long seenSteps;
+  private long seenPosition;
+  private int checksWithoutProgress;
+
+  /**
+   * @param stallChecks the number of checks without progress that make a stall
+   */
+  CacheProbe(int stallChecks) {
+    this.stallChecks = stallChecks;
+  }
+
+  /** Blocks until {@code stopped} holds. Like the cache itself, the file is never fsynced. */
+  void run(Disk disk, Path file, BooleanSupplier stopped) throws IOException {
+    ByteBuffer bytes = ByteBuffer.allocate(PROBE_BYTES);
+    try (DiskFile probe = disk.open(file, Disk.Mode.CREATE)) {
+      for (long step = 0; !stopped.getAsBoolean(); ) {
+        steps = ++step;
+        try {
+          probe.truncate(0);
+          probe.write(bytes.clear(), 0);
+        } catch (DiskFullException _) {
+          // The disk responds, and a broker with a full cache can still serve reads and delete.
+        }
+        steps = ++step;
+        LockSupport.parkNanos(SECONDS.toNanos(1));
+      }
+    }
+  }
+
+  /**
+   * @param logPosition how much of the shared log this broker has written or replayed
+   */
+  boolean isStalled(long logPosition) {
+    long now = steps;
+    boolean waiting = now % 2 == 1 && now == seenSteps && logPosition == seenPosition;
+    checksWithoutProgress = waiting ? checksWithoutProgress + 1 : 0;
+    seenSteps = now;
+    seenPosition = logPosition;
+    return checksWithoutProgress >= stallChecks;
+  }
+}

@@ -1,0 +1,463 @@
+package io.minikafka.app.cluster;
+
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+
+import io.minikafka.app.process.DataDirectory;
+import io.minikafka.app.process.FatalExit;
+import io.minikafka.app.process.NodeThreads;
+import io.minikafka.app.process.StartRefused;
+import io.minikafka.app.process.TimerThread;
+import io.minikafka.app.security.SecuritySetup;
+import io.minikafka.app.settings.BrokerSettings;
+import io.minikafka.bookkeeper.Leadership;
+import io.minikafka.bookkeeper.StorageClient;
+import io.minikafka.bookkeeper.StorageOptions;
+import io.minikafka.cluster.LedgerReplica;
+import io.minikafka.cluster.Replica;
+import io.minikafka.cluster.ReplicaStatus;
+import io.minikafka.disk.AlreadyLockedException;
+import io.minikafka.disk.Disk;
+import io.minikafka.disk.LocalDisk;
+import io.minikafka.membership.BrokerStatus;
+import io.minikafka.membership.BrokerStatus.Role;
+import io.minikafka.membership.SharedSettings;
+import io.minikafka.monitoring.NodeState;
+import io.minikafka.partition.StoredFormat;
+import io.minikafka.text.Printable;
+import java.io.IOException;
+import java.lang.System.Logger.Level;
+import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executors;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A broker's part in its cluster: it stands by, takes over once, and hands over when it stops. A
+ * leader that is deposed ends the process, and starts again as a standby.
+ *
+ * <p>{@code minikafka-standby} replays the log and enters the election. {@code minikafka-lease}
+ * renews the lease, and ends the process if the writes of {@code minikafka-cache-probe} stall.
+ * {@code minikafka-snapshots} and {@code minikafka-cluster-timer} belong to the replica, and
+ * outlast the engine's threads.
+ */
+public final class ClusterMember {
+  private static final System.Logger LOG = System.getLogger(ClusterMember.class.getName());
+  private static final long POLL_MS = 50;
+  private static final long RETRY_MS = 500;
+  private static final int RENEWALS_PER_SESSION = 6;
+  private static final int STALL_SESSIONS = 3;
+  private static final long CHECK_INTERVAL_NANOS = MILLISECONDS.toNanos(2_000);
+
+  /** How long a broker with a hung disk tries to close its connections in good order. */
+  private static final long HALT_DELAY_MS = 10_000;
+
+  private final ClusterCandidate candidate;
+  private final CacheProbe cacheProbe = new CacheProbe(STALL_SESSIONS * RENEWALS_PER_SESSION);
+  private final BrokerSettings settings;
+  private final ClusterMonitor monitor;
+
+  /** Empty if the broker stops first. */
+  private final CompletableFuture<Optional<Disk>> takenOver = new CompletableFuture<>();
+
+  private volatile @Nullable StorageClient storage;
+  private volatile @Nullable Leadership leadership;
+  private volatile @Nullable Replica replica;
+  private volatile NodeState.Standby standby = waiting("connecting to the storage nodes");
+  private volatile Optional<String> failure = Optional.empty();
+
+  /** Why the last takeover failed, until a broker serves. The retries would otherwise hide it. */
+  private volatile String takeoverFailure = "";
+
+  private volatile boolean closed;
+  private volatile String adminAddress = "";
+  private volatile long reachedEndNanos = System.nanoTime();
+
+  // Touched only by the standby thread.
+  private boolean caughtUp;
+  private String lastProblem = "";
+  private long checkAtNanos = System.nanoTime();
+
+  /**
+   * @param state the result of {@link #state}
+   */
+  public ClusterMember(ClusterCandidate candidate, Supplier<NodeState> state) {
+    this.candidate = candidate;
+    this.settings = candidate.settings();
+    this.monitor = new ClusterMonitor(settings, new Monitored(state));
+  }
+
+  public ClusterMonitor monitor() {
+    return monitor;
+  }
+
+  /**
+   * Stands by until this broker leads.
+   *
+   * @param standsBy told the leader's address once, if this broker has caught up with another
+   * @return the engine's disk; empty after {@link #stopWaiting}
+   * @throws StartRefused if the storage nodes or the data directory cannot be used
+   */
+  public Optional<Disk> awaitTakeover(int httpPort, Consumer<String> standsBy) {
+    SecuritySetup.check(settings.security(), candidate.kafkaSecurity());
+    adminAddress = ClusterSetup.adminAddress(settings, httpPort);
+    monitor.start();
+    Runnable work =
+        () -> {
+          try {
+            join(standsBy);
+          } catch (RuntimeException | Error e) {
+            takenOver.completeExceptionally(e);
+          }
+        };
+    NodeThreads.daemon("minikafka-standby", work).start();
+    try {
+      return takenOver.join();
+    } catch (CompletionException e) {
+      throw e.getCause() instanceof StartRefused refused ? refused : e;
+    }
+  }
+
+  private void join(Consumer<String> standsBy) {
+    StorageOptions options = ClusterSetup.storage(settings);
+    ClusterSetup.tlsWarning(options).ifPresent(line -> LOG.log(Level.WARNING, line));
+    long deadline = System.nanoTime() + MILLISECONDS.toNanos(settings.cluster().connectTimeoutMs());
+    while (!takenOver.isDone()) {
+      try {
+        StorageClient connected = storage == null ? StorageClient.connect(options) : storage;
+        storage = connected;
+        var check = new TakeoverCheck(candidate, adminAddress, connected.brokers());
+        check.refuseWrongStart();
+        Leadership election = connected.leadership(adminAddress);
+        leadership = election;
+        Replica opened = openReplica(connected);
+        replica = opened;
+        NodeThreads.daemon("minikafka-lease", () -> renewLease(election, opened)).start();
+        NodeThreads.daemon("minikafka-cache-probe", this::probeCache).start();
+        standBy(opened, election, check, standsBy);
+      } catch (IOException e) {
+        if (System.nanoTime() - deadline > 0) {
+          throw new StartRefused(
+              "the storage nodes cannot be used: %s (check --cluster)".formatted(e.getMessage()),
+              e);
+        }
+        retryAfter("waiting for the storage nodes", e);
+      }
+    }
+  }
+
+  private Replica openReplica(StorageClient connected) {
+    var replicaSettings = ClusterSetup.replica(settings);
+    Disk local = new LocalDisk();
+    DataDirectory.prepare(local, replicaSettings.dataDir());
+    try {
+      return LedgerReplica.open(
+          replicaSettings,
+          new Replica.Surroundings(
+              connected.ledgers(),
+              connected.rootStore(),
+              local,
+              InstantSource.system(),
+              new TimerThread(work -> NodeThreads.daemon("minikafka-cluster-timer", work)),
+              Executors.newSingleThreadExecutor(
+                  work -> NodeThreads.daemon("minikafka-snapshots", work)),
+              this::fail));
+    } catch (AlreadyLockedException e) {
+      throw new StartRefused(
+          "the data directory %s is in use; each broker needs its own --data-dir"
+              .formatted(replicaSettings.dataDir()),
+          e);
+    } catch (IOException e) {
+      throw new StartRefused(String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  private void standBy(
+      Replica opened, Leadership election, TakeoverCheck check, Consumer<String> standsBy) {
+    boolean announced = false;
+    while (!takenOver.isDone()) {
+      try {
+        if (!opened.catchUp()) {
+          standby = caughtUp ? standby : waiting("catching up");
+          continue;
+        }
+        caughtUp = true;
+        reachedEndNanos = System.nanoTime();
+        if (System.nanoTime() - checkAtNanos >= 0 && !canLead(opened, check)) {
+          pause(RETRY_MS);
+          continue;
+        }
+        if (election.tryAcquire()) {
+          // Winning was a write, so this check sees what the last leader has stored.
+          if (!canLead(opened, check)) {
+            resign(election);
+            continue;
+          }
+          takeOver(opened);
+          return;
+        }
+        standby = following(election);
+        lastProblem = "";
+        takeoverFailure = monitor.seesLeader() ? "" : takeoverFailure;
+        if (!announced && election.leader().isPresent()) {
+          announced = true;
+          standsBy.accept(election.leader().get());
+        }
+        pause(POLL_MS);
+      } catch (IOException e) {
+        caughtUp = false;
+        resign(election);
+        retryAfter("cannot follow or take over the log", e);
+      }
+    }
+  }
+
+  private boolean canLead(Replica opened, TakeoverCheck check) throws IOException {
+    Optional<String> obstacle = check.obstacle(opened);
+    obstacle.ifPresent(reason -> report("This broker cannot take over: ", reason));
+    checkAtNanos = System.nanoTime() + (obstacle.isEmpty() ? CHECK_INTERVAL_NANOS : 0);
+    return obstacle.isEmpty();
+  }
+
+  private void storeSettings() throws IOException {
+    SharedSettings own = candidate.shared();
+    connected()
+        .brokers()
+        .settings()
+        .adopt(own)
+        .map(own::describeDifferences)
+        .filter(changes -> !changes.isEmpty())
+        .ifPresent(
+            changes ->
+                LOG.log(
+                    Level.INFO,
+                    "Changing the cluster's settings to version %d: %s"
+                        .formatted(own.version(), Printable.of(changes))));
+  }
+
+  /** Lets the leader raise a format only if every registered broker can read it. Blocks. */
+  public void checkRaise(StoredFormat format, int version) throws IOException {
+    connected().brokers().checkRaise(format, version);
+  }
+
+  private StorageClient connected() {
+    return Objects.requireNonNull(storage);
+  }
+
+  private void takeOver(Replica opened) throws IOException {
+    standby = new NodeState.Standby(true, "taking over", Optional.empty());
+    long began = System.nanoTime();
+    Disk disk;
+    try {
+      storeSettings();
+      disk = opened.takeOver();
+    } catch (IOException e) {
+      takeoverFailure = "its takeover failed: " + e.getMessage();
+      throw e;
+    }
+    takeoverFailure = "";
+    LOG.log(
+        Level.INFO,
+        "Elected as the leader; fenced and replayed the log in %d ms"
+            .formatted((System.nanoTime() - began) / 1_000_000));
+    takenOver.complete(Optional.of(disk));
+  }
+
+  /** Another broker may still reach the storage nodes that this one cannot. */
+  private static void resign(Leadership election) {
+    try {
+      election.resign();
+    } catch (IOException e) {
+      LOG.log(Level.DEBUG, "Could not resign; the next failure tries again", e);
+    }
+  }
+
+  private static NodeState.Standby following(Leadership election) {
+    return new NodeState.Standby(true, "standing by", election.leader());
+  }
+
+  private static NodeState.Standby waiting(String reason) {
+    return new NodeState.Standby(false, reason, Optional.empty());
+  }
+
+  private void retryAfter(String what, IOException e) {
+    report("Retrying; ", what + ": " + e.getMessage());
+    pause(RETRY_MS);
+  }
+
+  /** Makes this broker unready, and logs the problem unless it is the last one again. */
+  private void report(String prefix, String problem) {
+    standby = waiting(problem);
+    if (!problem.equals(lastProblem) && !takenOver.isDone()) {
+      LOG.log(Level.WARNING, prefix + problem);
+    }
+    lastProblem = problem;
+  }
+
+  private void probeCache() {
+    Path file = settings.dataDir().resolve(LedgerReplica.CACHE_DIRECTORY).resolve("probe");
+    try {
+      cacheProbe.run(new LocalDisk(), file, () -> closed);
+    } catch (IOException e) {
+      fail("its cache disk cannot be written: " + e.getMessage());
+    }
+  }
+
+  /** An orderly stop waits for the disk, so the election is left first and the stop is limited. */
+  private void abandonHungDisk(Leadership election) {
+    String reason =
+        "its cache disk has not completed a write for %d ms (%s)"
+            .formatted(STALL_SESSIONS * settings.cluster().sessionTimeoutMs(), settings.dataDir());
+    fail(reason);
+    election.endLease();
+    resign(election);
+    LOG.log(Level.ERROR, "This broker is leaving its cluster: " + reason);
+    pause(HALT_DELAY_MS);
+    FatalExit.now();
+  }
+
+  private void renewLease(Leadership election, Replica opened) {
+    while (!closed) {
+      boolean leading = takenOver.isDone();
+      try {
+        if (!election.renew()) {
+          fail("another broker has become the leader");
+          return;
+        }
+        if (cacheProbe.isStalled(opened.status().position())) {
+          abandonHungDisk(election);
+          return;
+        }
+        pause(settings.cluster().sessionTimeoutMs() / RENEWALS_PER_SESSION);
+      } catch (IOException e) {
+        if (leading && !closed && !election.holdsLease()) {
+          LOG.log(Level.WARNING, "Not serving until the lease is renewed: " + e.getMessage());
+        }
+        pause(POLL_MS);
+      } catch (RuntimeException | Error e) {
+        // The session would keep the other brokers out, while this one serves nothing.
+        fail("cannot renew the lease: " + e);
+        throw e;
+      }
+    }
+  }
+
+  private static void pause(long ms) {
+    LockSupport.parkNanos(MILLISECONDS.toNanos(ms));
+  }
+
+  /** Ends the process. Any thread; does not block. */
+  public void fail(String reason) {
+    if (closed || failure.isPresent()) {
+      return;
+    }
+    failure = Optional.of(reason);
+    stopWaiting();
+    FatalExit.because(
+        "this broker left its cluster: %s. Acknowledged records are safe; restart it as a standby"
+            .formatted(reason));
+  }
+
+  /** Whether a request may be served now. Never blocks. */
+  public boolean holdsLease() {
+    Leadership election = leadership;
+    return election != null && election.holdsLease() && failure.isEmpty();
+  }
+
+  /** The broker's state, given that of its engine. Never blocks. */
+  public NodeState state(NodeState engine) {
+    if (failure.isPresent()) {
+      return new NodeState.Failed(failure.get());
+    }
+    return switch (engine) {
+      // A standby stays ready during its takeover, so that its address stays in the DNS.
+      case NodeState.Starting _, NodeState.Recovering _ -> standby;
+      case NodeState.Serving _ when !holdsLease() -> waiting("its lease has expired");
+      default -> engine;
+    };
+  }
+
+  /** Call before the engine is stopped. */
+  public void stopWaiting() {
+    takenOver.complete(Optional.empty());
+  }
+
+  /** Call after the engine has stopped. Closes the ledger, then leaves the election. */
+  public void handOver() {
+    if (closed) {
+      return;
+    }
+    closed = true;
+    Leadership election = leadership;
+    // Without a lease, ZooKeeper may be unreachable, and resigning would only delay the exit.
+    boolean hadLease = election != null && election.holdsLease();
+    if (election != null) {
+      election.endLease();
+    }
+    Replica opened = replica;
+    try (var _ = storage) {
+      // A standby has nothing to hand over, and its replica may be waiting for a storage node.
+      if (opened != null && opened.status().leader()) {
+        opened.close();
+      }
+      if (election != null && hadLease) {
+        resign(election);
+      }
+    } catch (IOException e) {
+      LOG.log(Level.WARNING, "The next leader will recover the log: " + e.getMessage());
+    }
+  }
+
+  private final class Monitored implements ClusterMonitor.Member {
+    private final Supplier<NodeState> state;
+
+    Monitored(Supplier<NodeState> state) {
+      this.state = state;
+    }
+
+    @Override
+    public BrokerStatus self() {
+      NodeState now = state.get();
+      if (now instanceof NodeState.Serving) {
+        return status(Role.LEADER, 0, "");
+      }
+      if (holdsLease()) {
+        return status(Role.TAKING_OVER, 0, takeoverFailure);
+      }
+      long lagMs = (System.nanoTime() - reachedEndNanos) / 1_000_000;
+      return switch (now) {
+        case NodeState.Standby(boolean ready, String activity, _) ->
+            ready
+                ? status(Role.STANDBY, lagMs, takeoverFailure)
+                : status(Role.JOINING, lagMs, activity);
+        case NodeState.Failed(String reason) -> status(Role.JOINING, lagMs, reason);
+        default -> status(Role.JOINING, lagMs, "it is stopping");
+      };
+    }
+
+    private BrokerStatus status(Role role, long lagMs, String reason) {
+      return new BrokerStatus(adminAddress, role, lagMs, reason, candidate.profile());
+    }
+
+    @Override
+    public Optional<StorageClient> storage() {
+      return closed ? Optional.empty() : Optional.ofNullable(storage);
+    }
+
+    @Override
+    public Optional<ReplicaStatus> replica() {
+      return Optional.ofNullable(replica).map(Replica::status);
+    }
+
+    @Override
+    public String activity() {
+      return closed ? "this broker is stopping" : standby.activity();
+    }
+  }
+}

@@ -1,0 +1,263 @@
+package io.minikafka.app.cluster;
+
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+import static java.util.concurrent.TimeUnit.SECONDS;
+
+import io.micrometer.core.instrument.MeterRegistry;
+import io.minikafka.Caller;
+import io.minikafka.app.process.NodeThreads;
+import io.minikafka.app.settings.BrokerSettings;
+import io.minikafka.bookkeeper.BrokerRegistry;
+import io.minikafka.bookkeeper.StorageClient;
+import io.minikafka.bookkeeper.StorageNodes;
+import io.minikafka.bookkeeper.peer.Peer;
+import io.minikafka.broker.ClusterAdministration;
+import io.minikafka.cluster.ReplicaStatus;
+import io.minikafka.cluster.disk.StorageSpace;
+import io.minikafka.cluster.ledger.Ledgers;
+import io.minikafka.log.file.FreeSpace;
+import io.minikafka.membership.BrokerStatus;
+import io.minikafka.membership.Capacity;
+import io.minikafka.membership.ClusterDeletion;
+import io.minikafka.membership.ClusterStatus;
+import io.minikafka.membership.Decommission;
+import io.minikafka.membership.StorageNodeStatus;
+import io.minikafka.membership.StorageStatus;
+import io.minikafka.monitoring.ClusterGauges;
+import io.minikafka.monitoring.StorageNodeLog;
+import io.minikafka.result.BrokerError;
+import io.minikafka.result.Result;
+import java.io.IOException;
+import java.lang.System.Logger.Level;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Checks the cluster every two seconds and whenever an operator asks, and removes storage nodes.
+ * All of that runs on the thread {@code minikafka-cluster-status}, which nothing else waits for.
+ */
+public final class ClusterMonitor implements ClusterAdministration {
+  private static final System.Logger LOG = System.getLogger(ClusterMonitor.class.getName());
+  private static final long INTERVAL_MS = 2_000;
+
+  /** An audit that was requested while no auditor was elected is lost. */
+  private static final long AUDIT_INTERVAL_NANOS = SECONDS.toNanos(30);
+
+  /** This broker. No method blocks. */
+  interface Member {
+    BrokerStatus self();
+
+    /** Empty until the broker has connected, and once it is stopping. */
+    Optional<StorageClient> storage();
+
+    Optional<ReplicaStatus> replica();
+
+    /** What it waits for while it is not connected. */
+    String activity();
+  }
+
+  private final BrokerSettings settings;
+  private final Member member;
+  private final ScheduledExecutorService thread =
+      Executors.newSingleThreadScheduledExecutor(
+          work -> NodeThreads.daemon("minikafka-cluster-status", work));
+  private final StorageNodeLog nodeLog = new StorageNodeLog();
+
+  /** The nodes being decommissioned, and when their next audit may be requested. */
+  private final Map<String, Long> auditAtNanos = new HashMap<>();
+
+  private volatile Optional<ClusterStatus> latest = Optional.empty();
+
+  /** The check that has not started yet, which all callers share. Guarded by this. */
+  private @Nullable CompletableFuture<ClusterStatus> next;
+
+  ClusterMonitor(BrokerSettings settings, Member member) {
+    this.settings = settings;
+    this.member = member;
+  }
+
+  /** Call once the broker's address is known. */
+  void start() {
+    var _ = thread.scheduleWithFixedDelay(this::checkSoon, 0, INTERVAL_MS, MILLISECONDS);
+  }
+
+  public void register(MeterRegistry registry) {
+    long startedMs = System.currentTimeMillis();
+    ToLongFunction<ReplicaStatus> snapshotAgeMs =
+        replica ->
+            System.currentTimeMillis()
+                - (replica.snapshotTimeMs() > 0 ? replica.snapshotTimeMs() : startedMs);
+    new ClusterGauges(
+            settings.clusterId(),
+            member::self,
+            () -> latest,
+            () -> ClusterGauges.value(member.replica(), snapshotAgeMs) / 1000,
+            () -> ClusterGauges.value(member.replica(), ReplicaStatus::cachedBytes),
+            () -> ClusterGauges.value(member.replica(), ReplicaStatus::files),
+            () -> ClusterGauges.value(member.replica(), ReplicaStatus::maxFiles))
+        .register(registry);
+  }
+
+  /** Whether a broker was serving at the last check. */
+  boolean seesLeader() {
+    return latest.filter(ClusterStatus::hasLeader).isPresent();
+  }
+
+  private void checkSoon() {
+    var _ = nextCheck();
+  }
+
+  private synchronized CompletableFuture<ClusterStatus> nextCheck() {
+    if (next == null) {
+      next =
+          CompletableFuture.supplyAsync(
+              () -> {
+                synchronized (this) {
+                  next = null;
+                }
+                return check();
+              },
+              thread);
+    }
+    return next;
+  }
+
+  @Override
+  public CompletableFuture<Result<ClusterStatus>> describe() {
+    return nextCheck().thenApply(Result::done);
+  }
+
+  private ClusterStatus check() {
+    ClusterStatus status;
+    try {
+      status = inspect(member.storage().orElseThrow(() -> new IOException(member.activity())));
+    } catch (IOException | RuntimeException e) {
+      LOG.log(Level.DEBUG, "Cannot check the cluster", e);
+      var view = new ClusterStatus.Unreachable(String.valueOf(e.getMessage()));
+      status = status(List.of(member.self()), view, Optional.empty(), Collections.emptySortedMap());
+    }
+    latest = Optional.of(status);
+    return status;
+  }
+
+  private ClusterStatus inspect(StorageClient client) throws IOException {
+    StorageNodes nodes = client.nodes();
+    BrokerRegistry registry = client.brokers();
+    nodes.requireConnection();
+    registry.publish(member.self());
+    StorageStatus storage = nodes.status();
+    // Once the client is closed, every node seems to be missing.
+    if (member.storage().isPresent()) {
+      nodeLog.update(storage);
+    }
+    return status(
+        registry.brokers(),
+        new ClusterStatus.Connected(storage, registry.failovers()),
+        client.space().map(this::forProducers),
+        client.ledgers().scrubStore().corruptLedgers());
+  }
+
+  private Capacity forProducers(Ledgers.Space space) {
+    long unarchivedBytes = member.replica().map(ReplicaStatus::unarchivedBytes).orElse(0L);
+    long configured = settings.storage().reservedDiskBytes();
+    long reservedBytes = configured > 0 ? configured : FreeSpace.defaultReserve(space.totalBytes());
+    return new Capacity(
+        Math.max(0, StorageSpace.spareBytes(space, unarchivedBytes) - reservedBytes),
+        space.totalBytes());
+  }
+
+  private ClusterStatus status(
+      List<BrokerStatus> brokers,
+      ClusterStatus.View view,
+      Optional<Capacity> space,
+      SortedMap<Long, String> corruptLedgers) {
+    long snapshotTimeMs = member.replica().map(ReplicaStatus::snapshotTimeMs).orElse(0L);
+    return new ClusterStatus(
+        settings.clusterId(),
+        settings.cluster().replicas(),
+        brokers,
+        view,
+        space,
+        snapshotTimeMs,
+        corruptLedgers);
+  }
+
+  @Override
+  public CompletableFuture<Result<Decommission>> decommission(
+      Caller caller, String address, boolean validateOnly) {
+    String full = address.contains(":") ? address : address + ":" + Peer.DEFAULT_PORT;
+    return CompletableFuture.supplyAsync(
+        () ->
+            Decommission.check(check(), full, validateOnly)
+                .flatMap(
+                    node ->
+                        validateOnly
+                            ? Result.done(new Decommission(node, false))
+                            : advance(caller, node)),
+        thread);
+  }
+
+  private Result<Decommission> advance(Caller caller, StorageNodeStatus node) {
+    StorageNodes nodes = member.storage().orElseThrow().nodes();
+    long now = System.nanoTime();
+    if (auditAtNanos.putIfAbsent(node.address(), now) == null) {
+      audit("is being decommissioned", node, caller);
+    }
+    try {
+      if (node.underReplicated().ledgers() == 0 && nodes.remove(node)) {
+        auditAtNanos.remove(node.address());
+        audit("was removed from the cluster", node, caller);
+        return Result.done(new Decommission(node, true));
+      }
+      if (now - auditAtNanos.getOrDefault(node.address(), now) >= 0) {
+        nodes.recoverNow();
+        auditAtNanos.put(node.address(), now + AUDIT_INTERVAL_NANOS);
+      }
+      return Result.done(new Decommission(node, false));
+    } catch (IOException e) {
+      return Result.refused(BrokerError.NOT_POSSIBLE, String.valueOf(e.getMessage()));
+    }
+  }
+
+  @Override
+  public CompletableFuture<Result<ClusterDeletion>> delete(
+      Caller caller, String clusterId, boolean validateOnly) {
+    return CompletableFuture.supplyAsync(() -> deleteNow(caller, clusterId, validateOnly), thread);
+  }
+
+  private Result<ClusterDeletion> deleteNow(Caller caller, String clusterId, boolean validateOnly) {
+    Optional<StorageClient> storage = member.storage();
+    if (storage.isEmpty()) {
+      return Result.refused(BrokerError.NOT_POSSIBLE, member.activity());
+    }
+    Result<ClusterDeletion> result =
+        storage.get().abandonedClusters().delete(clusterId, validateOnly);
+    if (!validateOnly && result instanceof Result.Done<ClusterDeletion>(var step)) {
+      LOG.log(
+          Level.INFO,
+          "Cluster %s %s by %s at %s"
+              .formatted(
+                  clusterId,
+                  step.deleted() ? "was deleted" : "is being deleted",
+                  caller.principal(),
+                  caller.host()));
+    }
+    return result;
+  }
+
+  private static void audit(String what, StorageNodeStatus node, Caller caller) {
+    LOG.log(
+        Level.INFO,
+        "Storage node %s %s by %s at %s"
+            .formatted(node.address(), what, caller.principal(), caller.host()));
+  }
+}

@@ -1,0 +1,265 @@
+package io.minikafka.app.cluster;
+
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+
+import io.minikafka.app.process.DataDirectory;
+import io.minikafka.app.process.DirectoryKind;
+import io.minikafka.app.process.NodeThreads;
+import io.minikafka.app.process.StartRefused;
+import io.minikafka.app.process.TimerThread;
+import io.minikafka.app.settings.BrokerSettings;
+import io.minikafka.app.settings.SettingsReader;
+import io.minikafka.bookkeeper.Leadership;
+import io.minikafka.bookkeeper.StorageClient;
+import io.minikafka.bookkeeper.StorageOptions;
+import io.minikafka.cluster.LedgerReplica;
+import io.minikafka.cluster.Replica;
+import io.minikafka.cluster.ReplicaSettings;
+import io.minikafka.disk.AlreadyLockedException;
+import io.minikafka.disk.Disk;
+import io.minikafka.disk.LocalDisk;
+import io.minikafka.log.backup.ArchiveReader;
+import io.minikafka.log.backup.Restore;
+import io.minikafka.text.Printable;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.SequenceInputStream;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Executors;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import java.util.logging.Level;
+import java.util.logging.Logger;
+
+/**
+ * {@code backup restore --cluster}: leads an empty cluster for as long as a {@link Restore} takes.
+ *
+ * <ol>
+ *   <li>Replay the cluster like a standby, and give up if it has data.
+ *   <li>Win the election and take over. Brokers that start from now on stand by.
+ *   <li>Extract the archive. Until its last rename, every broker refuses the cluster and another
+ *       restore accepts it.
+ * </ol>
+ *
+ * <p>It serves no reads, so it needs no lease. If a broker takes over, fencing fails the restore.
+ */
+public final class ClusterRestore {
+  /** What standbys show in place of the leader's address. */
+  private static final String LEADER_NAME = "backup-restore";
+
+  private static final long POLL_MS = 100;
+  private static final int CHECKPOINT_PEEK_BYTES = 4096;
+
+  /** Covers a snapshot, the deletion of the ledgers that it replaces, and the nodes' cleanup. */
+  private static final long SPACE_TIMEOUT_MS = 300_000;
+
+  private final BrokerSettings settings;
+  private final Optional<Path> cacheDir;
+  private final Consumer<String> warnings;
+  private final Disk local = new LocalDisk();
+
+  private ClusterRestore(
+      BrokerSettings settings, Optional<Path> cacheDir, Consumer<String> warnings) {
+    this.settings = settings;
+    this.cacheDir = cacheDir;
+    this.warnings = warnings;
+  }
+
+  /**
+   * Reads the settings as {@code serve} does.
+   *
+   * @param properties the {@code -D} options
+   * @throws IllegalArgumentException if a setting is wrong
+   */
+  public static ClusterRestore configure(
+      String peers,
+      Map<String, String> properties,
+      Optional<Path> cacheDir,
+      Consumer<String> warnings) {
+    // Outside Quarkus, nothing applies the log levels of application.properties.
+    Logger.getLogger("").setLevel(Level.OFF);
+    for (String name : properties.keySet()) {
+      if (!name.startsWith("minikafka.")) {
+        throw new IllegalArgumentException("-D %s must start with minikafka.".formatted(name));
+      }
+    }
+    if (peers.isBlank()) {
+      throw new IllegalArgumentException("--cluster is empty, must be HOST[:PORT],...");
+    }
+    properties.forEach(System::setProperty);
+    System.setProperty("minikafka.cluster.peers", peers);
+    return switch (SettingsReader.read()) {
+      case SettingsReader.Outcome.Valid(BrokerSettings valid, _) ->
+          new ClusterRestore(valid, cacheDir, warnings);
+      case SettingsReader.Outcome.Refused(List<String> problems) ->
+          throw new IllegalArgumentException(
+              String.join("; ", problems).replace("minikafka.cluster.peers ", "--cluster "));
+    };
+  }
+
+  /** Durable when this returns. Call it once per process. */
+  public void run(InputStream archive, ArchiveReader.Listener progress) throws IOException {
+    // A wrong file name must not mark the cluster as incomplete.
+    byte[] magic = archive.readNBytes(Integer.BYTES);
+    new ArchiveReader().read(new ByteArrayInputStream(magic));
+    InputStream whole = new SequenceInputStream(new ByteArrayInputStream(magic), archive);
+
+    try (StorageClient storage = connect()) {
+      Path data =
+          (cacheDir.isPresent() ? cacheDir.get() : Files.createTempDirectory("minikafka-restore"))
+              .toAbsolutePath()
+              .normalize();
+      Replica replica = openReplica(storage, data);
+      deleteOnExit(cacheDir.isPresent() ? data.resolve(LedgerReplica.CACHE_DIRECTORY) : data);
+      Leadership election = storage.leadership(LEADER_NAME);
+      try (replica) {
+        awaitElection(replica, election);
+        extract(replica, data, whole, progress);
+      } finally {
+        resign(election);
+      }
+    } catch (StartRefused e) {
+      throw new IOException(e.getMessage(), e);
+    }
+  }
+
+  private static void resign(Leadership election) {
+    try {
+      election.resign();
+    } catch (IOException _) {
+      // The next leader then waits for the session to expire.
+    }
+  }
+
+  private StorageClient connect() throws IOException {
+    StorageOptions options = ClusterSetup.storage(settings);
+    ClusterSetup.tlsWarning(options).ifPresent(warnings);
+    try {
+      return StorageClient.connect(options);
+    } catch (IOException e) {
+      throw new IOException(
+          "the storage nodes cannot be used: %s (check --cluster)".formatted(e.getMessage()), e);
+    }
+  }
+
+  private Replica openReplica(StorageClient storage, Path data) throws IOException {
+    Optional<String> foreign = DirectoryKind.error(data, true);
+    if (foreign.isPresent()) {
+      throw new IOException(foreign.get());
+    }
+    DataDirectory.prepare(local, data);
+    ReplicaSettings ofBroker = ClusterSetup.replica(settings);
+    try {
+      return LedgerReplica.open(
+          new ReplicaSettings(
+              data,
+              // Nothing is read back, and every snapshot copies what is not archived.
+              Math.min(ofBroker.cacheBytes(), ofBroker.activeBytes()),
+              ofBroker.activeBytes(),
+              ofBroker.snapshotBytes(),
+              ofBroker.snapshotIntervalMs(),
+              ofBroker.deleteDelayMs(),
+              ofBroker.memoryBytes()),
+          new Replica.Surroundings(
+              storage.ledgers(),
+              storage.rootStore(),
+              local,
+              InstantSource.system(),
+              new TimerThread(work -> NodeThreads.daemon("minikafka-cluster-timer", work)),
+              Executors.newSingleThreadExecutor(
+                  work -> NodeThreads.daemon("minikafka-snapshots", work)),
+              // The next call on the replica throws the reason.
+              _ -> {}));
+    } catch (AlreadyLockedException e) {
+      throw new IOException("%s is in use; choose another --data-dir".formatted(data), e);
+    }
+  }
+
+  /** Also after Ctrl-C. */
+  private void deleteOnExit(Path cache) {
+    Runnable delete =
+        () -> {
+          try {
+            local.deleteTree(cache);
+          } catch (IOException e) {
+            warnings.accept("The cache %s was not deleted: %s".formatted(cache, e.getMessage()));
+          }
+        };
+    Runtime.getRuntime().addShutdownHook(new Thread(delete));
+  }
+
+  private void awaitElection(Replica replica, Leadership election) throws IOException {
+    requireEmpty(replica);
+    // A restore that was killed remains the leader until its session expires.
+    long deadline = deadlineAfter(2L * settings.cluster().sessionTimeoutMs());
+    while (!election.tryAcquire()) {
+      Optional<String> leader = election.leader();
+      if (leader.isPresent() && System.nanoTime() - deadline > 0) {
+        throw new IOException(
+            "cluster '%s' has a leader (%s), and nothing was changed; stop it first"
+                .formatted(settings.clusterId(), Printable.of(leader.get())));
+      }
+      LockSupport.parkNanos(MILLISECONDS.toNanos(POLL_MS));
+      requireEmpty(replica);
+    }
+  }
+
+  /** Looks after every step of the replay, to avoid downloading a large cluster. */
+  private void requireEmpty(Replica replica) throws IOException {
+    for (boolean caughtUp = false; !caughtUp; ) {
+      caughtUp = replica.catchUp();
+      ByteBuffer checkpoint = replica.peek("checkpoint", CHECKPOINT_PEEK_BYTES);
+      if (checkpoint.hasRemaining() && !Restore.isPlaceholder(checkpoint)) {
+        throw new IOException(
+            "cluster '%s' is not empty, and nothing was changed; restore under a new -Dminikafka.cluster-id, before any broker starts with it"
+                .formatted(settings.clusterId()));
+      }
+    }
+  }
+
+  private void extract(
+      Replica replica, Path data, InputStream archive, ArchiveReader.Listener progress)
+      throws IOException {
+    Disk disk = replica.takeOver();
+    ArchiveReader.Listener backPressure =
+        new ArchiveReader.Listener() {
+          @Override
+          public void onFile(String path) throws IOException {
+            replica.shrinkCache();
+            awaitSpace(disk, data);
+          }
+        };
+    try {
+      new Restore(disk, data).run(archive, backPressure, progress);
+    } catch (IOException e) {
+      throw Restore.isPlaceholder(replica.peek("checkpoint", CHECKPOINT_PEEK_BYTES))
+          ? new IOException(
+              "%s; brokers refuse cluster '%s' until a restore has succeeded"
+                  .formatted(e.getMessage(), settings.clusterId()),
+              e)
+          : e;
+    }
+  }
+
+  /** Archived segments are stored twice until the log that holds them has been deleted. */
+  private static void awaitSpace(Disk disk, Path data) throws IOException {
+    long deadline = deadlineAfter(SPACE_TIMEOUT_MS);
+    while (disk.usableBytes(data) == 0) {
+      if (System.nanoTime() - deadline > 0) {
+        throw new IOException("the storage nodes or the volume of %s are full".formatted(data));
+      }
+      LockSupport.parkNanos(MILLISECONDS.toNanos(POLL_MS));
+    }
+  }
+
+  private static long deadlineAfter(long ms) {
+    return System.nanoTime() + MILLISECONDS.toNanos(ms);
+  }
+}

@@ -1,0 +1,103 @@
+package io.minikafka.app.cluster;
+
+import io.minikafka.app.listener.AdvertisedAddress;
+import io.minikafka.app.process.MemoryBudget;
+import io.minikafka.app.process.StartRefused;
+import io.minikafka.app.settings.BrokerSettings;
+import io.minikafka.app.settings.ClusterSettings;
+import io.minikafka.bookkeeper.StorageOptions;
+import io.minikafka.bookkeeper.peer.Peer;
+import io.minikafka.bookkeeper.peer.PeerTls;
+import io.minikafka.broker.BrokerFacts.ChangedSetting;
+import io.minikafka.cluster.ReplicaSettings;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+/** Turns the settings into what the packages of cluster mode take. */
+public final class ClusterSetup {
+  private ClusterSetup() {}
+
+  static StorageOptions storage(BrokerSettings settings) {
+    ClusterSettings cluster = settings.cluster();
+    return new StorageOptions(
+        Peer.parseAll(cluster.peers().orElseThrow()),
+        cluster.ledgersPath(),
+        settings.clusterId(),
+        cluster.replicas(),
+        cluster.sessionTimeoutMs(),
+        cluster.tlsCertFile().map(cert -> tls(cluster, cert)));
+  }
+
+  private static PeerTls tls(ClusterSettings cluster, String certFile) {
+    var sources =
+        new PeerTls.Sources(
+            Path.of(certFile),
+            Path.of(cluster.tlsKeyFile().orElse(certFile)),
+            Path.of(cluster.tlsCaFile().orElseThrow()),
+            cluster.tlsPasswordFile().map(Path::of),
+            cluster.tlsCaPasswordFile().map(Path::of));
+    try {
+      // Not in the data directory, which is not locked yet and may be the wrong one.
+      Path keyStore = Files.createTempFile("minikafka-cluster", ".p12");
+      keyStore.toFile().deleteOnExit();
+      return PeerTls.install(sources, keyStore);
+    } catch (IOException e) {
+      throw new StartRefused("the cluster's TLS files cannot be used: " + e.getMessage(), e);
+    }
+  }
+
+  static Optional<String> tlsWarning(StorageOptions storage) {
+    return storage.tls().isPresent() || storage.peers().stream().allMatch(Peer::isLoopback)
+        ? Optional.empty()
+        : Optional.of(
+            "The connections to the storage nodes are neither encrypted nor authenticated. Set minikafka.cluster.tls-cert-file, tls-key-file and tls-ca-file");
+  }
+
+  /**
+   * For a broker that was meant to join a cluster, and would split its clients' records instead.
+   */
+  public static Optional<String> unusedWarning(
+      BrokerSettings settings, List<ChangedSetting> changed) {
+    return changed.stream()
+        .map(ChangedSetting::key)
+        .filter(key -> settings.cluster().peers().isEmpty() && key.startsWith("minikafka.cluster."))
+        .findFirst()
+        .map(
+            "This broker is not in a cluster and keeps its own data, although %s is set. Add --cluster to join one"
+                ::formatted);
+  }
+
+  public static ReplicaSettings replica(BrokerSettings settings) {
+    ClusterSettings cluster = settings.cluster();
+    return new ReplicaSettings(
+        settings.dataDir().toAbsolutePath().normalize(),
+        cluster.cacheBytes(),
+        cluster.activeBytes(),
+        cluster.snapshotBytes(),
+        cluster.snapshotIntervalMs(),
+        cluster.deleteDelayMs(),
+        MemoryBudget.replicaBytes());
+  }
+
+  /** Not the advertised host, which all brokers of a cluster share. */
+  static String adminAddress(BrokerSettings settings, int httpPort) {
+    return settings.cluster().adminAddress().orElseGet(() -> ownHost(settings) + ":" + httpPort);
+  }
+
+  private static String ownHost(BrokerSettings settings) {
+    String host = settings.host();
+    if (AdvertisedAddress.EVERY_ADDRESS.contains(host)) {
+      try {
+        host = InetAddress.getLocalHost().getHostAddress();
+      } catch (UnknownHostException e) {
+        host = InetAddress.getLoopbackAddress().getHostAddress();
+      }
+    }
+    return host.contains(":") && !host.startsWith("[") ? "[" + host + "]" : host;
+  }
+}

@@ -1,0 +1,192 @@
+package io.minikafka.app.cluster;
+
+import io.minikafka.app.listener.DataPorts;
+import io.minikafka.app.process.StartRefused;
+import io.minikafka.app.security.SecuritySetup;
+import io.minikafka.app.settings.ListenerConfig;
+import io.minikafka.bookkeeper.BrokerRegistry;
+import io.minikafka.cluster.Replica;
+import io.minikafka.cluster.ReplicaStatus;
+import io.minikafka.membership.BrokerStatus;
+import io.minikafka.membership.SharedSettings;
+import io.minikafka.partition.StoredFormat;
+import io.minikafka.text.Printable;
+import java.io.IOException;
+import java.lang.System.Logger.Level;
+import java.net.BindException;
+import java.net.InetAddress;
+import java.net.NetworkInterface;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Finds the reasons why a standby would fail as the leader, or must not become it. A standby is
+ * ready, and enters the election, only while there is none. Blocks; one thread.
+ */
+public final class TakeoverCheck {
+  private static final System.Logger LOG = System.getLogger(TakeoverCheck.class.getName());
+
+  /** Where the files in {@code meta/} have their version, and where the catalog has its own. */
+  private static final int DIRECTORY_VERSION_AT = 4;
+
+  private static final int CATALOG_VERSION_AT = 24;
+
+  private final ClusterCandidate self;
+  private final String adminAddress;
+  private final BrokerRegistry registry;
+
+  TakeoverCheck(ClusterCandidate self, String adminAddress, BrokerRegistry registry) {
+    this.self = self;
+    this.adminAddress = adminAddress;
+    this.registry = registry;
+  }
+
+  /** Ends a start that waiting cannot help, before the log is replayed. */
+  void refuseWrongStart() throws IOException {
+    Optional<SharedSettings> stored = registry.settings().read();
+    Optional<String> error = stored.flatMap(self.shared()::conflictWith);
+    if (error.isPresent()) {
+      throw new StartRefused(
+          "this broker cannot join: %s (%s)"
+              .formatted(
+                  error.get(), Printable.of(self.shared().describeDifferences(stored.get()))));
+    }
+    List<BrokerStatus> others = others();
+    if (others.isEmpty() && registry.elected().isEmpty()) {
+      error = portError(others);
+    }
+    if (error.isPresent()) {
+      throw new StartRefused(error.get());
+    }
+    List<String> clusters = registry.isNewCluster() ? registry.otherClusterIds() : List.of();
+    if (!clusters.isEmpty()) {
+      LOG.log(
+          Level.WARNING,
+          "The cluster ID '%s' is new and has no data. The storage nodes also hold: %s"
+              .formatted(self.settings().clusterId(), Printable.of(String.join(", ", clusters))));
+    }
+  }
+
+  /** Empty if this broker can lead. Call it when the replica has caught up. */
+  Optional<String> obstacle(Replica replica) throws IOException {
+    List<BrokerStatus> others = others();
+    Optional<String> format = formatError(replica);
+    Optional<String> settings = registry.settings().read().flatMap(self.shared()::conflictWith);
+    Optional<String> address = addressError();
+    Optional<String> port = portError(others);
+    return format
+        .or(() -> settings)
+        .or(() -> address)
+        .or(() -> port)
+        .or(this::securityError)
+        .or(() -> memoryError(replica.status(), others));
+  }
+
+  private List<BrokerStatus> others() throws IOException {
+    return registry.brokers().stream().filter(one -> !one.address().equals(adminAddress)).toList();
+  }
+
+  private Optional<String> securityError() {
+    try {
+      SecuritySetup.check(self.settings().security(), self.kafkaSecurity());
+      return Optional.empty();
+    } catch (StartRefused e) {
+      return Optional.of(String.valueOf(e.getMessage()));
+    }
+  }
+
+  /** The leader cannot wait for a broker that was not registered when it raised a format. */
+  public static Optional<String> formatError(Replica replica) throws IOException {
+    Optional<String> directory =
+        formatError(replica, StoredFormat.DIRECTORY, "meta/format", DIRECTORY_VERSION_AT);
+    return directory.isPresent()
+        ? directory
+        : formatError(replica, StoredFormat.CATALOG, "meta/topics", CATALOG_VERSION_AT);
+  }
+
+  private static Optional<String> formatError(
+      Replica replica, StoredFormat format, String file, int position) throws IOException {
+    int bytes = position + Short.BYTES;
+    ByteBuffer head = replica.peek(file, bytes).order(ByteOrder.LITTLE_ENDIAN);
+    int version = head.remaining() < bytes ? 0 : Short.toUnsignedInt(head.getShort(position));
+    return version <= format.latest()
+        ? Optional.empty()
+        : Optional.of(
+            "the cluster has %s format %d, and this build reads only up to %d; upgrade this broker"
+                .formatted(format.text(), version, format.latest()));
+  }
+
+  /** With a mistyped cluster ID, a broker would lead an empty cluster behind the same address. */
+  private Optional<String> addressError() throws IOException {
+    String advertised = self.profile().advertised();
+    if (advertised.isEmpty() || !registry.isNewCluster()) {
+      return Optional.empty();
+    }
+    for (String cluster : registry.otherClusterIds()) {
+      if (registry.brokersOf(cluster).stream()
+          .anyMatch(one -> one.profile().advertised().equalsIgnoreCase(advertised))) {
+        return Optional.of(
+            "it would create the cluster '%s' at %s, where the cluster '%s' is running; check minikafka.cluster-id"
+                .formatted(self.settings().clusterId(), advertised, Printable.of(cluster)));
+      }
+    }
+    return Optional.empty();
+  }
+
+  private Optional<String> portError(List<BrokerStatus> others) throws IOException {
+    for (ListenerConfig listener : self.listeners()) {
+      Optional<BindException> error = DataPorts.tryBind(listener);
+      if (error.isPresent() && !isLeadersPort(listener, others)) {
+        return Optional.of(DataPorts.error(listener, error.get()));
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** Brokers on one machine may share a data port, which the leader frees when it ends. */
+  private boolean isLeadersPort(ListenerConfig listener, List<BrokerStatus> others)
+      throws IOException {
+    Optional<String> leader = registry.elected().filter(address -> !address.equals(adminAddress));
+    if (leader.isEmpty()
+        || !isLocal(leader.get().replaceFirst(":\\d+$", ""))
+        || !isLocal(listener.bind().host())) {
+      return false;
+    }
+    Set<Integer> ports =
+        others.stream()
+            .filter(one -> one.address().equals(leader.get()))
+            .findFirst()
+            .map(one -> one.profile().dataPorts())
+            .orElse(Set.of());
+    return ports.isEmpty() || ports.contains(listener.bind().port());
+  }
+
+  private static boolean isLocal(String host) {
+    try {
+      InetAddress address = InetAddress.getByName(host);
+      return address.isLoopbackAddress()
+          || address.isAnyLocalAddress()
+          || NetworkInterface.getByInetAddress(address) != null;
+    } catch (IOException _) {
+      return false;
+    }
+  }
+
+  /** Without a leader it does take over: it can serve reads and delete. */
+  private Optional<String> memoryError(ReplicaStatus own, List<BrokerStatus> others) {
+    boolean leaderHasMore =
+        others.stream()
+            .anyMatch(
+                one ->
+                    one.role() == BrokerStatus.Role.LEADER
+                        && one.profile().fileTableBytes() > self.profile().fileTableBytes());
+    return own.files() >= own.maxFiles() && leaderHasMore
+        ? Optional.of(
+            "its memory allows %d files, and the cluster has more, so it would refuse writes; give it as much memory as the leader"
+                .formatted(own.maxFiles()))
+        : Optional.empty();
+  }
+}

@@ -1,0 +1,44 @@
+package io.minikafka.app.listener;
+
+import io.minikafka.app.settings.ListenerConfig;
+import java.io.IOException;
+import java.lang.System.Logger.Level;
+import java.net.BindException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.util.Optional;
+
+/** Finds out whether a data port could be opened, and explains why not. */
+public final class DataPorts {
+  private static final System.Logger LOG = System.getLogger(DataPorts.class.getName());
+
+  private DataPorts() {}
+
+  /** Binds without listening, which does not keep another broker from opening the port. */
+  public static Optional<BindException> tryBind(ListenerConfig listener) {
+    try (Socket probe = new Socket()) {
+      probe.setReuseAddress(true);
+      probe.bind(new InetSocketAddress(listener.bind().host(), listener.bind().port()));
+    } catch (BindException e) {
+      return Optional.of(e);
+    } catch (IOException e) {
+      LOG.log(Level.DEBUG, "Could not check whether the data port is free", e);
+    }
+    return Optional.empty();
+  }
+
+  public static String error(ListenerConfig listener, Throwable cause) {
+    return "the data port %s:%d cannot be opened: %s (change %s)"
+        .formatted(
+            listener.bind().host(),
+            listener.bind().port(),
+            reason(cause),
+            listener.isDefault() ? "it with --port or --host" : "the listener " + listener.name());
+  }
+
+  /** The transport puts the system call and its error number before the reason. */
+  static String reason(Throwable bindError) {
+    String message = String.valueOf(bindError.getMessage());
+    return message.substring(message.lastIndexOf(':') + 1).strip();
+  }
+}

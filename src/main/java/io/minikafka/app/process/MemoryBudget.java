@@ -1,0 +1,172 @@
+package io.minikafka.app.process;
+
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.LongSupplier;
+import org.eclipse.microprofile.config.ConfigProvider;
+
+/**
+ * Divides the heap among everything that grows with data, metadata or requests. The engine receives
+ * each share as a plain number. Any thread.
+ *
+ * <p>The shares add up to 90% of the heap beyond {@link #BASE_BYTES}. The rest is a margin for
+ * errors in the estimates of object sizes. Network buffers are direct memory and have their own
+ * limit.
+ *
+ * <p>Searches and compaction need memory only while they run, so they also borrow what topics and
+ * groups do not use. A lender never waits for a borrower: if it grows meanwhile, the margin covers
+ * the loan until the search or the compaction pass ends.
+ */
+public final class MemoryBudget {
+  /** An idle broker retains 11 MiB; the rest covers fixed I/O buffers and short-lived objects. */
+  private static final long BASE_BYTES = 16 << 20;
+
+  /** What the heap is used for. */
+  public enum Share {
+    /** Topics and open partitions; sized so that a 128 MiB heap holds 10,000 partitions. */
+    METADATA(38),
+    /** The key map of the running compaction. With less memory it needs more passes. */
+    COMPACTION(2, 8),
+    /** Group members and committed offsets. */
+    GROUPS(10),
+    /** Decoded requests, parked fetches and responses of the data port. */
+    REQUESTS(8),
+    /** Incremental fetch sessions; a 128 MiB heap holds 10,000 subscribed partitions. */
+    FETCH_SESSIONS(3),
+    /** Open connections of the data port. */
+    CONNECTIONS(5),
+    /** Per-partition and per-group time series. */
+    METRICS(5),
+    /** The recent lag of each group. */
+    LAG_HISTORY(1),
+    /** Cached segment indexes. */
+    INDEX_CACHE(3),
+    /** Unsent gRPC responses, reset plans and lag caches. */
+    ADMIN(4),
+    /** Running searches and their responses. */
+    SEARCHES(1, 2),
+    /** Cached schemas from the schema registry. */
+    SCHEMAS(1),
+    /** Open calls of the HTTP port, with their requests and unsent metrics pages. */
+    HTTP_CALLS(5),
+    /** The state of idempotent producers; at least one for each partition that fits. */
+    PRODUCERS(4);
+
+    private final int percent;
+    private final int maxLoanPercent;
+
+    Share(int percent) {
+      this(percent, 0);
+    }
+
+    Share(int percent, int maxLoanPercent) {
+      this.percent = percent;
+      this.maxLoanPercent = maxLoanPercent;
+    }
+  }
+
+  private final long heapBytes;
+  private final Map<String, Long> lowered = new ConcurrentSkipListMap<>();
+  private final Map<Share, LongSupplier> lenders = new ConcurrentHashMap<>();
+
+  public MemoryBudget(long heapBytes) {
+    this.heapBytes = heapBytes;
+  }
+
+  public static MemoryBudget ofThisProcess() {
+    return ofEngine(
+        ConfigProvider.getConfig()
+            .getOptionalValue("minikafka.cluster.peers", String.class)
+            .isPresent());
+  }
+
+  /** In a cluster, the engine divides what the replica leaves. */
+  public static MemoryBudget ofEngine(boolean inCluster) {
+    return new MemoryBudget(Runtime.getRuntime().maxMemory() - (inCluster ? replicaBytes() : 0));
+  }
+
+  /** The heap for a cluster's queued writes, remote reads and file table. */
+  public static long replicaBytes() {
+    return Runtime.getRuntime().maxMemory() / 8 * 3;
+  }
+
+  public long heapBytes() {
+    return heapBytes;
+  }
+
+  /**
+   * Lowers a configured value to what the memory allows, and records it for {@link #logLowered}.
+   */
+  public long atMost(long limit, String setting, long configured) {
+    if (configured > limit) {
+      lowered.put(setting, limit);
+    }
+    return Math.min(configured, limit);
+  }
+
+  public void logLowered() {
+    if (!lowered.isEmpty()) {
+      System.getLogger(MemoryBudget.class.getName())
+          .log(
+              System.Logger.Level.INFO,
+              "Lowered minikafka.* settings to fit the available memory (heap %d MiB): %s"
+                  .formatted(heapBytes >> 20, lowered));
+    }
+  }
+
+  /** The heap that a share always has, without loans. */
+  public long bytes(Share share) {
+    return percent(share.percent);
+  }
+
+  private long percent(int percent) {
+    return Math.max(heapBytes - BASE_BYTES, heapBytes / 4) / 100 * percent;
+  }
+
+  /**
+   * Lets searches and compaction borrow what this share does not use.
+   *
+   * @param usedBytes called on any thread; must not block
+   */
+  public void lendUnused(Share share, LongSupplier usedBytes) {
+    lenders.put(share, usedBytes);
+  }
+
+  /** The heap for searches at present. They borrow first, because a user is waiting for them. */
+  public long searchBytes() {
+    return withLoan(Share.SEARCHES, unusedBytes());
+  }
+
+  /** The heap for the key map of a compaction pass that begins now, up to the configured size. */
+  public LongSupplier compactionBytes(long configured) {
+    long most = withLoan(Share.COMPACTION, Long.MAX_VALUE);
+    long limit = atMost(most, "storage.compaction-memory-bytes", configured);
+    long forSearches = percent(Share.SEARCHES.maxLoanPercent);
+    return () -> Math.min(limit, withLoan(Share.COMPACTION, unusedBytes() - forSearches));
+  }
+
+  private long withLoan(Share share, long availableBytes) {
+    return bytes(share) + Math.clamp(availableBytes, 0, percent(share.maxLoanPercent));
+  }
+
+  /** A lender that exceeds its share, as stored state may, reduces what the others lend. */
+  private long unusedBytes() {
+    return lenders.entrySet().stream()
+        .mapToLong(lender -> bytes(lender.getKey()) - lender.getValue().getAsLong())
+        .sum();
+  }
+
+  /** For each of the three users of {@link Share#ADMIN}. */
+  public long adminPartBytes() {
+    return bytes(Share.ADMIN) / 3;
+  }
+
+  /**
+   * A partition has six series, a topic four and a group's partition up to four, of about 1 KiB
+   * each.
+   */
+  public long meteredPartitions() {
+    return bytes(Share.METRICS) / (14 << 10);
+  }
+}

@@ -1,0 +1,144 @@
+package io.minikafka.app.security;
+
+import io.minikafka.app.kafkaenv.KafkaSecurity;
+import io.minikafka.app.listener.Listeners;
+import io.minikafka.app.process.StartRefused;
+import io.minikafka.app.settings.BrokerSettings;
+import io.minikafka.app.settings.ListenerConfig;
+import io.minikafka.app.settings.SecuritySettings;
+import io.minikafka.security.AclMode;
+import io.minikafka.security.BearerTokens;
+import io.minikafka.security.Security;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Builds the broker's {@link Security} from its settings, at startup. */
+public final class SecuritySetup {
+  private SecuritySetup() {}
+
+  /** Throws what {@link #load} would throw for the settings and their files. Starts nothing. */
+  public static void check(SecuritySettings settings, KafkaSecurity kafka) {
+    requireSuperUser(settings, kafka);
+    if (settings.enabled()) {
+      settings.adminPasswordFile().map(Path::of).ifPresent(AdminPasswordFile::check);
+    }
+    settings.oauthJwksUrl().ifPresent(_ -> OAuthSetup.check(settings));
+  }
+
+  /** Kafka starts without a superuser, and without strict ACLs none is needed. */
+  private static boolean needsSuperUser(SecuritySettings settings, KafkaSecurity kafka) {
+    return settings.enabled() && settings.aclMode() == AclMode.STRICT && !kafka.enabled();
+  }
+
+  private static void requireSuperUser(SecuritySettings settings, KafkaSecurity kafka) {
+    if (needsSuperUser(settings, kafka)
+        && settings.adminPasswordFile().isEmpty()
+        && superUsers(settings).isEmpty()) {
+      throw new StartRefused(
+          "minikafka.security.enabled needs a superuser: set minikafka.security.admin-password-file or minikafka.security.super-users");
+    }
+  }
+
+  public static Security load(
+      BrokerSettings settings, KafkaSecurity kafka, Security.Surroundings surroundings) {
+    Security.Options options = options(settings.security(), kafka);
+    Optional<Path> passwordFile = settings.security().adminPasswordFile().map(Path::of);
+    requireSuperUser(settings.security(), kafka);
+    try {
+      Optional<BearerTokens> tokens =
+          settings
+              .security()
+              .oauthJwksUrl()
+              .map(_ -> OAuthSetup.start(settings.security(), surroundings));
+      Security security = new Security(options, tokens, surroundings);
+      if (options.enabled()) {
+        kafka.users().forEach(security.users()::configure);
+        passwordFile.ifPresent(
+            file -> new AdminPasswordFile(file, security.users(), surroundings).start());
+        if (needsSuperUser(settings.security(), kafka)
+            && passwordFile.isEmpty()
+            && tokens.isEmpty()
+            && !security.isSuperUser(Security.ANONYMOUS_USER)
+            && settings.tls().clientCaFile().isEmpty()
+            && security.users().list().stream()
+                .noneMatch(user -> security.isSuperUser(user.name()))) {
+          System.getLogger(SecuritySetup.class.getName())
+              .log(
+                  System.Logger.Level.WARNING,
+                  "No superuser can authenticate: none of minikafka.security.super-users has a password. Set minikafka.security.admin-password-file or minikafka.tls.client-ca-file");
+        }
+      }
+      return security;
+    } catch (UncheckedIOException e) {
+      throw new StartRefused(String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  /**
+   * The warning for an open broker that is reachable from the network, or was meant to be secured.
+   */
+  public static Optional<String> warning(BrokerSettings settings, Listeners listeners) {
+    List<ListenerConfig> exposed =
+        listeners.configs().stream().filter(one -> !isLoopback(one.bind().host())).toList();
+    if (settings.security().enabled()) {
+      boolean anonymousHasAccess =
+          settings.security().aclMode() != AclMode.STRICT
+              || superUsers(settings.security()).contains(Security.ANONYMOUS_USER);
+      List<String> open =
+          exposed.stream()
+              .filter(one -> anonymousHasAccess && listeners.security(one).logins().anonymous())
+              .map(ListenerConfig::name)
+              .toList();
+      return open.isEmpty()
+          ? Optional.empty()
+          : Optional.of(
+              "Anyone who can connect to the listener %s can read and delete data and manage users without authentication"
+                  .formatted(String.join(" or ", open)));
+    }
+    if (settings.security().adminPasswordFile().isPresent()) {
+      return Optional.of(
+          "Authentication is disabled: admin-password-file has no effect without minikafka.security.enabled=true");
+    }
+    return exposed.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            "Authentication is disabled and the broker listens on %s: anyone who can connect can read and delete all data. Set minikafka.security.enabled=true or use --host 127.0.0.1"
+                .formatted(exposed.getFirst().bind().host()));
+  }
+
+  private static boolean isLoopback(String host) {
+    InetAddress address = new InetSocketAddress(host, 0).getAddress();
+    return address != null && address.isLoopbackAddress();
+  }
+
+  private static Set<String> superUsers(SecuritySettings settings) {
+    return Arrays.stream(settings.superUsers().orElse("").split(";"))
+        .map(name -> name.strip().replaceFirst("^User:", ""))
+        .filter(name -> !name.isEmpty())
+        .collect(Collectors.toUnmodifiableSet());
+  }
+
+  private static Security.Options options(SecuritySettings settings, KafkaSecurity kafka) {
+    Set<String> superUsers = new HashSet<>(superUsers(settings));
+    // In Kafka, admin is a name like any other.
+    if (!kafka.enabled() || settings.adminPasswordFile().isPresent()) {
+      superUsers.add(Security.ADMIN);
+    }
+    return new Security.Options(
+        settings.enabled(),
+        superUsers,
+        settings.useCommonName(),
+        settings.authenticationTimeoutMs(),
+        settings.maxReauthMs(),
+        settings.aclMode(),
+        kafka.principalRules());
+  }
+}

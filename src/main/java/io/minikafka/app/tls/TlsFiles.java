@@ -1,0 +1,187 @@
+package io.minikafka.app.tls;
+
+import io.minikafka.protocol.Pem;
+import io.minikafka.protocol.StorePasswords;
+import io.quarkus.tls.BaseTlsConfiguration;
+import io.vertx.core.net.KeyCertOptions;
+import io.vertx.core.net.SSLOptions;
+import io.vertx.core.net.TrustOptions;
+import java.io.IOException;
+import java.lang.System.Logger.Level;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Comparator;
+import java.util.Optional;
+import java.util.Set;
+import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.TrustManager;
+import javax.net.ssl.X509TrustManager;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The broker's entry in the TLS registry. Unlike the built-in one, it rejects a key that does not
+ * match its certificate, as in a half-finished rotation. Any thread.
+ */
+public final class TlsFiles extends BaseTlsConfiguration {
+  static final String NAME = "minikafka";
+
+  private static final System.Logger LOG = System.getLogger(TlsFiles.class.getName());
+  private static final Set<String> PROTOCOLS = Set.of("TLSv1.3", "TLSv1.2");
+
+  private final Path certFile;
+  private final Path keyFile;
+  private final Optional<Path> clientCaFile;
+  private final StorePasswords.Source passwords;
+  private final StorePasswords.Source caPasswords;
+  private final InstantSource clock;
+  private volatile Loaded loaded;
+  private String lastFailure = "";
+
+  private record Content(Pem chain, Pem key, @Nullable Pem clientCas) {}
+
+  private record Loaded(Content content, SSLOptions options, SSLContext context, Instant expiry) {}
+
+  /** For files without passwords. */
+  public TlsFiles(Path certFile, Path keyFile, Optional<Path> clientCaFile, InstantSource clock)
+      throws IOException {
+    this(
+        certFile,
+        keyFile,
+        clientCaFile,
+        StorePasswords.Source.NONE,
+        StorePasswords.Source.NONE,
+        clock);
+  }
+
+  public TlsFiles(
+      Path certFile,
+      Path keyFile,
+      Optional<Path> clientCaFile,
+      StorePasswords.Source passwords,
+      StorePasswords.Source caPasswords,
+      InstantSource clock)
+      throws IOException {
+    this.passwords = passwords;
+    this.caPasswords = caPasswords;
+    this.certFile = certFile;
+    this.keyFile = keyFile;
+    this.clientCaFile = clientCaFile;
+    this.clock = clock;
+    loaded = load(read());
+    // Not fatal: a running broker picks up the renewal at once, a crash loop minutes later.
+    loaded
+        .content
+        .chain
+        .validityError(clock.instant())
+        .ifPresent(error -> LOG.log(Level.ERROR, "TLS clients will reject this broker: " + error));
+  }
+
+  private Content read() throws IOException {
+    StorePasswords own = passwords.read();
+    return new Content(
+        Pem.read(certFile, Files::newInputStream, own),
+        Pem.read(keyFile, Files::newInputStream, own),
+        clientCaFile.isPresent()
+            ? Pem.read(clientCaFile.get(), Files::newInputStream, caPasswords.read())
+            : null);
+  }
+
+  private Loaded load(Content content) throws IOException {
+    KeyManagerFactory identity = content.chain.identity(content.key);
+    var options =
+        new SSLOptions()
+            .setUseAlpn(true)
+            .setEnabledSecureTransportProtocols(PROTOCOLS)
+            .setKeyCertOptions(KeyCertOptions.wrap(identity));
+    TrustManager[] trusted = {};
+    if (content.clientCas != null) {
+      var trust =
+          new LoggingTrustManager(
+              (X509TrustManager) content.clientCas.trust().getTrustManagers()[0], clock);
+      options.setTrustOptions(TrustOptions.wrap(trust));
+      trusted = new TrustManager[] {trust};
+    }
+    Instant expiry =
+        content.chain.certificates().stream()
+            .map(certificate -> certificate.getNotAfter().toInstant())
+            .min(Instant::compareTo)
+            .orElseThrow();
+    try {
+      // A new context also ends the resumption of sessions that a removed CA authenticated.
+      SSLContext context = SSLContext.getInstance("TLS");
+      context.init(identity.getKeyManagers(), trusted, null);
+      return new Loaded(content, options, context, expiry);
+    } catch (GeneralSecurityException e) {
+      throw new IOException(e.getMessage(), e);
+    }
+  }
+
+  /** Returns whether the files have changed and are now in use. Blocks. */
+  @Override
+  public synchronized boolean reload() {
+    try {
+      Content next = read();
+      boolean changed = !next.equals(loaded.content);
+      if (changed) {
+        Optional<String> invalid = next.chain.validityError(clock.instant());
+        if (invalid.isPresent() && !next.chain.equals(loaded.content.chain)) {
+          throw new IOException(invalid.get());
+        }
+        loaded = load(next);
+        LOG.log(Level.INFO, "Reloaded the TLS files; the certificate expires at " + expiry());
+      }
+      lastFailure = "";
+      return changed;
+    } catch (IOException e) {
+      if (!lastFailure.equals(e.getMessage())) {
+        lastFailure = String.valueOf(e.getMessage());
+        LOG.log(Level.WARNING, "Keeping the current TLS certificate: " + lastFailure);
+      }
+      return false;
+    }
+  }
+
+  /** The earliest expiry in the chain in use. */
+  Instant expiry() {
+    return loaded.expiry;
+  }
+
+  /** For one connection of the data port. Its listener decides about client certificates. */
+  SSLEngine newEngine() {
+    SSLEngine engine = createSSLContext().createSSLEngine();
+    engine.setUseClientMode(false);
+    engine.setEnabledProtocols(
+        PROTOCOLS.stream().sorted(Comparator.reverseOrder()).toArray(String[]::new));
+    return engine;
+  }
+
+  @Override
+  public String getName() {
+    return NAME;
+  }
+
+  @Override
+  public SSLContext createSSLContext() {
+    return loaded.context;
+  }
+
+  @Override
+  public SSLOptions getSSLOptions() {
+    return loaded.options;
+  }
+
+  @Override
+  public KeyCertOptions getKeyStoreOptions() {
+    return loaded.options.getKeyCertOptions();
+  }
+
+  @Override
+  public @Nullable TrustOptions getTrustStoreOptions() {
+    return loaded.options.getTrustOptions();
+  }
+}

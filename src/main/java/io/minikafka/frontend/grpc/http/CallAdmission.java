@@ -1,0 +1,44 @@
+package io.minikafka.frontend.grpc.http;
+
+import io.minikafka.net.http.OpenCalls;
+import io.quarkus.vertx.http.runtime.filters.Filters;
+import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.ext.web.RoutingContext;
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.enterprise.event.Observes;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
+
+/** Tells {@link OpenCalls} the size of each request, on any route. Runs on event loops. */
+@ApplicationScoped
+public class CallAdmission {
+  /** Before all other filters. */
+  private static final int PRIORITY = 10_000;
+
+  /** A body is held as received and as parsed. */
+  private static final int BODY_COPIES = 2;
+
+  void install(@Observes Filters filters) {
+    filters.register(CallAdmission::admit, PRIORITY);
+  }
+
+  private static void admit(RoutingContext routing) {
+    HttpServerRequest request = routing.request();
+    int headerBytes = RequestSizeLimit.bytes(request.headers()) + request.uri().length();
+    // Only plain responses have a length. ResponseMemory counts those of gRPC.
+    var responseBytes = new AtomicLong();
+    routing.addHeadersEndHandler(
+        _ -> {
+          String length = routing.response().headers().get(HttpHeaders.CONTENT_LENGTH);
+          responseBytes.set(length == null ? 0 : Long.parseLong(length));
+        });
+    LongSupplier bytes =
+        () -> headerBytes + BODY_COPIES * request.bytesRead() + responseBytes.get();
+    if (OpenCalls.of(request)
+        .map(calls -> calls.admit(routing.response().streamId(), bytes))
+        .orElse(true)) {
+      routing.next();
+    }
+  }
+}

@@ -1,0 +1,50 @@
+package io.minikafka.group.admin;
+
+import io.minikafka.group.Checks;
+import io.minikafka.group.Footprint;
+import io.minikafka.group.GroupRecord;
+import io.minikafka.group.GroupResult;
+import io.minikafka.group.GroupResult.Refused;
+import io.minikafka.group.Turn;
+import io.minikafka.group.config.GroupConfig;
+import io.minikafka.group.config.GroupConfigKey;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/** Changes the configs of a group, which need not exist. */
+final class ConfigRules {
+  private final Turn turn;
+
+  ConfigRules(Turn turn) {
+    this.turn = turn;
+  }
+
+  void on(AdminEvent.AlterConfig alter) {
+    String name = alter.group();
+    GroupConfig before = turn.table.config(name);
+    Map<GroupConfigKey, String> values = new HashMap<>(before.overrides());
+    values.keySet().removeAll(alter.reset());
+    alter.set().forEach((key, value) -> values.put(key, key.canonical(value)));
+    var after = new GroupConfig(values, before.brokerDefaults());
+    if (Checks.refused(turn, alter.ticket(), check(name, before, after))) {
+      return;
+    }
+    if (!alter.validateOnly() && !after.equals(before)) {
+      var key = new GroupRecord.ConfigKey(name);
+      turn.write(
+          values.isEmpty() ? new GroupRecord.Tombstone(key) : new GroupRecord.Config(key, values));
+      turn.table.group(name).ifPresent(group -> turn.begin(group).configChanged(turn));
+    }
+    turn.answer(alter.ticket(), new GroupResult.Configured(after));
+  }
+
+  private Optional<Refused> check(String name, GroupConfig before, GroupConfig after) {
+    long growth = Footprint.ofConfig(name, after) - Footprint.ofConfig(name, before);
+    // Removing configs must work at the limit, even for a group that does not exist.
+    return after
+        .conflict()
+        .flatMap(Checks::invalid)
+        .or(() -> growth > 0 ? turn.capacity.checkMemory(name, growth) : Optional.empty());
+  }
+}

@@ -1,0 +1,142 @@
+package io.minikafka.group.config;
+
+import static io.minikafka.group.config.GroupConfigKey.CONSUMER_HEARTBEAT_INTERVAL_MS;
+import static io.minikafka.group.config.GroupConfigKey.CONSUMER_SESSION_TIMEOUT_MS;
+import static io.minikafka.group.config.GroupConfigKey.SHARE_AUTO_OFFSET_RESET;
+import static io.minikafka.group.config.GroupConfigKey.SHARE_DELIVERY_COUNT_LIMIT;
+import static io.minikafka.group.config.GroupConfigKey.SHARE_HEARTBEAT_INTERVAL_MS;
+import static io.minikafka.group.config.GroupConfigKey.SHARE_ISOLATION_LEVEL;
+import static io.minikafka.group.config.GroupConfigKey.SHARE_PARTITION_MAX_RECORD_LOCKS;
+import static io.minikafka.group.config.GroupConfigKey.SHARE_RECORD_LOCK_DURATION_MS;
+import static io.minikafka.group.config.GroupConfigKey.SHARE_RENEW_ACKNOWLEDGE_ENABLE;
+import static io.minikafka.group.config.GroupConfigKey.SHARE_SESSION_TIMEOUT_MS;
+
+import io.minikafka.group.GroupTable;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The configs of one group. Rules get it from {@link GroupTable#config} for each event, so a change
+ * applies to a running group. Immutable.
+ *
+ * @param overrides the values that are set for the group
+ * @param brokerDefaults the defaults that broker settings replace
+ */
+public record GroupConfig(
+    Map<GroupConfigKey, String> overrides, Map<GroupConfigKey, String> brokerDefaults) {
+  /** Kafka's defaults. */
+  public static final GroupConfig DEFAULT = new GroupConfig(Map.of(), Map.of());
+
+  public GroupConfig {
+    overrides = Map.copyOf(overrides);
+    brokerDefaults = Map.copyOf(brokerDefaults);
+  }
+
+  /** Where a share group starts in a partition that it has not read before. */
+  public sealed interface OffsetReset {
+    /** At the log start. */
+    record Earliest() implements OffsetReset {}
+
+    /** At the log end. */
+    record Latest() implements OffsetReset {}
+
+    /** At the first record that is at most this old. */
+    record ByDuration(Duration age) implements OffsetReset {}
+  }
+
+  public int consumerSessionMs() {
+    return number(CONSUMER_SESSION_TIMEOUT_MS);
+  }
+
+  public int consumerHeartbeatMs() {
+    return heartbeatMs(CONSUMER_HEARTBEAT_INTERVAL_MS, consumerSessionMs());
+  }
+
+  public int shareSessionMs() {
+    return number(SHARE_SESSION_TIMEOUT_MS);
+  }
+
+  public int shareHeartbeatMs() {
+    return heartbeatMs(SHARE_HEARTBEAT_INTERVAL_MS, shareSessionMs());
+  }
+
+  public int shareLockMs() {
+    return number(SHARE_RECORD_LOCK_DURATION_MS);
+  }
+
+  public int shareDeliveryLimit() {
+    return number(SHARE_DELIVERY_COUNT_LIMIT);
+  }
+
+  public int shareMaxRecordLocks() {
+    return number(SHARE_PARTITION_MAX_RECORD_LOCKS);
+  }
+
+  public boolean shareReadCommitted() {
+    return value(SHARE_ISOLATION_LEVEL).equals("read_committed");
+  }
+
+  public boolean shareRenewEnabled() {
+    return Boolean.parseBoolean(value(SHARE_RENEW_ACKNOWLEDGE_ENABLE));
+  }
+
+  public OffsetReset shareOffsetReset() {
+    String value = value(SHARE_AUTO_OFFSET_RESET);
+    return switch (value) {
+      case "earliest" -> new OffsetReset.Earliest();
+      case "latest" -> new OffsetReset.Latest();
+      default -> new OffsetReset.ByDuration(GroupConfigKey.duration(value).orElseThrow());
+    };
+  }
+
+  /** The group's own value, or else the default. */
+  public String value(GroupConfigKey key) {
+    String own = overrides.get(key);
+    return own != null ? own : byDefault(key);
+  }
+
+  /** As in Kafka, an internal config is listed only if it is set. */
+  public boolean isListed(GroupConfigKey key) {
+    return overrides.containsKey(key) || !key.key().endsWith(".offload.enable");
+  }
+
+  public String byDefault(GroupConfigKey key) {
+    return brokerDefaults.getOrDefault(key, key.byDefault());
+  }
+
+  /** The property that holds the default on a Kafka broker, if it has one. */
+  public static Optional<String> brokerName(GroupConfigKey key) {
+    return switch (key) {
+      case SHARE_AUTO_OFFSET_RESET, SHARE_ISOLATION_LEVEL, SHARE_RENEW_ACKNOWLEDGE_ENABLE ->
+          Optional.empty();
+      default -> Optional.of("group." + key.key());
+    };
+  }
+
+  /** Why the values contradict each other; empty if they do not. */
+  public Optional<String> conflict() {
+    return conflict(CONSUMER_HEARTBEAT_INTERVAL_MS, CONSUMER_SESSION_TIMEOUT_MS)
+        .or(() -> conflict(SHARE_HEARTBEAT_INTERVAL_MS, SHARE_SESSION_TIMEOUT_MS));
+  }
+
+  private Optional<String> conflict(GroupConfigKey heartbeat, GroupConfigKey session) {
+    return overrides.containsKey(heartbeat) && number(heartbeat) >= number(session)
+        ? Optional.of(
+            "%s (%s) must be greater than %s (%s)"
+                .formatted(session.key(), value(session), heartbeat.key(), value(heartbeat)))
+        : Optional.empty();
+  }
+
+  /** A restart can lower the default session timeout below an interval that was valid. */
+  private int heartbeatMs(GroupConfigKey key, int sessionMs) {
+    int intervalMs = number(key);
+    return overrides.containsKey(key) && intervalMs < sessionMs
+        ? intervalMs
+        : Math.min(intervalMs, sessionMs / 3);
+  }
+
+  private int number(GroupConfigKey key) {
+    return Integer.parseInt(value(key));
+  }
+}

@@ -1,0 +1,187 @@
+package io.minikafka.group.config;
+
+import io.minikafka.result.Echo;
+import java.time.Duration;
+import java.time.format.DateTimeParseException;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/**
+ * The configs of a group, under Kafka's names and with its defaults. The ranges are wider than
+ * those of a Kafka broker with default settings, so that they need no settings of their own.
+ */
+public enum GroupConfigKey {
+  CONSUMER_SESSION_TIMEOUT_MS(
+      "consumer.session.timeout.ms",
+      "45000",
+      Values.between(100, 1_800_000),
+      "Time without a heartbeat after which a KIP-848 member is removed."),
+  CONSUMER_HEARTBEAT_INTERVAL_MS(
+      "consumer.heartbeat.interval.ms",
+      "5000",
+      Values.between(10, 600_000),
+      "Time between heartbeats of a KIP-848 member. Must be below the session timeout. The default"
+          + " is capped at a third of it."),
+  CONSUMER_ASSIGNMENT_INTERVAL_MS(
+      "consumer.assignment.interval.ms",
+      "1000",
+      Values.between(0, 600_000),
+      "No effect: assignments are computed at once."),
+  CONSUMER_ASSIGNOR_OFFLOAD_ENABLE(
+      "consumer.assignor.offload.enable", "true", Values.BOOLEAN, "No effect."),
+  SHARE_SESSION_TIMEOUT_MS(
+      "share.session.timeout.ms",
+      "45000",
+      Values.between(100, 1_800_000),
+      "Time without a heartbeat after which a member of a share group is removed."),
+  SHARE_HEARTBEAT_INTERVAL_MS(
+      "share.heartbeat.interval.ms",
+      "5000",
+      Values.between(10, 600_000),
+      "Time between heartbeats of a member of a share group. Must be below the session timeout."
+          + " The default is capped at a third of it."),
+  SHARE_RECORD_LOCK_DURATION_MS(
+      "share.record.lock.duration.ms",
+      "30000",
+      Values.between(1_000, 3_600_000),
+      "Time that a member has to acknowledge a record before it is delivered again."),
+  SHARE_DELIVERY_COUNT_LIMIT(
+      "share.delivery.count.limit",
+      "5",
+      Values.between(2, 25),
+      "Deliveries after which a record is not delivered again."),
+  SHARE_PARTITION_MAX_RECORD_LOCKS(
+      "share.partition.max.record.locks",
+      "2000",
+      Values.between(100, 10_000),
+      "Records in flight per partition."),
+  SHARE_AUTO_OFFSET_RESET(
+      "share.auto.offset.reset",
+      "latest",
+      new Values(
+          Type.STRING,
+          "latest, earliest or by_duration:PnDTnHnMn.nS",
+          text -> List.of("latest", "earliest").contains(text) || duration(text).isPresent()),
+      "Where a share group starts in a partition that it has not read before."),
+  SHARE_ISOLATION_LEVEL(
+      "share.isolation.level",
+      "read_uncommitted",
+      new Values(
+          Type.STRING,
+          "read_committed or read_uncommitted",
+          List.of("read_committed", "read_uncommitted")::contains),
+      "Whether a share group receives the records of open and aborted transactions."),
+  SHARE_RENEW_ACKNOWLEDGE_ENABLE(
+      "share.renew.acknowledge.enable",
+      "true",
+      Values.BOOLEAN,
+      "Whether members may renew the lock of a record."),
+  SHARE_ASSIGNMENT_INTERVAL_MS(
+      "share.assignment.interval.ms",
+      "1000",
+      Values.between(0, 600_000),
+      "No effect: assignments are computed at once."),
+  SHARE_ASSIGNOR_OFFLOAD_ENABLE(
+      "share.assignor.offload.enable", "true", Values.BOOLEAN, "No effect.");
+
+  /** The type of a value. */
+  public enum Type {
+    INT,
+    BOOLEAN,
+    STRING
+  }
+
+  private static final String BY_DURATION = "by_duration:";
+  private static final int MAX_VALUE_LENGTH = 64;
+
+  private final String key;
+  private final String byDefault;
+
+  @SuppressWarnings("ImmutableEnumChecker") // The predicates are stateless.
+  private final Values values;
+
+  private final String doc;
+
+  GroupConfigKey(String key, String byDefault, Values values, String doc) {
+    this.key = key;
+    this.byDefault = byDefault;
+    this.values = values;
+    this.doc = doc;
+  }
+
+  private record Values(Type type, String description, Predicate<String> accepts) {
+    static final Values BOOLEAN =
+        new Values(
+            Type.BOOLEAN,
+            "true or false",
+            text -> text.equalsIgnoreCase("true") || text.equalsIgnoreCase("false"));
+
+    static Values between(int min, int max) {
+      return new Values(
+          Type.INT,
+          min + " to " + max,
+          text ->
+              text.matches("\\+?[0-9]{1,9}")
+                  && Integer.parseInt(text) >= min
+                  && Integer.parseInt(text) <= max);
+    }
+  }
+
+  public static Optional<GroupConfigKey> of(String key) {
+    return Arrays.stream(values()).filter(known -> known.key.equals(key)).findFirst();
+  }
+
+  /** The name in requests and in the offsets log. */
+  public String key() {
+    return key;
+  }
+
+  /** The default, unless a broker setting replaces it. */
+  public String byDefault() {
+    return byDefault;
+  }
+
+  public Type type() {
+    return values.type;
+  }
+
+  /** The valid values, in words. */
+  public String bounds() {
+    return values.description;
+  }
+
+  public String doc() {
+    return doc;
+  }
+
+  /** Why the value is invalid; empty if it is valid. */
+  public Optional<String> valueError(String value) {
+    return value.length() <= MAX_VALUE_LENGTH && values.accepts.test(value)
+        ? Optional.empty()
+        : Optional.of("%s is '%s', must be %s".formatted(key, Echo.of(value), bounds()));
+  }
+
+  /** The stored form of a valid value. */
+  public String canonical(String value) {
+    return switch (type()) {
+      case INT -> String.valueOf(Integer.parseInt(value));
+      case BOOLEAN -> String.valueOf(Boolean.parseBoolean(value));
+      case STRING -> value;
+    };
+  }
+
+  /** The duration of a valid {@code by_duration:} value; otherwise empty. */
+  static Optional<Duration> duration(String value) {
+    if (!value.startsWith(BY_DURATION)) {
+      return Optional.empty();
+    }
+    try {
+      return Optional.of(Duration.parse(value.substring(BY_DURATION.length())))
+          .filter(duration -> !duration.isNegative());
+    } catch (DateTimeParseException e) {
+      return Optional.empty();
+    }
+  }
+}

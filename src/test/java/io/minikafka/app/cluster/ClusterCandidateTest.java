@@ -1,0 +1,99 @@
+package io.minikafka.app.cluster;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.minikafka.app.kafkaenv.KafkaEnv;
+import io.minikafka.app.settings.BrokerSettings;
+import io.minikafka.app.settings.ChangedSettings;
+import io.minikafka.membership.SharedSettings;
+import io.quarkus.runtime.configuration.ConfigUtils;
+import io.smallrye.config.PropertiesConfigSource;
+import io.smallrye.config.SmallRyeConfig;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Which differences between two brokers keep one of them from leading. */
+class ClusterCandidateTest {
+  private static final String LEADER =
+      "security.enabled=true security.super-users=a;b security.admin-password-file=/p"
+          + " log.retention-ms=7d listeners=INNER://:9093";
+
+  @ParameterizedTest
+  @CsvSource({
+    "security.enabled=false, minikafka.security.enabled",
+    "security.acl-mode=off, minikafka.security.acl-mode",
+    "security.super-users=a;b;c, minikafka.security.super-users",
+    "security.admin-password-file=, minikafka.security.admin-password-file",
+    "security.oauth-issuer=other, minikafka.security.oauth-issuer",
+    "tls.cert-file=/c, minikafka.tls.cert-file",
+    "listener-protocols=INNER:PLAINTEXT, listener INNER",
+    "log.retention-ms=1h, minikafka.log.retention-ms",
+    "group.strict-offsets-retention=true, minikafka.group.strict-offsets-retention",
+    "console.read-only=true, minikafka.console.read-only",
+    "cluster.replicas=3, minikafka.cluster.replicas",
+    "cluster.ledgers-path=/other, minikafka.cluster.ledgers-path"
+  })
+  void theseMustAgree(String change, String named) {
+    String conflict = conflict(change).orElseThrow();
+    assertTrue(conflict.contains(named), conflict);
+    assertEquals(Optional.empty(), conflict(change + " cluster.settings-version=1"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "security.enabled=TRUE",
+    "security.acl-mode=STRICT",
+    "security.super-users=b;a",
+    "security.admin-password-file=/elsewhere",
+    "security.authentication-timeout-ms=5s",
+    "log.retention-ms=168h",
+    "listeners=INNER://:19093 port=1 node-id=2 cluster.cache-bytes=1GiB"
+  })
+  void theseMayDiffer(String change) {
+    assertEquals(Optional.empty(), conflict(change));
+  }
+
+  @Test
+  void aBrokerWithClusterSettingsButNoClusterIsWarned() {
+    assertTrue(warning("cluster.cache-bytes=1GiB").orElseThrow().contains("Add --cluster"));
+    assertEquals(Optional.empty(), warning("cluster.cache-bytes=1GiB cluster.peers=a,b,c"));
+    assertEquals(Optional.empty(), warning("cluster-id=x"));
+  }
+
+  private static Optional<String> warning(String words) {
+    SmallRyeConfig config = config(words);
+    return ClusterSetup.unusedWarning(
+        config.getConfigMapping(BrokerSettings.class), ChangedSettings.of(config));
+  }
+
+  private static Optional<String> conflict(String change) {
+    return shared(LEADER + " " + change).conflictWith(shared(LEADER));
+  }
+
+  private static SharedSettings shared(String words) {
+    SmallRyeConfig config = config(words);
+    return ClusterCandidate.of(
+            config.getConfigMapping(BrokerSettings.class),
+            "test",
+            ChangedSettings.of(config),
+            KafkaEnv.NONE)
+        .shared();
+  }
+
+  private static SmallRyeConfig config(String words) {
+    Map<String, String> values = new HashMap<>();
+    for (String word : words.split(" ", -1)) {
+      String[] pair = word.split("=", 2);
+      values.put("minikafka." + pair[0], pair[1]);
+    }
+    return ConfigUtils.configBuilder()
+        .withMapping(BrokerSettings.class)
+        .withSources(new PropertiesConfigSource(values, "the test", 1000))
+        .build();
+  }
+}

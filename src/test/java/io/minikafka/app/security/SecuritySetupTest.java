@@ -1,0 +1,68 @@
+package io.minikafka.app.security;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.minikafka.LogLines;
+import io.minikafka.app.EmbeddedBroker;
+import io.minikafka.app.TestSettings;
+import io.minikafka.app.kafkaenv.KafkaSecurity;
+import io.minikafka.app.listener.Listeners;
+import io.minikafka.app.process.StartRefused;
+import io.minikafka.app.tls.TlsFiles;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class SecuritySetupTest {
+  @TempDir Path dir;
+
+  private boolean warns(String... settings) {
+    var read = TestSettings.of(dir, settings);
+    return SecuritySetup.warning(read, new Listeners(read, KafkaSecurity.NONE)).isPresent();
+  }
+
+  @Test
+  void warnsOnlyAboutAnOpenBrokerThatIsExposedOrHasAPassword() {
+    assertTrue(warns("host", "0.0.0.0"));
+    assertTrue(warns("host", "127.0.0.1", "security.admin-password-file", "admin.txt"));
+    assertFalse(warns("host", "::1"));
+    assertFalse(warns("host", "0.0.0.0", "security.enabled", "true"));
+    assertTrue(warns("listeners", "A://0.0.0.0:1"));
+    String open = "PLAINTEXT://0.0.0.0:1";
+    assertFalse(warns("listeners", open, "security.enabled", "true"));
+    assertTrue(warns("listeners", open, "security.enabled", "true", "security.acl-mode", "off"));
+  }
+
+  @Test
+  void securityNeedsASuperuser() {
+    var refused =
+        assertThrows(
+            StartRefused.class, () -> EmbeddedBroker.start(dir, "security.enabled", "true"));
+    assertTrue(refused.getMessage().contains("admin-password-file"));
+  }
+
+  @Test
+  void warnsIfNoSuperuserCanAuthenticate() throws Exception {
+    try (LogLines log = new LogLines(SecuritySetup.class.getName());
+        var _ =
+            EmbeddedBroker.start(dir, "security.enabled", "true", "security.super-users", "ops")) {
+      assertTrue(log.lines().stream().anyMatch(line -> line.startsWith("No superuser can")));
+    }
+  }
+
+  @Test
+  void aKeyGivenInPlaceOfItsPathIsNotQuoted() {
+    Path key = Path.of("-----BEGIN PRIVATE KEY-----\nc2VjcmV0\n-----END PRIVATE KEY-----");
+    var refused =
+        assertThrows(
+            IOException.class,
+            () -> new TlsFiles(key, key, Optional.empty(), InstantSource.system()));
+    assertEquals("expected the path of a PEM file, not its content", refused.getMessage());
+  }
+}
