@@ -39,7 +39,7 @@ record CacheDirectory(Path path, Disk.DiskLock lock) {
       Path path = caches.resolve(Long.toString(last + 1));
       disk.createDirectory(path);
       for (String name : previous) {
-        disk.deleteTree(caches.resolve(name));
+        Disk.deleteTree(disk, caches.resolve(name));
       }
       opened = true;
       return new CacheDirectory(path, lock);

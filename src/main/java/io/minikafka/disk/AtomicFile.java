@@ -31,7 +31,7 @@ public final class AtomicFile {
       out.force();
     }
     disk.rename(temporary, file);
-    disk.forceNames(file.toAbsolutePath().resolveSibling("").normalize());
+    Disk.forceNames(disk, file.toAbsolutePath().resolveSibling("").normalize());
   }
 
   /**

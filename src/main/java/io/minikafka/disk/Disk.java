@@ -35,9 +35,7 @@ public interface Disk {
   DiskFile open(Path file, Mode mode) throws IOException;
 
   /** Opens for reading, and bypasses the page cache if the file system allows it. */
-  default DiskFile openUncached(Path file) throws IOException {
-    return open(file, Mode.READ);
-  }
+  DiskFile openUncached(Path file) throws IOException;
 
   /**
    * Names in a directory, sorted.
@@ -72,17 +70,15 @@ public interface Disk {
    *
    * @throws NoSuchFileException if the root is missing
    */
-  default void createDirectoriesIn(Path root, Path directory) throws IOException {
-    if (!isDirectory(root)) {
+  static void createDirectoriesIn(Disk disk, Path root, Path directory) throws IOException {
+    if (!disk.isDirectory(root)) {
       throw new NoSuchFileException(root.toString());
     }
-    createDirectories(directory);
+    disk.createDirectories(directory);
   }
 
   /** Creates one directory unless it exists. Its name is durable once the parent is fsynced. */
-  default void createDirectory(Path directory) throws IOException {
-    createDirectories(directory);
-  }
+  void createDirectory(Path directory) throws IOException;
 
   /** Renames within one file system, atomically; an existing target file is replaced. */
   void rename(Path from, Path to) throws IOException;
@@ -91,19 +87,17 @@ public interface Disk {
   void delete(Path path) throws IOException;
 
   /** Deletes a file, or a directory with all that it contains. */
-  default void deleteTree(Path path) throws IOException {
-    if (isDirectory(path)) {
-      for (String name : list(path)) {
-        deleteTree(path.resolve(name));
+  static void deleteTree(Disk disk, Path path) throws IOException {
+    if (disk.isDirectory(path)) {
+      for (String name : disk.list(path)) {
+        deleteTree(disk, path.resolve(name));
       }
     }
-    delete(path);
+    disk.delete(path);
   }
 
   /** Creates a hard link to a file. */
-  default void link(Path file, Path link) throws IOException {
-    throw new IOException("hard links are not supported");
-  }
+  void link(Path file, Path link) throws IOException;
 
   void forceDirectory(Path directory) throws IOException;
 
@@ -115,9 +109,9 @@ public interface Disk {
    * @throws OpenFileLimitException if no fsync was attempted; the call may be retried
    * @throws AccessDeniedException if no fsync was attempted
    */
-  default void forceNames(Path directory) throws IOException {
+  static void forceNames(Disk disk, Path directory) throws IOException {
     try {
-      forceDirectory(directory);
+      disk.forceDirectory(directory);
     } catch (OpenFileLimitException | AccessDeniedException e) {
       throw e;
     } catch (IOException e) {
@@ -141,10 +135,8 @@ public interface Disk {
    */
   DiskLock lock(Path file) throws IOException;
 
-  /** Present if the disk belongs to a cluster. A wrapper must pass it on. */
-  default Optional<Replication> replication() {
-    return Optional.empty();
-  }
+  /** Present if the disk belongs to a cluster. */
+  Optional<Replication> replication();
 
   /** Held from {@link #lock} until closed. */
   interface DiskLock extends AutoCloseable {

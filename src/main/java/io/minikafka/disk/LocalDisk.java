@@ -164,7 +164,7 @@ public final class LocalDisk implements Disk {
         }
         Path parent = at.getParent();
         if (parent != null) {
-          forceNames(parent);
+          Disk.forceNames(this, parent);
         }
       }
     }
@@ -232,6 +232,11 @@ public final class LocalDisk implements Disk {
   @Override
   public long totalBytes(Path directory) {
     return directory.toFile().getTotalSpace();
+  }
+
+  @Override
+  public Optional<Replication> replication() {
+    return Optional.empty();
   }
 
   @Override

@@ -144,7 +144,7 @@ final class Checkpointer implements LogContext.Checkpoints {
   public void writeWithTopic(OpenLog log) throws IOException {
     for (OpenLog other : logs.get()) {
       if (other.id().topicId().equals(log.id().topicId())) {
-        other.willBeWritten();
+        other.checkpoint().include();
       }
     }
     write();
@@ -210,7 +210,7 @@ final class Checkpointer implements LogContext.Checkpoints {
     Map<PartitionId, CheckpointEntry> now = new HashMap<>(entries);
     Collection<OpenLog> open = logs.get();
     for (OpenLog log : open) {
-      log.checkpointEntry().ifPresent(entry -> now.put(entry.id(), entry));
+      log.checkpoint().entry().ifPresent(entry -> now.put(entry.id(), entry));
     }
     try {
       reserve.runMakingRoom(() -> reserve.run(() -> file.write(now.values(), clean)));
@@ -224,7 +224,7 @@ final class Checkpointer implements LogContext.Checkpoints {
     for (OpenLog log : open) {
       CheckpointEntry written = now.get(log.id());
       if (written != null) {
-        log.checkpointed(written);
+        log.checkpoint().onWritten(written);
       }
     }
     keepReserve();

@@ -19,9 +19,16 @@ import io.minikafka.log.file.LogFiles;
 import io.minikafka.log.file.ProducerSnapshotFile;
 import io.minikafka.log.file.Quarantine;
 import io.minikafka.log.file.Reserve;
+import io.minikafka.log.file.StorageMode;
 import io.minikafka.log.file.UnrecognizedFiles;
+import io.minikafka.log.flush.FlushScheduler;
+import io.minikafka.log.flush.GroupCommitter;
+import io.minikafka.log.flush.JournalCommitter;
+import io.minikafka.log.flush.ReplicationCommitter;
+import io.minikafka.log.flush.UnflushedBytes;
 import io.minikafka.log.journal.Journal;
 import io.minikafka.log.journal.JournalReplay;
+import io.minikafka.log.producer.ProducerRegistry;
 import io.minikafka.log.read.ProducerReplay;
 import io.minikafka.log.recovery.LogRecovery;
 import io.minikafka.log.recovery.RecoveredLog;
@@ -30,14 +37,9 @@ import io.minikafka.log.segment.ByteClock;
 import io.minikafka.log.segment.OpenSegments;
 import io.minikafka.log.segment.Pins;
 import io.minikafka.log.state.BatchWriter;
-import io.minikafka.log.state.FlushScheduler;
-import io.minikafka.log.state.GroupCommitter;
-import io.minikafka.log.state.JournalCommitter;
+import io.minikafka.log.state.FsyncFailure;
 import io.minikafka.log.state.LogContext;
 import io.minikafka.log.state.OpenLog;
-import io.minikafka.log.state.ProducerRegistry;
-import io.minikafka.log.state.ReplicationCommitter;
-import io.minikafka.log.state.Unflushed;
 import io.minikafka.partition.Backup;
 import io.minikafka.partition.FlushPolicy;
 import io.minikafka.partition.FormatGate;
@@ -75,8 +77,6 @@ import java.util.function.Consumer;
  * nothing is written any more; only a new process may try again.
  */
 public final class LogDirectory implements PartitionStores {
-  /** Without descriptors nothing was tried, and trying at once again would only spin. */
-  private static final long RETRY_NANOS = 100_000_000;
 
   private static final String AFTER_A_FAILED_FORCE = "an fsync failed; restart the broker";
 
@@ -98,6 +98,7 @@ public final class LogDirectory implements PartitionStores {
   private volatile BooleanSupplier transactionsRecovered;
   private final JournalCommitter journal;
   private final FlushScheduler flushes;
+  private final UnflushedBytes unflushed;
   private final Optional<ActiveSegmentLimit> activeLimit;
 
   /** Partitions whose journal entries could not be replayed, with the cause. */
@@ -143,7 +144,7 @@ public final class LogDirectory implements PartitionStores {
       CheckpointFile file = new CheckpointFile(disk, data);
       CheckpointFile.Loaded loaded = file.load();
       if (disk.exists(LogFiles.backupLinks(data))) {
-        disk.deleteTree(LogFiles.backupLinks(data));
+        Disk.deleteTree(disk, LogFiles.backupLinks(data));
       }
       forceNames(disk, data);
       for (String problem : loaded.problems()) {
@@ -198,7 +199,8 @@ public final class LogDirectory implements PartitionStores {
     this.lock = lock;
     this.settings = settings;
     this.around = around;
-    Optional<Replication> replication = disk.replication();
+    StorageMode mode = StorageMode.of(disk);
+    Optional<Replication> replication = Optional.ofNullable(mode.replication());
     this.cleanEnd = new CleanEnd(disk, data, loaded.clean());
     this.restored = disk.exists(LogFiles.restored(data));
     this.transactionsRecovered = () -> !restored;
@@ -213,20 +215,14 @@ public final class LogDirectory implements PartitionStores {
     this.recoverer =
         new LogRecovery(
             disk,
+            mode,
             data,
             around.observer(),
             strangers,
             quarantine,
             loaded.newest(),
             around.wallClock());
-    GroupCommitter committer =
-        new GroupCommitter(
-            around.forcers(),
-            settings.forcers(),
-            around.timers(),
-            around.observer(),
-            this::retryForce,
-            this::onForceFailed);
+    FsyncFailure failure = new FsyncFailure(this::onForceFailed);
     this.checkpointer =
         new Checkpointer(
             checkpointFile,
@@ -236,31 +232,28 @@ public final class LogDirectory implements PartitionStores {
             around.timers(),
             around.worker(),
             settings.checkpointIntervalMs(),
-            committer::fail);
+            failure::report);
     this.meta =
         new LocalMeta(
-            disk, LogFiles.meta(data), reserve, committer::fail, checkpointer::raiseFormat);
+            disk, LogFiles.meta(data), reserve, failure::report, checkpointer::raiseFormat);
     this.cleaner = new LogCleaner(around.worker(), around.timers(), around.observer(), settings);
     this.context =
         new LogContext(
             data,
             disk,
+            mode,
             around.wallClock(),
             around.timers(),
             around.worker(),
             around.observer(),
             settings,
-            committer,
+            failure,
             checkpointer,
             reserve,
-            new FreeSpace(disk, data, settings.reservedDiskBytes()),
+            new FreeSpace(disk, data, mode, settings.reservedDiskBytes()),
             new ActiveIndexes(settings.indexCacheBytes() / 2),
             new OpenSegments(settings.openSealedSegments(), settings.indexCacheBytes() / 2),
             new BatchWriter(),
-            new Unflushed(
-                Math.min(
-                    settings.unflushedBytes(),
-                    replication.map(Replication::maxUnflushedBytes).orElse(Long.MAX_VALUE))),
             new ByteClock(settings.hotBytes()),
             new Pins(),
             quarantine,
@@ -269,17 +262,25 @@ public final class LogDirectory implements PartitionStores {
                 settings,
                 around.timers(),
                 around.worker(),
-                committer));
+                failure));
     this.housekeeper = new Housekeeper(context, logs::values);
     this.unreplayed = replayJournal();
     checkpointFile.setJournalInUse(!unreplayed.isEmpty());
+    var committer =
+        new GroupCommitter(
+            around.forcers(), settings.forcers(), around.timers(), around.observer(), failure);
+    long maxUnflushed = replication.map(Replication::maxUnflushedBytes).orElse(Long.MAX_VALUE);
+    this.unflushed = new UnflushedBytes(Math.min(settings.unflushedBytes(), maxUnflushed));
     this.journal =
         new JournalCommitter(
             context,
+            committer,
             unreplayed.isEmpty() ? settings.journalBytes() : 0,
             checkpointer::requireJournal);
     this.flushes =
-        replication.isPresent() ? new ReplicationCommitter(context, replication.get()) : journal;
+        replication.isPresent()
+            ? new ReplicationCommitter(context, committer, replication.get())
+            : journal;
     this.activeLimit =
         replication.map(r -> new ActiveSegmentLimit(context, logs::values, r.maxActiveBytes()));
   }
@@ -313,17 +314,16 @@ public final class LogDirectory implements PartitionStores {
 
   @Override
   public PartitionStore open(PartitionId id, StoreSettings storeSettings) throws IOException {
-    Optional<Replication> replication = disk.replication();
-    if (replication.isEmpty() || !disk.exists(LogFiles.partition(data, id))) {
+    if (!context.mode().evictsSegments() || !disk.exists(LogFiles.partition(data, id))) {
       return recover(id, storeSettings);
     }
-    try (var _ = replication.get().beginRecovery()) {
+    try (var _ = context.mode().beginRecovery()) {
       return recover(id, storeSettings);
     }
   }
 
   private PartitionStore recover(PartitionId id, StoreSettings storeSettings) throws IOException {
-    if (context.committer().hasFailed()) {
+    if (context.failure().hasOccurred()) {
       throw new IOException(AFTER_A_FAILED_FORCE);
     }
     reserve(id);
@@ -341,7 +341,7 @@ public final class LogDirectory implements PartitionStores {
       OpenLog open = new OpenLog(LogFiles.partition(data, id), recovered, storeSettings, context);
       ProducerReplay.run(open);
       boolean commits =
-          storeSettings.flushPolicy() == FlushPolicy.COMMIT || disk.replication().isPresent();
+          storeSettings.flushPolicy() == FlushPolicy.COMMIT || context.mode().requiresFsync();
       if (!cleanEnd.holdsFor(id) && !commits) {
         // A power failure may have lost acknowledged batches, which producers cannot resend.
         open.producers().allowGaps();
@@ -351,9 +351,10 @@ public final class LogDirectory implements PartitionStores {
       if (restored) {
         open.transactions().noteLostWrites();
       }
-      PartitionLog log = new PartitionLog(open, meta, cleaner, flushes, () -> onClosed(open));
+      PartitionLog log =
+          new PartitionLog(open, meta, cleaner, flushes, unflushed, () -> onClosed(open));
       logs.put(id, log);
-      if (context.committer().hasFailed()) {
+      if (context.failure().hasOccurred()) {
         // Whoever took the logs offline may not have seen this one.
         open.goOffline(AFTER_A_FAILED_FORCE);
       }
@@ -387,7 +388,7 @@ public final class LogDirectory implements PartitionStores {
 
   private void onClosed(OpenLog log) {
     cleanEnd.closed(log.id(), log.state().isOffline());
-    log.checkpointEntry().ifPresent(checkpointer::remember);
+    log.checkpoint().entry().ifPresent(checkpointer::remember);
     logs.remove(log.id());
   }
 
@@ -416,7 +417,7 @@ public final class LogDirectory implements PartitionStores {
     context.producers().forgetTopics(topicId::equals);
     Path directory = LogFiles.topic(data, topicId);
     if (disk.exists(directory)) {
-      disk.deleteTree(directory);
+      Disk.deleteTree(disk, directory);
       context.forceDirectory(data, "the deletion of topic " + topicId);
     }
     checkpointer.soon();
@@ -451,15 +452,11 @@ public final class LogDirectory implements PartitionStores {
     }
     return new DirectoryStats(
         bytes,
-        context.unflushed().bytes(),
+        unflushed.bytes(),
         context.pins().bytes(),
         context.pins().slices(),
         context.openSegments().count(),
         journal.usedBytes());
-  }
-
-  private void retryForce(GroupCommitter.Forceable log) {
-    around.timers().after(RETRY_NANOS, () -> context.committer().request(log, 1));
   }
 
   private void onForceFailed(String what, Throwable cause) {
@@ -480,7 +477,7 @@ public final class LogDirectory implements PartitionStores {
       context.producers().close();
       // Read first: a log whose last fsync fails reports that before it is removed.
       boolean allClosed = logs.isEmpty();
-      if (context.committer().hasFailed()) {
+      if (context.failure().hasOccurred()) {
         return;
       }
       if (transactionsRecovered.getAsBoolean()) {

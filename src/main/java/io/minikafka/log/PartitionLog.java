@@ -3,11 +3,15 @@ package io.minikafka.log;
 import io.minikafka.Pressure;
 import io.minikafka.disk.DiskFullException;
 import io.minikafka.disk.OpenFileLimitException;
-import io.minikafka.disk.Replication;
 import io.minikafka.kafkabatch.TransactionFlags;
 import io.minikafka.log.compact.LogCleaner;
 import io.minikafka.log.compact.LogCompactor;
 import io.minikafka.log.file.DamageRange;
+import io.minikafka.log.file.StorageMode;
+import io.minikafka.log.flush.FlushScheduler;
+import io.minikafka.log.flush.LogFlusher;
+import io.minikafka.log.flush.UnflushedBytes;
+import io.minikafka.log.producer.ProducerRegistry;
 import io.minikafka.log.read.LogReader;
 import io.minikafka.log.read.LogTimes;
 import io.minikafka.log.read.ProducerReplay;
@@ -17,12 +21,9 @@ import io.minikafka.log.repair.LogRepair;
 import io.minikafka.log.repair.LogScrub;
 import io.minikafka.log.segment.ActiveSegment;
 import io.minikafka.log.segment.SealedSegment;
-import io.minikafka.log.state.FlushScheduler;
 import io.minikafka.log.state.LogState;
 import io.minikafka.log.state.OpenLog;
-import io.minikafka.log.state.ProducerRegistry;
 import io.minikafka.log.write.KafkaBatchFlag;
-import io.minikafka.log.write.LogFlusher;
 import io.minikafka.log.write.LogTrimmer;
 import io.minikafka.log.write.LogWriter;
 import io.minikafka.partition.AppendTimeLookup;
@@ -49,7 +50,6 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The log of one partition in its directory.
@@ -76,7 +76,7 @@ public final class PartitionLog implements PartitionStore, LogMaintenance {
   private final LogCleaner cleaner;
   private final LogRepair repair;
   private final Runnable onClosed;
-  private final @Nullable Replication replication;
+  private final StorageMode mode;
 
   /** Retention has been handed to the worker. */
   private final AtomicBoolean retaining = new AtomicBoolean();
@@ -85,21 +85,26 @@ public final class PartitionLog implements PartitionStore, LogMaintenance {
    * @param onClosed runs once, when all files are closed or left to their readers
    */
   PartitionLog(
-      OpenLog log, MetaStore meta, LogCleaner cleaner, FlushScheduler flushes, Runnable onClosed) {
+      OpenLog log,
+      MetaStore meta,
+      LogCleaner cleaner,
+      FlushScheduler flushes,
+      UnflushedBytes unflushed,
+      Runnable onClosed) {
     this.cleaner = cleaner;
     this.log = log;
     this.kafkaBatches = new KafkaBatchFlag(log, meta);
     this.writer = new LogWriter(log, kafkaBatches);
-    this.flusher = new LogFlusher(log, flushes, this::onSealedForced);
+    this.flusher = new LogFlusher(log, flushes, unflushed, this::onSealedFlushed);
     this.compactor = new LogCompactor(log);
     this.repair = new LogRepair(log, writer, flusher, compactor, this::onNewEnd);
     this.reader = new LogReader(log);
     this.times = new LogTimes(log);
     this.trimmer = new LogTrimmer(log);
     this.onClosed = onClosed;
-    this.replication = log.disk().replication().orElse(null);
+    this.mode = log.context().mode();
     log.transactions().load(kafkaBatches.isSet(), new TransactionReplay(log));
-    log.accountActiveIndexes();
+    log.segments().accountActiveIndexes();
   }
 
   private void onNewEnd() {
@@ -123,7 +128,7 @@ public final class PartitionLog implements PartitionStore, LogMaintenance {
 
   @Override
   public boolean requiresFsync() {
-    return replication != null;
+    return mode.requiresFsync();
   }
 
   @Override
@@ -144,7 +149,8 @@ public final class PartitionLog implements PartitionStore, LogMaintenance {
   @Override
   public boolean appendMayBlock(int bytes) {
     return writer.mayBlock(bytes)
-        || (replication != null && (replication.writeMayBlock(bytes) || isActiveEvicted()))
+        || mode.writeMayBlock(bytes)
+        || isActiveEvicted()
         || trimmer.isOverdue()
         || log.context().producers().mustSaveBeforeAppend(log.producers(), false);
   }
@@ -162,7 +168,7 @@ public final class PartitionLog implements PartitionStore, LogMaintenance {
     }
     if (trimmer.isOverdue()) {
       // Back-pressure: the page cache takes appends faster than old segments can be deleted.
-      flusher.forceNow();
+      flusher.flushNow();
       retain();
     }
     StoreSettings settings = log.settings();
@@ -170,7 +176,7 @@ public final class PartitionLog implements PartitionStore, LogMaintenance {
       log.context().freeSpace().claim(bytes);
     }
     List<SealedSegment> sealed = write(batches);
-    log.accountActiveIndexes();
+    log.segments().accountActiveIndexes();
     flusher.written(bytes);
     for (SealedSegment segment : sealed) {
       log.context().observer().onRoll(log.id(), segment.nextOffset());
@@ -207,8 +213,8 @@ public final class PartitionLog implements PartitionStore, LogMaintenance {
     return sealed;
   }
 
-  private void onSealedForced() {
-    if (replication != null && log.transactions().inUse()) {
+  private void onSealedFlushed() {
+    if (mode.evictsSegments() && log.transactions().inUse()) {
       // Otherwise a takeover would replay sealed segments, which may have been evicted.
       log.context().schedule(0, log.transactions()::save);
     }
@@ -237,7 +243,7 @@ public final class PartitionLog implements PartitionStore, LogMaintenance {
               () -> {
                 for (SealedSegment segment : sealed) {
                   segment.saveIndexes();
-                  log.used(segment);
+                  log.segments().used(segment);
                 }
               });
     }
@@ -276,13 +282,13 @@ public final class PartitionLog implements PartitionStore, LogMaintenance {
 
   @Override
   public boolean readMayBlock(long offset, int maxBytes) {
-    return reader.mayBlock(offset, maxBytes) || (replication != null && isActiveEvicted());
+    return reader.mayBlock(offset, maxBytes) || isActiveEvicted();
   }
 
   /** Happens after a restore or a truncation. The next append downloads the segment. */
   private boolean isActiveEvicted() {
     ActiveSegment active = log.state().content().active();
-    return active != null && !active.out().isLocal();
+    return mode.evictsSegments() && active != null && !active.out().isLocal();
   }
 
   @Override
@@ -325,9 +331,7 @@ public final class PartitionLog implements PartitionStore, LogMaintenance {
 
   @Override
   public Pressure pressure() {
-    return log.settings().flushPolicy() == FlushPolicy.NONE
-        ? Pressure.NONE
-        : log.context().unflushed();
+    return flusher.pressure();
   }
 
   @Override
@@ -427,9 +431,9 @@ public final class PartitionLog implements PartitionStore, LogMaintenance {
       return;
     }
     try {
-      flusher.tell(writer.lastly(() -> flusher.forceAndClose(log::closed)));
+      flusher.acknowledge(writer.lastly(() -> flusher.flushAndClose(log::markClosed)));
     } catch (IOException e) {
-      log.context().committer().fail(log.id().toString(), e);
+      log.fsyncFailed(e);
       throw e;
     } finally {
       compactor.stop();
@@ -450,7 +454,7 @@ public final class PartitionLog implements PartitionStore, LogMaintenance {
     if (active != null) {
       if (!last.isOffline()) {
         active.indexes().finishTimes();
-        log.indexFiles().save(active, active.indexes());
+        log.segments().indexFiles().save(active, active.indexes());
       }
       active.file().retire();
     }

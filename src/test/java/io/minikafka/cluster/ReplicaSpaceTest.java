@@ -113,7 +113,7 @@ class ReplicaSpaceTest {
     setUsedPercent(97);
     long before = storage.usedBytes();
     lead();
-    disk.deleteTree(DATA.resolve("gone"));
+    Disk.deleteTree(disk, DATA.resolve("gone"));
     Map<String, ByteBuffer> kept = contents(disk, DATA);
     run(40);
     assertTrue(storage.usedBytes() < before - 28 * SEGMENT_BYTES, "used: " + storage.usedBytes());

@@ -399,7 +399,7 @@ class ReplicaTest {
     AtomicLong peakBytes = new AtomicLong();
     leader.client.observe(_ -> peakBytes.accumulateAndGet(storage.usedBytes(), Math::max));
 
-    disk.deleteTree(DATA.resolve("gone"));
+    Disk.deleteTree(disk, DATA.resolve("gone"));
     for (int minute = 0; minute < 200; minute++) {
       leader.advance(60_000);
     }

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /**
@@ -120,6 +121,26 @@ final class ForgetfulDisk implements Disk {
       throw new AssertionError("another directory: " + directory);
     }
     forcedNames = new TreeMap<>(names);
+  }
+
+  @Override
+  public DiskFile openUncached(Path file) throws IOException {
+    return open(file, Mode.READ);
+  }
+
+  @Override
+  public void link(Path file, Path link) throws IOException {
+    throw new IOException("hard links are not supported");
+  }
+
+  @Override
+  public Optional<Replication> replication() {
+    return Optional.empty();
+  }
+
+  @Override
+  public void createDirectory(Path directory) {
+    throw new UnsupportedOperationException();
   }
 
   @Override

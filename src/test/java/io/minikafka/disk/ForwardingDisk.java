@@ -19,6 +19,17 @@ public abstract class ForwardingDisk implements Disk {
     return disk.open(file, mode);
   }
 
+  /** Goes through {@link #open}, so that a subclass sees every file. */
+  @Override
+  public DiskFile openUncached(Path file) throws IOException {
+    return open(file, Mode.READ);
+  }
+
+  @Override
+  public void createDirectory(Path directory) throws IOException {
+    disk.createDirectory(directory);
+  }
+
   @Override
   public List<String> list(Path directory) throws IOException {
     return disk.list(directory);

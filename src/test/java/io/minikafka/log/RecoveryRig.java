@@ -9,6 +9,7 @@ import io.minikafka.disk.Disk;
 import io.minikafka.log.file.CheckpointEntry;
 import io.minikafka.log.file.LogFiles;
 import io.minikafka.log.file.Quarantine;
+import io.minikafka.log.file.StorageMode;
 import io.minikafka.log.file.UnrecognizedFiles;
 import io.minikafka.log.recovery.LogRecovery;
 import io.minikafka.log.recovery.RecoveredLog;
@@ -64,6 +65,7 @@ public final class RecoveryRig implements EngineObserver {
     LogRecovery recovery =
         new LogRecovery(
             disk,
+            StorageMode.of(disk),
             data,
             this,
             new UnrecognizedFiles(disk, data, this),

@@ -67,6 +67,12 @@ public final class WatchedDisk extends ForwardingDisk {
   }
 
   @Override
+  public void createDirectory(Path directory) throws IOException {
+    fault.before("make", directory);
+    disk.createDirectory(directory);
+  }
+
+  @Override
   public void rename(Path from, Path to) throws IOException {
     note("rename", to);
     disk.rename(from, to);

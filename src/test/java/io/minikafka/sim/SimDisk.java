@@ -5,12 +5,14 @@ import io.minikafka.disk.Disk;
 import io.minikafka.disk.DiskFile;
 import io.minikafka.disk.DiskFullException;
 import io.minikafka.disk.OpenFileLimitException;
+import io.minikafka.disk.Replication;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -250,6 +252,21 @@ public final class SimDisk implements Disk {
         openFiles--;
       }
     }
+  }
+
+  @Override
+  public DiskFile openUncached(Path file) throws IOException {
+    return open(file, Mode.READ);
+  }
+
+  @Override
+  public void link(Path file, Path link) throws IOException {
+    throw new IOException("hard links are not supported");
+  }
+
+  @Override
+  public Optional<Replication> replication() {
+    return Optional.empty();
   }
 
   @Override

@@ -54,6 +54,14 @@ final class FailingDisk extends ForwardingDisk {
   }
 
   @Override
+  public void createDirectory(Path directory) throws IOException {
+    if (!disk.isDirectory(directory)) {
+      change();
+    }
+    disk.createDirectory(directory);
+  }
+
+  @Override
   public void rename(Path from, Path to) throws IOException {
     change();
     disk.rename(from, to);

@@ -187,7 +187,7 @@ public final class ClusterRestore {
     Runnable delete =
         () -> {
           try {
-            local.deleteTree(cache);
+            Disk.deleteTree(local, cache);
           } catch (IOException e) {
             warnings.accept("The cache %s was not deleted: %s".formatted(cache, e.getMessage()));
           }

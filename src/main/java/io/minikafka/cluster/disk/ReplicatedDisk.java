@@ -90,6 +90,11 @@ public final class ReplicatedDisk implements Disk, Replication {
   }
 
   @Override
+  public DiskFile openUncached(Path file) throws IOException {
+    return open(file, Mode.READ);
+  }
+
+  @Override
   public List<String> list(Path directory) throws IOException {
     String name = relative(directory);
     synchronized (tree) {
@@ -127,7 +132,7 @@ public final class ReplicatedDisk implements Disk, Replication {
   public void createDirectories(Path directory) throws IOException {
     if (isDirectory(directory)) {
       // Another thread may have just created it, and callers rely on the name being durable.
-      forceNames(directory);
+      Disk.forceNames(this, directory);
       return;
     }
     Path at = mount;
@@ -135,7 +140,7 @@ public final class ReplicatedDisk implements Disk, Replication {
       at = at.resolve(name);
       createDirectory(at);
     }
-    forceNames(directory);
+    Disk.forceNames(this, directory);
   }
 
   @Override

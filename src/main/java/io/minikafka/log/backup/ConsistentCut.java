@@ -1,11 +1,13 @@
 package io.minikafka.log.backup;
 
+import io.minikafka.log.state.LogLocks;
 import io.minikafka.log.state.LogState;
 import io.minikafka.log.state.OpenLog;
 import io.minikafka.partition.ProducerStates;
 import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
-import java.util.concurrent.locks.ReentrantLock;
 
 /**
  * The state of all logs at one instant. If the cut includes an append, it includes every append to
@@ -28,31 +30,27 @@ final class ConsistentCut {
 
   /** One cut at a time, because nothing else orders the locks of different logs. */
   static void take(List<OpenLog> logs, Visitor visitor) throws IOException {
+    Deque<LogLocks.Scope> held = new ArrayDeque<>(logs.size());
     try {
-      logs.forEach(log -> log.segmentsLock().lock());
+      logs.forEach(log -> held.add(log.locks().changeSegments()));
       for (Position position : positions(logs)) {
         visitor.visit(position);
-        position.log().segmentsLock().unlock();
+        held.remove().close();
       }
     } finally {
-      logs.forEach(log -> unlockIfHeld(log.segmentsLock()));
+      held.forEach(LogLocks.Scope::close);
     }
   }
 
   private static List<Position> positions(List<OpenLog> logs) {
+    Deque<LogLocks.Scope> held = new ArrayDeque<>(logs.size());
     try {
-      logs.forEach(log -> log.appendLock().lock());
+      logs.forEach(log -> held.add(log.locks().changeEnd()));
       return logs.stream()
           .map(log -> new Position(log, log.state(), log.producers().snapshot()))
           .toList();
     } finally {
-      logs.forEach(log -> unlockIfHeld(log.appendLock()));
-    }
-  }
-
-  private static void unlockIfHeld(ReentrantLock lock) {
-    if (lock.isHeldByCurrentThread()) {
-      lock.unlock();
+      held.forEach(LogLocks.Scope::close);
     }
   }
 }

@@ -64,7 +64,7 @@ public final class DirectorySnapshot {
   public Backup take(Collection<OpenLog> open, MetaStore meta) throws IOException {
     List<OpenLog> logs =
         open.stream().filter(log -> topics.containsKey(log.id().topicId())).toList();
-    disk.deleteTree(links);
+    Disk.deleteTree(disk, links);
     try {
       context.createDirectories(LogFiles.meta(links), "the backup directory");
       long createdMs = context.wallClock().millis();
@@ -83,7 +83,7 @@ public final class DirectorySnapshot {
       var manifest = new Backup.Manifest(format, createdMs, topics.size(), logs.size(), bytes);
       return new SnapshotArchiver(disk, links, manifest, files, problems);
     } catch (IOException | RuntimeException | Error e) {
-      disk.deleteTree(links);
+      Disk.deleteTree(disk, links);
       throw e;
     }
   }
@@ -102,7 +102,7 @@ public final class DirectorySnapshot {
     if (state.isOffline()) {
       problems.add(owner.problem("offline: " + state.offline()));
       addOfflineFiles(owner, log.directory());
-      log.checkpointEntry().or(() -> lastCheckpoint.apply(log.id())).ifPresent(checkpoint::add);
+      log.checkpoint().entry().or(() -> lastCheckpoint.apply(log.id())).ifPresent(checkpoint::add);
     } else {
       if (log.transactions().inUse()) {
         for (Path file : log.transactions().files().list()) {
@@ -110,7 +110,7 @@ public final class DirectorySnapshot {
         }
       }
       addSegments(owner, log.directory(), state);
-      log.checkpointEntry().ifPresent(_ -> checkpoint.add(durableEntry(log.id(), state)));
+      log.checkpoint().entry().ifPresent(_ -> checkpoint.add(durableEntry(log.id(), state)));
     }
     // A producer that outlives the restore has sent later batches and must be able to continue.
     var states =

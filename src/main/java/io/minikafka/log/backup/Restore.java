@@ -125,7 +125,7 @@ public final class Restore {
   private void deleteExtracted() throws IOException {
     for (String name : disk.list(data)) {
       if (isExtracted(name)) {
-        disk.deleteTree(data.resolve(name));
+        Disk.deleteTree(disk, data.resolve(name));
       }
     }
     disk.forceDirectory(data);

@@ -154,7 +154,7 @@ final class SnapshotArchiver implements Backup {
     try (window) {
       closeInput();
     } finally {
-      disk.deleteTree(links);
+      Disk.deleteTree(disk, links);
     }
   }
 }

@@ -56,7 +56,7 @@ final class SegmentPass {
       return scan.run().problems();
     } finally {
       segment.file().unlease();
-      log.used(segment);
+      log.segments().used(segment);
     }
   }
 }

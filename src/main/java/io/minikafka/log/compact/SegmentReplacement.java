@@ -74,8 +74,7 @@ public final class SegmentReplacement {
     try {
       log.forcing(file::force);
       log.forcing(() -> log.sync().fenceJournal(range.to()));
-      log.segmentsLock().lock();
-      try {
+      try (var _ = log.locks().changeSegments()) {
         if (!mayReplace()) {
           return false;
         }
@@ -84,10 +83,8 @@ public final class SegmentReplacement {
         SealedSegment fresh = publish(written);
         finish();
         fresh.saveIndexes();
-        log.used(fresh);
+        log.segments().used(fresh);
         return true;
-      } finally {
-        log.segmentsLock().unlock();
       }
     } finally {
       if (!given) {
@@ -115,7 +112,7 @@ public final class SegmentReplacement {
     try {
       swap.commit();
     } catch (IOException e) {
-      if (!log.context().committer().hasFailed()) {
+      if (!log.context().failure().hasOccurred()) {
         takeBack(e);
       }
       throw e;
@@ -133,7 +130,8 @@ public final class SegmentReplacement {
   }
 
   private SealedSegment publish(GroupCleaning.Result.Written written) {
-    SealedSegment fresh = log.sealed(range, written.bytes(), written.file(), written.indexes());
+    SealedSegment fresh =
+        log.segments().sealed(range, written.bytes(), written.file(), written.indexes());
     fresh.hotBlocks().touch(0, written.bytes());
     log.update(
         now -> {
@@ -142,10 +140,7 @@ public final class SegmentReplacement {
                   damage -> changed.withDamage(now.damage().replacing(range.from(), damage)))
               .orElse(changed);
         });
-    for (SealedSegment original : originals) {
-      log.context().openSegments().forget(original);
-      original.giveUp();
-    }
+    originals.forEach(log.segments()::retire);
     return fresh;
   }
 

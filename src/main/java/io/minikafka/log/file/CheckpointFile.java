@@ -5,6 +5,7 @@ import io.minikafka.codec.MalformedException;
 import io.minikafka.disk.AtomicFile;
 import io.minikafka.disk.Disk;
 import io.minikafka.disk.DiskFile;
+import io.minikafka.disk.NewerVersionException;
 import io.minikafka.partition.FormatVersion;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -120,7 +121,7 @@ public final class CheckpointFile {
       }
       moveIntoPlace();
     } else {
-      disk.forceNames(data);
+      Disk.forceNames(disk, data);
     }
   }
 
@@ -174,7 +175,7 @@ public final class CheckpointFile {
     currentIsValid = false;
     disk.rename(temporary, file);
     currentIsValid = true;
-    disk.forceNames(data);
+    Disk.forceNames(disk, data);
   }
 
   private Optional<Checkpoint> read(Path from, List<String> problems) throws IOException {

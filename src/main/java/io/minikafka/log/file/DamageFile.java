@@ -98,7 +98,7 @@ public final class DamageFile {
     if (ranges.count() == 0 && !ranges.endRefused()) {
       if (disk.exists(file)) {
         disk.delete(file);
-        disk.forceNames(partition);
+        Disk.forceNames(disk, partition);
       }
       return;
     }

@@ -23,6 +23,7 @@ public final class FreeSpace {
 
   private final Disk disk;
   private final Path data;
+  private final @Nullable Replication cluster;
   private final long reservedBytes;
 
   /** Bytes that may be appended before the volume is measured again. */
@@ -33,11 +34,12 @@ public final class FreeSpace {
   /**
    * @param reservedBytes 0 for no reserve; -1 for an eighth of the volume, up to 256 MiB
    */
-  public FreeSpace(Disk disk, Path data, long reservedBytes) throws IOException {
+  public FreeSpace(Disk disk, Path data, StorageMode mode, long reservedBytes) throws IOException {
+    this.cluster = mode.replication();
     this.disk = disk;
     this.data = data;
     // A cluster needs the check: its storage nodes do not refuse a write, they stop the leader.
-    boolean derived = reservedBytes < 0 || (reservedBytes == 0 && disk.replication().isPresent());
+    boolean derived = reservedBytes < 0 || (reservedBytes == 0 && cluster != null);
     this.reservedBytes = derived ? defaultReserve(disk.totalBytes(data)) : reservedBytes;
   }
 
@@ -59,7 +61,7 @@ public final class FreeSpace {
    * @throws NoRoomException if appending this much would leave less than the reserve
    */
   public void claim(long bytes) throws IOException {
-    Optional<String> limit = disk.replication().flatMap(Replication::limitError);
+    Optional<String> limit = cluster == null ? Optional.empty() : cluster.limitError();
     if (limit.isPresent()) {
       throw new NoRoomException(limit.get());
     }
@@ -77,7 +79,7 @@ public final class FreeSpace {
     long spare = free - reservedBytes;
     if (spare < bytes && reservedBytes > 0) {
       throw new NoRoomException(
-          disk.replication().isPresent()
+          cluster != null
               ? "the storage nodes, or the broker's cache, are full; see minikafka cluster status"
               : "%s has %d bytes free, and %d are reserved (minikafka.storage.reserved-disk-bytes)"
                   .formatted(data, free, reservedBytes));

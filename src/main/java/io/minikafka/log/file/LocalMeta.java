@@ -109,7 +109,7 @@ public final class LocalMeta implements MetaStore {
 
   private void write(String name, Versioned value, int format, Way way) throws IOException {
     try {
-      disk.createDirectoriesIn(directory.resolveSibling(""), directory);
+      Disk.createDirectoriesIn(disk, directory.resolveSibling(""), directory);
     } catch (NoSuchFileException e) {
       onForceFailure.accept(file(name).toString(), e);
       throw e;

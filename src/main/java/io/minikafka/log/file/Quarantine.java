@@ -36,7 +36,7 @@ public final class Quarantine {
   /** Copies the end of a segment; durable when this returns. */
   public synchronized void copy(PartitionId id, long base, DiskFile segment, int from, int to)
       throws IOException {
-    disk.createDirectoriesIn(data, LogFiles.quarantine(data));
+    Disk.createDirectoriesIn(disk, data, LogFiles.quarantine(data));
     int bytes = (int) Math.min(to - from, Math.max(0, mostBytes - usedBytes()));
     if (bytes < to - from) {
       observer.onStranger(
@@ -76,7 +76,7 @@ public final class Quarantine {
    */
   public synchronized Path keep(PartitionId id, long base, DiskFile segment, int from, int to)
       throws IOException {
-    disk.createDirectoriesIn(data, LogFiles.quarantine(data));
+    Disk.createDirectoriesIn(disk, data, LogFiles.quarantine(data));
     disk.forceDirectory(data);
     if (to - from > mostBytes - usedBytes()) {
       throw new DiskFullException(

@@ -21,8 +21,8 @@ import java.util.Collection;
  *   <li>It is renamed to {@code <base>.log}, over the first of them, and the directory forced.
  * </ol>
  *
- * <p>One at a time in a directory, by the holder of the log's {@code OpenLog#segmentsLock} or
- * before the log is open.
+ * <p>One at a time in a directory, within {@code LogLocks#changeSegments} or before the log is
+ * open.
  */
 public final class SegmentSwap {
   private final Disk disk;

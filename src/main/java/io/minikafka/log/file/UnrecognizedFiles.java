@@ -56,7 +56,7 @@ public final class UnrecognizedFiles {
    */
   public void move(Path stranger, String what) throws IOException {
     Path target = unused(stranger);
-    disk.createDirectoriesIn(data, LogFiles.setAside(data));
+    Disk.createDirectoriesIn(disk, data, LogFiles.setAside(data));
     disk.rename(stranger, target);
     disk.forceDirectory(LogFiles.setAside(data));
     disk.forceDirectory(stranger.resolveSibling("").normalize());

@@ -66,7 +66,7 @@ public final class Journal implements Closeable {
     while (files.size() < 2) {
       files.add(disk.open(LogFiles.journal(data, files.size()), Disk.Mode.CREATE));
     }
-    disk.forceNames(data);
+    Disk.forceNames(disk, data);
     save(manifest);
   }
 
@@ -168,7 +168,7 @@ public final class Journal implements Closeable {
   public static void delete(Disk disk, Path data) throws IOException {
     if (disk.exists(LogFiles.journalManifest(data))) {
       disk.delete(LogFiles.journalManifest(data));
-      disk.forceNames(data);
+      Disk.forceNames(disk, data);
     }
     disk.delete(LogFiles.journal(data, 0));
     disk.delete(LogFiles.journal(data, 1));

@@ -79,7 +79,7 @@ public final class PartCache {
     this.directory = LogFiles.bucketCache(data);
     this.limits = limits;
     this.isProtected = isProtected;
-    disk.deleteTree(directory);
+    Disk.deleteTree(disk, directory);
     capacity = capacityWith(disk.usableBytes(data));
   }
 
@@ -263,7 +263,7 @@ public final class PartCache {
   /** Counts the range and evicts others for it. Either publish or abandon must follow. */
   private void reserve(ObjectRange range) throws IOException {
     if (!disk.isDirectory(directory)) {
-      disk.createDirectoriesIn(data, directory);
+      Disk.createDirectoriesIn(disk, data, directory);
     }
     long freeBytes = disk.usableBytes(data);
     List<Entry> evicted;

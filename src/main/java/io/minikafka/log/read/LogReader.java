@@ -52,9 +52,9 @@ public final class LogReader {
       } catch (DoubtException | BadEntryException e) {
         if (e instanceof DoubtException doubt) {
           if (doubt.inEntry) {
-            log.checkWhole(doubt.view, offset);
+            log.damage().verifySegment(doubt.view, offset);
           } else {
-            log.lookAgain(doubt.view);
+            log.damage().rebuildIndexes(doubt.view);
           }
         }
         if (attempt == ATTEMPTS) {
@@ -179,7 +179,7 @@ public final class LogReader {
      */
     private boolean add(LogState.View view, boolean atLeastOne, long limit) throws IOException {
       LogSegment segment = view.segment();
-      log.used(segment);
+      log.segments().used(segment);
       DiskFile file = segment.file().lease();
       boolean kept = false;
       try {

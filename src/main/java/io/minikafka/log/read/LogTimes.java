@@ -59,7 +59,7 @@ public final class LogTimes {
       LogState.View view = state.view(i);
       if (!isOutside(state, view, limitOffset) && view.nextOffset() > offset) {
         TimeIndex times = view.segment().indexes().times();
-        log.used(view.segment());
+        log.segments().used(view.segment());
         try (TimeScan scan = new TimeScan(log, state, view, times, times.floorByOffset(offset))) {
           first = scan.appended(offset, limitOffset);
         }
@@ -103,7 +103,7 @@ public final class LogTimes {
         continue;
       }
       TimeIndex times = view.segment().indexes().times();
-      log.used(view.segment());
+      log.segments().used(view.segment());
       int reaching = times.firstReaching(timestamp);
       if (view.segment() instanceof SealedSegment && reaching == times.count()) {
         continue;
@@ -124,7 +124,7 @@ public final class LogTimes {
       return Long.MIN_VALUE;
     }
     TimeIndex times = view.segment().indexes().times();
-    log.used(view.segment());
+    log.segments().used(view.segment());
     long base = view.segment().baseOffset();
     // An index may have the times of batches that were good when it was made.
     boolean whole = base >= state.start() && state.damage().in(base).isEmpty();

@@ -31,7 +31,7 @@ public final class ProducerReplay {
     long expiredMs =
         log.context().wallClock().millis() - log.context().settings().producerExpirationMs();
     try {
-      log.used(view.segment());
+      log.segments().used(view.segment());
       if (view.segment() instanceof SealedSegment sealed && sealed.lastAppendTime() < expiredMs) {
         return;
       }

@@ -50,7 +50,7 @@ public final class SegmentListing {
     } catch (NoSuchFileException e) {
       return Optional.empty();
     }
-    log.used(segment);
+    log.segments().used(segment);
     boolean active = segment instanceof ActiveSegment;
     return Optional.of(
         new SegmentDescription(

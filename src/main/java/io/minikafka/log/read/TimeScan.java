@@ -84,7 +84,7 @@ final class TimeScan implements AutoCloseable {
       }
       return TimeLookup.NONE;
     } catch (BadEntryException e) {
-      log.lookAgain(view);
+      log.damage().rebuildIndexes(view);
       throw e;
     }
   }
@@ -122,7 +122,7 @@ final class TimeScan implements AutoCloseable {
       }
       return new AppendTimeLookup.None();
     } catch (BadEntryException e) {
-      log.lookAgain(view);
+      log.damage().rebuildIndexes(view);
       throw e;
     }
   }
@@ -160,7 +160,7 @@ final class TimeScan implements AutoCloseable {
       }
       return true;
     } catch (BadEntryException e) {
-      log.lookAgain(view);
+      log.damage().rebuildIndexes(view);
       throw e;
     }
   }
@@ -201,7 +201,7 @@ final class TimeScan implements AutoCloseable {
       }
       return largest;
     } catch (BadEntryException e) {
-      log.lookAgain(view);
+      log.damage().rebuildIndexes(view);
       throw e;
     }
   }
@@ -220,7 +220,7 @@ final class TimeScan implements AutoCloseable {
       window.open(file, cursor.endPosition());
       int at = window.index(cursor.position(), cursor.bytes());
       if (!Entry.checksumHolds(window.buffer(), at)) {
-        log.checkWhole(view, cursor.offset());
+        log.damage().verifySegment(view, cursor.offset());
         throw new BadEntryException(cursor.position(), "checksum mismatch");
       }
       TimeLookup found = TimeLookup.NONE;

@@ -1,11 +1,11 @@
 package io.minikafka.log.read;
 
+import io.minikafka.log.producer.LogTransactions;
+import io.minikafka.log.producer.TransactionTracker;
 import io.minikafka.log.segment.BadEntryException;
 import io.minikafka.log.segment.TimeIndex;
 import io.minikafka.log.state.LogState;
-import io.minikafka.log.state.LogTransactions;
 import io.minikafka.log.state.OpenLog;
-import io.minikafka.log.state.TransactionTracker;
 import java.io.IOException;
 
 /** Brings transaction state to the end of the log. Reads only batch headers; no append may run. */
@@ -18,7 +18,7 @@ public record TransactionReplay(OpenLog log) implements LogTransactions.Replay {
           replay(view, state, afterBatch);
         } catch (BadEntryException e) {
           // Records the corrupt range, which the second attempt skips.
-          log.lookAgain(view);
+          log.damage().rebuildIndexes(view);
           replay(view, state, afterBatch);
         }
       }
@@ -28,7 +28,7 @@ public record TransactionReplay(OpenLog log) implements LogTransactions.Replay {
 
   private void replay(LogState.View view, TransactionTracker state, Runnable afterBatch)
       throws IOException {
-    log.used(view.segment());
+    log.segments().used(view.segment());
     TimeIndex times = view.segment().indexes().times();
     try (TimeScan scan =
         new TimeScan(log, log.state(), view, times, times.floorByOffset(state.end()))) {

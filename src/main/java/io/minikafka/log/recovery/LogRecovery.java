@@ -6,7 +6,6 @@ import io.minikafka.StoredCopies;
 import io.minikafka.disk.Disk;
 import io.minikafka.disk.DiskFullException;
 import io.minikafka.disk.OpenFileLimitException;
-import io.minikafka.disk.Replication;
 import io.minikafka.log.file.CheckpointEntry;
 import io.minikafka.log.file.CompactionFile;
 import io.minikafka.log.file.DamageFile;
@@ -15,6 +14,7 @@ import io.minikafka.log.file.DamageRanges;
 import io.minikafka.log.file.LogFiles;
 import io.minikafka.log.file.PartitionListing;
 import io.minikafka.log.file.Quarantine;
+import io.minikafka.log.file.StorageMode;
 import io.minikafka.log.file.UnrecognizedFiles;
 import io.minikafka.log.segment.ClosingGap;
 import io.minikafka.log.segment.GapEntry;
@@ -46,6 +46,7 @@ import java.util.function.LongPredicate;
  */
 public final class LogRecovery {
   private final Disk disk;
+  private final StorageMode mode;
   private final Path data;
   private final EngineObserver observer;
   private final UnrecognizedFiles strangers;
@@ -60,6 +61,7 @@ public final class LogRecovery {
    */
   public LogRecovery(
       Disk disk,
+      StorageMode mode,
       Path data,
       EngineObserver observer,
       UnrecognizedFiles strangers,
@@ -67,6 +69,7 @@ public final class LogRecovery {
       boolean startsAreExact,
       InstantSource wallClock) {
     this.disk = disk;
+    this.mode = mode;
     this.data = data;
     this.observer = observer;
     this.strangers = strangers;
@@ -93,7 +96,7 @@ public final class LogRecovery {
 
   /** A log that can be neither read nor written; its files are not touched. */
   public RecoveredLog offline(PartitionId id, Optional<CheckpointEntry> known, String reason) {
-    if (disk.replication().filter(Replication::hasEnded).isEmpty()) {
+    if (!mode.hasEnded()) {
       observer.onOffline(id, reason);
     }
     return new RecoveredLog(
@@ -130,7 +133,7 @@ public final class LogRecovery {
               id,
               known.map(CheckpointEntry::openOffset).orElse(0L),
               known.map(CheckpointEntry::logEpoch).orElse(0));
-      this.survey = new Survey(disk, directory, window, rules, indexIntervalBytes);
+      this.survey = new Survey(disk, mode, directory, window, rules, indexIntervalBytes);
       this.leftovers = new Leftovers(disk, directory, window, rules, strangers);
     }
 
@@ -156,7 +159,7 @@ public final class LogRecovery {
       Verdict.Known knowledge = withLostBytes(knowledge(clean, marked));
       Verdict verdict = Verdict.of(survey.reports(), knowledge.durableTo(settled.durable()));
       // Up to here nothing was touched but what a swap had left.
-      LogTruncator mend = new LogTruncator(disk, id, directory, quarantine);
+      LogTruncator mend = new LogTruncator(disk, mode, id, directory, quarantine);
       long cutBytes = 0;
       List<SegmentReport> kept = survey.reports();
       if (verdict.cut().isPresent()) {
@@ -191,10 +194,10 @@ public final class LogRecovery {
     }
 
     private void verifyLocalCopies() throws IOException {
-      Optional<Replication> replication = disk.replication();
+
       for (SegmentReport segment : survey.reports()) {
-        if (replication.isPresent() && !segment.bad().isEmpty()) {
-          replication.get().verifyLocalCopy(LogFiles.log(directory, segment.baseOffset()));
+        if (!segment.bad().isEmpty()) {
+          mode.verifyLocalCopy(LogFiles.log(directory, segment.baseOffset()));
         }
       }
     }
@@ -202,11 +205,11 @@ public final class LogRecovery {
     /** Bytes that the storage nodes have lost were acknowledged, so they are not a torn tail. */
     private Verdict.Known withLostBytes(Verdict.Known knowledge) {
       List<SegmentReport> segments = survey.reports();
-      Optional<StoredCopies> copies = disk.replication().flatMap(Replication::storedCopies);
-      if (copies.isEmpty() || segments.stream().allMatch(s -> s.bad().isEmpty())) {
+
+      if (segments.stream().allMatch(s -> s.bad().isEmpty())) {
         return knowledge;
       }
-      Set<StoredCopies.Segment> lost = copies.get().lostSegments();
+      Set<StoredCopies.Segment> lost = mode.lostSegments();
       Verdict.Known result = knowledge;
       for (int i = 0; i < segments.size(); i++) {
         if (lost.contains(new StoredCopies.Segment(id, segments.get(i).baseOffset()))) {

@@ -6,6 +6,7 @@ import io.minikafka.disk.DiskFile;
 import io.minikafka.disk.DiskFullException;
 import io.minikafka.log.file.LogFiles;
 import io.minikafka.log.file.Quarantine;
+import io.minikafka.log.file.StorageMode;
 import io.minikafka.log.segment.ClosingGap;
 import io.minikafka.log.segment.Padding;
 import java.io.IOException;
@@ -22,12 +23,14 @@ import java.util.Optional;
  */
 final class LogTruncator {
   private final Disk disk;
+  private final StorageMode mode;
   private final PartitionId id;
   private final Path directory;
   private final Quarantine quarantine;
 
-  LogTruncator(Disk disk, PartitionId id, Path directory, Quarantine quarantine) {
+  LogTruncator(Disk disk, StorageMode mode, PartitionId id, Path directory, Quarantine quarantine) {
     this.disk = disk;
+    this.mode = mode;
     this.id = id;
     this.directory = directory;
     this.quarantine = quarantine;
@@ -48,7 +51,7 @@ final class LogTruncator {
       if (from < segment.bytes() && !isPadding(segment, from)) {
         bytes += segment.bytes() - from;
         // In a cluster, a torn tail is verified as written, so it cannot be corrupt records.
-        if (disk.replication().isEmpty()) {
+        if (mode.mayTearWrites()) {
           try (DiskFile file = open(segment, Disk.Mode.READ)) {
             quarantine.copy(id, segment.baseOffset(), file, from, segment.bytes());
           }
@@ -58,7 +61,7 @@ final class LogTruncator {
     for (int i = segments.size() - 1; i > cut.ordinal(); i--) {
       removeSegment(segments.get(i).baseOffset());
     }
-    disk.forceNames(directory);
+    Disk.forceNames(disk, directory);
     if (closing.isPresent()) {
       replace(segments.get(cut.ordinal()), cut.position(), closing.get());
     } else if (cut.ordinal() >= 0 && cut.position() < segments.get(cut.ordinal()).bytes()) {
@@ -89,7 +92,7 @@ final class LogTruncator {
       throw noRoom(e);
     }
     disk.rename(cleaned, LogFiles.log(directory, segment.baseOffset()));
-    disk.forceNames(directory);
+    Disk.forceNames(disk, directory);
   }
 
   /** Ends what retention began: segments below the log start, oldest first. */
@@ -109,9 +112,9 @@ final class LogTruncator {
    * @return the segments of which bytes were written again
    */
   List<SegmentReport> force(List<SegmentReport> kept, long durable) throws IOException {
-    if (disk.replication().isPresent()) {
+    if (!mode.mayTearWrites()) {
       // What a takeover finds is durable, so only the changes of this recovery need an fsync.
-      disk.forceNames(directory);
+      Disk.forceNames(disk, directory);
       return List.of();
     }
     List<SegmentReport> rewritten = new ArrayList<>();
@@ -130,8 +133,8 @@ final class LogTruncator {
         }
       }
     }
-    disk.forceNames(directory);
-    disk.forceNames(directory.resolveSibling("").normalize());
+    Disk.forceNames(disk, directory);
+    Disk.forceNames(disk, directory.resolveSibling("").normalize());
     return rewritten;
   }
 

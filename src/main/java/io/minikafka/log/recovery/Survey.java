@@ -7,6 +7,7 @@ import io.minikafka.disk.OpenFileLimitException;
 import io.minikafka.log.file.CheckpointEntry;
 import io.minikafka.log.file.DamageRanges;
 import io.minikafka.log.file.LogFiles;
+import io.minikafka.log.file.StorageMode;
 import io.minikafka.log.segment.ClosingGap;
 import io.minikafka.log.segment.FirstEntries;
 import io.minikafka.log.segment.Found;
@@ -41,6 +42,7 @@ final class Survey {
 
   // Constant.
   private final Disk disk;
+  private final StorageMode mode;
   private final Path directory;
   private final Window window;
   private final LogRules rules;
@@ -57,8 +59,15 @@ final class Survey {
   private long durable;
   private long scannedBytes;
 
-  Survey(Disk disk, Path directory, Window window, LogRules rules, int indexIntervalBytes) {
+  Survey(
+      Disk disk,
+      StorageMode mode,
+      Path directory,
+      Window window,
+      LogRules rules,
+      int indexIntervalBytes) {
     this.disk = disk;
+    this.mode = mode;
     this.directory = directory;
     this.window = window;
     this.rules = rules;
@@ -95,23 +104,18 @@ final class Survey {
       long limit = isLast ? Long.MAX_VALUE : baseOffsets.get(i + 1);
       Optional<SegmentReport> unread = Optional.empty();
       if (!toScan.test(base) && !isLast) {
-        unread = isReplicated() ? trust(base, limit) : lookAtEnd(base, limit);
+        unread = mode.evictsSegments() ? trust(base, limit) : lookAtEnd(base, limit);
       }
       SegmentReport report = unread.isPresent() ? unread.get() : scan(base, limit, highestEpoch);
       // Only the last segment goes on being written; who needs another index reads it then.
       reports.add(isLast ? report : report.withoutIndexes());
     }
-    if (isReplicated()) {
+    if (mode.evictsSegments()) {
       findLastAppendTime(baseOffsets);
     }
   }
 
-  /** A takeover must not take longer with more data, and sealed segments may be remote. */
-  private boolean isReplicated() {
-    return disk.replication().isPresent();
-  }
-
-  /** Takes a sealed segment as complete without reading it. */
+  /** Takes a sealed segment as complete without reading it, so that a takeover stays fast. */
   private Optional<SegmentReport> trust(long base, long limit) throws IOException {
     Path path = LogFiles.log(directory, base);
     return Optional.of(SegmentReport.believed(base, sizeOf(path, disk.size(path)), limit));
@@ -212,7 +216,7 @@ final class Survey {
   private Optional<SegmentReport> glance(long base, long limit, boolean isDamaged)
       throws IOException {
     Path path = LogFiles.log(directory, base);
-    if (isDamaged || isReplicated()) {
+    if (isDamaged || mode.evictsSegments()) {
       return trust(base, limit);
     }
     Optional<OffsetIndex> pairs = lastPairs(base, limit);

@@ -10,6 +10,7 @@ import io.minikafka.log.compact.SegmentReplacement;
 import io.minikafka.log.file.LogFiles;
 import io.minikafka.log.file.OffsetRange;
 import io.minikafka.log.file.SegmentSwap;
+import io.minikafka.log.flush.LogFlusher;
 import io.minikafka.log.repair.RepairPlan.Outcome;
 import io.minikafka.log.repair.RepairPlan.Piece;
 import io.minikafka.log.segment.ActiveSegment;
@@ -19,7 +20,6 @@ import io.minikafka.log.segment.SegmentScan;
 import io.minikafka.log.segment.Window;
 import io.minikafka.log.state.IoSupplier;
 import io.minikafka.log.state.OpenLog;
-import io.minikafka.log.write.LogFlusher;
 import io.minikafka.log.write.LogWriter;
 import io.minikafka.partition.admin.RepairAction;
 import io.minikafka.partition.admin.RepairResult;
@@ -152,7 +152,7 @@ public final class LogRepair {
         SealedSegment sealed = writer.seal(active).orElse(null);
         if (sealed != null) {
           sealed.saveIndexes();
-          log.forcing(flusher::force);
+          log.forcing(flusher::flush);
         }
         yield sealed;
       }
@@ -162,7 +162,7 @@ public final class LogRepair {
   /** What was just sealed may not have been forced yet. */
   private void force(SealedSegment sealed) throws IOException {
     if (!sealed.isForced()) {
-      flusher.force();
+      flusher.flush();
     }
   }
 
@@ -206,12 +206,10 @@ public final class LogRepair {
   private RepairResult endAnew(
       RepairPlanner planner, Window window, RepairAction action, long offset) throws IOException {
     RepairResult result;
-    // The same lock order as in a backup.
-    log.segmentsLock().lock();
-    log.appendLock().lock();
-    try {
+    try (var _ = log.locks().changeSegments();
+        var _ = log.locks().changeEnd()) {
       result =
-          flusher.afterForcingAll(
+          flusher.afterFlush(
               () -> {
                 // As it is now that nothing moves any more.
                 return switch (planner.plan(action, offset)) {
@@ -222,9 +220,6 @@ public final class LogRepair {
       onNewEnd.run();
     } catch (DiskFullException | OpenFileLimitException e) {
       return noRoom(e);
-    } finally {
-      log.appendLock().unlock();
-      log.segmentsLock().unlock();
     }
     if (result instanceof RepairResult.Done(var repair)) {
       log.listener().onRepaired(repair.end());
@@ -262,7 +257,7 @@ public final class LogRepair {
       return noRoom(e);
     } finally {
       boolean asBefore =
-          log.state().offline().equals(offlineBefore) && !log.context().committer().hasFailed();
+          log.state().offline().equals(offlineBefore) && !log.context().failure().hasOccurred();
       if (!changed && asBefore) {
         forget(copies);
       }

@@ -185,8 +185,7 @@ public final class LogScrub implements LogCheck {
    */
   private DiskFile openUncached(LogState.View view) throws IOException {
     var file = view.segment().file();
-    log.segmentsLock().lock();
-    try {
+    try (var _ = log.locks().changeSegments()) {
       if (log.state().isOffline()) {
         throw new StoreOfflineException(log.state().offline());
       }
@@ -194,8 +193,6 @@ public final class LogScrub implements LogCheck {
         throw new NoSuchFileException(file.path().toString());
       }
       return log.disk().openUncached(file.path());
-    } finally {
-      log.segmentsLock().unlock();
     }
   }
 
@@ -271,7 +268,7 @@ public final class LogScrub implements LogCheck {
     cursor = current.view.nextOffset();
     finished = segment.file();
     if (!background || look.narrowed()) {
-      log.used(segment);
+      log.segments().used(segment);
     }
     letGo();
   }
@@ -279,7 +276,7 @@ public final class LogScrub implements LogCheck {
   /** What was taken for damage has no place in the index, and is served from now on. */
   private void indexAgain(LogState.View view) {
     try {
-      log.lookAgain(view);
+      log.damage().rebuildIndexes(view);
     } catch (IOException e) {
       System.getLogger(LogScrub.class.getName())
           .log(System.Logger.Level.DEBUG, "Cannot rebuild the index", e);

@@ -66,7 +66,7 @@ final class NewEnd {
       giveUp(before, after);
       try {
         changeFiles();
-        log.namesChanged();
+        log.sync().directoryChanged();
         log.damage().saveIfPossible();
       } catch (IOException e) {
         log.goOffline("restart the broker to finish a failed repair: " + e.getMessage());
@@ -74,7 +74,7 @@ final class NewEnd {
       }
       return true;
     } finally {
-      log.announce(Optional.empty());
+      log.checkpoint().override(Optional.empty());
       if (!published) {
         if (last.isPresent()) {
           last.get().file.close();
@@ -118,22 +118,23 @@ final class NewEnd {
     if (before.endRefused()) {
       save(new DamageRanges(before.ranges(), false));
     }
-    log.willBeWritten();
-    log.announce(
-        Optional.of(
-            new CheckpointEntry(
-                log.id(),
-                log.state().epoch().number() + 1,
-                log.startToCome(),
-                plan.end(),
-                plan.end(),
-                plan.end(),
-                last.map(Last::bytes).orElse(0),
-                last.map(l -> l.check.lastMarkerCrc()).orElse(0))));
+    log.checkpoint().include();
+    log.checkpoint()
+        .override(
+            Optional.of(
+                new CheckpointEntry(
+                    log.id(),
+                    log.state().epoch().number() + 1,
+                    log.checkpoint().pendingStart(),
+                    plan.end(),
+                    plan.end(),
+                    plan.end(),
+                    last.map(Last::bytes).orElse(0),
+                    last.map(l -> l.check.lastMarkerCrc()).orElse(0))));
     try {
       log.context().checkpoints().write();
     } catch (DiskFullException | OpenFileLimitException e) {
-      log.announce(Optional.empty());
+      log.checkpoint().override(Optional.empty());
       if (before.endRefused()) {
         save(before);
       }
@@ -154,7 +155,8 @@ final class NewEnd {
     Optional<ActiveSegment> active =
         last.map(
             l -> {
-              ActiveSegment made = log.active(plan.rewrittenBase(), l.file, l.check.indexes());
+              ActiveSegment made =
+                  log.segments().active(plan.rewrittenBase(), l.file, l.check.indexes());
               made.hotBlocks().touch(0, l.bytes);
               return made;
             });
@@ -191,15 +193,14 @@ final class NewEnd {
       return now.offline();
     }
     // Of two reasons the first is told, and a failed force is no reason that a repair ends.
-    return log.context().committer().hasFailed() ? now.offline() : "";
+    return log.context().failure().hasOccurred() ? now.offline() : "";
   }
 
   /** Who reads keeps the bytes; who comes now finds the new state. */
   private void giveUp(LogState before, LogState after) {
     for (SealedSegment segment : before.content().sealed()) {
       if (!after.content().sealed().contains(segment)) {
-        log.context().openSegments().forget(segment);
-        segment.giveUp();
+        log.segments().retire(segment);
       }
     }
     ActiveSegment active = before.content().active();

@@ -46,7 +46,7 @@ final class RepairPlanner {
     if (log.isClosed()) {
       return refused(BrokerError.UNKNOWN_TOPIC, "the partition was closed");
     }
-    if (!now.readable() || log.context().committer().hasFailed()) {
+    if (!now.readable() || log.context().failure().hasOccurred()) {
       return refused(
           BrokerError.NOT_POSSIBLE,
           "the partition cannot be repaired while it cannot be read (%s); restart the broker first"
@@ -137,7 +137,7 @@ final class RepairPlanner {
   }
 
   private Outcome cut(LogState now, DamageRange known) throws IOException {
-    long start = Math.max(now.start(), log.startToCome());
+    long start = Math.max(now.start(), log.checkpoint().pendingStart());
     if (known.from() < start) {
       return refused(
           BrokerError.NOT_POSSIBLE,
@@ -208,7 +208,7 @@ final class RepairPlanner {
   private Optional<DamageRange> narrowed(DamageRange known, long offset, LogState.View view)
       throws IOException {
     List<DamageRange> found =
-        log.scan(view, window).damage().stream().filter(known::overlaps).toList();
+        log.damage().scan(view, window).damage().stream().filter(known::overlaps).toList();
     // What only the segments around it tell, such as a stale epoch, is not seen here.
     return found.isEmpty()
         ? Optional.of(known)

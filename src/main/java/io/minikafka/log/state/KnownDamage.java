@@ -2,28 +2,29 @@ package io.minikafka.log.state;
 
 import io.minikafka.disk.DiskFullException;
 import io.minikafka.disk.OpenFileLimitException;
-import io.minikafka.disk.Replication;
 import io.minikafka.log.file.DamageFile;
 import io.minikafka.log.file.DamageRange;
 import io.minikafka.log.file.DamageRanges;
 import io.minikafka.log.file.LogFiles;
+import io.minikafka.log.segment.ActiveSegment;
+import io.minikafka.log.segment.IndexFiles;
 import io.minikafka.log.segment.LogSegment;
+import io.minikafka.log.segment.SealedSegment;
+import io.minikafka.log.segment.SegmentScan;
+import io.minikafka.log.segment.Window;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
-/**
- * Takes into the state of an open log what was found to be damaged, tells of it and writes it down,
- * so that the next start knows it too, until {@link #end}.
- *
- * <p>Any thread; blocks.
- */
+/** Finds corrupt ranges, and publishes, reports and saves them. Any thread; blocks. */
 public final class KnownDamage {
+  private static final System.Logger LOG = System.getLogger(KnownDamage.class.getName());
+
   private final OpenLog log;
+  private final Object verifyLock = new Object();
 
   /** Guarded by this. */
   private boolean ended;
@@ -32,35 +33,60 @@ public final class KnownDamage {
     this.log = log;
   }
 
-  /** Somebody has read what is not as it was written. */
+  /** Call when an index disagrees with its segment. Records any corruption that it finds. */
+  public void rebuildIndexes(LogState.View view) throws IOException {
+    switch (view.segment()) {
+      case SealedSegment sealed -> sealed.rebuildIndexes();
+      case ActiveSegment active -> {
+        // The first walk searches past any corruption, so that appends need not wait for that.
+        IndexFiles files = log.segments().indexFiles();
+        files.walk(active, view.nextOffset(), view.bytes());
+        try (var _ = log.locks().changeEnd()) {
+          LogState.Content now = log.state().content();
+          if (now.active() == active) {
+            active.replaceIndexes(files.walk(active, now.end(), now.endPosition()).indexes());
+          }
+        }
+      }
+    }
+  }
+
+  /** Call when an entry is corrupt. Concurrent callers share one scan of its segment. */
+  public void verifySegment(LogState.View view, long offset) throws IOException {
+    synchronized (verifyLock) {
+      if (log.state().damage().at(offset).isEmpty()) {
+        try (Window window = new Window()) {
+          SegmentScan scan = scan(view, window);
+          addAll(view.segment(), scan.damage(), scan.position());
+        }
+      }
+    }
+  }
+
+  /** Verifies every byte of a segment, and records nothing. */
+  public SegmentScan scan(LogState.View view, Window window) throws IOException {
+    try (var lease = view.segment().file().use()) {
+      window.open(lease.file(), view.bytes());
+      return new SegmentScan(window, log.rules(), view.segment().baseOffset(), view.nextOffset())
+          .run();
+    }
+  }
+
   public void add(List<DamageRange> found) {
     note(now -> true, found, now -> now);
   }
 
-  /**
-   * Some bytes of a segment are not as they were written. Without effect if the segment is not in
-   * the log any more.
-   */
+  /** Has no effect if the segment has left the log. */
   public void add(LogSegment segment, List<DamageRange> found) {
     note(now -> now.holds(segment.file()), found, now -> now);
   }
 
-  /**
-   * The same by somebody who has read every byte of the segment up to a position: what is known to
-   * be damaged from the same place on, but further, is good there.
-   *
-   * @param found with everything that is bad up to there
-   */
+  /** The same after a full scan up to a position, which can also narrow the known ranges. */
   public Look addAll(LogSegment segment, List<DamageRange> found, int toPosition) {
     return note(now -> now.holds(segment.file()), found, now -> now.narrowed(found, toPosition));
   }
 
-  /**
-   * What a look at every byte has changed.
-   *
-   * @param fresh what was not known
-   * @param narrowed whether less is damaged than was known
-   */
+  /** The result of a full scan: the new ranges, and whether a known one became smaller. */
   public record Look(List<DamageRange> fresh, boolean narrowed) {}
 
   private Look note(
@@ -91,48 +117,43 @@ public final class KnownDamage {
       log.context().observer().onDamage(log.id(), range.from(), range.to(), range.what());
     }
     if (narrowed.get() || !fresh.isEmpty()) {
-      writeDown();
+      save();
     }
     return new Look(fresh, narrowed.get());
   }
 
   /** False if new corruption may be only in this broker's copy of a replicated segment. */
   private boolean isInEveryCopy(List<DamageRange> found, long nowMs) {
-    Optional<Replication> replication = log.disk().replication();
+
     DamageRanges known = log.state().damage();
-    if (replication.isEmpty() || known.widened(found, nowMs).equals(known)) {
+    if (known.widened(found, nowMs).equals(known)) {
       return true;
     }
     try {
       for (long base : found.stream().map(DamageRange::segmentBase).distinct().toList()) {
-        replication.get().verifyLocalCopy(LogFiles.log(log.directory(), base));
+        log.context().mode().verifyLocalCopy(LogFiles.log(log.directory(), base));
       }
       return true;
     } catch (IOException e) {
-      System.getLogger(KnownDamage.class.getName())
-          .log(System.Logger.Level.DEBUG, "Cannot confirm the corrupt ranges", e);
+      LOG.log(System.Logger.Level.DEBUG, "Cannot confirm the corrupt ranges", e);
       return false;
     }
   }
 
-  private void writeDown() {
+  private void save() {
     try {
-      // First: what stands behind damage is known to have been durable by the checkpoint alone.
+      // First, because only the checkpoint proves that the records after the range were durable.
       log.context().checkpoints().write();
       saveIfPossible();
     } catch (DiskFullException | OpenFileLimitException e) {
       warnNotSaved(e);
     } catch (IOException e) {
-      // Told already, and final.
-      System.getLogger(KnownDamage.class.getName())
-          .log(System.Logger.Level.DEBUG, "Cannot save the corrupt ranges", e);
+      // Fatal, and already reported.
+      LOG.log(System.Logger.Level.DEBUG, "Cannot save the corrupt ranges", e);
     }
   }
 
-  /**
-   * Writes down what is known to be damaged. A failure is final for the data directory, unless it
-   * was for want of room or descriptors.
-   */
+  /** A failure is fatal, except for a lack of space or descriptors. */
   public synchronized void saveIfPossible() throws IOException {
     try {
       if (!ended) {
@@ -145,11 +166,10 @@ public final class KnownDamage {
 
   private void warnNotSaved(IOException e) {
     String message = "Cannot save the corrupt ranges of {0}; a later scan will update them: {1}";
-    System.getLogger(KnownDamage.class.getName())
-        .log(System.Logger.Level.WARNING, message, log.id(), e.getMessage());
+    LOG.log(System.Logger.Level.WARNING, message, log.id(), e.getMessage());
   }
 
-  /** The log is closed, and its directory may go: nothing is written there any more. */
+  /** Nothing is saved after this, because the directory may be deleted. */
   public synchronized void end() {
     ended = true;
   }

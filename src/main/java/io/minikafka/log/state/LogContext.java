@@ -8,6 +8,8 @@ import io.minikafka.log.file.DirectorySettings;
 import io.minikafka.log.file.FreeSpace;
 import io.minikafka.log.file.Quarantine;
 import io.minikafka.log.file.Reserve;
+import io.minikafka.log.file.StorageMode;
+import io.minikafka.log.producer.ProducerRegistry;
 import io.minikafka.log.segment.ActiveIndexes;
 import io.minikafka.log.segment.ByteClock;
 import io.minikafka.log.segment.OpenSegments;
@@ -22,7 +24,6 @@ import java.util.concurrent.Executor;
  * What the logs of one data directory share.
  *
  * @param worker runs what may block
- * @param committer makes logs durable
  * @param checkpoints writes down what is known of all logs
  * @param quarantine for what repairs give up
  * @param reserve for what must get done when nothing is left
@@ -30,19 +31,19 @@ import java.util.concurrent.Executor;
 public record LogContext(
     Path data,
     Disk disk,
+    StorageMode mode,
     InstantSource wallClock,
     Timers timers,
     Executor worker,
     EngineObserver observer,
     DirectorySettings settings,
-    GroupCommitter committer,
+    FsyncFailure failure,
     Checkpoints checkpoints,
     Reserve reserve,
     FreeSpace freeSpace,
     ActiveIndexes activeIndexes,
     OpenSegments openSegments,
     BatchWriter batchWriter,
-    Unflushed unflushed,
     ByteClock byteClock,
     Pins pins,
     Quarantine quarantine,
@@ -56,7 +57,7 @@ public record LogContext(
    */
   public void forceDirectory(Path directory, String what) throws IOException {
     try {
-      reserve.run(() -> disk.forceNames(directory));
+      reserve.run(() -> Disk.forceNames(disk, directory));
     } catch (FsyncFailedException e) {
       throw failed(what, e);
     }
@@ -65,9 +66,9 @@ public record LogContext(
   /** Like {@link Disk#createDirectoriesIn}. A failed fsync or a missing data directory is fatal. */
   public void createDirectories(Path directory, String what) throws IOException {
     try {
-      disk.createDirectoriesIn(data, directory);
+      Disk.createDirectoriesIn(disk, data, directory);
     } catch (NoSuchFileException e) {
-      committer.fail(what, e);
+      failure.report(what, e);
       throw e;
     } catch (FsyncFailedException e) {
       throw failed(what, e);
@@ -92,7 +93,7 @@ public record LogContext(
 
   /** Whoever gets this must not take it for want of room, which could be tried again. */
   private IOException failed(String what, IOException cause) {
-    committer.fail(what, cause);
+    failure.report(what, cause);
     return new FsyncFailedException(
         "fsync of %s failed: %s".formatted(what, cause.getMessage()), cause);
   }

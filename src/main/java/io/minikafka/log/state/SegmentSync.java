@@ -7,6 +7,7 @@ import io.minikafka.log.journal.Journal;
 import io.minikafka.log.segment.SegmentFile;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +23,7 @@ public final class SegmentSync {
   /** At most one: the first flush after a roll bypasses the journal. */
   private final AtomicReference<@Nullable SegmentFile> journaled = new AtomicReference<>();
 
+  private final AtomicLong directoryChanges = new AtomicLong();
   private volatile @Nullable Journal journal;
   private volatile long lastSequence;
 
@@ -32,8 +34,17 @@ public final class SegmentSync {
     this.id = id;
   }
 
+  /** Call after creating, renaming or deleting a segment, before anything relies on that. */
+  public void directoryChanged() {
+    directoryChanges.incrementAndGet();
+  }
+
+  public long directoryChanges() {
+    return directoryChanges.get();
+  }
+
   /** Records a committed entry and returns the frame of the log's previous one, or 0. */
-  long journaled(Journal target, long sequence, SegmentFile segment) {
+  public long journaled(Journal target, long sequence, SegmentFile segment) {
     long previous = lastSequence;
     journaled.set(segment);
     lastSequence = sequence;

@@ -1,4 +1,4 @@
-/** The published state of an open log, and what logs share, such as group commit. Any thread. */
+/** The published state of an open log, its locks, and what all logs share. Any thread. */
 @NullMarked
 package io.minikafka.log.state;
 

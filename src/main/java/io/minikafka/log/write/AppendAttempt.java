@@ -98,7 +98,8 @@ final class AppendAttempt {
       }
       if (i + 1 < runs.size()) {
         ActiveSegment next = runs.get(i + 1).segment;
-        sealed.add(run.segment.seal(next.baseOffset(), run.endPosition, log.indexFiles()));
+        sealed.add(
+            run.segment.seal(next.baseOffset(), run.endPosition, log.segments().indexFiles()));
       }
     }
     Run last = runs.getLast();
@@ -129,7 +130,7 @@ final class AppendAttempt {
       for (ActiveSegment segment : made) {
         segment.file().retire();
         log.disk().delete(LogFiles.log(log.directory(), segment.baseOffset()));
-        log.namesChanged();
+        log.sync().directoryChanged();
         cut |= wrote;
       }
       if (cut) {
@@ -165,7 +166,7 @@ final class AppendAttempt {
         log.sync().force(active.file());
       }
     } catch (IOException e) {
-      log.context().committer().fail(log.id().toString(), e);
+      log.fsyncFailed(e);
     }
   }
 }

@@ -66,7 +66,7 @@ public final class LogTrimmer {
       return false;
     }
     List<SealedSegment> sealed = now.content().sealed();
-    return log.startToCome() > now.start()
+    return log.checkpoint().pendingStart() > now.start()
         || (!sealed.isEmpty() && sealed.getFirst().nextOffset() <= now.start());
   }
 
@@ -103,15 +103,12 @@ public final class LogTrimmer {
     if (start > seen.start() && log.producers().hasUnsavedBelow(start)) {
       log.context().producers().saveIfPossible();
     }
-    log.segmentsLock().lock();
-    try {
+    try (var _ = log.locks().changeSegments()) {
       if (log.state().epoch().number() != seen.epoch().number()) {
         return false;
       }
-      log.startWillBe(start);
+      log.checkpoint().raisePendingStart(start);
       return true;
-    } finally {
-      log.segmentsLock().unlock();
     }
   }
 
@@ -120,13 +117,10 @@ public final class LogTrimmer {
     long before;
     long start;
     long bytes;
-    log.segmentsLock().lock();
-    try {
+    try (var _ = log.locks().changeSegments()) {
       before = log.state().start();
-      start = Math.max(before, log.durableStart());
+      start = Math.max(before, log.checkpoint().durableStart());
       bytes = removeBelow(start);
-    } finally {
-      log.segmentsLock().unlock();
     }
     if (start > before) {
       log.listener().onStart(start);

@@ -18,7 +18,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
 
 /**
@@ -31,21 +30,19 @@ public final class LogWriter {
   private final SpareSegment spare;
   private final PaddingWriter padding;
   private final KafkaBatchFlag kafkaBatches;
-  private final ReentrantLock lock;
 
   public LogWriter(OpenLog log, KafkaBatchFlag kafkaBatches) {
     this.kafkaBatches = kafkaBatches;
     this.log = log;
     this.spare = new SpareSegment(log);
     this.padding = new PaddingWriter(log);
-    this.lock = log.appendLock();
   }
 
   /** See {@link io.minikafka.partition.PartitionStore#appendMayBlock}. */
   public boolean mayBlock(int bytes) {
     LogState now = log.state();
     ActiveSegment active = now.content().active();
-    if (active == null || !log.mayWriteInEpoch() || lock.isLocked()) {
+    if (active == null || !log.checkpoint().isEpochDurable() || log.locks().isEndChanging()) {
       return true;
     }
     int segmentBytes = log.settings().segmentBytes();
@@ -63,8 +60,7 @@ public final class LogWriter {
    * @return the segments that were sealed by it
    */
   public List<SealedSegment> append(List<StampedBatch> batches) throws IOException {
-    lock.lock();
-    try {
+    try (var _ = log.locks().changeEnd()) {
       LogState before = log.state();
       if (log.isClosed()) {
         throw new StoreOfflineException("the log is closed");
@@ -91,8 +87,6 @@ public final class LogWriter {
       List<SealedSegment> sealed = attempt.publish();
       makeSpareInTime();
       return sealed;
-    } finally {
-      lock.unlock();
     }
   }
 
@@ -140,8 +134,7 @@ public final class LogWriter {
   private Optional<SealedSegment> roll(Predicate<LogState> condition, boolean durable)
       throws IOException {
     spare.make();
-    lock.lock();
-    try {
+    try (var _ = log.locks().changeEnd()) {
       LogState before = log.state();
       ActiveSegment seen = before.content().active();
       if (seen == null || log.isClosed() || !condition.test(before)) {
@@ -150,15 +143,14 @@ public final class LogWriter {
       makeEpochDurable();
       long end = before.end();
       ActiveSegment next = newSegment(end);
-      SealedSegment sealed = seen.seal(end, before.content().endPosition(), log.indexFiles());
+      SealedSegment sealed =
+          seen.seal(end, before.content().endPosition(), log.segments().indexFiles());
       if (durable) {
         sealed.forced();
       }
       log.update(now -> now.withContent(now.content().rolled(sealed, next)));
       log.context().observer().onRoll(log.id(), end);
       return Optional.of(sealed);
-    } finally {
-      lock.unlock();
     }
   }
 
@@ -171,12 +163,9 @@ public final class LogWriter {
 
   /** Runs the last thing that is done to the files, when no append or roll is under way. */
   public long lastly(IoSupplier<Long> work) throws IOException {
-    lock.lock();
-    try {
+    try (var _ = log.locks().changeEnd()) {
       removePaddingIfOnline();
       return work.run();
-    } finally {
-      lock.unlock();
     }
   }
 
@@ -202,8 +191,9 @@ public final class LogWriter {
     }
     padding.remove();
     DiskFile out = spare.take(file);
-    return log.active(
-        baseOffset, out, new SegmentIndexes(baseOffset, log.settings().indexIntervalBytes()));
+    return log.segments()
+        .active(
+            baseOffset, out, new SegmentIndexes(baseOffset, log.settings().indexIntervalBytes()));
   }
 
   /**
@@ -247,8 +237,8 @@ public final class LogWriter {
 
   /** Nothing may be written in an epoch that a crash could forget. */
   private void makeEpochDurable() throws IOException {
-    if (!log.mayWriteInEpoch()) {
-      log.willBeWritten();
+    if (!log.checkpoint().isEpochDurable()) {
+      log.checkpoint().include();
       try {
         log.context().checkpoints().writeWithTopic(log);
       } catch (DiskFullException e) {

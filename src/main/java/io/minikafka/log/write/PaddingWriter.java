@@ -32,7 +32,7 @@ final class PaddingWriter {
     this.log = log;
     // A cluster would replicate the zeros.
     this.blockBytes =
-        log.disk().replication().isPresent() ? 0 : log.context().settings().paddingBytes();
+        log.context().mode().requiresFsync() ? 0 : log.context().settings().paddingBytes();
   }
 
   /** Call before the bytes from {@code from} up to {@code to} are written. */
@@ -81,7 +81,7 @@ final class PaddingWriter {
     try {
       log.sync().force(active.file());
     } catch (IOException e) {
-      log.context().committer().fail(log.id().toString(), e);
+      log.fsyncFailed(e);
       throw e;
     }
     active.setPaddedTo(0);

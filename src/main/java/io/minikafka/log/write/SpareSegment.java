@@ -78,7 +78,7 @@ final class SpareSegment {
       }
       return log.disk().open(file, Disk.Mode.CREATE);
     } finally {
-      log.namesChanged();
+      log.sync().directoryChanged();
     }
   }
 

@@ -1,4 +1,4 @@
-/** Append, fsync and retention. Each runs on one thread at a time per log. */
+/** Append and retention. Each runs on one thread at a time per log. */
 @NullMarked
 package io.minikafka.log.write;
 

@@ -9,6 +9,7 @@ import io.minikafka.bookkeeper.StorageClient;
 import io.minikafka.bookkeeper.StorageOptions;
 import io.minikafka.cluster.ledger.LedgerReader;
 import io.minikafka.cluster.ledger.LedgerWriter;
+import io.minikafka.disk.Disk;
 import io.minikafka.disk.LocalDisk;
 import io.minikafka.suite.Chaos;
 import java.io.IOException;
@@ -64,7 +65,7 @@ class RestoredVolumeIT {
     append(200);
     killAll();
     for (String part : List.of("journal", "ledgers")) {
-      new LocalDisk().deleteTree(restored.dataDir().resolve(part));
+      Disk.deleteTree(new LocalDisk(), restored.dataDir().resolve(part));
       Files.move(copy.resolve(part), restored.dataDir().resolve(part));
     }
     // The other holder's ZooKeeper runs, but its bookie is slow to start.

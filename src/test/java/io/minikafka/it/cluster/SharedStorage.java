@@ -1,6 +1,7 @@
 package io.minikafka.it.cluster;
 
 import io.minikafka.bookkeeper.peer.Peer;
+import io.minikafka.disk.Disk;
 import io.minikafka.disk.LocalDisk;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -40,7 +41,7 @@ public final class SharedStorage implements BeforeAllCallback, AfterAllCallback 
         running = null;
         CLUSTER_IDS.clear();
       } finally {
-        new LocalDisk().deleteTree(root);
+        Disk.deleteTree(new LocalDisk(), root);
       }
     }
   }

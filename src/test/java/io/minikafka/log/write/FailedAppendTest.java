@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.PartitionId;
+import io.minikafka.disk.Disk;
 import io.minikafka.disk.DiskFullException;
 import io.minikafka.disk.FsyncFailedException;
 import io.minikafka.log.LogBench;
@@ -182,7 +183,7 @@ class FailedAppendTest {
     // This checkpoints the whole topic, so the next first append writes no checkpoint.
     bench.append(second, "a");
     bench.writeAs = LogBench.ID;
-    bench.disk.deleteTree(data);
+    Disk.deleteTree(bench.disk, data);
 
     assertThrows(IOException.class, () -> bench.append(first, "refused"));
 

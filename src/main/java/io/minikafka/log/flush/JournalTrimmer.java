@@ -1,10 +1,12 @@
-package io.minikafka.log.state;
+package io.minikafka.log.flush;
 
 import io.minikafka.disk.DiskFullException;
 import io.minikafka.disk.OpenFileLimitException;
 import io.minikafka.log.file.Reserve;
 import io.minikafka.log.journal.Journal;
 import io.minikafka.log.segment.SegmentFile;
+import io.minikafka.log.state.LogContext;
+import io.minikafka.log.state.SegmentSync;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -68,11 +70,11 @@ final class JournalTrimmer {
    */
   void writeBack(SegmentSync log, int endPosition, long appendedBytes) {
     if (endPosition % WRITE_BACK_BYTES < appendedBytes && endPosition >= WRITE_BACK_BYTES) {
-      context.schedule(0, () -> forceEarly(log));
+      context.schedule(0, () -> fsyncEarly(log));
     }
   }
 
-  private void forceEarly(SegmentSync log) {
+  private void fsyncEarly(SegmentSync log) {
     try {
       if (isRunning()) {
         log.forceJournaled();
@@ -86,7 +88,7 @@ final class JournalTrimmer {
 
   private void fail(IOException cause) {
     if (!stopped) {
-      context.committer().fail("journaled segments", cause);
+      context.failure().report("journaled segments", cause);
     }
   }
 
@@ -123,7 +125,7 @@ final class JournalTrimmer {
   }
 
   private boolean isRunning() {
-    return !stopped && !context.committer().hasFailed();
+    return !stopped && !context.failure().hasOccurred();
   }
 
   /** Frees one file, in steps. */
@@ -154,7 +156,7 @@ final class JournalTrimmer {
       retry = false;
       Runnable task =
           () -> {
-            attempt(() -> forceUpTo(to));
+            attempt(() -> fsyncUpTo(to));
             if (running.decrementAndGet() == 0) {
               endStep(to, to < due ? 0 : STEP_MS);
             }
@@ -165,7 +167,7 @@ final class JournalTrimmer {
       task.run();
     }
 
-    private void forceUpTo(int to) throws IOException {
+    private void fsyncUpTo(int to) throws IOException {
       for (int i = next.getAndIncrement(); i < to && isRunning(); i = next.getAndIncrement()) {
         dependents.get(i).forceJournaled();
       }

@@ -1,4 +1,4 @@
-package io.minikafka.log.state;
+package io.minikafka.log.producer;
 
 import io.minikafka.disk.FsyncFailedException;
 import io.minikafka.kafkabatch.TransactionFlags;
@@ -6,6 +6,8 @@ import io.minikafka.log.file.TransactionFiles;
 import io.minikafka.log.file.TransactionFiles.Aborted;
 import io.minikafka.log.file.TransactionFiles.Chunk;
 import io.minikafka.log.file.TransactionFiles.Snapshot;
+import io.minikafka.log.state.LogState;
+import io.minikafka.log.state.OpenLog;
 import io.minikafka.partition.OpenTransaction;
 import io.minikafka.partition.StampedBatch;
 import io.minikafka.partition.TransactionIndex;
@@ -54,7 +56,7 @@ public final class LogTransactions implements TransactionIndex {
     void run(TransactionTracker state, Runnable afterBatch) throws IOException;
   }
 
-  LogTransactions(OpenLog log) {
+  public LogTransactions(OpenLog log) {
     this.log = log;
   }
 
@@ -70,7 +72,7 @@ public final class LogTransactions implements TransactionIndex {
     }
   }
 
-  /** Follows a repair of the log's end. The caller holds the segments lock and the append lock. */
+  /** Follows a repair of the log's end, within its change of the segments and the end. */
   public void onNewEnd() {
     TransactionTracker now = state;
     if (failed || (now != null && now.end() != log.state().end())) {
@@ -101,7 +103,7 @@ public final class LogTransactions implements TransactionIndex {
           () -> {
             recovered.advance(now.durable());
             if (recovered.isSaveDue()) {
-              save(recovered);
+              save(recovered, 0);
             }
           });
       recovered.advance(now.durable());
@@ -174,13 +176,9 @@ public final class LogTransactions implements TransactionIndex {
         () -> {
           TransactionTracker now = state;
           if (now != null && now.savedEnd() < log.state().durable()) {
-            save(now);
+            save(now, 0);
           }
         });
-  }
-
-  private void save(TransactionTracker from) {
-    save(from, 0);
   }
 
   private void save(TransactionTracker from, long cleanedTo) {
@@ -203,7 +201,7 @@ public final class LogTransactions implements TransactionIndex {
         files().retainChunks(chunks);
       }
     } catch (FsyncFailedException e) {
-      log.context().committer().fail(log.id().toString(), e);
+      log.fsyncFailed(e);
     } catch (IOException e) {
       log.context()
           .observer()
@@ -255,25 +253,19 @@ public final class LogTransactions implements TransactionIndex {
   public void close() {
     TransactionTracker now = state;
     if (now != null) {
-      log.segmentsLock().lock();
-      try {
+      try (var _ = log.locks().changeSegments()) {
         if (now.unsavedBatches() >= MIN_BATCHES_TO_SAVE_ON_CLOSE) {
-          save(now);
+          save(now, 0);
         }
-      } finally {
-        log.segmentsLock().unlock();
       }
     }
   }
 
   private void whileOpen(Runnable work) {
-    log.segmentsLock().lock();
-    try {
+    try (var _ = log.locks().changeSegments()) {
       if (!log.isClosed()) {
         work.run();
       }
-    } finally {
-      log.segmentsLock().unlock();
     }
   }
 
@@ -330,11 +322,8 @@ public final class LogTransactions implements TransactionIndex {
           Level.WARNING,
           "The transaction index of {0} is corrupt; rebuilding it from the log",
           log.id());
-      log.appendLock().lock();
-      try {
+      try (var _ = log.locks().changeEnd()) {
         recover(false);
-      } finally {
-        log.appendLock().unlock();
       }
     }
   }

@@ -1,28 +1,28 @@
-package io.minikafka.log.state;
+package io.minikafka.log.flush;
 
 import io.minikafka.Pressure;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Bytes of a data directory that were written and not yet forced, and their bound. Any thread. */
-public final class Unflushed implements Pressure {
-  private final long boundBytes;
+/** Counts and limits the bytes of a data directory that are not fsynced yet. Any thread. */
+public final class UnflushedBytes implements Pressure {
+  private final long limitBytes;
   private final AtomicLong bytes = new AtomicLong();
 
   // Guarded by itself.
   private final List<Runnable> waiting = new ArrayList<>();
 
-  public Unflushed(long boundBytes) {
-    this.boundBytes = boundBytes;
+  public UnflushedBytes(long limitBytes) {
+    this.limitBytes = limitBytes;
   }
 
-  public void add(long more) {
+  void add(long more) {
     bytes.addAndGet(more);
   }
 
-  public void remove(long forced) {
-    if (bytes.addAndGet(-forced) <= boundBytes) {
+  void remove(long fsynced) {
+    if (bytes.addAndGet(-fsynced) <= limitBytes) {
       relieve();
     }
   }
@@ -33,7 +33,7 @@ public final class Unflushed implements Pressure {
 
   @Override
   public boolean exceeded() {
-    return bytes.get() > boundBytes;
+    return bytes.get() > limitBytes;
   }
 
   @Override
@@ -41,7 +41,7 @@ public final class Unflushed implements Pressure {
     synchronized (waiting) {
       waiting.add(work);
     }
-    // Relieved between the caller's look and this: nobody else would run it.
+    // The count may have dropped since the caller checked it.
     if (!exceeded()) {
       relieve();
     }

@@ -1,10 +1,11 @@
-package io.minikafka.log.state;
+package io.minikafka.log.flush;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.minikafka.EngineObserver;
 import io.minikafka.HandTimers;
 import io.minikafka.log.HandExecutor;
+import io.minikafka.log.state.FsyncFailure;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -16,13 +17,14 @@ class GroupCommitterTest {
   private final HandExecutor forcers = new HandExecutor();
   private final List<String> forced = new ArrayList<>();
   private final GroupCommitter committer =
-      new GroupCommitter(forcers, 2, timers, new EngineObserver() {}, log -> {}, (what, why) -> {});
+      new GroupCommitter(
+          forcers, 2, timers, new EngineObserver() {}, new FsyncFailure((_, _) -> {}));
   private final Log log = new Log("log");
 
   /** A force of it takes a while, in which something may happen. */
-  private final class Log implements GroupCommitter.Forceable {
+  private final class Log extends FlushTarget {
     private final String name;
-    private final Gathering gathering = new Gathering();
+
     private Runnable meanwhile = () -> {};
 
     Log(String name) {
@@ -30,17 +32,13 @@ class GroupCommitterTest {
     }
 
     @Override
-    public void force() {
+    int flush() {
       forced.add(name);
       timers.stallMs(FORCE_MS);
       Runnable happens = meanwhile;
       meanwhile = () -> {};
       happens.run();
-    }
-
-    @Override
-    public Gathering gathering() {
-      return gathering;
+      return 1;
     }
   }
 

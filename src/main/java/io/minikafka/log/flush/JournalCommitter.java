@@ -1,18 +1,18 @@
-package io.minikafka.log.state;
+package io.minikafka.log.flush;
 
 import io.minikafka.disk.DiskFullException;
 import io.minikafka.disk.OpenFileLimitException;
 import io.minikafka.log.file.Reserve;
+import io.minikafka.log.flush.LogFlusher.Staged;
 import io.minikafka.log.journal.Journal;
 import io.minikafka.log.journal.JournalFrame;
-import io.minikafka.log.segment.SegmentFile;
+import io.minikafka.log.state.LogContext;
 import io.minikafka.partition.Wakeups;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * time. A log that the journal cannot take is passed on to fsync its own segment. The journal is
  * created when two logs first wait together.
  */
-public final class JournalCommitter implements FlushScheduler, GroupCommitter.Forceable {
+public final class JournalCommitter extends FlushTarget implements FlushScheduler {
   /** Above this, writing the bytes twice costs more than the fsync that it saves. */
   private static final int MAX_ENTRY_BYTES = 128 << 10;
 
@@ -32,53 +32,22 @@ public final class JournalCommitter implements FlushScheduler, GroupCommitter.Fo
   private static final int VOLUME_FRACTION = 16;
   private static final long CREATE_RETRY_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-  /** A log that can take part in a round. All calls of a round come from one thread. */
-  public interface Member extends GroupCommitter.Forceable {
-    /** Set while the log waits for a round; only for the committer. */
-    AtomicBoolean queued();
-
-    /** Adds the pending bytes and holds off other flushes; null if it must fsync its segments. */
-    @Nullable Staged stage(JournalFrame frame, int maxBytes);
-
-    /** The same without a journal entry, for a disk that can fsync all logs at once. */
-    @Nullable Staged stage();
-
-    /** Ends what {@link #stage} began, and publishes the durable offset if {@code committed}. */
-    void release(Staged staged, boolean committed);
-
-    /** Notifies the waiting appends; called without locks. */
-    void tell(long durable);
-  }
-
-  /**
-   * One log's part of a round.
-   *
-   * @param state the state whose end becomes durable
-   * @param countedBytes what then no longer counts as unflushed
-   */
-  public record Staged(
-      Member member, SegmentSync sync, SegmentFile segment, LogState state, long countedBytes) {
-    public boolean hasEntry() {
-      return state.durable() < state.end();
-    }
-  }
-
   private final LogContext context;
   private final Reserve.Task beforeCreate;
   private final long maxBytes;
   private final int maxEntryBytes;
-  private final Gathering gathering = new Gathering();
+  private final GroupCommitter committer;
   private final Object commitLock = new Object();
 
   // Guarded by queue.
-  private final ArrayDeque<Member> queue = new ArrayDeque<>();
-  private @Nullable Member lastRequester;
+  private final ArrayDeque<LogFlusher> queue = new ArrayDeque<>();
+  private @Nullable LogFlusher lastRequester;
   private int requestsInARow;
 
   // Used by the running round.
   private final List<Staged> staged = new ArrayList<>();
-  private final List<Member> bypassing = new ArrayList<>();
-  private int forcedLogs;
+  private final List<LogFlusher> bypassing = new ArrayList<>();
+  private int flushedLogs;
 
   // Written under commitLock.
   private @Nullable Journal journal;
@@ -90,9 +59,11 @@ public final class JournalCommitter implements FlushScheduler, GroupCommitter.Fo
    * @param limitBytes of the journal; 0 disables it
    * @param beforeCreate makes older builds refuse the directory
    */
-  public JournalCommitter(LogContext context, long limitBytes, Reserve.Task beforeCreate)
+  public JournalCommitter(
+      LogContext context, GroupCommitter committer, long limitBytes, Reserve.Task beforeCreate)
       throws IOException {
     this.context = context;
+    this.committer = committer;
     this.beforeCreate = beforeCreate;
     long bytes = Math.min(limitBytes, context.disk().totalBytes(context.data()) / VOLUME_FRACTION);
     this.maxBytes = bytes < 4096 ? 0 : bytes;
@@ -102,42 +73,43 @@ public final class JournalCommitter implements FlushScheduler, GroupCommitter.Fo
 
   /** Goes through the journal if that is cheaper. */
   @Override
-  public void request(Member log, int appends, int pendingBytes) {
+  public void request(LogFlusher log, int appends, int pendingBytes) {
     boolean shared = maxBytes > 0 && pendingBytes <= maxEntryBytes && enqueue(log);
     if (shared && trimmer != null) {
       // A journal fsync is cheap, so delaying it to batch more appends only lowers the rate.
-      context.committer().requestNow(this);
+      committer.requestNow(this);
     } else {
-      context.committer().request(shared ? this : log, appends);
+      committer.request(shared ? this : log, appends);
     }
   }
 
-  private boolean enqueue(Member log) {
+  private boolean enqueue(LogFlusher log) {
     synchronized (queue) {
       requestsInARow = log.equals(lastRequester) ? Math.min(requestsInARow + 1, LONE_REQUESTS) : 1;
       lastRequester = log;
-      if ((trimmer != null || requestsInARow < LONE_REQUESTS) && !log.queued().getAndSet(true)) {
+      if ((trimmer != null || requestsInARow < LONE_REQUESTS) && !log.queued) {
+        log.queued = true;
         queue.add(log);
       }
-      return log.queued().get();
+      return log.queued;
     }
   }
 
-  private Member dequeue() {
+  private LogFlusher dequeue() {
     synchronized (queue) {
-      Member log = queue.remove();
-      log.queued().set(false);
+      LogFlusher log = queue.remove();
+      log.queued = false;
       return log;
     }
   }
 
   @Override
-  public void force() throws IOException {
+  int flush() throws IOException {
     int waiting;
     synchronized (queue) {
       waiting = queue.size();
     }
-    forcedLogs = 0;
+    flushedLogs = 0;
     try {
       synchronized (commitLock) {
         if (waiting > 1 && trimmer == null && !closed) {
@@ -153,11 +125,12 @@ public final class JournalCommitter implements FlushScheduler, GroupCommitter.Fo
           }
         }
       }
-      bypassing.forEach(context.committer()::requestNow);
-      if (forcedLogs > 0) {
+      bypassing.forEach(committer::requestNow);
+      if (flushedLogs > 0) {
         Wakeups.batch(this::acknowledge);
         context.checkpoints().soon();
       }
+      return flushedLogs;
     } finally {
       staged.clear();
       bypassing.clear();
@@ -167,7 +140,7 @@ public final class JournalCommitter implements FlushScheduler, GroupCommitter.Fo
   private void acknowledge() {
     for (Staged part : staged) {
       if (part.hasEntry()) {
-        part.member.tell(part.state.end());
+        part.acknowledge();
       }
     }
   }
@@ -206,9 +179,9 @@ public final class JournalCommitter implements FlushScheduler, GroupCommitter.Fo
       committed = target.frame().isEmpty() || append(target, started);
     } finally {
       for (Staged part : staged) {
-        part.member.release(part, committed);
+        part.release(committed);
         if (!committed) {
-          bypassing.add(part.member);
+          bypassing.add(part.flusher());
         }
       }
     }
@@ -219,10 +192,10 @@ public final class JournalCommitter implements FlushScheduler, GroupCommitter.Fo
     frame.clear();
     for (int i = 0; i < waiting; i++) {
       if (!frame.hasSpaceFor(maxEntryBytes)) {
-        context.committer().requestNow(this);
+        committer.requestNow(this);
         return;
       }
-      Member log = dequeue();
+      LogFlusher log = dequeue();
       Staged part = log.stage(frame, maxEntryBytes);
       if (part == null) {
         bypassing.add(log);
@@ -241,23 +214,13 @@ public final class JournalCommitter implements FlushScheduler, GroupCommitter.Fo
     long sequence = target.append();
     for (Staged part : staged) {
       if (part.hasEntry()) {
-        started.committed(part.sync, sequence, part.segment);
-        started.writeBack(part.sync, part.state.content().endPosition(), part.countedBytes);
-        forcedLogs++;
+        started.committed(part.sync(), sequence, part.segment());
+        started.writeBack(part.sync(), part.state().content().endPosition(), part.countedBytes());
+        flushedLogs++;
       }
     }
     context.observer().onJournalCommit(target.position() - before);
     return true;
-  }
-
-  @Override
-  public int forcedLogs() {
-    return forcedLogs;
-  }
-
-  @Override
-  public Gathering gathering() {
-    return gathering;
   }
 
   /** Bytes that a restart after a crash would replay. */

@@ -1,4 +1,4 @@
-package io.minikafka.log.state;
+package io.minikafka.log.flush;
 
 /** Decides how the logs of a data directory share fsyncs. */
 public interface FlushScheduler {
@@ -8,5 +8,5 @@ public interface FlushScheduler {
    * @param appends how many wait for it
    * @param pendingBytes an estimate
    */
-  void request(JournalCommitter.Member log, int appends, int pendingBytes);
+  void request(LogFlusher log, int appends, int pendingBytes);
 }

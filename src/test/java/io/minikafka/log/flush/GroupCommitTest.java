@@ -1,4 +1,4 @@
-package io.minikafka.log.state;
+package io.minikafka.log.flush;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;

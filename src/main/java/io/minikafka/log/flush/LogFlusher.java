@@ -1,82 +1,93 @@
-package io.minikafka.log.write;
+package io.minikafka.log.flush;
 
+import io.minikafka.Pressure;
 import io.minikafka.disk.OpenFileLimitException;
 import io.minikafka.log.journal.JournalEntry;
 import io.minikafka.log.journal.JournalFrame;
 import io.minikafka.log.segment.ActiveSegment;
 import io.minikafka.log.segment.SealedSegment;
-import io.minikafka.log.state.FlushScheduler;
-import io.minikafka.log.state.Gathering;
+import io.minikafka.log.segment.SegmentFile;
 import io.minikafka.log.state.IoSupplier;
-import io.minikafka.log.state.JournalCommitter;
-import io.minikafka.log.state.JournalCommitter.Staged;
 import io.minikafka.log.state.LogState;
 import io.minikafka.log.state.OpenLog;
+import io.minikafka.log.state.SegmentSync;
 import io.minikafka.partition.FlushPolicy;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Moves the durable offset of a log, and sees to it that unforced bytes do not stay so for longer
- * than the flush policy allows.
- *
- * <p>{@link #force} by one thread at a time, which the lock enforces between a forcer and a close;
- * everything else by any thread.
+ * Advances the durable offset of one log, and limits how long its bytes stay unflushed. Any thread;
+ * flushes run one at a time.
  */
-public final class LogFlusher implements JournalCommitter.Member {
+public final class LogFlusher extends FlushTarget {
   private static final long NO_TIMER = Long.MAX_VALUE;
 
   private final OpenLog log;
+  private final FlushScheduler scheduler;
+  private final UnflushedBytes unflushed;
+  private final Runnable onSealedFlushed;
   private final ReentrantLock lock = new ReentrantLock();
 
-  /** Bytes that count against the bound of the data directory. */
+  /** This log's part of the unflushed bytes. */
   private final AtomicLong counted = new AtomicLong();
 
-  /** For how long the timer was set that goes off first, ms; {@link #NO_TIMER}. */
+  /** The delay of the shortest running timer, or {@link #NO_TIMER}. */
   private final AtomicLong timerMs = new AtomicLong(NO_TIMER);
 
-  private final Gathering gathering = new Gathering();
+  /** Whether the log waits for a round. Guarded by the scheduler's queue. */
+  boolean queued;
 
-  /** Guarded by {@link #lock}: names changed before this count are durable. */
-  private long forcedNames;
-
-  /** Guarded by {@link #lock}: sealed segments have become durable by the force under way. */
-  private boolean forcedSealed;
-
-  /** Guarded by {@link #lock}. */
+  // Guarded by lock.
+  private long flushedDirectoryChanges;
+  private boolean flushedSealed;
   private @Nullable IOException failure;
-
-  private final Runnable onSealedForced;
-  private final FlushScheduler scheduler;
-  private final AtomicBoolean queued = new AtomicBoolean();
 
   // Where the durable offset lies; written under the lock. The segment's name is durable, and all
   // earlier segments are fsynced.
   private volatile @Nullable ActiveSegment durableSegment;
   private volatile int durablePosition;
 
-  /**
-   * @param onSealedForced called when sealed segments have become durable
-   */
-  public LogFlusher(OpenLog log, FlushScheduler scheduler, Runnable onSealedForced) {
+  /** One log's part of a round, which holds off its other flushes until it is released. */
+  record Staged(LogFlusher flusher, SegmentFile segment, LogState state, long countedBytes) {
+    boolean hasEntry() {
+      return state.durable() < state.end();
+    }
+
+    SegmentSync sync() {
+      return flusher.log.sync();
+    }
+
+    void release(boolean committed) {
+      try {
+        if (committed) {
+          flusher.publishDurable(state, countedBytes);
+        }
+      } finally {
+        flusher.lock.unlock();
+      }
+    }
+
+    /** Call without locks. */
+    void acknowledge() {
+      flusher.acknowledge(state.end());
+    }
+  }
+
+  public LogFlusher(
+      OpenLog log, FlushScheduler scheduler, UnflushedBytes unflushed, Runnable onSealedFlushed) {
     this.scheduler = scheduler;
+    this.unflushed = unflushed;
     this.durableSegment = log.state().content().active();
     this.durablePosition = log.state().content().endPosition();
     this.log = log;
-    this.onSealedForced = onSealedForced;
+    this.onSealedFlushed = onSealedFlushed;
   }
 
-  /**
-   * Asks for a force; returns at once.
-   *
-   * @param appends how many wait for it
-   */
+  /** Requests a flush for so many waiting appends. Never blocks. */
   public void request(int appends) {
     scheduler.request(this, appends, pendingBytes(log.state()));
   }
@@ -88,23 +99,14 @@ public final class LogFlusher implements JournalCommitter.Member {
         : Integer.MAX_VALUE;
   }
 
-  @Override
-  public AtomicBoolean queued() {
-    return queued;
-  }
-
-  @Override
-  public @Nullable Staged stage(JournalFrame frame, int maxBytes) {
-    return tryStage(frame, maxBytes);
-  }
-
-  @Override
-  public @Nullable Staged stage() {
+  /** Like the other form, for a disk that can fsync all logs at once. */
+  @Nullable Staged stage() {
     // Any size but that of a log that has rolled.
-    return tryStage(null, Integer.MAX_VALUE - 1);
+    return stage(null, Integer.MAX_VALUE - 1);
   }
 
-  private @Nullable Staged tryStage(@Nullable JournalFrame frame, int maxBytes) {
+  /** Adds the pending bytes to a journal frame. Null if the log must fsync its own segments. */
+  @Nullable Staged stage(@Nullable JournalFrame frame, int maxBytes) {
     // A round must not wait for one log's fsync or repair.
     if (!lock.tryLock()) {
       return null;
@@ -127,13 +129,13 @@ public final class LogFlusher implements JournalCommitter.Member {
     int bytes = pendingBytes(taken);
     if (active == null
         || bytes > maxBytes
-        || log.names() != forcedNames
+        || log.sync().directoryChanges() != flushedDirectoryChanges
         || failure != null
         || log.isClosed()
         || taken.isOffline()) {
       return null;
     }
-    Staged staged = new Staged(this, log.sync(), active.file(), taken, covered);
+    Staged staged = new Staged(this, active.file(), taken, covered);
     if (frame != null && staged.hasEntry()) {
       try (var lease = active.file().use()) {
         frame.add(
@@ -147,51 +149,36 @@ public final class LogFlusher implements JournalCommitter.Member {
     return staged;
   }
 
-  @Override
-  public void release(Staged staged, boolean committed) {
-    try {
-      if (committed) {
-        publishDurable(staged.state(), staged.countedBytes());
-      }
-    } finally {
-      lock.unlock();
-    }
-  }
-
   private void publishDurable(LogState taken, long covered) {
     durableSegment = taken.content().active();
     durablePosition = taken.content().endPosition();
     if (taken.durable() < taken.end()) {
       log.update(now -> now.withDurable(taken.end()));
     }
-    // Also where an earlier force was faster than the counting.
+    // Even if the offset did not rise: an earlier fsync may have overtaken the counting.
     counted.addAndGet(-covered);
-    log.context().unflushed().remove(covered);
+    unflushed.remove(covered);
   }
 
-  @Override
-  public Gathering gathering() {
-    return gathering;
+  public Pressure pressure() {
+    return log.settings().flushPolicy() == FlushPolicy.NONE ? Pressure.NONE : unflushed;
   }
 
-  /** Bytes were published. */
+  /** Call after an append is published. */
   public void written(long bytes) {
     if (log.settings().flushPolicy() != FlushPolicy.NONE) {
       counted.addAndGet(bytes);
-      log.context().unflushed().add(bytes);
-      if (log.context().unflushed().exceeded()) {
-        // Whoever crosses the bound brings the directory below it again.
+      unflushed.add(bytes);
+      if (unflushed.exceeded()) {
+        // The log that crosses the limit brings the directory below it again.
         request(1);
       }
     }
     setTimer();
   }
 
-  /**
-   * One timer a log: set by the first unforced byte after the last one went off, and another where
-   * less time is allowed by now.
-   */
-  void setTimer() {
+  /** The first unflushed byte sets a timer. A shortened interval sets another. */
+  private void setTimer() {
     long afterMs = log.context().settings().dirtyForceIntervalMs();
     if (log.settings().flushPolicy() == FlushPolicy.INTERVAL) {
       afterMs = Math.min(afterMs, log.settings().flushIntervalMs());
@@ -205,97 +192,86 @@ public final class LogFlusher implements JournalCommitter.Member {
 
   private void onTimer(long ms) {
     timerMs.compareAndSet(ms, NO_TIMER);
-    if (isDirty() && !log.isClosed()) {
+    LogState now = log.state();
+    if (now.durable() < now.end() && !log.isClosed()) {
       request(1);
     }
   }
 
-  private boolean isDirty() {
-    LogState now = log.state();
-    return now.durable() < now.end();
-  }
-
   @Override
-  public void force() throws IOException {
+  public int flush() throws IOException {
     long durable;
     boolean sealed;
     lock.lock();
     try {
       LogState taken = log.state();
       if (log.isClosed() || taken.isOffline()) {
-        return;
+        return 1;
       }
-      forcedSealed = false;
-      durable = forceLocked();
-      sealed = forcedSealed;
+      flushedSealed = false;
+      durable = flushLocked();
+      sealed = flushedSealed;
     } finally {
       lock.unlock();
     }
-    tell(durable);
+    acknowledge(durable);
     if (sealed) {
-      onSealedForced.run();
+      onSealedFlushed.run();
     }
     log.context().checkpoints().soon();
+    return 1;
   }
 
   /** Fsyncs on the calling thread. A failure is fatal, as it is on a flush thread. */
-  public void forceNow() throws IOException {
+  public void flushNow() throws IOException {
     try {
-      force();
+      flush();
     } catch (OpenFileLimitException e) {
       request(1);
     } catch (IOException e) {
-      log.context().committer().fail(toString(), e);
+      log.fsyncFailed(e);
       throw e;
     }
   }
 
-  @Override
-  public void tell(long durable) {
+  public void acknowledge(long durable) {
     if (durable >= 0) {
       log.listener().onDurable(durable);
     }
   }
 
   /**
-   * The last force of a log: nothing is written to it any more.
+   * The last flush of a log. Returns the new durable offset, or -1 if it did not rise.
    *
-   * @param thenClosed runs under the lock, so that no forcer touches the files afterwards
-   * @return the new durable offset, or −1 if it did not rise
+   * @param thenClosed runs under the lock, so that no flush thread touches the files afterwards
    */
-  public long forceAndClose(Runnable thenClosed) throws IOException {
+  public long flushAndClose(Runnable thenClosed) throws IOException {
     long durable = -1;
     lock.lock();
     try {
       if (!log.state().isOffline()) {
-        durable = forceLocked();
+        durable = flushLocked();
       }
-      if (!log.context().committer().hasFailed()) {
+      if (!log.context().failure().hasOccurred()) {
         log.sync().forceJournaled();
       }
     } finally {
       thenClosed.run();
       lock.unlock();
-      long never = counted.getAndSet(0);
-      log.context().unflushed().remove(never);
+      unflushed.remove(counted.getAndSet(0));
     }
     return durable;
   }
 
-  /**
-   * Forces what no acknowledgement may overtake: sealed segments, then the directory, then the
-   * active segment.
-   *
-   * @return the new durable offset, or −1 if it did not rise
-   */
-  private long forceLocked() throws IOException {
+  /** Returns the new durable offset, or -1 if it did not rise. */
+  private long flushLocked() throws IOException {
     // A second thread can get here before the log is offline, and a repeated fsync may falsely
     // succeed.
     if (failure != null) {
       throw failure;
     }
     try {
-      return forceFiles();
+      return fsyncFiles();
     } catch (OpenFileLimitException e) {
       throw e;
     } catch (IOException e) {
@@ -304,28 +280,29 @@ public final class LogFlusher implements JournalCommitter.Member {
     }
   }
 
-  private long forceFiles() throws IOException {
-    // Read before the state: what is counted after it is not covered by this force.
+  /** Fsyncs sealed segments, then the directory, then the active segment. */
+  private long fsyncFiles() throws IOException {
+    // Read before the state, because this fsync does not cover what is counted later.
     long covered = counted.get();
     LogState taken = log.state();
-    long names = log.names();
-    for (SealedSegment segment : unforced(taken)) {
+    long changes = log.sync().directoryChanges();
+    for (SealedSegment segment : unflushedSegments(taken)) {
       try {
         log.sync().force(segment.file());
       } catch (NoSuchFileException e) {
         if (log.state().holds(segment.file())) {
           throw e;
         }
-        // Given up meanwhile: nobody misses it.
+        // Retention has deleted it.
         continue;
       }
       segment.forced();
-      forcedSealed = true;
-      log.context().openSegments().used(segment);
+      flushedSealed = true;
+      log.segments().used(segment);
     }
-    if (names != forcedNames) {
+    if (changes != flushedDirectoryChanges) {
       log.context().reserve().run(() -> log.disk().forceDirectory(log.directory()));
-      forcedNames = names;
+      flushedDirectoryChanges = changes;
     }
     ActiveSegment active = taken.content().active();
     boolean rises = taken.durable() < taken.end();
@@ -336,17 +313,14 @@ public final class LogFlusher implements JournalCommitter.Member {
     return rises ? taken.end() : -1;
   }
 
-  /**
-   * Forces all, tells of it, and does something before anything else can be forced. By the holder
-   * of the append lock, so that there is nothing that it does not know of.
-   */
-  public <T> T afterForcingAll(IoSupplier<T> work) throws IOException {
+  /** Flushes, and runs work before any other flush. Call while appends are excluded. */
+  public <T> T afterFlush(IoSupplier<T> work) throws IOException {
     lock.lock();
     try {
       if (!log.state().isOffline()) {
         long[] durable = {-1};
-        log.forcing(() -> durable[0] = forceLocked());
-        tell(durable[0]);
+        log.forcing(() -> durable[0] = flushLocked());
+        acknowledge(durable[0]);
       }
       return work.run();
     } finally {
@@ -354,13 +328,13 @@ public final class LogFlusher implements JournalCommitter.Member {
     }
   }
 
-  private static List<SealedSegment> unforced(LogState taken) {
+  private static List<SealedSegment> unflushedSegments(LogState taken) {
     List<SealedSegment> sealed = taken.content().sealed();
     int from = sealed.size();
     while (from > 0 && !sealed.get(from - 1).isForced()) {
       from--;
     }
-    return from == sealed.size() ? List.of() : new ArrayList<>(sealed.subList(from, sealed.size()));
+    return from == sealed.size() ? List.of() : sealed.subList(from, sealed.size());
   }
 
   @Override

@@ -1,8 +1,8 @@
-package io.minikafka.log.state;
+package io.minikafka.log.flush;
 
 import io.minikafka.disk.Replication;
-import io.minikafka.log.state.JournalCommitter.Member;
-import io.minikafka.log.state.JournalCommitter.Staged;
+import io.minikafka.log.flush.LogFlusher.Staged;
+import io.minikafka.log.state.LogContext;
 import io.minikafka.partition.Wakeups;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -16,42 +16,41 @@ import java.util.List;
  * <p>To the {@link GroupCommitter} this is one more log, so rounds run on its threads, one at a
  * time. A log that has rolled, or is busy, is passed on to fsync its own files.
  */
-public final class ReplicationCommitter implements FlushScheduler, GroupCommitter.Forceable {
+public final class ReplicationCommitter extends FlushTarget implements FlushScheduler {
   private final LogContext context;
   private final Replication disk;
-  private final Gathering gathering = new Gathering();
+  private final GroupCommitter committer;
 
   // Guarded by itself.
-  private final List<Member> queue = new ArrayList<>();
+  private final List<LogFlusher> queue = new ArrayList<>();
 
-  // Used by the running round.
-  private int forcedLogs;
-
-  public ReplicationCommitter(LogContext context, Replication disk) {
+  public ReplicationCommitter(LogContext context, GroupCommitter committer, Replication disk) {
     this.context = context;
+    this.committer = committer;
     this.disk = disk;
   }
 
   @Override
-  public void request(Member log, int appends, int pendingBytes) {
+  public void request(LogFlusher log, int appends, int pendingBytes) {
     synchronized (queue) {
-      if (!log.queued().getAndSet(true)) {
+      if (!log.queued) {
+        log.queued = true;
         queue.add(log);
       }
     }
-    context.committer().requestNow(this);
+    committer.requestNow(this);
   }
 
   @Override
-  public void force() throws IOException {
+  int flush() throws IOException {
     List<Staged> staged = new ArrayList<>();
     boolean committed = false;
-    forcedLogs = 0;
+
     try {
-      for (Member log : takeWaiting()) {
+      for (LogFlusher log : takeWaiting()) {
         Staged part = log.stage();
         if (part == null) {
-          context.committer().requestNow(log);
+          committer.requestNow(log);
         } else {
           staged.add(part);
         }
@@ -62,34 +61,24 @@ public final class ReplicationCommitter implements FlushScheduler, GroupCommitte
       committed = true;
     } finally {
       for (Staged part : staged) {
-        part.member().release(part, committed);
+        part.release(committed);
       }
     }
     staged.removeIf(part -> !part.hasEntry());
-    forcedLogs = staged.size();
-    if (forcedLogs > 0) {
-      Wakeups.batch(() -> staged.forEach(part -> part.member().tell(part.state().end())));
+    if (!staged.isEmpty()) {
+      Wakeups.batch(() -> staged.forEach(Staged::acknowledge));
       context.checkpoints().soon();
     }
+    return staged.size();
   }
 
-  private List<Member> takeWaiting() {
+  private List<LogFlusher> takeWaiting() {
     synchronized (queue) {
-      List<Member> waiting = List.copyOf(queue);
+      List<LogFlusher> waiting = List.copyOf(queue);
       queue.clear();
-      waiting.forEach(log -> log.queued().set(false));
+      waiting.forEach(log -> log.queued = false);
       return waiting;
     }
-  }
-
-  @Override
-  public int forcedLogs() {
-    return forcedLogs;
-  }
-
-  @Override
-  public Gathering gathering() {
-    return gathering;
   }
 
   @Override

@@ -1,4 +1,4 @@
-package io.minikafka.log.state;
+package io.minikafka.log.producer;
 
 import io.minikafka.kafkabatch.TransactionFlags;
 import io.minikafka.log.file.TransactionFiles.Aborted;

@@ -1,4 +1,4 @@
-package io.minikafka.log.state;
+package io.minikafka.log.producer;
 
 import io.minikafka.PartitionId;
 import io.minikafka.Timers;
@@ -6,6 +6,7 @@ import io.minikafka.disk.FsyncFailedException;
 import io.minikafka.log.file.DirectorySettings;
 import io.minikafka.log.file.ProducerSnapshotFile;
 import io.minikafka.log.file.ProducerSnapshotFile.Entry;
+import io.minikafka.log.state.FsyncFailure;
 import io.minikafka.partition.ProducerState;
 import io.minikafka.partition.ProducerStates;
 import java.io.IOException;
@@ -49,7 +50,7 @@ public final class ProducerRegistry {
   private final ProducerSnapshotFile file;
   private final Timers timers;
   private final Executor worker;
-  private final GroupCommitter committer;
+  private final FsyncFailure failure;
   private final int maxEntries;
   private final long expirationMs;
   private final Map<PartitionId, ProducerStates> partitions = new ConcurrentHashMap<>();
@@ -72,11 +73,11 @@ public final class ProducerRegistry {
       DirectorySettings settings,
       Timers timers,
       Executor worker,
-      GroupCommitter committer) {
+      FsyncFailure failure) {
     this.file = file;
     this.timers = timers;
     this.worker = worker;
-    this.committer = committer;
+    this.failure = failure;
     this.maxEntries = Math.clamp(settings.producerStateBytes() / ENTRY_BYTES, 1, MAX_ENTRIES);
     this.expirationMs = settings.producerExpirationMs();
   }
@@ -91,7 +92,7 @@ public final class ProducerRegistry {
     hasSnapshot = saved.isPresent();
   }
 
-  ProducerStates of(PartitionId id) {
+  public ProducerStates of(PartitionId id) {
     return partitions.computeIfAbsent(id, _ -> new ProducerStates(0, List.of(), onResize));
   }
 
@@ -128,7 +129,7 @@ public final class ProducerRegistry {
 
   /** For callers that must go on when the disk is full. */
   public synchronized void saveIfPossible() {
-    if (closed || committer.hasFailed()) {
+    if (closed || failure.hasOccurred()) {
       return;
     }
     try {
@@ -152,7 +153,7 @@ public final class ProducerRegistry {
     try {
       file.write(content);
     } catch (FsyncFailedException e) {
-      committer.fail(file.path().toString(), e);
+      failure.report(file.path().toString(), e);
       throw e;
     }
     taken.forEach(ProducerStates::saved);

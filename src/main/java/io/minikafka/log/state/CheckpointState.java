@@ -1,0 +1,78 @@
+package io.minikafka.log.state;
+
+import io.minikafka.log.file.CheckpointEntry;
+import io.minikafka.log.recovery.RecoveredLog;
+import java.util.Optional;
+
+/** What the next checkpoint records about one log, and what a durable one holds. Any thread. */
+public final class CheckpointState {
+  private final OpenLog log;
+  private volatile boolean included;
+  private volatile int durableEpoch;
+  private volatile long pendingStart;
+  private volatile long durableStart;
+  private volatile Optional<CheckpointEntry> override = Optional.empty();
+
+  CheckpointState(OpenLog log, RecoveredLog recovered) {
+    this.log = log;
+    this.included = recovered.epoch() > 1;
+    this.durableEpoch = recovered.epoch() - 1;
+    this.pendingStart = recovered.start();
+    this.durableStart = recovered.start();
+  }
+
+  /** Nothing may be written in an epoch before a checkpoint holds it. */
+  public boolean isEpochDurable() {
+    return durableEpoch >= log.state().epoch().number();
+  }
+
+  /** Call before the first write: checkpoints omit a log that was never written. */
+  public void include() {
+    included = true;
+  }
+
+  /** The start offset for the next checkpoint, which readers do not see yet. */
+  public long pendingStart() {
+    return pendingStart;
+  }
+
+  /** Call within {@link LogLocks#changeSegments}. */
+  public void raisePendingStart(long start) {
+    pendingStart = Math.max(pendingStart, start);
+  }
+
+  /** Files may be deleted only below this offset. */
+  public long durableStart() {
+    return durableStart;
+  }
+
+  /** Replaces the entry ahead of a truncation. Set and clear it within one change of the end. */
+  public void override(Optional<CheckpointEntry> entry) {
+    override = entry;
+  }
+
+  /** Empty if the previous entry is to be kept. */
+  public Optional<CheckpointEntry> entry() {
+    Optional<CheckpointEntry> truncation = override;
+    LogState now = log.state();
+    if (truncation.isPresent() || !now.readable() || !included) {
+      return truncation;
+    }
+    return Optional.of(
+        new CheckpointEntry(
+            log.id(),
+            now.epoch().number(),
+            pendingStart,
+            now.durable(),
+            now.epoch().openOffset(),
+            now.end(),
+            now.content().endPosition(),
+            now.content().lastMarkerCrc()));
+  }
+
+  /** A checkpoint with this entry is durable. One thread at a time. */
+  public void onWritten(CheckpointEntry entry) {
+    durableEpoch = Math.max(durableEpoch, entry.logEpoch());
+    durableStart = Math.max(durableStart, entry.start());
+  }
+}

@@ -1,0 +1,102 @@
+package io.minikafka.log.state;
+
+import io.minikafka.disk.Disk;
+import io.minikafka.disk.DiskFile;
+import io.minikafka.log.file.LogFiles;
+import io.minikafka.log.file.OffsetRange;
+import io.minikafka.log.recovery.RecoveredLog;
+import io.minikafka.log.segment.ActiveSegment;
+import io.minikafka.log.segment.HotBlocks;
+import io.minikafka.log.segment.IndexFiles;
+import io.minikafka.log.segment.LogSegment;
+import io.minikafka.log.segment.SealedSegment;
+import io.minikafka.log.segment.SegmentFile;
+import io.minikafka.log.segment.SegmentIndexes;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Creates the segments of one log, and counts them against the shared limits. Any thread. */
+public final class LogSegments {
+  private final OpenLog log;
+  private final IndexFiles indexFiles;
+
+  LogSegments(OpenLog log) {
+    this.log = log;
+    this.indexFiles =
+        new IndexFiles(
+            log.disk(),
+            log.directory(),
+            () -> log.settings().indexIntervalBytes(),
+            log::rules,
+            () -> log.state().damage(),
+            log.damage()::add,
+            log.context().openSegments());
+  }
+
+  LogState.Content open(RecoveredLog recovered) throws IOException {
+    List<SealedSegment> sealed = new ArrayList<>();
+    for (RecoveredLog.Sealed one : recovered.sealed()) {
+      sealed.add(
+          sealed(new OffsetRange(one.baseOffset(), one.nextOffset()), one.bytes(), null, null));
+    }
+    RecoveredLog.Active last = recovered.active().orElse(null);
+    ActiveSegment active = null;
+    if (last != null) {
+      Path file = LogFiles.log(log.directory(), last.baseOffset());
+      active = active(last.baseOffset(), log.disk().open(file, Disk.Mode.WRITE), last.indexes());
+    }
+    return LogState.Content.of(
+        List.copyOf(sealed),
+        active,
+        last == null ? 0 : last.bytes(),
+        recovered.end(),
+        recovered.lastMarkerCrc(),
+        recovered.lastAppendTime());
+  }
+
+  public IndexFiles indexFiles() {
+    return indexFiles;
+  }
+
+  /** A durable segment: a recovered one, or a rewritten one with its open file and indexes. */
+  public SealedSegment sealed(
+      OffsetRange range, int bytes, @Nullable DiskFile open, @Nullable SegmentIndexes indexes) {
+    return new SealedSegment(
+        range, bytes, file(range.from(), open), hotBlocks(), indexFiles, indexes, true);
+  }
+
+  public ActiveSegment active(long baseOffset, DiskFile out, SegmentIndexes indexes) {
+    return new ActiveSegment(baseOffset, file(baseOffset, out), out, indexes, hotBlocks());
+  }
+
+  /** Call after using a segment's descriptor or indexes. */
+  public void used(LogSegment segment) {
+    if (segment instanceof SealedSegment sealed) {
+      log.context().openSegments().used(sealed);
+    }
+  }
+
+  /** Call for a segment that has left the log. Its readers keep their bytes. */
+  public void retire(SealedSegment segment) {
+    log.context().openSegments().forget(segment);
+    segment.giveUp();
+  }
+
+  public void accountActiveIndexes() {
+    ActiveSegment active = log.state().content().active();
+    if (active != null) {
+      log.context().activeIndexes().update(log.id(), active.indexes());
+    }
+  }
+
+  private SegmentFile file(long baseOffset, @Nullable DiskFile open) {
+    return new SegmentFile(log.disk(), log.directory(), baseOffset, log.context().pins(), open);
+  }
+
+  private HotBlocks hotBlocks() {
+    return new HotBlocks(log.context().byteClock());
+  }
+}
