@@ -21,6 +21,11 @@ enum ServeFlag {
       "HOST[:PORT],...",
       "minikafka.cluster.peers",
       "Keep all data on these storage nodes; the data directory becomes a cache."),
+  BUCKET(
+      "--bucket",
+      "s3://NAME/PREFIX",
+      "minikafka.bucket.url",
+      "Move old segments to this bucket, and back up everything else there every minute."),
   SEGMENT_BYTES(
       "--segment-bytes",
       "BYTES",

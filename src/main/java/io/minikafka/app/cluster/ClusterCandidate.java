@@ -43,7 +43,7 @@ public record ClusterCandidate(
           "minikafka\\.(security\\.(?!oauth-.*-file|.*-ms$).*"
               + "|tls\\.(cert|client-ca)-file|console\\.(enabled|read-only)|kafka\\.enabled"
               + "|log\\.retention-.*|group\\..*offsets-retention.*"
-              + "|cluster\\.(replicas|ledgers-path))");
+              + "|cluster\\.(replicas|ledgers-path)|bucket\\.url)");
 
   private static final Set<String> LISTS =
       Set.of("minikafka.security.super-users", "minikafka.security.oauth-audience");
@@ -78,8 +78,8 @@ public record ClusterCandidate(
   }
 
   /**
-   * Paths may differ between machines, and the case of a keyword and the order of a list have no
-   * meaning.
+   * Paths may differ between machines, and the case of a keyword, the order of a list and a URL's
+   * last slash have no meaning.
    */
   private static String comparable(ChangedSetting setting) {
     if (setting.key().endsWith("-file")) {
@@ -87,6 +87,9 @@ public record ClusterCandidate(
     }
     if (setting.byDefault().matches("true|false") || setting.key().endsWith("acl-mode")) {
       return setting.value().toLowerCase(Locale.ROOT);
+    }
+    if (setting.key().equals("minikafka.bucket.url")) {
+      return setting.value().replaceFirst("/+$", "");
     }
     if (!LISTS.contains(setting.key())) {
       return setting.value();

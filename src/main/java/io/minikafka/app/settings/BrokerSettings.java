@@ -98,6 +98,8 @@ public interface BrokerSettings {
 
   ClusterSettings cluster();
 
+  BucketSettings bucket();
+
   ShutdownSettings shutdown();
 
   MetricsSettings metrics();

@@ -48,6 +48,10 @@ final class ClusterRules {
       found.add(
           "minikafka.cluster.tls-cert-file, tls-key-file (for a store, tls-password-file) and tls-ca-file must be set together");
     }
+    if (settings.bucket().restore()) {
+      found.add(
+          "minikafka.bucket.restore is not supported in a cluster; use 'backup restore --bucket URL --cluster PEERS'");
+    }
     return found;
   }
 }

@@ -33,6 +33,9 @@ public final class SettingBounds {
     if (settings.cluster().peers().isPresent()) {
       found.addAll(ClusterRules.violations(settings));
     }
+    if (settings.bucket().restore() && settings.bucket().url().isEmpty()) {
+      found.add("minikafka.bucket.restore is true, but there is no bucket; add --bucket");
+    }
     found.addAll(OAuthRules.violations(settings.security()));
     long frameBytes = settings.net().maxFrameBytes();
     long messageBytes = settings.log().maxMessageBytes();

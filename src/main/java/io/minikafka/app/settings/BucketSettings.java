@@ -1,0 +1,41 @@
+package io.minikafka.app.settings;
+
+import static io.minikafka.app.settings.Range.DAY_MS;
+import static io.minikafka.app.settings.Range.MIB;
+
+import io.smallrye.config.WithConverter;
+import io.smallrye.config.WithDefault;
+import java.util.Optional;
+
+/** Old segments and recovery points in a bucket, {@code minikafka.bucket.*}. */
+public interface BucketSettings {
+  /**
+   * An S3-compatible bucket, as {@code s3://NAME/PREFIX} ({@code --bucket}). The endpoint, region
+   * and keys come from the {@code AWS_*} variables.
+   */
+  @WithDefault("")
+  Optional<String> url();
+
+  /**
+   * Restore the bucket's recovery point at startup if the data directory is empty. Not for a
+   * cluster.
+   */
+  @WithDefault("false")
+  @WithConverter(TrueOrFalse.class)
+  boolean restore();
+
+  /** Time between recovery points, and so about the writes that a lost disk loses. */
+  @WithDefault("60000")
+  @Range(min = 100, max = 600_000)
+  long recoveryPointIntervalMs();
+
+  /** How long unused objects are kept. Allow at least twice the time that a restore takes. */
+  @WithDefault("3600000")
+  @Range(min = 1_000, max = 30 * DAY_MS)
+  long deleteDelayMs();
+
+  /** Local disk space for downloaded data. The cache never exceeds a quarter of the volume. */
+  @WithDefault("4294967296")
+  @Range(min = 32 * MIB)
+  long cacheBytes();
+}
