@@ -3,6 +3,7 @@ package io.minikafka.bucket;
 import io.minikafka.disk.DiskFile;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +37,14 @@ public interface Bucket extends AutoCloseable {
      * @param position counts from the start of the requested range
      */
     void write(ByteBuffer bytes, long position) throws IOException;
+
+    static Sink into(OutputStream out) {
+      return (bytes, position) -> {
+        byte[] block = new byte[bytes.remaining()];
+        bytes.get(block);
+        out.write(block);
+      };
+    }
   }
 
   /** An object in a listing. */
@@ -77,15 +86,7 @@ public interface Bucket extends AutoCloseable {
   /** Downloads a small object onto the heap, up to its first {@code maxBytes}. */
   default byte[] get(String key, int maxBytes) throws IOException {
     ByteArrayOutputStream content = new ByteArrayOutputStream();
-    get(
-        key,
-        0,
-        maxBytes,
-        (bytes, position) -> {
-          byte[] block = new byte[bytes.remaining()];
-          bytes.get(block);
-          content.writeBytes(block);
-        });
+    get(key, 0, maxBytes, Sink.into(content));
     return content.toByteArray();
   }
 

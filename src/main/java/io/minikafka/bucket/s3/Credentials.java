@@ -1,0 +1,83 @@
+package io.minikafka.bucket.s3;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The current keys, refreshed by the requests that use them. If a refresh fails, the old keys stay
+ * in use until the server refuses them, so a half-written file or a short STS outage does no harm.
+ */
+final class Credentials {
+  private static final Duration RETRY_REFRESH = Duration.ofSeconds(10);
+
+  private interface Source {
+    Keys load() throws RequestFailure;
+  }
+
+  private final Source source;
+  private final InstantSource clock;
+  private final ReentrantLock loading = new ReentrantLock();
+  private volatile @Nullable Keys current;
+  private volatile Instant refreshAt = Instant.MIN;
+
+  /**
+   * Takes the first source that is configured: keys in the environment, web identity, the profile.
+   * Checks it without a request.
+   */
+  Credentials(AwsSettings settings, String region, HttpTransport http, InstantSource clock) {
+    this.clock = clock;
+    if (Keys.inEnvironment(settings)) {
+      current = Keys.fromEnvironment(settings);
+      source = () -> Keys.fromEnvironment(settings);
+    } else if (WebIdentity.isConfigured(settings)) {
+      source = new WebIdentity(settings, region, http, clock)::assumeRole;
+    } else {
+      current = Keys.fromProfile(settings);
+      source = () -> Keys.fromProfile(settings.reread());
+    }
+  }
+
+  Keys get() throws RequestFailure {
+    Keys keys = current;
+    if (keys == null) {
+      return replace(null);
+    }
+    // One request refreshes. The others do not wait for it.
+    if (clock.instant().isBefore(refreshAt) || !loading.tryLock()) {
+      return keys;
+    }
+    try {
+      refreshAt = clock.instant().plus(RETRY_REFRESH);
+      return load();
+    } catch (RequestFailure reportedWhenTheKeysAreRefused) {
+      return keys;
+    } finally {
+      loading.unlock();
+    }
+  }
+
+  /** Loads the keys again, unless another thread has already replaced the refused ones. */
+  Keys replace(@Nullable Keys refused) throws RequestFailure {
+    loading.lock();
+    try {
+      Keys keys = current;
+      return keys == null || keys.equals(refused) ? load() : keys;
+    } finally {
+      loading.unlock();
+    }
+  }
+
+  private Keys load() throws RequestFailure {
+    try {
+      Keys keys = source.load();
+      current = keys;
+      refreshAt = clock.instant().plus(keys.refreshAfter());
+      return keys;
+    } catch (IllegalArgumentException e) {
+      throw RequestFailure.refused(String.valueOf(e.getMessage()));
+    }
+  }
+}

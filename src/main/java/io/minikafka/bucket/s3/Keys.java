@@ -1,0 +1,101 @@
+package io.minikafka.bucket.s3;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.identity.spi.AwsCredentialsIdentity;
+import software.amazon.awssdk.identity.spi.AwsSessionCredentialsIdentity;
+
+/**
+ * One set of credentials.
+ *
+ * @param origin names the settings that they came from, for errors
+ * @param refreshAfter how long to use them before asking their source again
+ */
+record Keys(
+    String id, String secret, @Nullable String token, String origin, Duration refreshAfter) {
+  private static final String ID = "AWS_ACCESS_KEY_ID";
+  private static final String SECRET = "AWS_SECRET_ACCESS_KEY";
+  private static final String TOKEN = "AWS_SESSION_TOKEN";
+  private static final Duration REREAD_FILES = Duration.ofSeconds(10);
+
+  Keys {
+    // The HTTP client would reject other characters with a message that quotes the header.
+    if (!(id + secret + token).matches("[!-~]+")) {
+      throw new IllegalArgumentException(
+          "a key from %s contains a space, a line break or a character outside ASCII"
+              .formatted(origin));
+    }
+  }
+
+  static boolean inEnvironment(AwsSettings settings) {
+    return secret(settings, ID).isPresent() || secret(settings, SECRET).isPresent();
+  }
+
+  /** Each variable holds its value, or with the suffix {@code _FILE} names a file that does. */
+  static Keys fromEnvironment(AwsSettings settings) {
+    return new Keys(
+        secret(settings, ID).orElseThrow(() -> unset(ID, SECRET)),
+        secret(settings, SECRET).orElseThrow(() -> unset(SECRET, ID)),
+        secret(settings, TOKEN).orElse(null),
+        ID + " and " + SECRET,
+        REREAD_FILES);
+  }
+
+  static Keys fromProfile(AwsSettings settings) {
+    Optional<String> id = settings.property("aws_access_key_id");
+    Optional<String> secret = settings.property("aws_secret_access_key");
+    if (id.isEmpty() || secret.isEmpty()) {
+      throw new IllegalArgumentException(
+          "no keys for the bucket: set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or"
+              + " AWS_ROLE_ARN and AWS_WEB_IDENTITY_TOKEN_FILE, or put keys in the profile '"
+              + settings.profileName()
+              + "' of the credentials file; instance roles, container roles and SSO are not supported");
+    }
+    return new Keys(
+        id.get(),
+        secret.get(),
+        settings.property("aws_session_token").orElse(null),
+        "the AWS profile '" + settings.profileName() + "'",
+        REREAD_FILES);
+  }
+
+  AwsCredentialsIdentity identity() {
+    return token == null
+        ? AwsCredentialsIdentity.create(id, secret)
+        : AwsSessionCredentialsIdentity.create(id, secret, token);
+  }
+
+  /** Also hides the ID, which is the secret if the two were swapped. */
+  String redact(String text) {
+    String withoutToken = token == null ? text : text.replace(token, "***");
+    return withoutToken.replace(secret, "***").replace(id, "***");
+  }
+
+  @Override
+  public String toString() {
+    return "keys from " + origin;
+  }
+
+  private static Optional<String> secret(AwsSettings settings, String variable) {
+    String fileVariable = variable + "_FILE";
+    Optional<Path> file = settings.file(fileVariable);
+    if (file.isEmpty()) {
+      return settings.variable(variable);
+    }
+    if (settings.variable(variable).isPresent()) {
+      throw new IllegalArgumentException(
+          "set only one of %s and %s".formatted(variable, fileVariable));
+    }
+    String value = AwsSettings.read(fileVariable, file.get()).strip();
+    if (value.isEmpty()) {
+      throw new IllegalArgumentException("%s: %s is empty".formatted(fileVariable, file.get()));
+    }
+    return Optional.of(value);
+  }
+
+  private static IllegalArgumentException unset(String missing, String present) {
+    return new IllegalArgumentException("%s is set, but %s is not".formatted(present, missing));
+  }
+}

@@ -1,0 +1,42 @@
+package io.minikafka.bucket.s3;
+
+import io.minikafka.bucket.BucketException.Kind;
+
+/** One attempt failed. It is not an IOException, so it cannot be mistaken for a sink's failure. */
+final class RequestFailure extends Exception {
+  private static final long serialVersionUID = 1;
+
+  /** When another attempt may succeed. */
+  enum Retry {
+    NEVER,
+    SOON,
+    /** The server asked for fewer requests. */
+    LATER,
+    WITH_NEW_KEYS
+  }
+
+  final Kind kind;
+  final Retry retry;
+
+  RequestFailure(Kind kind, Retry retry, String message) {
+    super(message, null, false, false);
+    this.kind = kind;
+    this.retry = retry;
+  }
+
+  static RequestFailure unavailable(String message) {
+    return new RequestFailure(Kind.UNAVAILABLE, Retry.SOON, message);
+  }
+
+  static RequestFailure throttled(String message) {
+    return new RequestFailure(Kind.UNAVAILABLE, Retry.LATER, message);
+  }
+
+  static RequestFailure aborted(String message) {
+    return new RequestFailure(Kind.UNAVAILABLE, Retry.NEVER, message);
+  }
+
+  static RequestFailure refused(String message) {
+    return new RequestFailure(Kind.REFUSED, Retry.NEVER, message);
+  }
+}

@@ -1,0 +1,51 @@
+package io.minikafka.bucket.s3;
+
+import io.minikafka.text.Printable;
+import java.net.URI;
+import java.util.Optional;
+
+/**
+ * Where a bucket's requests go.
+ *
+ * @param base the bucket's URL, without a trailing slash
+ */
+record S3Endpoint(URI base, String region) {
+  private static final String STYLE = "AWS_S3_ADDRESSING_STYLE";
+
+  /**
+   * AWS gets the bucket in the host name. A name with a dot would not match its certificate, so it
+   * goes in the path. So does the bucket of any other server, as few have wildcard DNS.
+   */
+  static S3Endpoint of(String bucket, AwsSettings settings) {
+    Optional<URI> configured = settings.endpoint("S3");
+    if (configured.isEmpty() && settings.region().isEmpty()) {
+      throw new IllegalArgumentException(
+          "set AWS_REGION to the bucket's region, or AWS_ENDPOINT_URL for a server other than AWS");
+    }
+    String region = settings.region().orElse("us-east-1");
+    URI server =
+        configured.orElseGet(() -> URI.create("https://" + AwsSettings.awsHost("s3", region)));
+    String style =
+        settings.variable(STYLE).or(() -> settings.property("s3.addressing_style")).orElse("auto");
+    boolean virtual =
+        switch (style) {
+          case "auto" -> configured.isEmpty() && bucket.matches("[a-z0-9][a-z0-9-]{1,61}[a-z0-9]");
+          case "path" -> false;
+          case "virtual" -> true;
+          default ->
+              throw new IllegalArgumentException(
+                  "%s must be auto, path or virtual, not '%s'"
+                      .formatted(STYLE, Printable.of(style)));
+        };
+    URI base =
+        URI.create(
+            virtual
+                ? server.toString().replace("://", "://" + bucket + ".")
+                : server + "/" + bucket);
+    if (base.getHost() == null) {
+      throw new IllegalArgumentException(
+          "%s is not a host name; check AWS_REGION and %s".formatted(base.getAuthority(), STYLE));
+    }
+    return new S3Endpoint(base, region);
+  }
+}

@@ -1,0 +1,122 @@
+package io.minikafka.bucket.s3;
+
+import io.minikafka.bucket.BucketException.Kind;
+import io.minikafka.bucket.RequestCounters.Operation;
+import io.minikafka.bucket.s3.RequestFailure.Retry;
+import java.net.http.HttpHeaders;
+import java.net.http.HttpResponse.ResponseInfo;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeParseException;
+import java.util.Set;
+
+/** Turns an error response into its retry rule and a message that names the setting to check. */
+record S3Errors(String bucket, S3Endpoint endpoint, InstantSource clock) {
+  /** Transient although their status is 4xx. The digest and body errors mean loss in transit. */
+  private static final Set<String> TRANSIENT =
+      Set.of("RequestTimeout", "OperationAborted", "BadDigest", "IncompleteBody");
+
+  private static final Duration MAX_SKEW = Duration.ofMinutes(15);
+  private static final int MAX_MESSAGE_CHARS = 200;
+
+  /** Takes only the code and message: other elements can repeat the session token. */
+  RequestFailure of(Operation operation, ResponseInfo response, Xml body, Keys keys) {
+    int status = response.statusCode();
+    String code = body.text("Error/Code");
+    String message = keys.redact(body.text("Error/Message"));
+    String reported = describe(status, code, message);
+    if (status == 404 && code.equals("NoSuchKey") && operation != Operation.PUT) {
+      return new RequestFailure(Kind.MISSING, Retry.NEVER, "no such object");
+    }
+    if (status == 429 || code.equals("SlowDown")) {
+      return RequestFailure.throttled("the server throttles requests (" + reported + ")");
+    }
+    if ((status >= 500 && status != 501) || status == 408 || TRANSIENT.contains(code)) {
+      return RequestFailure.unavailable("the server failed (" + reported + ")");
+    }
+    String region =
+        response.headers().firstValue("x-amz-bucket-region").orElse(body.text("Error/Region"));
+    String advice =
+        !region.isEmpty() && !region.equals(endpoint.region()) && status != 403
+            ? "the region is %s, but AWS_REGION is %s".formatted(region, endpoint.region())
+            : advice(operation, status, code, message, keys);
+    return new RequestFailure(
+        Kind.REFUSED,
+        status == 400 || status == 401 || status == 403 ? Retry.WITH_NEW_KEYS : Retry.NEVER,
+        "%s (%s)%s".formatted(advice, reported, skew(response.headers())));
+  }
+
+  /** For a successful status from something else, such as the server's web console. */
+  RequestFailure notS3() {
+    return RequestFailure.refused(notS3Advice());
+  }
+
+  static String describe(int status, String code, String message) {
+    String text =
+        ("HTTP " + status + " " + code).strip() + (message.isEmpty() ? "" : ": " + message);
+    return text.length() > MAX_MESSAGE_CHARS ? text.substring(0, MAX_MESSAGE_CHARS) + "..." : text;
+  }
+
+  private String advice(Operation operation, int status, String code, String message, Keys keys) {
+    // Garage reports these three with general codes.
+    String cause =
+        message.contains("No such key")
+            ? "InvalidAccessKeyId"
+            : message.contains("Invalid signature")
+                ? "SignatureDoesNotMatch"
+                : message.contains("Date is too old") ? "RequestTimeTooSkewed" : code;
+    return switch (cause) {
+      case "NoSuchBucket", "InvalidBucketName" ->
+          "the bucket %s does not exist at %s; create it or correct its name"
+              .formatted(bucket, endpoint.base().getAuthority());
+      case "InvalidAccessKeyId" ->
+          "the server does not know the access key ID; check " + keys.origin();
+      case "SignatureDoesNotMatch" -> "the secret key is wrong; check " + keys.origin();
+      case "ExpiredToken", "InvalidToken", "TokenRefreshRequired" ->
+          "the session token is invalid or has expired; renew the " + keys;
+      case "RequestTimeTooSkewed" -> "this machine's clock is wrong";
+      case "AuthorizationHeaderMalformed",
+          "IllegalLocationConstraintException",
+          "InvalidRegion",
+          "PermanentRedirect",
+          "TemporaryRedirect" ->
+          "the region may not be %s; check AWS_REGION and AWS_ENDPOINT_URL"
+              .formatted(endpoint.region());
+      case "AccessDenied" ->
+          "access is denied; the %s need %s on the bucket".formatted(keys, permission(operation));
+      case "" -> status == 403 ? "access is denied; check " + keys.origin() : notS3Advice();
+      default -> "the server refused the request";
+    };
+  }
+
+  private String notS3Advice() {
+    return endpoint.base() + " did not respond as S3 does; check AWS_ENDPOINT_URL and its port";
+  }
+
+  private static String permission(Operation operation) {
+    return switch (operation) {
+      case PUT -> "s3:PutObject";
+      // Without the second, S3 reports a missing object as denied.
+      case GET -> "s3:GetObject and s3:ListBucket";
+      case LIST -> "s3:ListBucket";
+      case DELETE -> "s3:DeleteObject";
+    };
+  }
+
+  private String skew(HttpHeaders headers) {
+    try {
+      Instant server =
+          DateTimeFormatter.RFC_1123_DATE_TIME.parse(
+              headers.firstValue("Date").orElse(""), Instant::from);
+      Duration ahead = Duration.between(server, clock.instant());
+      return ahead.abs().compareTo(MAX_SKEW) < 0
+          ? ""
+          : "; the clock here is %d minutes %s the server's"
+              .formatted(ahead.abs().toMinutes(), ahead.isNegative() ? "behind" : "ahead of");
+    } catch (DateTimeParseException noDate) {
+      return "";
+    }
+  }
+}

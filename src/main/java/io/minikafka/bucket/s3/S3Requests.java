@@ -1,0 +1,177 @@
+package io.minikafka.bucket.s3;
+
+import io.minikafka.bucket.BucketException;
+import io.minikafka.bucket.BucketException.Kind;
+import io.minikafka.bucket.RequestCounters;
+import io.minikafka.bucket.RequestCounters.Operation;
+import io.minikafka.bucket.s3.HttpTransport.Limits;
+import io.minikafka.text.Printable;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse.ResponseInfo;
+import java.time.Clock;
+import java.util.Map;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.http.SdkHttpMethod;
+import software.amazon.awssdk.http.SdkHttpRequest;
+import software.amazon.awssdk.http.auth.aws.signer.AwsV4HttpSigner;
+
+/** Signs, sends, counts and retries requests to one bucket. Thread-safe. */
+final class S3Requests {
+  private static final int MAX_ATTEMPTS = 4;
+
+  /**
+   * What one call sends.
+   *
+   * @param subject names the object or prefix in errors
+   * @param target the encoded path and query, after the bucket's URL
+   * @param headers called for each attempt
+   * @param bytes how many the call may transfer
+   */
+  record Request(
+      Operation operation,
+      String subject,
+      String target,
+      Supplier<Map<String, String>> headers,
+      @Nullable Upload upload,
+      int bytes) {}
+
+  /** Reads a response with the status 2xx or 416. */
+  interface Reader<T> {
+    T read(ResponseInfo response, HttpExchange body) throws IOException, RequestFailure;
+  }
+
+  private final AwsV4HttpSigner signer = AwsV4HttpSigner.create();
+  private final RequestCounters counters = new RequestCounters();
+  private final S3Endpoint endpoint;
+  private final S3Errors errors;
+  private final Credentials credentials;
+  private final HttpTransport http;
+  private final Clock clock;
+
+  S3Requests(S3Errors errors, Credentials credentials, HttpTransport http, Clock clock) {
+    this.endpoint = errors.endpoint();
+    this.errors = errors;
+    this.credentials = credentials;
+    this.http = http;
+    this.clock = clock;
+  }
+
+  RequestCounters counters() {
+    return counters;
+  }
+
+  <T> T call(Request request, Reader<T> reader) throws IOException {
+    try {
+      return callWithRetries(request, reader);
+    } catch (RequestFailure e) {
+      throw new BucketException(
+          e.kind,
+          Printable.of(
+              "%s %s: %s".formatted(request.operation(), request.subject(), e.getMessage())));
+    }
+  }
+
+  private <T> T callWithRetries(Request request, Reader<T> reader)
+      throws IOException, RequestFailure {
+    Limits limits = http.limits(request.bytes());
+    boolean reloadedKeys = false;
+    for (int attempt = 1; ; attempt++) {
+      Keys keys = null;
+      try {
+        counters.addRequest(request.operation());
+        keys = credentials.get();
+        return attempt(request, reader, keys, limits, attempt > 1);
+      } catch (RequestFailure failure) {
+        if (failure.kind != Kind.MISSING) {
+          counters.addFailure(request.operation());
+        }
+        switch (failure.retry) {
+          case NEVER -> throw failure;
+          case SOON -> backOff(failure, attempt, limits.idleNanos() / 100, limits);
+          case LATER -> backOff(failure, attempt, limits.idleNanos() / 10, limits);
+          case WITH_NEW_KEYS -> {
+            if (reloadedKeys || credentials.replace(keys).equals(keys)) {
+              throw failure;
+            }
+            reloadedKeys = true;
+          }
+        }
+        limits = limits.forRetry();
+      }
+    }
+  }
+
+  /**
+   * Waits a random time up to {@code maxNanos}, or gives the failure to the caller. The maximum
+   * doubles with the idle timeout, from 100 ms, or from 1 s after throttling.
+   */
+  private void backOff(RequestFailure failure, int attempt, long maxNanos, Limits limits)
+      throws RequestFailure {
+    if (attempt >= MAX_ATTEMPTS || maxNanos >= limits.remainingNanos()) {
+      throw failure;
+    }
+    http.pause(ThreadLocalRandom.current().nextLong(maxNanos));
+  }
+
+  private <T> T attempt(Request request, Reader<T> reader, Keys keys, Limits limits, boolean retry)
+      throws IOException, RequestFailure {
+    try (HttpExchange exchange = http.exchange(limits)) {
+      HttpRequest.Builder signed = sign(request, keys);
+      Upload upload = request.upload();
+      signed.method(
+          method(request).name(),
+          upload == null ? BodyPublishers.noBody() : exchange.publisher(upload));
+      // A server that refuses an upload may close the connection before its error can be read.
+      signed.expectContinue(retry && upload != null && upload.length() > 0);
+      ResponseInfo response = exchange.send(signed);
+      int status = response.statusCode();
+      if (status / 100 == 2 || (status == 416 && request.operation() == Operation.GET)) {
+        return reader.read(response, exchange);
+      }
+      throw errors.of(request.operation(), response, Xml.parse(exchange.readAll()), keys);
+    }
+  }
+
+  /** The signature covers an upload through its Content-MD5, which saves a pass with SHA-256. */
+  private HttpRequest.Builder sign(Request request, Keys keys) {
+    URI uri = URI.create(endpoint.base() + request.target());
+    SdkHttpRequest.Builder unsigned = SdkHttpRequest.builder().uri(uri).method(method(request));
+    request.headers().get().forEach(unsigned::putHeader);
+    SdkHttpRequest signed =
+        signer
+            .sign(
+                signing ->
+                    signing
+                        .identity(keys.identity())
+                        .request(unsigned.build())
+                        .putProperty(AwsV4HttpSigner.SERVICE_SIGNING_NAME, "s3")
+                        .putProperty(AwsV4HttpSigner.REGION_NAME, endpoint.region())
+                        .putProperty(AwsV4HttpSigner.SIGNING_CLOCK, clock)
+                        .putProperty(AwsV4HttpSigner.DOUBLE_URL_ENCODE, false)
+                        .putProperty(AwsV4HttpSigner.NORMALIZE_PATH, false)
+                        .putProperty(AwsV4HttpSigner.PAYLOAD_SIGNING_ENABLED, false))
+            .request();
+    HttpRequest.Builder builder = HttpRequest.newBuilder(uri).header("User-Agent", "minikafka");
+    signed.forEachHeader(
+        (name, values) -> {
+          // The client sets it, to the same value.
+          if (!name.equalsIgnoreCase("Host")) {
+            values.forEach(value -> builder.header(name, value));
+          }
+        });
+    return builder;
+  }
+
+  private static SdkHttpMethod method(Request request) {
+    return switch (request.operation()) {
+      case PUT -> SdkHttpMethod.PUT;
+      case GET, LIST -> SdkHttpMethod.GET;
+      case DELETE -> SdkHttpMethod.DELETE;
+    };
+  }
+}

@@ -1,0 +1,42 @@
+package io.minikafka.bucket.s3;
+
+import io.minikafka.bucket.Bucket.Source;
+import java.io.EOFException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.Base64;
+
+/** The body of a PUT, read a block at a time. */
+record Upload(Source source, long position, int length) {
+  private static final int BLOCK_BYTES = 64 << 10;
+
+  /** A new buffer, because the HTTP client does not say when it has finished with one. */
+  ByteBuffer block(int offset) throws IOException {
+    return read(ByteBuffer.allocate(Math.min(BLOCK_BYTES, length - offset)), offset);
+  }
+
+  /** The value of the Content-MD5 header. */
+  String md5() throws IOException {
+    MessageDigest digest;
+    try {
+      digest = MessageDigest.getInstance("MD5");
+    } catch (NoSuchAlgorithmException e) {
+      throw new IOException("this Java has no MD5, which uploads to a bucket need", e);
+    }
+    ByteBuffer block = ByteBuffer.allocate(Math.min(BLOCK_BYTES, length));
+    for (int offset = 0; offset < length; offset += block.limit()) {
+      digest.update(read(block.clear().limit(Math.min(BLOCK_BYTES, length - offset)), offset));
+    }
+    return Base64.getEncoder().encodeToString(digest.digest());
+  }
+
+  private ByteBuffer read(ByteBuffer block, int offset) throws IOException {
+    int wanted = block.remaining();
+    if (source.read(block, position + offset) < wanted) {
+      throw new EOFException("the file to upload ends before position " + (position + length));
+    }
+    return block.flip();
+  }
+}

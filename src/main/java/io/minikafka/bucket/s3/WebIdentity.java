@@ -1,0 +1,120 @@
+package io.minikafka.bucket.s3;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.minikafka.text.BearerToken;
+import java.io.IOException;
+import java.net.URI;
+import java.net.URLEncoder;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.time.OffsetDateTime;
+import java.time.format.DateTimeParseException;
+
+/** Exchanges a Kubernetes service account token for temporary keys, with an unsigned STS call. */
+final class WebIdentity {
+  private static final String TOKEN_FILE = "AWS_WEB_IDENTITY_TOKEN_FILE";
+  private static final String ROLE = "AWS_ROLE_ARN";
+  private static final String RESULT =
+      "AssumeRoleWithWebIdentityResponse/AssumeRoleWithWebIdentityResult/Credentials/";
+
+  private final HttpTransport http;
+  private final InstantSource clock;
+  private final URI endpoint;
+  private final Path tokenFile;
+  private final String role;
+  private final String session;
+
+  WebIdentity(AwsSettings settings, String region, HttpTransport http, InstantSource clock) {
+    this.http = http;
+    this.clock = clock;
+    this.endpoint =
+        settings
+            .endpoint("STS")
+            .orElseGet(() -> URI.create("https://" + AwsSettings.awsHost("sts", region)));
+    this.tokenFile = settings.file(TOKEN_FILE).orElseThrow();
+    this.role =
+        settings
+            .get(ROLE)
+            .orElseThrow(
+                () ->
+                    new IllegalArgumentException(TOKEN_FILE + " is set, but " + ROLE + " is not"));
+    this.session = settings.get("AWS_ROLE_SESSION_NAME").orElse("minikafka");
+    readToken();
+  }
+
+  static boolean isConfigured(AwsSettings settings) {
+    return settings.file(TOKEN_FILE).isPresent();
+  }
+
+  Keys assumeRole() throws RequestFailure {
+    String token = readToken();
+    String form =
+        "Action=AssumeRoleWithWebIdentity&Version=2011-06-15&RoleArn=%s&RoleSessionName=%s&WebIdentityToken=%s"
+            .formatted(encode(role), encode(session), encode(token));
+    HttpRequest.Builder request =
+        HttpRequest.newBuilder(URI.create(endpoint + "/"))
+            .header("Content-Type", "application/x-www-form-urlencoded")
+            .POST(BodyPublishers.ofString(form));
+    try (HttpExchange exchange = http.exchange(http.limits(0))) {
+      int status = exchange.send(request).statusCode();
+      Xml response = Xml.parse(exchange.readAll());
+      if (status != 200) {
+        throw failure(status, response, token);
+      }
+      return keys(response);
+    } catch (IOException e) {
+      throw new AssertionError("only a source or sink throws this", e);
+    }
+  }
+
+  /** The kubelet replaces the token, so it is read for each call. */
+  private String readToken() {
+    try {
+      return BearerToken.read(tokenFile);
+    } catch (IOException e) {
+      throw AwsSettings.unreadable(TOKEN_FILE, e);
+    }
+  }
+
+  private Keys keys(Xml response) throws RequestFailure {
+    Duration lifetime;
+    try {
+      lifetime =
+          Duration.between(
+              clock.instant(), OffsetDateTime.parse(response.text(RESULT + "Expiration")));
+    } catch (DateTimeParseException e) {
+      throw RequestFailure.refused(
+          endpoint + " did not respond as STS does; check AWS_ENDPOINT_URL_STS");
+    }
+    // The second half of their lifetime is left to outlast an STS outage.
+    return new Keys(
+        response.text(RESULT + "AccessKeyId"),
+        response.text(RESULT + "SecretAccessKey"),
+        response.text(RESULT + "SessionToken"),
+        "the role " + role,
+        Duration.ofSeconds(Math.max(10, lifetime.toSeconds() / 2)));
+  }
+
+  private RequestFailure failure(int status, Xml response, String token) {
+    String code = response.text("ErrorResponse/Error/Code");
+    String message = response.text("ErrorResponse/Error/Message").replace(token, "***");
+    String problem =
+        "STS at %s gave no keys for %s (%s)"
+            .formatted(endpoint, role, S3Errors.describe(status, code, message));
+    if (status == 429 || code.equals("Throttling")) {
+      return RequestFailure.throttled(problem);
+    }
+    return status >= 500 || code.equals("IDPCommunicationError")
+        ? RequestFailure.unavailable(problem)
+        : RequestFailure.refused(
+            "%s; check %s, the role's trust policy and %s".formatted(problem, ROLE, TOKEN_FILE));
+  }
+
+  private static String encode(String value) {
+    return URLEncoder.encode(value, UTF_8);
+  }
+}

@@ -1,0 +1,135 @@
+package io.minikafka.bucket;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** A loopback TCP proxy before an {@link S3Server} that delays, stops or stalls its requests. */
+public final class BucketProxy implements AutoCloseable {
+  private enum State {
+    FORWARDING,
+    STOPPED,
+    STALLED
+  }
+
+  private final ServerSocket listener = new ServerSocket(0, 128, InetAddress.getLoopbackAddress());
+  private final int serverPort;
+  private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
+  private final AtomicLong requests = new AtomicLong();
+  private final AtomicLong responseBytes = new AtomicLong();
+  private volatile State state = State.FORWARDING;
+  private volatile Duration delay = Duration.ZERO;
+
+  public BucketProxy(S3Server server) throws IOException {
+    serverPort = server.port();
+    Thread.ofPlatform().daemon().name("bucket-proxy").start(this::accept);
+  }
+
+  /** The variables that send a client through this proxy. */
+  public Map<String, String> environment() {
+    return S3Server.environment(listener.getLocalPort());
+  }
+
+  /** Holds back the start of each request. */
+  public void delay(Duration perRequest) {
+    delay = perRequest;
+  }
+
+  /** Closes every connection, now and as it arrives, as when the server's process has ended. */
+  public void stop() {
+    state = State.STOPPED;
+    sockets.forEach(this::disconnect);
+  }
+
+  /** Keeps connections open and holds their bytes until {@link #resume}, as a frozen server. */
+  public void stall() {
+    state = State.STALLED;
+  }
+
+  /** Ends a stop, a stall and a delay. */
+  public void resume() {
+    delay = Duration.ZERO;
+    state = State.FORWARDING;
+  }
+
+  public long requests() {
+    return requests.get();
+  }
+
+  public long responseBytes() {
+    return responseBytes.get();
+  }
+
+  @Override
+  public void close() throws IOException {
+    listener.close();
+    stop();
+  }
+
+  private void accept() {
+    while (!listener.isClosed()) {
+      try {
+        connect(listener.accept());
+      } catch (IOException closed) {
+        // The loop's condition decides.
+      }
+    }
+  }
+
+  private void connect(Socket client) throws IOException {
+    Socket server = new Socket(InetAddress.getLoopbackAddress(), serverPort);
+    // HTTP/1.1 alternates, so the first bytes after a response start a request.
+    AtomicBoolean responded = new AtomicBoolean(true);
+    for (Socket from : Set.of(client, server)) {
+      sockets.add(from);
+      Socket to = from.equals(client) ? server : client;
+      Thread.ofPlatform().daemon().start(() -> forward(from, to, from.equals(client), responded));
+    }
+  }
+
+  private void forward(Socket from, Socket to, boolean isRequest, AtomicBoolean responded) {
+    byte[] block = new byte[256 << 10];
+    try {
+      to.setTcpNoDelay(true);
+      InputStream in = from.getInputStream();
+      for (int count = in.read(block); count >= 0; count = in.read(block)) {
+        if (!isRequest) {
+          responded.set(true);
+          responseBytes.addAndGet(count);
+        } else if (responded.getAndSet(false)) {
+          requests.incrementAndGet();
+          Thread.sleep(delay);
+        }
+        while (state == State.STALLED) {
+          Thread.sleep(20);
+        }
+        if (state == State.STOPPED) {
+          return;
+        }
+        to.getOutputStream().write(block, 0, count);
+      }
+    } catch (IOException | InterruptedException ended) {
+      // Either side may close at any time.
+    } finally {
+      disconnect(from);
+      disconnect(to);
+    }
+  }
+
+  private void disconnect(Socket socket) {
+    sockets.remove(socket);
+    try {
+      socket.close();
+    } catch (IOException alreadyBroken) {
+      // It is closed either way.
+    }
+  }
+}
