@@ -1,5 +1,6 @@
 package io.minikafka.app;
 
+import com.sun.management.ThreadMXBean;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.minikafka.app.kafkaenv.KafkaEnv;
 import io.minikafka.app.listener.AdvertisedAddress;
@@ -18,6 +19,7 @@ import io.minikafka.broker.BrokerFacts.ChangedSetting;
 import io.minikafka.broker.BrokerFacts.Recovery;
 import io.minikafka.broker.BrokerHistory;
 import io.minikafka.broker.ControlPlane;
+import io.minikafka.broker.DiskUse;
 import io.minikafka.broker.HttpUse;
 import io.minikafka.broker.api.BrokerIdentity;
 import io.minikafka.broker.api.GroupClients;
@@ -50,6 +52,7 @@ import io.minikafka.frontend.kafka.KafkaProtocol;
 import io.minikafka.frontend.nativeprotocol.NativeProtocol;
 import io.minikafka.frontend.nativeprotocol.RequestDispatcher;
 import io.minikafka.group.Groups;
+import io.minikafka.log.DirectoryStats;
 import io.minikafka.log.LogDirectory;
 import io.minikafka.monitoring.BrokerObserver;
 import io.minikafka.monitoring.EngineGauges;
@@ -75,6 +78,7 @@ import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.lang.management.RuntimeMXBean;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Instant;
@@ -82,6 +86,7 @@ import java.time.InstantSource;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -149,17 +154,7 @@ final class Assembly {
       MeterRegistry registry,
       List<ChangedSetting> changedSettings,
       Optional<Supplier<SSLEngine>> tls,
-      KafkaEnv kafkaEnv) {
-    Around(
-        String version,
-        Vertx vertx,
-        Disk disk,
-        MeterRegistry registry,
-        List<ChangedSetting> changedSettings,
-        Optional<Supplier<SSLEngine>> tls) {
-      this(version, vertx, disk, registry, changedSettings, tls, KafkaEnv.NONE);
-    }
-  }
+      KafkaEnv kafkaEnv) {}
 
   Assembly(BrokerSettings settings, Around around) {
     this.settings = settings;
@@ -325,29 +320,50 @@ final class Assembly {
         directory().toString(),
         () -> logs.directoryStats().unflushedBytes(),
         () -> logs.directoryStats().journalBytes(),
-        this::usableBytes,
-        this::capacityBytes,
+        () -> orNaN(space(disk::usableBytes)),
+        () -> orNaN(space(disk::totalBytes)),
         () -> logs.directoryStats().pinnedBytes(),
         parkedFetches::count,
         memory::usedBytes,
         observers.tally()::seconds,
-        Allocation::bytes);
+        Assembly::allocatedBytes);
   }
 
-  private double usableBytes() {
+  /** Includes threads that have ended. NaN if the JVM does not count allocations. */
+  private static double allocatedBytes() {
+    long bytes =
+        ManagementFactory.getThreadMXBean() instanceof ThreadMXBean threads
+            ? threads.getTotalThreadAllocatedBytes()
+            : -1;
+    return bytes < 0 ? Double.NaN : bytes;
+  }
+
+  /** The volume is the local one, also in a cluster. */
+  private DiskUse diskUse(DirectoryStats stats) {
+    return new DiskUse(
+        directory().toString(),
+        stats.bytes(),
+        stats.unflushedBytes(),
+        settings.storage().unflushedBytes(),
+        stats.pinnedBytes(),
+        space(data -> Files.getFileStore(data).getTotalSpace()),
+        space(around.disk::usableBytes));
+  }
+
+  private interface SpaceQuery {
+    long bytes(Path directory) throws IOException;
+  }
+
+  private OptionalLong space(SpaceQuery query) {
     try {
-      return disk.usableBytes(directory());
+      return OptionalLong.of(query.bytes(directory()));
     } catch (IOException e) {
-      return Double.NaN;
+      return OptionalLong.empty();
     }
   }
 
-  private double capacityBytes() {
-    try {
-      return (double) disk.totalBytes(directory());
-    } catch (IOException e) {
-      return Double.NaN;
-    }
+  private static double orNaN(OptionalLong bytes) {
+    return bytes.isPresent() ? (double) bytes.getAsLong() : Double.NaN;
   }
 
   void startScrubber(Topics topics, LogDirectory logs, StopSignal stopping) {
@@ -622,7 +638,7 @@ final class Assembly {
         coordinator,
         server.openConnections(),
         new BrokerAdministration.Surroundings(
-            new DiskLook(logs, directory(), settings.storage().unflushedBytes()),
+            () -> diskUse(logs.directoryStats()),
             this::httpUse,
             history,
             readings::certificateExpiry,

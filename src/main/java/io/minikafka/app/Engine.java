@@ -34,6 +34,7 @@ import java.lang.System.Logger.Level;
 import java.net.BindException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
@@ -158,8 +159,8 @@ final class Engine {
   private boolean recover(Topics made) {
     long began = System.nanoTime();
     try {
-      made.start().get();
-    } catch (ExecutionException e) {
+      made.start().join();
+    } catch (CompletionException e) {
       if (phase != Phase.RECOVERING) {
         LOG.log(Level.INFO, () -> "recovery was stopped: " + e.getCause());
         return false;
@@ -167,8 +168,6 @@ final class Engine {
       throw e.getCause() instanceof IOException cause
           ? new StartRefused(String.valueOf(cause.getMessage()), cause)
           : new IllegalStateException("recovery failed", e);
-    } catch (InterruptedException e) {
-      throw interrupted(e);
     }
     recovery = Optional.of(assembly.recovered(made.topics(), System.nanoTime() - began));
     return true;
@@ -202,14 +201,12 @@ final class Engine {
       return false;
     }
     try {
-      madeCoordinator.start().get();
+      madeCoordinator.start().join();
       if (madeCoordinator.hasServed()) {
         clearRestoredFlag(logs.orElseThrow());
       }
-    } catch (ExecutionException e) {
+    } catch (CompletionException e) {
       throw new IllegalStateException("loading groups failed", e);
-    } catch (InterruptedException e) {
-      throw interrupted(e);
     }
     return phase == Phase.RECOVERING;
   }
@@ -255,13 +252,11 @@ final class Engine {
         assembly.makeServer(
             logs.orElseThrow(), made, madeAdministration, madeCoordinator, () -> port);
     try {
-      port = madeServer.start().get();
-    } catch (ExecutionException e) {
+      port = madeServer.start().join();
+    } catch (CompletionException e) {
       throw e.getCause() instanceof Listener.BindFailure failed
           ? portRefused(listeners().named(failed.listener()), failed)
           : new IllegalStateException("opening the data port failed", e);
-    } catch (InterruptedException e) {
-      throw interrupted(e);
     }
     server = Optional.of(madeServer);
     assembly.startScrubber(made, logs.orElseThrow(), stopping);

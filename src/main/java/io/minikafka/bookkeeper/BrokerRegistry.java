@@ -32,8 +32,6 @@ import org.apache.zookeeper.data.Stat;
  * failovers}. Blocks; any thread, but only one may publish.
  */
 public final class BrokerRegistry {
-  private static final String CLUSTERS_PATH = "/minikafka";
-
   private final ZooKeeper zk;
   private final Znodes znodes;
   private final String shardPath;
@@ -119,8 +117,9 @@ public final class BrokerRegistry {
   public List<String> otherClusterIds() throws IOException {
     try {
       List<String> ids = new ArrayList<>();
-      for (String id : znodes.children(CLUSTERS_PATH)) {
-        if (!shardOf(id).equals(shardPath) && hasRoot(shardOf(id))) {
+      for (String id : znodes.children(StorageOptions.CLUSTERS_PATH)) {
+        String shard = StorageOptions.shardPath(id);
+        if (!shard.equals(shardPath) && hasRoot(shard)) {
           ids.add(id);
         }
       }
@@ -131,12 +130,8 @@ public final class BrokerRegistry {
     }
   }
 
-  private static String shardOf(String clusterId) {
-    return CLUSTERS_PATH + "/" + clusterId + "/0";
-  }
-
   public List<BrokerStatus> brokersOf(String clusterId) throws IOException {
-    return new BrokerRegistry(zk, shardOf(clusterId)).brokers();
+    return new BrokerRegistry(zk, StorageOptions.shardPath(clusterId)).brokers();
   }
 
   /** Refuses a version of a format that a registered broker cannot read. */

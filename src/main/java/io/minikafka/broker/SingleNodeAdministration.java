@@ -44,13 +44,8 @@ public record SingleNodeAdministration(BrokerAdministration broker)
   @Override
   public CompletableFuture<Result<ClusterDeletion>> delete(
       Caller caller, String clusterId, boolean validateOnly) {
-    return describe()
-        .thenApply(
-            found ->
-                found.flatMap(
-                    _ ->
-                        Result.refused(
-                            BrokerError.NOT_POSSIBLE,
-                            "this broker is a single node and has no storage nodes")));
+    return CompletableFuture.completedFuture(
+        Result.refused(
+            BrokerError.NOT_POSSIBLE, "this broker is a single node and has no storage nodes"));
   }
 }

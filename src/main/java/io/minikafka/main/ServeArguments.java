@@ -2,8 +2,8 @@ package io.minikafka.main;
 
 import io.minikafka.app.NearbyData;
 import io.minikafka.app.kafkaenv.KafkaEnv;
+import io.minikafka.app.listener.DataPorts;
 import io.minikafka.app.listener.HttpAddress;
-import io.minikafka.app.listener.ListenAddress;
 import io.minikafka.app.process.Descriptors;
 import io.minikafka.app.process.DirectoryKind;
 import io.minikafka.app.process.FatalExit;
@@ -147,7 +147,7 @@ record ServeArguments(
     return Descriptors.error(settings)
         .or(() -> DirectoryKind.error(settings.dataDir(), settings.cluster().peers().isPresent()))
         .or(() -> KafkaEnv.installed().dataError(settings.dataDir()))
-        .or(() -> ListenAddress.error(settings))
+        .or(() -> DataPorts.hostError(settings))
         .or(() -> http.flatMap(address -> address.error(settings.dataDir())));
   }
 

@@ -2,6 +2,7 @@ package io.minikafka.app;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.minikafka.Caller;
+import io.minikafka.app.kafkaenv.KafkaEnv;
 import io.minikafka.app.settings.BrokerSettings;
 import io.minikafka.result.Result;
 import io.vertx.core.Vertx;
@@ -47,7 +48,8 @@ public final class EngineBench implements AutoCloseable {
     Engine engine =
         new Engine(
             settings,
-            new Assembly.Around("test", vertx, disk, registry, List.of(), Optional.empty()),
+            new Assembly.Around(
+                "test", vertx, disk, registry, List.of(), Optional.empty(), KafkaEnv.NONE),
             fatal::add);
     engines.add(engine);
     return engine;

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.minikafka.FreePorts;
 import io.minikafka.app.cluster.TakeoverCheck;
+import io.minikafka.app.kafkaenv.KafkaEnv;
 import io.minikafka.app.process.NodeThreads;
 import io.minikafka.cluster.LedgerReplica;
 import io.minikafka.cluster.Replica;
@@ -114,7 +115,13 @@ class EngineFailoverTest {
                   "listeners",
                   "INNER://:" + innerPort),
               new Assembly.Around(
-                  "test", vertx, disk, new SimpleMeterRegistry(), List.of(), Optional.empty()),
+                  "test",
+                  vertx,
+                  disk,
+                  new SimpleMeterRegistry(),
+                  List.of(),
+                  Optional.empty(),
+                  KafkaEnv.NONE),
               fatal::add);
       assertTrue(engine.start(() -> Optional.of(disk), () -> true, formats));
       return this;

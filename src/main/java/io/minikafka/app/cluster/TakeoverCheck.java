@@ -55,8 +55,9 @@ public final class TakeoverCheck {
                   error.get(), Printable.of(self.shared().describeDifferences(stored.get()))));
     }
     List<BrokerStatus> others = others();
-    if (others.isEmpty() && registry.elected().isEmpty()) {
-      error = portError(others);
+    Optional<String> elected = registry.elected();
+    if (others.isEmpty() && elected.isEmpty()) {
+      error = portError(others, elected);
     }
     if (error.isPresent()) {
       throw new StartRefused(error.get());
@@ -76,7 +77,7 @@ public final class TakeoverCheck {
     Optional<String> format = formatError(replica);
     Optional<String> settings = registry.settings().read().flatMap(self.shared()::conflictWith);
     Optional<String> address = addressError();
-    Optional<String> port = portError(others);
+    Optional<String> port = portError(others, registry.elected());
     return format
         .or(() -> settings)
         .or(() -> address)
@@ -136,10 +137,10 @@ public final class TakeoverCheck {
     return Optional.empty();
   }
 
-  private Optional<String> portError(List<BrokerStatus> others) throws IOException {
+  private Optional<String> portError(List<BrokerStatus> others, Optional<String> elected) {
     for (ListenerConfig listener : self.listeners()) {
       Optional<BindException> error = DataPorts.tryBind(listener);
-      if (error.isPresent() && !isLeadersPort(listener, others)) {
+      if (error.isPresent() && !isLeadersPort(listener, others, elected)) {
         return Optional.of(DataPorts.error(listener, error.get()));
       }
     }
@@ -147,9 +148,9 @@ public final class TakeoverCheck {
   }
 
   /** Brokers on one machine may share a data port, which the leader frees when it ends. */
-  private boolean isLeadersPort(ListenerConfig listener, List<BrokerStatus> others)
-      throws IOException {
-    Optional<String> leader = registry.elected().filter(address -> !address.equals(adminAddress));
+  private boolean isLeadersPort(
+      ListenerConfig listener, List<BrokerStatus> others, Optional<String> elected) {
+    Optional<String> leader = elected.filter(address -> !address.equals(adminAddress));
     if (leader.isEmpty()
         || !isLocal(leader.get().replaceFirst(":\\d+$", ""))
         || !isLocal(listener.bind().host())) {

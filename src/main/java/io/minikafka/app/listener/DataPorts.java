@@ -1,11 +1,14 @@
 package io.minikafka.app.listener;
 
+import io.minikafka.app.settings.BrokerSettings;
 import io.minikafka.app.settings.ListenerConfig;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.net.BindException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.UnknownHostException;
 import java.util.Optional;
 
 /** Finds out whether a data port could be opened, and explains why not. */
@@ -13,6 +16,24 @@ public final class DataPorts {
   private static final System.Logger LOG = System.getLogger(DataPorts.class.getName());
 
   private DataPorts() {}
+
+  /** Resolves the listeners' hosts, because a failed bind would not name a wrong one. Blocks. */
+  public static Optional<String> hostError(BrokerSettings settings) {
+    for (ListenerConfig listener : ListenerConfig.all(settings)) {
+      try {
+        InetAddress.getByName(listener.bind().host());
+      } catch (UnknownHostException e) {
+        boolean unnamed =
+            listener.isDefault() && settings.listenerName().equals(ListenerConfig.DEFAULT_NAME);
+        return Optional.of(
+            "%s is \"%s\", which is not an address or a resolvable host name"
+                .formatted(
+                    unnamed ? "minikafka.host" : "the host of the listener " + listener.name(),
+                    listener.bind().host()));
+      }
+    }
+    return Optional.empty();
+  }
 
   /** Binds without listening, which does not keep another broker from opening the port. */
   public static Optional<BindException> tryBind(ListenerConfig listener) {

@@ -319,6 +319,9 @@ class EveryServiceTest extends TopicServiceBench {
             found.add(method.getFullName());
             assertEquals("internal error; see the broker's log", refusal.message());
             assertEquals("INTERNAL_ERROR", refusal.reason());
+          } else if (method.getFullName().endsWith("ClusterService.Delete")) {
+            // A single node refuses it without asking the broker.
+            assertEquals("NOT_POSSIBLE", refusal.reason());
           } else {
             // It was refused before anything could go wrong.
             assertEquals(Status.Code.INVALID_ARGUMENT, refusal.code(), refusal::message);
