@@ -25,6 +25,13 @@ public final class NonBlockingReader {
     return ScopedValue.where(CURRENT, Optional.of(new Scope(this, onDownload))).call(read);
   }
 
+  /** Like {@link #read}, but starts no download. */
+  public static <T> T cachedOnly(Read<T> read) throws IOException {
+    NonBlockingReader reader = new NonBlockingReader();
+    reader.close();
+    return reader.read(() -> {}, read);
+  }
+
   /** For stores: empty if this thread may wait for the bucket. */
   public static Optional<Scope> current() {
     return CURRENT.orElse(Optional.empty());

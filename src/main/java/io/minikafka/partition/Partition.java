@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -47,6 +48,8 @@ public final class Partition {
   private final PartitionTransactions transactions;
   private final Runnable wakeReaders;
 
+  private final AtomicInteger downloads = new AtomicInteger();
+
   private volatile PartitionSettings settings;
 
   /** Set once: why appends are refused from now on. */
@@ -65,7 +68,8 @@ public final class Partition {
       InstantSource wallClock, LongSupplier nanoTime, Executor worker, EngineObserver observer) {}
 
   /**
-   * @param onVisible called with this partition when its high watermark or last stable offset rose
+   * @param onVisible called with this partition when its high watermark or last stable offset rose,
+   *     or a download for one of its readers ended
    */
   public Partition(
       PartitionId id,
@@ -290,6 +294,25 @@ public final class Partition {
     return isPastVisible(limit, offset)
         ? Optional.of(new CommittedRead(above(limit, offset)))
         : CommittedRead.from(store, offset, maxBytes, atLeastOne, limit, mayBlock);
+  }
+
+  /**
+   * Runs reads of this partition without waiting for the bucket. After a {@link
+   * DownloadPendingException}, {@link #downloads} changes and the partition's readers are woken.
+   */
+  public <T> T readFor(NonBlockingReader reader, NonBlockingReader.Read<T> read)
+      throws IOException {
+    return reader.read(this::onDownload, read);
+  }
+
+  private void onDownload() {
+    downloads.incrementAndGet();
+    wakeReaders.run();
+  }
+
+  /** Counts the downloads that have ended, also by failure. It wraps around. */
+  public int downloads() {
+    return downloads.get();
   }
 
   private boolean isPastVisible(long limit, long offset) {

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.Executor;
 
 /**
  * All stores of one broker, and the small values kept beside them. Safe from any thread; everything
@@ -46,6 +47,14 @@ public interface PartitionStores extends Closeable {
    */
   default Backup backup(Map<UUID, String> topics) throws IOException {
     throw new IOException("this storage does not support backups");
+  }
+
+  /**
+   * Runs reads that may wait for the bucket, so that an outage takes no thread from appends and
+   * fetches. Empty without a bucket.
+   */
+  default Optional<Executor> coldReader() {
+    return Optional.empty();
   }
 
   /** Topics of which there is, or was lately, anything here; whether they exist is not known. */

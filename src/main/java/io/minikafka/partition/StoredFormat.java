@@ -7,7 +7,7 @@ public enum StoredFormat {
   /** See {@link FormatVersion}. */
   DIRECTORY(FormatVersion.LATEST),
   /** The topic catalog. */
-  CATALOG(3),
+  CATALOG(4),
   /** A cluster's root record and ledgers. */
   LEDGERS(1);
 

@@ -30,6 +30,8 @@ public enum BrokerError {
   STORAGE_FAILED,
   /** The request needs the offsets of a partition that cannot be read. */
   PARTITION_OFFLINE,
+  /** The records are in the bucket, which cannot be read at present. */
+  BUCKET_UNAVAILABLE,
 
   // Rejected batches.
   CORRUPT_MESSAGE,

@@ -28,7 +28,8 @@ import java.util.stream.Stream;
  *
  * <pre>
  *  0  u32 magic     "MKT1"
- *  4  u16 version   1; 2 with dynamic defaults; 3 with settings that version 2 rejects
+ *  4  u16 version   1; 2 with dynamic defaults; 3 and 4 with settings that earlier
+ *                   versions reject
  *  6  u16 flags     0
  *  8  u32 crc32c    of all that follows
  * 12  list(str name, id, u32 partitions, list(str key, str value))   topics
@@ -38,7 +39,12 @@ import java.util.stream.Stream;
  *
  * <p>Stateless; any thread.
  */
-final class CatalogFormat {
+public final class CatalogFormat {
+  /** The name of its value in the metadata store. */
+  public static final String NAME = TopicCatalog.VALUE;
+
+  public static final int VERSION_AT = 4;
+
   static final int MAGIC = 'M' | 'K' << 8 | 'T' << 16 | '1' << 24;
   static final int VERSION = StoredFormat.CATALOG.latest();
   private static final int HEADER_BYTES = 12;
@@ -105,14 +111,17 @@ final class CatalogFormat {
   /** The lowest that holds the content, so removing a setting lets older builds start again. */
   static int version(CatalogContent content) {
     DynamicDefaults defaults = content.defaults();
-    boolean fitsVersion2 =
+    List<Map.Entry<SettingKey, String>> settings =
         Stream.concat(
                 content.topics().values().stream().map(TopicEntry::own),
                 Stream.of(defaults.cluster(), defaults.node()))
-            .flatMap(settings -> settings.own().entrySet().stream())
-            .allMatch(own -> own.getKey().fitsCatalogVersion2(own.getValue()));
-    if (!fitsVersion2) {
-      return VERSION;
+            .flatMap(some -> some.own().entrySet().stream())
+            .toList();
+    if (!settings.stream().allMatch(own -> own.getKey().fitsCatalogVersion3(own.getValue()))) {
+      return 4;
+    }
+    if (!settings.stream().allMatch(own -> own.getKey().fitsCatalogVersion2(own.getValue()))) {
+      return 3;
     }
     return defaults.isEmpty() ? 1 : 2;
   }

@@ -160,7 +160,8 @@ public enum SettingKey {
       String.valueOf(Long.MAX_VALUE),
       "Any value below the default (2^63-1) raises flush.policy to commit."),
 
-  // The rest are validated and stored so that topic definitions written for Kafka work unchanged.
+  // Most of the rest are only validated and stored, so that topic definitions written for Kafka
+  // work unchanged.
   COMPRESSION_TYPE(
       "compression.type",
       Unit.CHOICE,
@@ -207,7 +208,13 @@ public enum SettingKey {
   PREALLOCATE("preallocate", Unit.CHOICE, 0, 0, "false", "No effect."),
   FILE_DELETE_DELAY_MS("file.delete.delay.ms", Unit.MS, 0, Long.MAX_VALUE, "60000", "No effect."),
   REMOTE_STORAGE_ENABLE(
-      "remote.storage.enable", Unit.CHOICE, 0, 0, "false", "Tiered storage is not supported."),
+      "remote.storage.enable",
+      Unit.CHOICE,
+      0,
+      0,
+      "false",
+      "Whether sealed segments move to the bucket; true requires one. With a bucket, the default is"
+          + " true unless the topic is compacted. Segments that are already there stay readable."),
 
   // The rest need catalog version 3.
   LOCAL_RETENTION_MS(
@@ -215,19 +222,27 @@ public enum SettingKey {
       Unit.MS,
       -2,
       Long.MAX_VALUE,
-      "-2",
-      "No effect: only retention.ms applies."),
+      defaults -> String.valueOf(defaults.store().localRetentionMs()),
+      "How long a sealed segment stays on the local disk before it moves to the bucket. -2: no"
+          + " delay. -1: no limit by time."),
   LOCAL_RETENTION_BYTES(
       "local.retention.bytes",
       Unit.BYTES,
       -2,
       Long.MAX_VALUE,
-      "-2",
-      "No effect: only retention.bytes applies."),
+      defaults -> String.valueOf(defaults.store().localRetentionBytes()),
+      "How many of a partition's newest bytes stay on the local disk instead of moving to the"
+          + " bucket. -2: no delay. -1: no limit by size."),
   REMOTE_COPY_LAG_MS("remote.copy.lag.ms", Unit.MS, -1, Long.MAX_VALUE, "0", "No effect."),
   REMOTE_COPY_LAG_BYTES(
       "remote.copy.lag.bytes", Unit.BYTES, -1, Long.MAX_VALUE, "-1", "No effect."),
-  REMOTE_LOG_COPY_DISABLE("remote.log.copy.disable", Unit.CHOICE, 0, 0, "false", "No effect."),
+  REMOTE_LOG_COPY_DISABLE(
+      "remote.log.copy.disable",
+      Unit.CHOICE,
+      0,
+      0,
+      "false",
+      "If true, no further segments move to the bucket."),
   REMOTE_LOG_DELETE_ON_DISABLE(
       "remote.log.delete.on.disable", Unit.CHOICE, 0, 0, "false", "No effect."),
   COMPRESSION_GZIP_LEVEL("compression.gzip.level", Unit.COUNT, 1, 9, "-1", "No effect."),
@@ -363,11 +378,17 @@ public enum SettingKey {
   /** Whether a build that knows only catalog versions 1 and 2 accepts this stored value. */
   boolean fitsCatalogVersion2(String value) {
     return compareTo(REMOTE_STORAGE_ENABLE) <= 0
+        && fitsCatalogVersion3(value)
         && switch (unit) {
           case BYTES, MS, COUNT -> isInRange(Long.parseLong(value));
           case CHOICE -> !value.isEmpty();
           case RATIO, REPLICAS -> true;
         };
+  }
+
+  /** Whether a build that knows only catalog versions 1 to 3 accepts this stored value. */
+  boolean fitsCatalogVersion3(String value) {
+    return this != REMOTE_STORAGE_ENABLE || value.equals("false");
   }
 
   private boolean isInRange(long number) {
@@ -399,11 +420,11 @@ public enum SettingKey {
       case COMPRESSION_TYPE -> List.of("producer", "uncompressed", "gzip", "snappy", "lz4", "zstd");
       case UNCLEAN_LEADER_ELECTION_ENABLE,
           PREALLOCATE,
+          REMOTE_STORAGE_ENABLE,
           REMOTE_LOG_COPY_DISABLE,
           REMOTE_LOG_DELETE_ON_DISABLE,
           ERRORS_DEADLETTERQUEUE_GROUP_ENABLE ->
           List.of("false", "true");
-      case REMOTE_STORAGE_ENABLE -> List.of("false");
       default -> List.of();
     };
   }

@@ -79,6 +79,7 @@ final class TopicChanges {
               Refusal.of(
                   BrokerError.TOPIC_EXISTS, "topic '%s' already exists".formatted(draft.name())));
     }
+    error = error.or(() -> bucketError(TopicSettings.NONE, draft.own()));
     error = error.or(() -> limitError(draft, 1, draft.partitions()));
     if (error.isPresent() || validateOnly) {
       return now(answer(error, draft));
@@ -107,8 +108,9 @@ final class TopicChanges {
       return now(Result.done(entry));
     }
     TopicEntry changed = new TopicEntry(entry.name(), entry.id(), entry.partitions(), own);
-    if (validateOnly) {
-      return now(Result.done(changed));
+    Optional<Refusal> invalid = bucketError(entry.own(), own);
+    if (invalid.isPresent() || validateOnly) {
+      return now(answer(invalid, changed));
     }
     // Shorter retention is what an operator turns to when the disk is full.
     Optional<Refusal> error = catalog.replaceFromReserve(catalog.content().with(changed));
@@ -117,6 +119,16 @@ final class TopicChanges {
     }
     Topic after = new Topic(changed, published.settings(changed), before.partitions());
     return published.changed(before, after).thenApply(done -> Result.done(changed));
+  }
+
+  /** A topic that already has the setting, from a backup for example, can still be changed. */
+  private Optional<Refusal> bucketError(TopicSettings before, TopicSettings after) {
+    return after.requiresBucket() && !before.requiresBucket() && stores.coldReader().isEmpty()
+        ? Optional.of(
+            Refusal.invalid(
+                "settings.remote.storage.enable",
+                "remote.storage.enable is true, but the broker has no bucket; start it with --bucket"))
+        : Optional.empty();
   }
 
   CompletableFuture<Result<TopicEntry>> addPartitions(

@@ -6,6 +6,7 @@ import io.minikafka.partition.CleanupPolicy;
 import io.minikafka.partition.FlushPolicy;
 import io.minikafka.partition.PartitionSettings;
 import io.minikafka.partition.StoreSettings;
+import io.minikafka.partition.Tiering;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Echo;
 import io.minikafka.result.Refusal;
@@ -140,12 +141,28 @@ public final class TopicSettings {
                 number(SettingKey.MAX_COMPACTION_LAG_MS, defaults)),
             defaults.store().internal());
     return new PartitionSettings(
-        store,
+        store.withTiering(tiering(store, defaults)),
         Math.toIntExact(number(SettingKey.MAX_MESSAGE_BYTES, defaults)),
         new TimestampPolicy(
             value(SettingKey.MESSAGE_TIMESTAMP_TYPE, defaults).equals("LogAppendTime"),
             number(SettingKey.MESSAGE_TIMESTAMP_BEFORE_MAX_MS, defaults),
             number(SettingKey.MESSAGE_TIMESTAMP_AFTER_MAX_MS, defaults)));
+  }
+
+  /** The broker reads its own topics at startup, which must not need the bucket. */
+  private Tiering tiering(StoreSettings store, PartitionSettings defaults) {
+    String own = values.get(SettingKey.REMOTE_STORAGE_ENABLE);
+    boolean wanted = own == null ? store.remoteStorage() : Boolean.parseBoolean(own);
+    boolean paused = Boolean.parseBoolean(values.get(SettingKey.REMOTE_LOG_COPY_DISABLE));
+    return new Tiering(
+        wanted && !paused && !store.internal(),
+        number(SettingKey.LOCAL_RETENTION_MS, defaults),
+        number(SettingKey.LOCAL_RETENTION_BYTES, defaults));
+  }
+
+  /** Whether remote.storage.enable is set to true. */
+  boolean requiresBucket() {
+    return Boolean.parseBoolean(values.get(SettingKey.REMOTE_STORAGE_ENABLE));
   }
 
   /** Whether flush.ms or flush.messages asks for an fsync before the response, even with acks=1. */

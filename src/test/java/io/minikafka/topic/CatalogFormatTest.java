@@ -109,12 +109,22 @@ class CatalogFormatTest {
 
   @Test
   void newerVersionIsNotTakenForDamage() {
-    ByteBuffer bytes = CatalogFormat.encode(SMALL).putShort(4, (short) 4);
-    assertEquals("it has version 4, but this build supports only versions 1 to 3", refusal(bytes));
+    ByteBuffer bytes = CatalogFormat.encode(SMALL).putShort(4, (short) 5);
+    assertEquals("it has version 5, but this build supports only versions 1 to 4", refusal(bytes));
+  }
+
+  @Test
+  void version4IsWrittenForRemoteStorage() {
+    CatalogContent content =
+        CatalogContent.EMPTY.with(
+            entry("a", 1, 1, SettingChange.set("remote.storage.enable", "true")));
+    assertEquals(4, CatalogFormat.encode(content).getShort(4));
+    assertEquals(content, CatalogFormat.decode(CatalogFormat.encode(content)));
   }
 
   @ParameterizedTest
   @CsvSource({
+    "local.retention.ms, 1000, true",
     "remote.storage.enable, false, false",
     "retention.bytes, -1, false",
     "max.message.bytes, 62914560, false",

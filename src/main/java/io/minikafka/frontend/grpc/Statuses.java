@@ -128,7 +128,11 @@ public final class Statuses {
           SECURITY_DISABLED ->
           Status.Code.FAILED_PRECONDITION;
       case WITHDRAWN, CANCELLED, BACKUP_STALLED -> Status.Code.ABORTED;
-      case SHUTTING_DOWN, NOT_LEADER, COORDINATOR_LOADING, COORDINATOR_UNAVAILABLE ->
+      case SHUTTING_DOWN,
+          NOT_LEADER,
+          COORDINATOR_LOADING,
+          COORDINATOR_UNAVAILABLE,
+          BUCKET_UNAVAILABLE ->
           Status.Code.UNAVAILABLE;
       case DAMAGED_RANGE -> Status.Code.DATA_LOSS;
       case INTERNAL_ERROR, STORAGE_FAILED -> Status.Code.INTERNAL;

@@ -167,7 +167,7 @@ public final class Prefetcher {
     IOException state;
     synchronized (this) {
       Request request = requests.get(key);
-      if (request == null) {
+      if (request == null || scope.reader().isClosed()) {
         return;
       }
       promoted = renew(request, scope, Priority.DEMAND);
@@ -186,6 +186,9 @@ public final class Prefetcher {
    *     the task has failed or probably will
    */
   public IOException request(Key key, Priority priority, Scope scope, Task task) {
+    if (scope.reader().isClosed()) {
+      return new DownloadPendingException();
+    }
     IOException state;
     synchronized (this) {
       state = state(enqueue(key, priority, scope, 0, task));
@@ -196,8 +199,11 @@ public final class Prefetcher {
 
   /** Queues a task that a sequential reader will need soon. */
   public void readAhead(Key key, int streak, Task task) {
+    Scope scope = NonBlockingReader.current().orElse(blockingReaders);
+    if (scope.reader().isClosed()) {
+      return;
+    }
     synchronized (this) {
-      Scope scope = NonBlockingReader.current().orElse(blockingReaders);
       enqueue(key, Priority.READ_AHEAD, scope, streak, task);
     }
     startDownloads();
@@ -261,7 +267,7 @@ public final class Prefetcher {
   /** Protects a cached part that a reader is using. */
   public synchronized void protect(UUID segment, ObjectRange range, Scope scope) {
     Hold known = holds.get(range);
-    if (known != null || holds.size() < MAX_HOLDS) {
+    if (!scope.reader().isClosed() && (known != null || holds.size() < MAX_HOLDS)) {
       hold(segment, range, scope, false, known == null ? 0 : known.streak);
     }
   }

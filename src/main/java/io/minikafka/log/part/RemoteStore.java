@@ -15,8 +15,10 @@ import java.util.random.RandomGenerator;
 
 /** What the remote segments of one data directory share. Any thread. */
 public final class RemoteStore implements AutoCloseable {
-  /** The transfer threads: those for downloads, and two to help each of four uploads. */
-  public static final int THREADS = Prefetcher.MAX_DOWNLOADS + 8;
+  private static final int COLD_READERS = 12;
+
+  /** The transfer threads: for downloads, for cold readers, and two for each of four uploads. */
+  public static final int THREADS = Prefetcher.MAX_DOWNLOADS + COLD_READERS + 8;
 
   /**
    * @param partBytes the size of a part, unless one batch is larger
@@ -41,6 +43,7 @@ public final class RemoteStore implements AutoCloseable {
   private final Bucket bucket;
   private final Limits limits;
   private final Executor transfers;
+  private final Executor coldReader;
   private final RandomGenerator random;
   private final PartCache cache;
   private final Prefetcher prefetcher;
@@ -64,6 +67,7 @@ public final class RemoteStore implements AutoCloseable {
     this.bucket = bucket;
     this.limits = limits;
     this.transfers = transfers;
+    this.coldReader = new LimitedExecutor(transfers, COLD_READERS);
     this.random = random;
     this.prefetcher =
         new Prefetcher(transfers, timers, limits.partBytes(), () -> cache().capacity());
@@ -80,6 +84,11 @@ public final class RemoteStore implements AutoCloseable {
 
   public Executor transfers() {
     return transfers;
+  }
+
+  /** See {@link io.minikafka.partition.PartitionStores#coldReader}. */
+  public Executor coldReader() {
+    return coldReader;
   }
 
   public PartCache cache() {
