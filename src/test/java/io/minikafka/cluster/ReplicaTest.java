@@ -90,6 +90,24 @@ class ReplicaTest {
   }
 
   @Test
+  void aStartingStandbyMissesNoLogLedgerWhileSnapshotsReplaceThem() throws IOException {
+    lead(SimBroker.settings(0, 600_000));
+    // Active segments are part of the snapshot, which therefore takes several polls to load.
+    for (int partition = 0; partition < 100; partition++) {
+      put(disk, segment("active/" + partition, 0), bytes(partition, SEGMENT_BYTES));
+    }
+    leader.snapshot();
+    SimBroker standby = new SimBroker(storage);
+    for (int segment = 0; segment < 3; segment++) {
+      assertFalse(standby.replica.catchUp());
+      putSegments(segment, segment + 1);
+      leader.snapshot();
+    }
+    standby.catchUp();
+    assertEquals(leader.replica.status().position(), standby.replica.status().position());
+  }
+
+  @Test
   void aHandoverKeepsWhatWasNotFsyncedAndIsNotFatal() throws IOException {
     leadWithSegments(1);
     disk.open(DATA.resolve("last"), Disk.Mode.CREATE).write(bytes(1, 5), 0);

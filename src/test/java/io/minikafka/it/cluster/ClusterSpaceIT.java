@@ -181,6 +181,12 @@ class ClusterSpaceIT {
       System.out.printf("after the repair: %s%%%n", usedPercents());
       assertTrue(peakPercent <= 85, "peak: " + peakPercent);
       failOver();
+      int withOldCopies = usedPercents().getFirst();
+      cluster.storage().getFirst().start();
+      awaitStatus(
+          "the returned node to delete its old copies",
+          _ -> usedPercents().getFirst() < withOldCopies / 2);
+      cluster.storage().getFirst().kill();
       assertServesAndDeletes(cluster, filled);
     }
   }

@@ -113,6 +113,12 @@ class RecoveryProceduresIT {
     broker.node().terminate();
     restore(backup, "orders-3");
     assertServes(kept, "-Dminikafka.cluster-id=orders-3");
+
+    for (String abandoned : List.of("minikafka", "orders-2")) {
+      assertTrue(operator.run(0, "cluster delete --yes " + abandoned).contains("deleted cluster"));
+      operator.run(1, "cluster delete --dry-run " + abandoned);
+    }
+    operator.run(0, "log verify orders");
   }
 
   @Test
@@ -141,6 +147,31 @@ class RecoveryProceduresIT {
     broker.node().terminate();
     accept(second, "has newer data than ZooKeeper");
     first.awaitOutput("Refilled");
+    assertServes(late.records);
+  }
+
+  @Test
+  void theStateOfANodeThatIsNewerThanZooKeeperIsKept() throws Exception {
+    startBrokerWithout(third);
+    Moment early = writeAndCopy("early");
+    writeAndCopy("middle");
+    Moment late = writeAndCopy("late");
+    restoreVolumes(early, early, early);
+    for (Node node : cluster.storage()) {
+      node.start();
+    }
+    second.awaitOutput(SERVES);
+    second.restoreData(late.copies.get(1)).start().awaitOutput("has newer data than ZooKeeper");
+
+    cluster.storage().forEach(Node::kill);
+    first.wipe();
+    third.wipe();
+    for (Node node : cluster.storage()) {
+      node.start();
+    }
+    accept(first, "is empty, like");
+    first.awaitOutput("Refilled");
+    third.awaitOutput("Refilled");
     assertServes(late.records);
   }
 
