@@ -231,6 +231,8 @@ final class AssignedPartition {
   void refetch() {
     generation++;
     askFromPosition();
+    // The log may have been truncated meanwhile, which only the epoch reveals.
+    lastEpoch = atCommitted ? 0 : epoch;
   }
 
   private void askFromPosition() {

@@ -61,6 +61,11 @@ final class Inbox {
       }
       // A paused partition fails again when it is fetched again.
       if (failure.generation() == failure.state().generation() && !failure.state().isPaused()) {
+        if (failure.why() instanceof LogTruncatedException truncated) {
+          // Staying would skip the records that now have those offsets.
+          AssignedPartition state = failure.state();
+          state.seek(new StartPoint.At(Math.min(state.position(), truncated.validTo())));
+        }
         throw failure.why();
       }
     }

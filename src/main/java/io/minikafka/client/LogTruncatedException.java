@@ -5,6 +5,7 @@ import io.minikafka.TopicPartition;
 /**
  * The log was cut back below what this consumer has read: records it delivered are no longer there,
  * and others may stand at their offsets. Everything below {@link #validTo} is still as it was read.
+ * Unless the application seeks, the next poll continues there.
  */
 public final class LogTruncatedException extends FetchException {
   private static final long serialVersionUID = 1;

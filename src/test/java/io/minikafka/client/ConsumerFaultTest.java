@@ -303,6 +303,7 @@ class ConsumerFaultTest {
           assertThrows(LogTruncatedException.class, () -> consumer.poll(LONG));
 
       assertEquals(5, e.validTo());
+      assertEquals(named(5, 7), read(consumer, 2));
     }
   }
 

@@ -1,5 +1,6 @@
 package io.minikafka.broker.data;
 
+import io.minikafka.partition.LeaderEpochs;
 import io.minikafka.Caller;
 import io.minikafka.EngineObserver;
 import io.minikafka.Timers;
@@ -31,7 +32,25 @@ public record DataPlane(
     BufferPool pool,
     GroupClients clients,
     Security security,
-    EngineObserver observer) {
+    EngineObserver observer,
+    StalePositions positions) {
+  /** For a broker without a bucket. */
+  public DataPlane(
+      Topics topics,
+      Coordinator coordinator,
+      ProducerIds producerIds,
+      ParkedFetches parkedFetches,
+      BrokerLimits limits,
+      Timers timers,
+      Executor worker,
+      Executor reader,
+      BufferPool pool,
+      GroupClients clients,
+      Security security,
+      EngineObserver observer) {
+    this(topics, coordinator, producerIds, parkedFetches, limits, timers, worker, reader, pool, clients, security, observer, new StalePositions(LeaderEpochs.NONE, false, timers));
+  }
+
   public Session open(Caller caller, Session.Peer peer) {
     return open(caller, Endpoint.DEFAULT, peer);
   }

@@ -19,6 +19,7 @@ import java.util.concurrent.Executor;
 public final class ProducerIds {
   private static final String NAME = "producer-ids";
   private static final int BLOCK = 1000;
+  private static final int MAX_SKIPPED_BLOCKS = 1 << 20;
 
   private final MetaStore meta;
   private final InstantSource clock;
@@ -56,6 +57,10 @@ public final class ProducerIds {
     long reserved = stored.map(s -> s.value().order(ByteOrder.LITTLE_ENDIAN).getLong()).orElse(0L);
     // The clock keeps ids unique when producers outlive a lost or restored data directory.
     long start = Math.max(reserved, clock.millis() * BLOCK);
+    if (blockEnd == 0 && reserved > (clock.millis() + 1) * BLOCK) {
+      // The clock is behind, and a lost broker may have continued from the same reservation.
+      start += Math.floorMod(clock.millis(), MAX_SKIPPED_BLOCKS) * (long) BLOCK;
+    }
     ByteBuffer value =
         ByteBuffer.allocate(Long.BYTES).order(ByteOrder.LITTLE_ENDIAN).putLong(0, start + BLOCK);
     if (meta.replaceFromReserve(NAME, value, stored.map(MetaStore.Versioned::version).orElse(0L))) {

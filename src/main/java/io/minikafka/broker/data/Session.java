@@ -1,5 +1,7 @@
 package io.minikafka.broker.data;
 
+import io.minikafka.partition.NonBlockingReader;
+import io.minikafka.PartitionId;
 import io.minikafka.Caller;
 import io.minikafka.Pressure;
 import io.minikafka.broker.api.ConnectionDescription;
@@ -65,6 +67,10 @@ public final class Session {
   @Nullable FetchSession fetchSession;
   final Map<ShareSession.Key, ShareSession> shareSessions = new HashMap<>();
   final FetchTurn fetchTurn = new FetchTurn();
+  final NonBlockingReader coldReader = new NonBlockingReader();
+
+  /** Belongs to {@link StalePositions}; empty unless the data was restored from a bucket. */
+  final Map<PartitionId, Long> validPositions = new ConcurrentHashMap<>();
 
   private int rotation;
   private boolean held;
@@ -174,6 +180,7 @@ public final class Session {
   /** The client is gone: frees all it has waiting. */
   public void close() {
     authentication.close();
+    coldReader.close();
     burst.drain();
     List.copyOf(waiting).forEach(FetchRun::abandon);
     FetchSession.of(this).ifPresent(FetchSession::close);

@@ -1,5 +1,6 @@
 package io.minikafka.frontend.kafka;
 
+import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData;
 import static io.minikafka.security.Operation.ALTER;
 import static io.minikafka.security.Operation.ALTER_CONFIGS;
 import static io.minikafka.security.Operation.DELETE;
@@ -83,6 +84,7 @@ record KafkaRules(Access access) {
           FetchRequestData _,
           MetadataRequestData _,
           ListOffsetsRequestData _,
+          OffsetForLeaderEpochRequestData _,
           DescribeProducersRequestData _,
           ListTransactionsRequestData _,
           DescribeTransactionsRequestData _,

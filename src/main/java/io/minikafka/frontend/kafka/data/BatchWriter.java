@@ -1,5 +1,6 @@
 package io.minikafka.frontend.kafka.data;
 
+import java.util.function.LongToIntFunction;
 import io.minikafka.codec.Blob;
 import io.minikafka.codec.Bytes;
 import io.minikafka.record.Crc32c;
@@ -49,11 +50,19 @@ final class BatchWriter {
     return 3 * HEADER_BYTES + (entriesBytes >> 20);
   }
 
-  static Blob emptyBatch(long offset) {
+  static Blob emptyBatch(long offset, int leaderEpoch) {
     BatchWriter writer = new BatchWriter(ByteBuffer.allocate(HEADER_BYTES));
     writer.beginBatch(offset, NONE);
     writer.endBatch();
-    return Bytes.of(writer.out.flip());
+    return Bytes.of(writer.out.putInt(LENGTH_END, leaderEpoch).flip());
+  }
+
+  /** Sets the leader epoch of each batch in the first {@code bytes}. No checksum covers it. */
+  static void setLeaderEpochs(ByteBuffer batches, int bytes, LongToIntFunction epochAt) {
+    ByteBuffer out = batches.slice();
+    for (int at = 0; at < bytes; at += LENGTH_END + out.getInt(at + Long.BYTES)) {
+      out.putInt(at + LENGTH_END, epochAt.applyAsInt(out.getLong(at)));
+    }
   }
 
   /** Moves a stored batch here. Its checksum does not cover the base offset. */

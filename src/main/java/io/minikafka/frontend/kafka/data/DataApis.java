@@ -1,5 +1,7 @@
 package io.minikafka.frontend.kafka.data;
 
+import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData;
+import io.minikafka.partition.LeaderEpochs;
 import io.minikafka.frontend.kafka.ApiTable;
 import io.minikafka.frontend.kafka.KafkaBroker;
 import org.apache.kafka.common.message.DescribeProducersRequestData;
@@ -30,5 +32,8 @@ public final class DataApis {
     table.add(ListOffsetsRequestData::new, 1, 11, new ListOffsetsHandler(broker));
     table.add(InitProducerIdRequestData::new, 0, 5, new InitProducerIdHandler(broker));
     table.add(DescribeProducersRequestData::new, 0, 0, new DescribeProducersHandler(broker));
+    if (broker.data().positions().epochs().current() != LeaderEpochs.UNKNOWN) {
+      table.add(OffsetForLeaderEpochRequestData::new, 2, 4, new OffsetForLeaderEpochHandler(broker));
+    }
   }
 }

@@ -1,5 +1,9 @@
 package io.minikafka.frontend.kafka.data;
 
+import java.util.Map;
+import java.util.HashMap;
+import io.minikafka.PartitionId;
+import io.minikafka.broker.data.StalePositions;
 import static io.minikafka.security.Operation.READ;
 
 import io.minikafka.broker.api.BufferPool;
@@ -63,7 +67,16 @@ final class FetchHandler implements KafkaHandler<FetchRequestData> {
     Optional<FetchSession> known =
         FetchSession.of(call.session()).filter(session -> session.id() == request.sessionId());
     int epoch = request.sessionEpoch();
-    if (epoch == NEW_SESSION_EPOCH || epoch == NO_SESSION_EPOCH) {
+    boolean full = epoch == NEW_SESSION_EPOCH || epoch == NO_SESSION_EPOCH;
+    Map<PartitionKey, Errors> stale = stalePositions(request, call);
+    if (!stale.isEmpty()) {
+      known.ifPresent(FetchSession::close);
+      if (full) {
+        refuseStale(request, call, stale);
+      } else {
+        refuse(call, Errors.FETCH_SESSION_ID_NOT_FOUND);
+      }
+    } else if (full) {
       known.ifPresent(FetchSession::close);
       if (epoch == NO_SESSION_EPOCH
           || request.topics().isEmpty()
@@ -78,6 +91,56 @@ final class FetchHandler implements KafkaHandler<FetchRequestData> {
     } else if (known.isEmpty() || !fetchInSession(known.get(), request, call)) {
       refuse(call, Errors.FETCH_SESSION_ID_NOT_FOUND);
     }
+  }
+
+  /** The partitions whose fetch offset may be in the history that a restore lost. */
+  private Map<PartitionKey, Errors> stalePositions(FetchRequestData request, KafkaCall call) {
+    StalePositions positions = broker.data().positions();
+    if (positions.epochs().current() <= 0) {
+      return Map.of();
+    }
+    Map<PartitionKey, Errors> stale = new HashMap<>();
+    for (FetchTopic topic : request.topics()) {
+      for (FetchPartition one : topic.partitions()) {
+        var key = new PartitionKey(uuid(topic.topicId()), topic.topic(), one.partition());
+        if (positions.epochs().fences(one.currentLeaderEpoch())) {
+          stale.put(key, Errors.FENCED_LEADER_EPOCH);
+        } else if (one.currentLeaderEpoch() < 0
+            && positions.isWatching()
+            && locate(key, call) instanceof Result.Done<Locator.Target>(var target)
+            && !positions.accepts(
+                call.session(), call.clientId(), target.partition().id(), one.fetchOffset())) {
+          call.warn(
+              "offset %d of %s-%d may be from before the restore, so the consumer must reset it"
+                  .formatted(one.fetchOffset(), target.topic().name(), one.partition()));
+          stale.put(key, Errors.OFFSET_OUT_OF_RANGE);
+        }
+      }
+    }
+    return stale;
+  }
+
+  /** The client retries the other partitions. */
+  private static void refuseStale(
+      FetchRequestData request, KafkaCall call, Map<PartitionKey, Errors> stale) {
+    var response = new FetchResponseData();
+    for (FetchTopic topic : request.topics()) {
+      var results = new FetchableTopicResponse().setTopic(topic.topic()).setTopicId(topic.topicId());
+      for (FetchPartition one : topic.partitions()) {
+        var key = new PartitionKey(uuid(topic.topicId()), topic.topic(), one.partition());
+        results
+            .partitions()
+            .add(
+                new FetchResponseData.PartitionData()
+                    .setPartitionIndex(one.partition())
+                    .setErrorCode(
+                        call.noteError(stale.getOrDefault(key, Errors.NOT_LEADER_OR_FOLLOWER)))
+                    .setHighWatermark(-1)
+                    .setRecords(new BlobRecords(Bytes.EMPTY)));
+      }
+      response.responses().add(results);
+    }
+    call.respond(response);
   }
 
   private static void refuse(KafkaCall call, Errors error) {
@@ -266,7 +329,7 @@ final class FetchHandler implements KafkaHandler<FetchRequestData> {
         .toList();
   }
 
-  private static FetchResponseData.PartitionData partition(Change change) {
+  private FetchResponseData.PartitionData partition(Change change) {
     Fetcher.PartitionData read = change.data();
     var result =
         new FetchResponseData.PartitionData()
@@ -282,9 +345,14 @@ final class FetchHandler implements KafkaHandler<FetchRequestData> {
           && read.to() > change.offset()
           && read.to() >= read.lastStableOffset()) {
         // The log ends in a gap. Only an empty batch can move the consumer's position past it.
-        records = BatchWriter.emptyBatch(read.to() - 1);
+        records = BatchWriter.emptyBatch(read.to() - 1, leaderEpoch(change.key(), read.to() - 1));
       }
     }
     return result.setRecords(new BlobRecords(records));
+  }
+
+  private int leaderEpoch(PartitionKey key, long offset) {
+    UUID topicId = broker.topic(key.topic()).map(Topic::id).orElse(key.topicId());
+    return broker.data().positions().epochs().epochAt(new PartitionId(topicId, key.partition()), offset);
   }
 }

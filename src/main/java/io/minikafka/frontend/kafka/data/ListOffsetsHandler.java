@@ -1,5 +1,7 @@
 package io.minikafka.frontend.kafka.data;
 
+import io.minikafka.broker.data.StalePositions;
+import io.minikafka.partition.Partition;
 import static io.minikafka.security.Operation.DESCRIBE;
 import static io.minikafka.security.ResourceType.TOPIC;
 
@@ -36,6 +38,8 @@ final class ListOffsetsHandler implements KafkaHandler<ListOffsetsRequestData> {
   /** The version that introduced each special timestamp. */
   private static final Map<Long, Integer> SINCE =
       Map.of(-1L, 1, -2L, 1, -3L, 7, -4L, 8, -5L, 9, -6L, 11);
+
+  private static final int LEADER_EPOCH_SINCE = 4;
 
   private final KafkaBroker broker;
 
@@ -88,11 +92,29 @@ final class ListOffsetsHandler implements KafkaHandler<ListOffsetsRequestData> {
               error = all.get(i).error();
               TimeLookup found = all.get(i).found();
               pending.get(i).setOffset(found.offset()).setTimestamp(found.timestamp());
+              if (error == BrokerError.NONE && found.offset() >= 0) {
+                addEpoch(pending.get(i), queries.get(i), call);
+              }
             }
             pending.get(i).setErrorCode(call.noteError(KafkaErrors.of(error)));
           }
           call.respond(response);
         });
+  }
+
+  /** Relates a result to the restores from a bucket. */
+  private void addEpoch(ListOffsetsPartitionResponse result, Query query, KafkaCall call) {
+    StalePositions positions = broker.data().positions();
+    if (query.located() instanceof Result.Done<Target>(var target)) {
+      Partition partition = target.partition();
+      if (query.time() == OffsetLookup.LATEST) {
+        result.setOffset(positions.latest(call.session(), partition, result.offset()));
+      }
+      positions.onLookup(call.session(), call.clientId(), partition.id(), result.offset());
+      if (call.version() >= LEADER_EPOCH_SINCE) {
+        result.setLeaderEpoch(positions.epochs().epochAt(partition.id(), result.offset()));
+      }
+    }
   }
 
   /** How often the request names each partition. */

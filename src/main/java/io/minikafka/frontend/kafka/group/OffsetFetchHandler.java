@@ -1,5 +1,7 @@
 package io.minikafka.frontend.kafka.group;
 
+import io.minikafka.partition.LeaderEpochs;
+import io.minikafka.broker.data.StalePositions;
 import static io.minikafka.security.Operation.DESCRIBE;
 import static io.minikafka.security.ResourceType.GROUP;
 
@@ -98,11 +100,11 @@ final class OffsetFetchHandler {
             case Reply.Answer(GroupResult.Offsets(var offsets, var pending)) -> {
               Set<PartitionId> unstable = stable ? pending : Set.of();
               if (everything) {
-                response.setTopics(byTopic(offsets, unstable, call.access()));
+                response.setTopics(byTopic(offsets, unstable, call));
               } else {
                 offsets.forEach(
                     one ->
-                        fill(Objects.requireNonNull(wanted.get(one.partition())), one, unstable));
+                        fill(Objects.requireNonNull(wanted.get(one.partition())), one, unstable, call));
               }
             }
             case Reply.Failure(var code, _) -> {
@@ -168,14 +170,14 @@ final class OffsetFetchHandler {
   }
 
   private List<OffsetFetchResponseTopics> byTopic(
-      List<FetchedOffset> offsets, Set<PartitionId> unstable, Access access) {
+      List<FetchedOffset> offsets, Set<PartitionId> unstable, KafkaCall call) {
     Map<String, OffsetFetchResponseTopics> topics = new TreeMap<>();
     for (FetchedOffset offset : offsets) {
       Uuid id = KafkaBroker.uuid(offset.partition().topicId());
       Optional<Topic> topic = broker.topic(id);
-      if (topic.isPresent() && access.seesTopic(topic.get().name())) {
+      if (topic.isPresent() && call.access().seesTopic(topic.get().name())) {
         var result = uncommitted(offset.partition().partition());
-        fill(result, offset, unstable);
+        fill(result, offset, unstable, call);
         topics
             .computeIfAbsent(
                 topic.get().name(),
@@ -191,17 +193,22 @@ final class OffsetFetchHandler {
     return new OffsetFetchResponsePartitions().setPartitionIndex(index).setCommittedOffset(-1);
   }
 
-  private static void fill(
-      OffsetFetchResponsePartitions result, FetchedOffset offset, Set<PartitionId> unstable) {
+  private void fill(
+      OffsetFetchResponsePartitions result, FetchedOffset offset, Set<PartitionId> unstable, KafkaCall call) {
     if (unstable.contains(offset.partition())) {
       result.setErrorCode(Errors.UNSTABLE_OFFSET_COMMIT.code());
     } else if (offset.commit().isPresent()) {
       CommittedOffset commit = offset.commit().get();
       // A native client may have stored more metadata than a Kafka string holds.
       boolean fits = commit.metadata().getBytes(StandardCharsets.UTF_8).length <= Short.MAX_VALUE;
+      StalePositions positions = broker.data().positions();
+      positions.onLookup(call.session(), call.clientId(), offset.partition(), commit.offset());
+      // After an epoch from another cluster, a client would ignore this broker's metadata.
+      int current = positions.epochs().current();
+      boolean foreign = current != LeaderEpochs.UNKNOWN && commit.leaderEpoch() > current;
       result
           .setCommittedOffset(commit.offset())
-          .setCommittedLeaderEpoch(commit.leaderEpoch())
+          .setCommittedLeaderEpoch(foreign ? LeaderEpochs.UNKNOWN : commit.leaderEpoch())
           .setMetadata(fits ? commit.metadata() : "");
     }
   }

@@ -1,0 +1,59 @@
+package io.minikafka.frontend.kafka.data;
+
+import static io.minikafka.security.Operation.DESCRIBE;
+import static io.minikafka.security.ResourceType.TOPIC;
+
+import io.minikafka.frontend.kafka.KafkaBroker;
+import io.minikafka.frontend.kafka.KafkaCall;
+import io.minikafka.frontend.kafka.KafkaHandler;
+import io.minikafka.partition.LeaderEpochs;
+import io.minikafka.partition.Partition;
+import java.util.Optional;
+import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData;
+import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData.OffsetForLeaderPartition;
+import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData;
+import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData.EpochEndOffset;
+import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData.OffsetForLeaderTopicResult;
+import org.apache.kafka.common.protocol.Errors;
+
+/** OffsetForLeaderEpoch, with which a consumer validates its position after a restore. */
+record OffsetForLeaderEpochHandler(KafkaBroker broker)
+    implements KafkaHandler<OffsetForLeaderEpochRequestData> {
+  @Override
+  public void handle(OffsetForLeaderEpochRequestData request, KafkaCall call) {
+    var response = new OffsetForLeaderEpochResponseData();
+    for (var topic : request.topics()) {
+      var results = new OffsetForLeaderTopicResult().setTopic(topic.topic());
+      boolean denied = call.access().denies(DESCRIBE, TOPIC, topic.topic());
+      for (OffsetForLeaderPartition asked : topic.partitions()) {
+        var result = new EpochEndOffset().setPartition(asked.partition());
+        Errors error =
+            denied ? Errors.TOPIC_AUTHORIZATION_FAILED : lookUp(topic.topic(), asked, result);
+        results.partitions().add(result.setErrorCode(call.noteError(error)));
+      }
+      response.topics().add(results);
+    }
+    call.respond(response);
+  }
+
+  private Errors lookUp(String topic, OffsetForLeaderPartition asked, EpochEndOffset result) {
+    LeaderEpochs epochs = broker.data().positions().epochs();
+    Optional<Partition> found = broker.topic(topic).flatMap(one -> one.partition(asked.partition()));
+    if (found.isEmpty()) {
+      return Errors.UNKNOWN_TOPIC_OR_PARTITION;
+    }
+    if (epochs.fences(asked.currentLeaderEpoch())) {
+      return Errors.FENCED_LEADER_EPOCH;
+    }
+    Partition partition = found.get();
+    if (!partition.snapshot().readable()) {
+      return Errors.KAFKA_STORAGE_ERROR;
+    }
+    LeaderEpochs.End end =
+        epochs
+            .endOf(partition.id(), asked.leaderEpoch())
+            .orElseGet(() -> new LeaderEpochs.End(epochs.current(), partition.snapshot().end()));
+    result.setLeaderEpoch(end.epoch()).setEndOffset(end.offset());
+    return Errors.NONE;
+  }
+}
