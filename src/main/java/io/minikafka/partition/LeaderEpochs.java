@@ -116,7 +116,8 @@ public final class LeaderEpochs {
         });
     BufferSink out = new BufferSink(256);
     FORMAT.write(new Stored(kept, partitions), out);
-    meta.replace(NAME, out.toBuffer(), meta.read(NAME).map(MetaStore.Versioned::version).orElse(0L));
+    meta.replace(
+        NAME, out.toBuffer(), meta.read(NAME).map(MetaStore.Versioned::version).orElse(0L));
   }
 
   /** The leader epoch of every partition; {@link #UNKNOWN} for {@link #NONE}. */

@@ -386,15 +386,24 @@ public final class Topics {
     return answer;
   }
 
-  /** Takes a snapshot between two topic changes, so that its catalog matches its logs. */
-  public CompletableFuture<Result<Backup>> backup() {
-    return change(_ -> CompletableFuture.completedFuture(takeSnapshot()));
+  /** Takes a snapshot of the stores, given the names of all topics. Blocks. */
+  public interface Snapshotter<T> {
+    T take(Map<UUID, String> topics) throws IOException;
   }
 
-  private Result<Backup> takeSnapshot() {
+  public CompletableFuture<Result<Backup>> backup() {
+    return betweenChanges(stores::backup);
+  }
+
+  /** Takes a snapshot between two topic changes, so that its catalog matches its logs. */
+  public <T> CompletableFuture<Result<T>> betweenChanges(Snapshotter<T> snapshotter) {
+    return change(_ -> CompletableFuture.completedFuture(takeSnapshot(snapshotter)));
+  }
+
+  private <T> Result<T> takeSnapshot(Snapshotter<T> snapshotter) {
     try {
       return Result.done(
-          stores.backup(topics().stream().collect(Collectors.toMap(Topic::id, Topic::name))));
+          snapshotter.take(topics().stream().collect(Collectors.toMap(Topic::id, Topic::name))));
     } catch (IOException e) {
       return Result.refused(
           BrokerError.STORAGE_FAILED, "cannot take a snapshot: " + e.getMessage());

@@ -21,10 +21,7 @@ import io.minikafka.disk.LocalDisk;
 import io.minikafka.log.backup.ArchiveReader;
 import io.minikafka.log.backup.Restore;
 import io.minikafka.text.Printable;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.SequenceInputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -105,12 +102,7 @@ public final class ClusterRestore {
   }
 
   /** Durable when this returns. Call it once per process. */
-  public void run(InputStream archive, ArchiveReader.Listener progress) throws IOException {
-    // A wrong file name must not mark the cluster as incomplete.
-    byte[] magic = archive.readNBytes(Integer.BYTES);
-    new ArchiveReader().read(new ByteArrayInputStream(magic));
-    InputStream whole = new SequenceInputStream(new ByteArrayInputStream(magic), archive);
-
+  public void run(Restore.Source source, ArchiveReader.Listener progress) throws IOException {
     try (StorageClient storage = connect()) {
       Path data =
           (cacheDir.isPresent() ? cacheDir.get() : Files.createTempDirectory("minikafka-restore"))
@@ -121,7 +113,7 @@ public final class ClusterRestore {
       Leadership election = storage.leadership(LEADER_NAME);
       try (replica) {
         awaitElection(replica, election);
-        extract(replica, data, whole, progress);
+        extract(replica, data, source, progress);
       } finally {
         resign(election);
       }
@@ -225,7 +217,7 @@ public final class ClusterRestore {
   }
 
   private void extract(
-      Replica replica, Path data, InputStream archive, ArchiveReader.Listener progress)
+      Replica replica, Path data, Restore.Source source, ArchiveReader.Listener progress)
       throws IOException {
     Disk disk = replica.takeOver();
     ArchiveReader.Listener backPressure =
@@ -237,7 +229,7 @@ public final class ClusterRestore {
           }
         };
     try {
-      new Restore(disk, data).run(archive, backPressure, progress);
+      new Restore(disk, data).run(source, backPressure, progress);
     } catch (IOException e) {
       throw Restore.isPlaceholder(replica.peek("checkpoint", CHECKPOINT_PEEK_BYTES))
           ? new IOException(

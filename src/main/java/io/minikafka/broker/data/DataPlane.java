@@ -1,6 +1,5 @@
 package io.minikafka.broker.data;
 
-import io.minikafka.partition.LeaderEpochs;
 import io.minikafka.Caller;
 import io.minikafka.EngineObserver;
 import io.minikafka.Timers;
@@ -9,6 +8,7 @@ import io.minikafka.broker.api.BufferPool;
 import io.minikafka.broker.api.Endpoint;
 import io.minikafka.broker.api.GroupClients;
 import io.minikafka.coordinator.Coordinator;
+import io.minikafka.partition.LeaderEpochs;
 import io.minikafka.security.Security;
 import io.minikafka.topic.Topics;
 import java.util.concurrent.Executor;
@@ -48,7 +48,20 @@ public record DataPlane(
       GroupClients clients,
       Security security,
       EngineObserver observer) {
-    this(topics, coordinator, producerIds, parkedFetches, limits, timers, worker, reader, pool, clients, security, observer, new StalePositions(LeaderEpochs.NONE, false, timers));
+    this(
+        topics,
+        coordinator,
+        producerIds,
+        parkedFetches,
+        limits,
+        timers,
+        worker,
+        reader,
+        pool,
+        clients,
+        security,
+        observer,
+        new StalePositions(LeaderEpochs.NONE, false, timers));
   }
 
   public Session open(Caller caller, Session.Peer peer) {

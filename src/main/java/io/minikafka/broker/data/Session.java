@@ -1,8 +1,7 @@
 package io.minikafka.broker.data;
 
-import io.minikafka.partition.NonBlockingReader;
-import io.minikafka.PartitionId;
 import io.minikafka.Caller;
+import io.minikafka.PartitionId;
 import io.minikafka.Pressure;
 import io.minikafka.broker.api.ConnectionDescription;
 import io.minikafka.broker.api.Endpoint;
@@ -10,6 +9,7 @@ import io.minikafka.broker.api.Reply;
 import io.minikafka.codec.Bytes;
 import io.minikafka.group.GroupEvent;
 import io.minikafka.group.GroupResult;
+import io.minikafka.partition.NonBlockingReader;
 import io.minikafka.result.Result;
 import io.minikafka.security.Access;
 import io.minikafka.security.Authentication;

@@ -12,6 +12,10 @@ final class ArchiveParameter {
   Path file;
 
   InputStream open() throws IOException {
+    return open(file);
+  }
+
+  static InputStream open(Path file) throws IOException {
     if (Files.isDirectory(file)) {
       throw new IOException(file + " is a directory, not an archive");
     }

@@ -70,10 +70,14 @@ final class ArchiveReport implements ArchiveReader.Listener, AutoCloseable {
   }
 
   void printSummary(String verb, Path file) {
+    printSummary(verb, file.toString());
+  }
+
+  void printSummary(String verb, String file) {
     Instant time = Instant.ofEpochMilli(manifest.createdMs());
     print(
         new JsonObject()
-            .put("file", file.toString())
+            .put("file", file)
             .put("snapshotTime", time.toString())
             .put("formatVersion", manifest.formatVersion())
             .put("topicCount", manifest.topics())

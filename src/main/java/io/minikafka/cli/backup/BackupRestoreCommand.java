@@ -1,30 +1,55 @@
 package io.minikafka.cli.backup;
 
+import io.minikafka.bucket.Bucket;
+import io.minikafka.bucket.s3.S3Bucket;
 import io.minikafka.cli.command.BaseCommand;
 import io.minikafka.disk.LocalDisk;
 import io.minikafka.log.backup.Restore;
+import io.minikafka.log.recoverypoint.BucketRestore;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
 @Command(
     name = "restore",
-    description = "Restore an archive into an empty data directory or cluster. Needs no broker.",
+    description =
+        "Restore an archive or bucket into an empty data directory or cluster. Needs no broker.",
     footer = {
       "",
       "Examples:",
       "  minikafka backup restore monday.backup --data-dir restored",
+      "  minikafka backup restore --bucket s3://logs/eu --data-dir restored",
       "  minikafka backup restore monday.backup --cluster s1,s2,s3 -Dminikafka.cluster-id=eu"
     })
 final class BackupRestoreCommand extends BaseCommand {
-  @Mixin ArchiveParameter archive;
+  @Parameters(
+      arity = "0..1",
+      paramLabel = "FILE",
+      description = "The archive, or - for standard input.")
+  @Nullable Path file;
+
+  @Option(
+      names = "--bucket",
+      paramLabel = "s3://NAME/PREFIX",
+      description =
+          "Restore the latest recovery point in this bucket, and take the prefix from its owner. "
+              + "The AWS_* variables give the endpoint, region and keys.")
+  @Nullable String bucketUrl;
+
+  @Option(
+      names = "--no-claim",
+      description =
+          "With --bucket: leave the prefix to its owner, for a drill. The restored broker only reads it.")
+  boolean noClaim;
 
   @Option(
       names = "--data-dir",
@@ -51,11 +76,44 @@ final class BackupRestoreCommand extends BaseCommand {
 
   @Override
   public Integer call() throws IOException {
+    if (file != null && bucketUrl != null) {
+      throw usageError("FILE and --bucket cannot be combined");
+    }
+    if (bucketUrl != null) {
+      return restoreBucket(target(), bucketUrl);
+    }
+    if (file == null) {
+      throw usageError("Missing required parameter: 'FILE' or '--bucket=s3://NAME/PREFIX'");
+    }
+    if (noClaim) {
+      throw usageError("--no-claim needs --bucket");
+    }
     RestoreTarget target = target();
-    try (InputStream in = archive.open();
-        ArchiveReport report = new ArchiveReport(out(), err(), output.isJson())) {
-      target.restore(in, report);
-      report.printSummary("Restored", archive.file);
+    try (InputStream in = ArchiveParameter.open(file)) {
+      return restore(target, Restore.Source.of(in), file.toString());
+    }
+  }
+
+  private int restoreBucket(RestoreTarget target, String url) throws IOException {
+    try (Bucket bucket = openBucket(url);
+        ExecutorService downloads = Executors.newCachedThreadPool()) {
+      BucketRestore restore = new BucketRestore(bucket, downloads, System::nanoTime);
+      return restore(target, restore.open(!noClaim), bucket.toString());
+    }
+  }
+
+  private Bucket openBucket(String url) {
+    try {
+      return S3Bucket.open(url, System.getenv());
+    } catch (IllegalArgumentException e) {
+      throw usageError(String.valueOf(e.getMessage()));
+    }
+  }
+
+  private int restore(RestoreTarget target, Restore.Source source, String name) throws IOException {
+    try (ArchiveReport report = new ArchiveReport(out(), err(), output.isJson())) {
+      target.restore(source, report);
+      report.printSummary("Restored", name);
       return 0;
     }
   }

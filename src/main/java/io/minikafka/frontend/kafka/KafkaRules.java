@@ -1,6 +1,5 @@
 package io.minikafka.frontend.kafka;
 
-import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData;
 import static io.minikafka.security.Operation.ALTER;
 import static io.minikafka.security.Operation.ALTER_CONFIGS;
 import static io.minikafka.security.Operation.DELETE;
@@ -60,6 +59,7 @@ import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetDeleteRequestData;
 import org.apache.kafka.common.message.OffsetFetchRequestData;
+import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.SaslAuthenticateRequestData;
 import org.apache.kafka.common.message.SaslHandshakeRequestData;

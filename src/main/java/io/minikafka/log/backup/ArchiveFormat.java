@@ -25,7 +25,7 @@ import java.util.regex.Pattern;
  * <p>Restore first writes an empty checkpoint with format version 65535, which every broker
  * refuses. It renames the archive's checkpoint over it once all other files are durable.
  */
-final class ArchiveFormat {
+public final class ArchiveFormat {
   /** "MKA1" in little-endian order. */
   static final int MAGIC = 0x31414b4d;
 
@@ -39,7 +39,7 @@ final class ArchiveFormat {
   static final byte PROBLEM = 4;
   static final byte END = 5;
 
-  static final Codec<Manifest> MANIFEST_PAYLOAD =
+  public static final Codec<Manifest> MANIFEST_PAYLOAD =
       Messages.of(
           Manifest::new,
           field("formatVersion", Codecs.U16, Manifest::formatVersion),
@@ -48,7 +48,7 @@ final class ArchiveFormat {
           field("partitions", Codecs.U32, Manifest::partitions),
           field("bytes", Codecs.U64, Manifest::bytes));
 
-  static final Codec<Problem> PROBLEM_PAYLOAD =
+  public static final Codec<Problem> PROBLEM_PAYLOAD =
       Messages.of(
           Problem::new,
           field("topic", Codecs.STR, Problem::topic),

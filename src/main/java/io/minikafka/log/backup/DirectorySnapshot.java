@@ -2,10 +2,9 @@ package io.minikafka.log.backup;
 
 import io.minikafka.PartitionId;
 import io.minikafka.disk.Disk;
+import io.minikafka.log.file.Checkpoint;
 import io.minikafka.log.file.CheckpointEntry;
-import io.minikafka.log.file.CheckpointFile;
 import io.minikafka.log.file.LogFiles;
-import io.minikafka.log.file.OffsetRange;
 import io.minikafka.log.file.ProducerSnapshotFile;
 import io.minikafka.log.segment.SealedSegment;
 import io.minikafka.log.state.LogContext;
@@ -16,12 +15,10 @@ import io.minikafka.partition.FormatVersion;
 import io.minikafka.partition.MetaStore;
 import io.minikafka.partition.ProducerStates;
 import java.io.IOException;
-import java.nio.file.NoSuchFileException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -31,23 +28,46 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Preserves the files of a {@link ConsistentCut} as hard links. A running broker only appends to,
- * replaces or deletes files, so a link and a length keep their content without a file descriptor.
+ * Finds the files that make up a {@link ConsistentCut}, for a full backup or a recovery point. Each
+ * object takes one snapshot.
  */
 public final class DirectorySnapshot {
+  /** The metadata value that makes a directory the owner of its bucket. No snapshot includes it. */
+  public static final String OWNER_KEYS = "bucket";
+
   private final LogContext context;
   private final Disk disk;
-  private final Path links;
   private final Map<UUID, String> topics;
   private final Function<PartitionId, Optional<CheckpointEntry>> lastCheckpoint;
 
-  private final Deque<SnapshotFile> files = new ArrayDeque<>();
-  private final Deque<Backup.Problem> problems = new ArrayDeque<>();
+  private final List<Backup.Problem> problems = new ArrayList<>();
   private final List<CheckpointEntry> checkpoint = new ArrayList<>();
   private final List<ProducerSnapshotFile.Entry> producers = new ArrayList<>();
 
+  /** Preserves the files. Those of a log are added while they cannot be replaced or deleted. */
+  interface Collector {
+    /** Returns false if the segment's file is missing. */
+    boolean addSegment(SnapshotFile.Owner owner, LogState state, LogState.View view)
+        throws IOException;
+
+    /** Adds the remote segments of a log, or its list of them. */
+    void addRemote(SnapshotFile.Owner owner, LogState state) throws IOException;
+
+    /**
+     * Returns false if there is no such file.
+     *
+     * @param version if present, the file is unchanged while this and its size are
+     */
+    boolean add(SnapshotFile.@Nullable Owner owner, Path file, @Nullable Object version)
+        throws IOException;
+
+    void addGenerated(Path file, ByteBuffer content);
+
+    long bytes();
+  }
+
   /**
-   * @param topics the names of all topics; none may change until {@link #take} returns
+   * @param topics the names of all topics; none may change while the snapshot is taken
    */
   public DirectorySnapshot(
       LogContext context,
@@ -55,40 +75,62 @@ public final class DirectorySnapshot {
       Function<PartitionId, Optional<CheckpointEntry>> lastCheckpoint) {
     this.context = context;
     this.disk = context.disk();
-    this.links = LogFiles.backupLinks(context.data());
     this.topics = topics;
     this.lastCheckpoint = lastCheckpoint;
   }
 
-  /** Call once, and only after the previous backup was closed. */
-  public Backup take(Collection<OpenLog> open, MetaStore meta) throws IOException {
-    List<OpenLog> logs =
-        open.stream().filter(log -> topics.containsKey(log.id().topicId())).toList();
-    Disk.deleteTree(disk, links);
-    try {
-      context.createDirectories(LogFiles.meta(links), "the backup directory");
-      long createdMs = context.wallClock().millis();
-      ConsistentCut.take(logs, this::addLog);
-      // After the cut, so that the format version and the producer ids cover every batch in it.
-      addMetadata();
-      int format = meta.formatVersion();
-      if (format >= FormatVersion.KAFKA && !disk.exists(LogFiles.restored(links))) {
-        // A transaction that is open in the cut may write more, so the restored broker must abort
-        // it.
-        disk.open(LogFiles.restored(links), Disk.Mode.CREATE).close();
-        addGenerated(LogFiles.restored(links));
+  /** Deletes the links that a crash has left. */
+  public static void deleteLeftovers(Disk disk, Path data) throws IOException {
+    for (Path links : List.of(LogFiles.backupLinks(data), ChangedFiles.links(data))) {
+      if (disk.exists(links)) {
+        Disk.deleteTree(disk, links);
       }
-      addCheckpoint(format);
-      long bytes = files.stream().mapToLong(SnapshotFile::bytes).sum();
-      var manifest = new Backup.Manifest(format, createdMs, topics.size(), logs.size(), bytes);
-      return new SnapshotArchiver(disk, links, manifest, files, problems);
+    }
+  }
+
+  /** A full backup. Call it only after the previous one was closed. */
+  public Backup take(Collection<OpenLog> open, MetaStore meta) throws IOException {
+    ArchiveFiles files = new ArchiveFiles(context, problems);
+    try {
+      return new SnapshotArchiver(files, collect(open, meta, files), problems);
     } catch (IOException | RuntimeException | Error e) {
-      Disk.deleteTree(disk, links);
+      files.close();
       throw e;
     }
   }
 
-  private void addLog(ConsistentCut.Position position) throws IOException {
+  /** The local files, for a recovery point. Call it only after the previous one was closed. */
+  public IncrementalSnapshot takeIncremental(
+      Collection<OpenLog> open, MetaStore meta, IncrementalSnapshot.Baseline baseline)
+      throws IOException {
+    ChangedFiles files = new ChangedFiles(context, baseline);
+    try {
+      return files.toSnapshot(collect(open, meta, files), problems);
+    } catch (IOException | RuntimeException | Error e) {
+      Disk.deleteTree(disk, ChangedFiles.links(context.data()));
+      throw e;
+    }
+  }
+
+  private Backup.Manifest collect(Collection<OpenLog> open, MetaStore meta, Collector files)
+      throws IOException {
+    List<OpenLog> logs =
+        open.stream().filter(log -> topics.containsKey(log.id().topicId())).toList();
+    long createdMs = context.wallClock().millis();
+    ConsistentCut.take(logs, position -> addLog(position, files));
+    // After the cut, so that the format version and the producer ids cover every batch in it.
+    addMetadata(files);
+    int format = meta.formatVersion();
+    if (format >= FormatVersion.KAFKA) {
+      // A transaction that is open in the cut may write more, so the restored broker must abort it.
+      files.addGenerated(LogFiles.restored(context.data()), ByteBuffer.allocate(0));
+    }
+    files.addGenerated(
+        LogFiles.checkpoint(context.data()), new Checkpoint(format, 1, false, checkpoint).encode());
+    return new Backup.Manifest(format, createdMs, topics.size(), logs.size(), files.bytes());
+  }
+
+  private void addLog(ConsistentCut.Position position, Collector files) throws IOException {
     OpenLog log = position.log();
     LogState state = position.state();
     var owner =
@@ -97,19 +139,20 @@ public final class DirectorySnapshot {
             log.id(),
             log.rules(),
             state.start(),
-            state.damageInReach());
+            state.damageInReach(),
+            state.isOffline());
     owner.knownCorruption().forEach(range -> problems.add(owner.corrupt(range)));
     if (state.isOffline()) {
       problems.add(owner.problem("offline: " + state.offline()));
-      addOfflineFiles(owner, log.directory());
+      addOfflineFiles(owner, log.directory(), state, files);
       log.checkpoint().entry().or(() -> lastCheckpoint.apply(log.id())).ifPresent(checkpoint::add);
     } else {
       if (log.transactions().inUse()) {
         for (Path file : log.transactions().files().list()) {
-          addIfPresent(owner, file);
+          addIfPresent(owner, file, null, files);
         }
       }
-      addSegments(owner, log.directory(), state);
+      addSegments(owner, log.directory(), state, files);
       log.checkpoint().entry().ifPresent(_ -> checkpoint.add(durableEntry(log.id(), state)));
     }
     // A producer that outlives the restore has sent later batches and must be able to continue.
@@ -134,38 +177,42 @@ public final class DirectorySnapshot {
         state.content().lastMarkerCrc());
   }
 
-  private void addSegments(SnapshotFile.Owner owner, Path directory, LogState state)
+  private void addSegments(
+      SnapshotFile.Owner owner, Path directory, LogState state, Collector files)
       throws IOException {
-    for (LogState.View view : state.views().toList()) {
+    files.addRemote(owner, state);
+    files.add(owner, LogFiles.compaction(directory), null);
+    files.add(owner, LogFiles.damage(directory), null);
+    files.add(owner, LogFiles.kafkaBatches(directory), null);
+    for (LogState.View view : state.views().filter(one -> !isRemote(one)).toList()) {
       long base = view.segment().baseOffset();
-      var file =
-          new SnapshotFile(
-              owner,
-              LogFiles.logName(base),
-              view.bytes(),
-              new OffsetRange(base, view.nextOffset()));
-      if (link(LogFiles.log(directory, base), file.link(links))) {
-        files.add(file);
-      } else {
-        problems.add(owner.problem(file.name() + " is missing"));
+      if (!files.addSegment(owner, state, view)) {
+        problems.add(owner.problem(LogFiles.logName(base) + " is missing"));
       }
-      if (view.segment() instanceof SealedSegment) {
+      if (view.segment() instanceof SealedSegment sealed) {
         // Without its indexes, the first start would have to scan the segment.
-        addIfPresent(owner, LogFiles.offsetIndex(directory, base));
-        addIfPresent(owner, LogFiles.timeIndex(directory, base));
+        files.add(owner, LogFiles.offsetIndex(directory, base), sealed.file());
+        files.add(owner, LogFiles.timeIndex(directory, base), sealed.file());
       }
     }
-    addIfPresent(owner, LogFiles.compaction(directory));
-    addIfPresent(owner, LogFiles.damage(directory));
-    addIfPresent(owner, LogFiles.kafkaBatches(directory));
+  }
+
+  static boolean isRemote(LogState.View view) {
+    return view.segment() instanceof SealedSegment sealed && sealed.remote() != null;
   }
 
   /** The state of an offline log may not describe its files, so recovery gets them as they are. */
-  private void addOfflineFiles(SnapshotFile.Owner owner, Path directory) {
+  private void addOfflineFiles(
+      SnapshotFile.Owner owner, Path directory, LogState state, Collector files) {
     try {
       for (String name : disk.list(directory)) {
+        Path file = directory.resolve(name);
         try {
-          addIfPresent(owner, directory.resolve(name));
+          if (file.equals(LogFiles.remote(directory))) {
+            files.addRemote(owner, state);
+          } else {
+            addIfPresent(owner, file, state, files);
+          }
         } catch (IOException e) {
           problems.add(owner.problem("%s was not copied: %s".formatted(name, e.getMessage())));
         }
@@ -175,56 +222,28 @@ public final class DirectorySnapshot {
     }
   }
 
-  private void addMetadata() throws IOException {
+  private void addMetadata(Collector files) throws IOException {
     Path directory = LogFiles.meta(context.data());
     Path liveProducers = new ProducerSnapshotFile(disk, context.data()).path();
+    List<Path> omitted =
+        List.of(liveProducers, LogFiles.restored(context.data()), directory.resolve(OWNER_KEYS));
     for (String name : disk.list(directory)) {
-      if (!directory.resolve(name).equals(liveProducers)) {
-        addIfPresent(null, directory.resolve(name));
+      if (!omitted.contains(directory.resolve(name))) {
+        addIfPresent(null, directory.resolve(name), null, files);
       }
     }
     if (context.producers().hasSnapshot()) {
-      ProducerSnapshotFile file = new ProducerSnapshotFile(disk, links);
-      file.write(producers);
-      addGenerated(file.path());
+      files.addGenerated(liveProducers, ProducerSnapshotFile.encode(producers));
     }
   }
 
-  private void addCheckpoint(int format) throws IOException {
-    CheckpointFile file = new CheckpointFile(disk, links);
-    file.raiseFormat(format);
-    file.write(checkpoint, false);
-    addGenerated(LogFiles.checkpoint(links));
-  }
-
-  private void addGenerated(Path file) throws IOException {
-    files.add(new SnapshotFile(null, links.relativize(file).toString(), disk.size(file), null));
-  }
-
-  private void addIfPresent(SnapshotFile.@Nullable Owner owner, Path source) throws IOException {
-    Path relative = context.data().relativize(source);
-    String name = String.valueOf(owner == null ? relative : source.getFileName());
-    Path link = SnapshotFile.link(links, owner, name);
-    if (ArchiveFormat.isValidPath(relative.toString())
-        && !name.endsWith(".tmp")
-        && link(source, link)) {
-      files.add(new SnapshotFile(owner, name, disk.size(link), null));
+  /** For a name from a directory listing, which can be anything. */
+  private void addIfPresent(
+      SnapshotFile.@Nullable Owner owner, Path file, @Nullable Object version, Collector files)
+      throws IOException {
+    String path = context.data().relativize(file).toString();
+    if (ArchiveFormat.isValidPath(path) && !path.endsWith(".tmp")) {
+      files.add(owner, file, version);
     }
-  }
-
-  /** Returns false if there is no such file. */
-  private boolean link(Path source, Path link) throws IOException {
-    while (disk.isRegularFile(source)) {
-      try {
-        disk.link(source, link);
-        return true;
-      } catch (NoSuchFileException e) {
-        // link(2) also fails this way while the source is being replaced by a rename.
-        if (!disk.isDirectory(LogFiles.meta(links))) {
-          throw e;
-        }
-      }
-    }
-    return false;
   }
 }

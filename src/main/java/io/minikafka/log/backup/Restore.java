@@ -4,12 +4,17 @@ import io.minikafka.disk.AtomicFile;
 import io.minikafka.disk.Disk;
 import io.minikafka.disk.DiskFile;
 import io.minikafka.log.file.Checkpoint;
+import io.minikafka.log.file.LocalMeta;
 import io.minikafka.log.file.LogFiles;
+import io.minikafka.log.file.Reserve;
 import io.minikafka.partition.Backup;
 import io.minikafka.partition.FormatVersion;
+import io.minikafka.partition.MetaStore;
+import java.io.ByteArrayInputStream;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.SequenceInputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
@@ -19,7 +24,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Extracts an archive into an empty directory, all or nothing.
+ * Extracts an archive or recovery point into an empty directory, all or nothing.
  *
  * <p>The directory may be a mount point, which cannot be renamed into place. Instead, a placeholder
  * checkpoint with the highest format version keeps every broker release out, and one rename
@@ -29,10 +34,31 @@ public final class Restore {
   private static final String STAGED_CHECKPOINT = "checkpoint.restored";
 
   /** What a new volume, or a restore that was killed at its very start, contains. */
-  private static final Set<String> IGNORED = Set.of("lost+found", "lock", "checkpoint.tmp");
+  private static final Set<String> IGNORED =
+      Set.of("lost+found", "lock", "checkpoint.tmp", "bucket-cache");
 
   private final Disk disk;
   private final Path data;
+
+  /** What is restored: an archive or a recovery point. */
+  public interface Source {
+    /** Passes on the manifest and then all files. */
+    void read(ArchiveReader.Listener out) throws IOException;
+
+    /** Runs when all files are durable, as the last step that can make the restore fail. */
+    default void finish(ByteBuffer checkpoint, MetaStore meta) throws IOException {}
+
+    /** Fails at once if the stream is not an archive. */
+    static Source of(InputStream archive) throws IOException {
+      byte[] magic = archive.readNBytes(Integer.BYTES);
+      new ArchiveReader().read(new ByteArrayInputStream(magic));
+      return out -> {
+        ArchiveReader reader = new ArchiveReader(out);
+        reader.read(new SequenceInputStream(new ByteArrayInputStream(magic), archive));
+        reader.finish();
+      };
+    }
+  }
 
   public Restore(Disk disk, Path data) {
     this.disk = disk;
@@ -46,13 +72,25 @@ public final class Restore {
         && AtomicFile.read(disk, checkpoint).filter(Restore::isPlaceholder).isPresent();
   }
 
+  /** Whether a broker has used the directory, or a restore into it has finished. */
+  public boolean hasData() throws IOException {
+    return disk.isDirectory(data)
+        && !isIncomplete()
+        && disk.list(data).stream()
+            .anyMatch(name -> isExtracted(name) || name.equals("checkpoint"));
+  }
+
   /** Whether these bytes of a checkpoint mark an incomplete restore. */
   public static boolean isPlaceholder(ByteBuffer checkpoint) {
     return checkpoint.equals(placeholder());
   }
 
-  /** Durable when this returns. On failure, everything extracted is removed. */
   public void run(InputStream archive, ArchiveReader.Listener... progress) throws IOException {
+    run(Source.of(archive), progress);
+  }
+
+  /** Durable when this returns. On failure, everything extracted is removed. */
+  public void run(Source source, ArchiveReader.Listener... progress) throws IOException {
     if (disk.exists(data) && !disk.isDirectory(data)) {
       throw new IOException(data + " is not a directory");
     }
@@ -64,7 +102,7 @@ public final class Restore {
       try {
         deleteExtracted();
         AtomicFile.replace(disk, LogFiles.checkpoint(data), placeholder());
-        extract(archive, progress);
+        extract(source, progress);
       } catch (IOException | RuntimeException e) {
         rollBack(e);
         throw e;
@@ -85,17 +123,17 @@ public final class Restore {
     }
   }
 
-  private void extract(InputStream archive, ArchiveReader.Listener... progress) throws IOException {
+  private void extract(Source source, ArchiveReader.Listener... progress) throws IOException {
     try (Extractor extractor = new Extractor()) {
-      ArchiveReader reader =
-          new ArchiveReader(
-              Stream.concat(Stream.of(extractor), Stream.of(progress))
-                  .toArray(ArchiveReader.Listener[]::new));
-      reader.read(archive);
-      reader.finish();
+      source.read(new Listeners(Stream.concat(Stream.of(extractor), Stream.of(progress)).toList()));
       extractor.finish();
     }
     markRestored();
+    // The first start reads the format version from the checkpoint, and has no use for a reserve.
+    Reserve none = new Reserve(disk, LogFiles.reserve(data));
+    source.finish(
+        AtomicFile.read(disk, data.resolve(STAGED_CHECKPOINT)).orElseThrow(),
+        new LocalMeta(disk, LogFiles.meta(data), none, (_, _) -> {}, _ -> {}));
   }
 
   /** Tells the first start to remove group members and fence producers. Archives may lack it. */
@@ -141,6 +179,34 @@ public final class Restore {
     return new Checkpoint(0xffff, 1, false, List.of()).encode();
   }
 
+  private record Listeners(List<ArchiveReader.Listener> all) implements ArchiveReader.Listener {
+    @Override
+    public void onManifest(Backup.Manifest manifest) throws IOException {
+      for (ArchiveReader.Listener listener : all) {
+        listener.onManifest(manifest);
+      }
+    }
+
+    @Override
+    public void onFile(String path) throws IOException {
+      for (ArchiveReader.Listener listener : all) {
+        listener.onFile(path);
+      }
+    }
+
+    @Override
+    public void onData(ByteBuffer bytes) throws IOException {
+      for (ArchiveReader.Listener listener : all) {
+        listener.onData(bytes.duplicate());
+      }
+    }
+
+    @Override
+    public void onProblem(Backup.Problem problem) {
+      all.forEach(listener -> listener.onProblem(problem));
+    }
+  }
+
   private final class Extractor implements ArchiveReader.Listener, Closeable {
     private Path directory = data;
     private @Nullable DiskFile output;
@@ -157,6 +223,9 @@ public final class Restore {
 
     @Override
     public void onFile(String path) throws IOException {
+      if (!ArchiveFormat.isValidPath(path)) {
+        throw new IOException("the backup is corrupt: invalid path '%.200s'".formatted(path));
+      }
       finishFile();
       Path file = data.resolve(path.equals("checkpoint") ? STAGED_CHECKPOINT : path);
       Path parent = Objects.requireNonNull(file.getParent());

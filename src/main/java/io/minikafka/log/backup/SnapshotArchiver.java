@@ -1,5 +1,6 @@
 package io.minikafka.log.backup;
 
+import io.minikafka.bucket.BucketException;
 import io.minikafka.disk.Disk;
 import io.minikafka.disk.DiskFile;
 import io.minikafka.disk.OpenFileLimitException;
@@ -9,7 +10,7 @@ import io.minikafka.log.segment.Window;
 import io.minikafka.partition.Backup;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.file.Path;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -21,10 +22,8 @@ import org.jspecify.annotations.Nullable;
  * them, and removes each link once the file is copied.
  */
 final class SnapshotArchiver implements Backup {
-  private final Disk disk;
-  private final Path links;
   private final Backup.Manifest manifest;
-  private final Queue<SnapshotFile> files;
+  private final ArchiveFiles files;
   private final Queue<Backup.Problem> problems;
   private final ArchiveWriter writer;
   private final ByteBuffer block = ByteBuffer.allocate(ArchiveFormat.MAX_PAYLOAD_BYTES);
@@ -36,17 +35,10 @@ final class SnapshotArchiver implements Backup {
   private @Nullable SegmentScan scan;
   private long position;
 
-  SnapshotArchiver(
-      Disk disk,
-      Path links,
-      Backup.Manifest manifest,
-      Queue<SnapshotFile> files,
-      Queue<Backup.Problem> problems) {
-    this.disk = disk;
-    this.links = links;
+  SnapshotArchiver(ArchiveFiles files, Backup.Manifest manifest, List<Backup.Problem> problems) {
     this.manifest = manifest;
     this.files = files;
-    this.problems = problems;
+    this.problems = new ArrayDeque<>(problems);
     this.writer = new ArchiveWriter(manifest);
   }
 
@@ -57,15 +49,16 @@ final class SnapshotArchiver implements Backup {
     }
     List<Backup.Problem> reported = new ArrayList<>();
     while (!ended && writer.bufferedBytes() < block.capacity()) {
+      SnapshotFile file = files.first();
       if (!problems.isEmpty()) {
         reported.add(problems.remove());
         writer.problem(reported.getLast());
-      } else if (files.isEmpty()) {
+      } else if (file == null) {
         writer.end();
         ended = true;
-      } else if (!copyOrReport(files.element())) {
+      } else if (!copyOrReport(file)) {
         closeInput();
-        disk.delete(files.remove().link(links));
+        files.releaseFirst();
       }
     }
     return Optional.of(new Backup.Chunk(manifest, writer.drain(), reported));
@@ -77,7 +70,7 @@ final class SnapshotArchiver implements Backup {
       return copyBlock(file);
     } catch (IOException e) {
       SnapshotFile.Owner owner = file.owner();
-      if (owner == null || e instanceof OpenFileLimitException) {
+      if (owner == null || e instanceof OpenFileLimitException || isOutage(e)) {
         throw e;
       }
       problems.add(
@@ -88,8 +81,21 @@ final class SnapshotArchiver implements Backup {
     }
   }
 
+  private static boolean isOutage(IOException e) {
+    return e instanceof BucketException failure && !failure.isMissing();
+  }
+
   /** Returns whether the file has more bytes. */
   private boolean copyBlock(SnapshotFile file) throws IOException {
+    if (file.content() instanceof SnapshotFile.Generated(ByteBuffer bytes)) {
+      if (position == 0) {
+        writer.file(file.path());
+      }
+      int length = (int) Math.min(block.capacity(), file.bytes() - position);
+      writer.data(bytes.slice((int) position, length));
+      position += length;
+      return position < file.bytes();
+    }
     DiskFile in = input == null ? open(file) : input;
     int wanted = (int) Math.min(block.capacity(), file.bytes() - position);
     int read = in.read(block.clear().limit(wanted), position);
@@ -103,9 +109,12 @@ final class SnapshotArchiver implements Backup {
   }
 
   private DiskFile open(SnapshotFile file) throws IOException {
-    DiskFile in = disk.open(file.link(links), Disk.Mode.READ);
+    DiskFile in =
+        file.content() instanceof SnapshotFile.Remote(var lease)
+            ? lease.file()
+            : files.disk().open(((SnapshotFile.Linked) file.content()).link(), Disk.Mode.READ);
     input = in;
-    writer.file(file.archivePath());
+    writer.file(file.path());
     OffsetRange offsets = file.offsets();
     if (offsets != null && file.owner() != null) {
       window.open(in, (int) file.bytes());
@@ -144,7 +153,9 @@ final class SnapshotArchiver implements Backup {
     input = null;
     scan = null;
     position = 0;
-    if (open != null) {
+    // A remote segment's file belongs to its lease.
+    SnapshotFile file = files.first();
+    if (open != null && file != null && file.content() instanceof SnapshotFile.Linked) {
       open.close();
     }
   }
@@ -154,7 +165,7 @@ final class SnapshotArchiver implements Backup {
     try (window) {
       closeInput();
     } finally {
-      Disk.deleteTree(disk, links);
+      files.close();
     }
   }
 }

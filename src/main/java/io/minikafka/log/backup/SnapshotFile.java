@@ -2,26 +2,47 @@ package io.minikafka.log.backup;
 
 import io.minikafka.PartitionId;
 import io.minikafka.log.file.DamageRange;
-import io.minikafka.log.file.LogFiles;
 import io.minikafka.log.file.OffsetRange;
 import io.minikafka.log.segment.LogRules;
+import io.minikafka.log.segment.SegmentFile;
 import io.minikafka.partition.Backup;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One file of a snapshot.
+ * One file of a full backup.
  *
  * @param owner null if the file belongs to no partition
- * @param name relative to the owner's directory, or else to the data directory
+ * @param path relative to the data directory
  * @param bytes the length at the time of the cut
  * @param offsets present for a segment whose checksums are to be verified
  */
-record SnapshotFile(@Nullable Owner owner, String name, long bytes, @Nullable OffsetRange offsets) {
+record SnapshotFile(
+    @Nullable Owner owner,
+    String path,
+    long bytes,
+    @Nullable OffsetRange offsets,
+    Content content) {
+  /** Where the bytes are kept until they are copied. */
+  sealed interface Content {}
+
+  record Linked(Path link) implements Content {}
+
+  record Generated(ByteBuffer bytes) implements Content {}
+
+  /** The lease keeps the segment's objects from being deleted. */
+  record Remote(SegmentFile.Lease lease) implements Content {}
+
   /** A partition at the time of the cut. */
   record Owner(
-      String topic, PartitionId id, LogRules rules, long start, List<DamageRange> knownCorruption) {
+      String topic,
+      PartitionId id,
+      LogRules rules,
+      long start,
+      List<DamageRange> knownCorruption,
+      boolean offline) {
     Backup.Problem problem(String message) {
       return new Backup.Problem(topic, id.partition(), message);
     }
@@ -36,19 +57,7 @@ record SnapshotFile(@Nullable Owner owner, String name, long bytes, @Nullable Of
     }
   }
 
-  String archivePath() {
-    return owner == null
-        ? name
-        : LogFiles.partition(Path.of(""), owner.id()).resolve(name).toString();
-  }
-
-  Path link(Path links) {
-    return link(links, owner, name);
-  }
-
-  /** Partitions share one directory, because creating a directory costs an fsync. */
-  static Path link(Path links, @Nullable Owner owner, String name) {
-    return links.resolve(
-        owner == null ? name : owner.id().topicId() + "_" + owner.id().partition() + "_" + name);
+  String name() {
+    return path.substring(path.lastIndexOf('/') + 1);
   }
 }

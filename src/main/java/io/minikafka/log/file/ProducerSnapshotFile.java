@@ -81,6 +81,10 @@ public record ProducerSnapshotFile(Disk disk, Path data) {
   }
 
   public void write(List<Entry> entries) throws IOException {
-    AtomicFile.replace(disk, path(), ENVELOPE.encode(0, BODY, entries));
+    AtomicFile.replace(disk, path(), encode(entries));
+  }
+
+  public static ByteBuffer encode(List<Entry> entries) {
+    return ENVELOPE.encode(0, BODY, entries);
   }
 }

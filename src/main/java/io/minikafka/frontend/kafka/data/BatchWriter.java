@@ -1,12 +1,12 @@
 package io.minikafka.frontend.kafka.data;
 
-import java.util.function.LongToIntFunction;
 import io.minikafka.codec.Blob;
 import io.minikafka.codec.Bytes;
 import io.minikafka.record.Crc32c;
 import io.minikafka.record.RecordView;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.function.LongToIntFunction;
 import org.apache.kafka.common.utils.internals.ByteUtils;
 import org.jspecify.annotations.Nullable;
 

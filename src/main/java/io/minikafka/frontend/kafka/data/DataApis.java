@@ -1,14 +1,14 @@
 package io.minikafka.frontend.kafka.data;
 
-import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData;
-import io.minikafka.partition.LeaderEpochs;
 import io.minikafka.frontend.kafka.ApiTable;
 import io.minikafka.frontend.kafka.KafkaBroker;
+import io.minikafka.partition.LeaderEpochs;
 import org.apache.kafka.common.message.DescribeProducersRequestData;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.InitProducerIdRequestData;
 import org.apache.kafka.common.message.ListOffsetsRequestData;
 import org.apache.kafka.common.message.MetadataRequestData;
+import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData;
 import org.apache.kafka.common.message.ProduceRequestData;
 
 /** Registers the APIs that producers and consumers use to find, write and read records. */
@@ -33,7 +33,8 @@ public final class DataApis {
     table.add(InitProducerIdRequestData::new, 0, 5, new InitProducerIdHandler(broker));
     table.add(DescribeProducersRequestData::new, 0, 0, new DescribeProducersHandler(broker));
     if (broker.data().positions().epochs().current() != LeaderEpochs.UNKNOWN) {
-      table.add(OffsetForLeaderEpochRequestData::new, 2, 4, new OffsetForLeaderEpochHandler(broker));
+      table.add(
+          OffsetForLeaderEpochRequestData::new, 2, 4, new OffsetForLeaderEpochHandler(broker));
     }
   }
 }

@@ -1,11 +1,8 @@
 package io.minikafka.frontend.kafka.data;
 
-import java.util.Map;
-import java.util.HashMap;
-import io.minikafka.PartitionId;
-import io.minikafka.broker.data.StalePositions;
 import static io.minikafka.security.Operation.READ;
 
+import io.minikafka.PartitionId;
 import io.minikafka.broker.api.BufferPool;
 import io.minikafka.broker.api.Reply;
 import io.minikafka.broker.data.FetchEncoder;
@@ -17,6 +14,7 @@ import io.minikafka.broker.data.Fetcher;
 import io.minikafka.broker.data.Fetcher.Position;
 import io.minikafka.broker.data.Isolation;
 import io.minikafka.broker.data.Locator;
+import io.minikafka.broker.data.StalePositions;
 import io.minikafka.codec.Blob;
 import io.minikafka.codec.Bytes;
 import io.minikafka.frontend.kafka.BlobRecords;
@@ -30,7 +28,9 @@ import io.minikafka.result.Result;
 import io.minikafka.topic.Topic;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Supplier;
@@ -125,7 +125,8 @@ final class FetchHandler implements KafkaHandler<FetchRequestData> {
       FetchRequestData request, KafkaCall call, Map<PartitionKey, Errors> stale) {
     var response = new FetchResponseData();
     for (FetchTopic topic : request.topics()) {
-      var results = new FetchableTopicResponse().setTopic(topic.topic()).setTopicId(topic.topicId());
+      var results =
+          new FetchableTopicResponse().setTopic(topic.topic()).setTopicId(topic.topicId());
       for (FetchPartition one : topic.partitions()) {
         var key = new PartitionKey(uuid(topic.topicId()), topic.topic(), one.partition());
         results
@@ -353,6 +354,10 @@ final class FetchHandler implements KafkaHandler<FetchRequestData> {
 
   private int leaderEpoch(PartitionKey key, long offset) {
     UUID topicId = broker.topic(key.topic()).map(Topic::id).orElse(key.topicId());
-    return broker.data().positions().epochs().epochAt(new PartitionId(topicId, key.partition()), offset);
+    return broker
+        .data()
+        .positions()
+        .epochs()
+        .epochAt(new PartitionId(topicId, key.partition()), offset);
   }
 }

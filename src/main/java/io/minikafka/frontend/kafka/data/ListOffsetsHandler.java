@@ -1,7 +1,5 @@
 package io.minikafka.frontend.kafka.data;
 
-import io.minikafka.broker.data.StalePositions;
-import io.minikafka.partition.Partition;
 import static io.minikafka.security.Operation.DESCRIBE;
 import static io.minikafka.security.ResourceType.TOPIC;
 
@@ -11,10 +9,12 @@ import io.minikafka.broker.data.Locator.Target;
 import io.minikafka.broker.data.OffsetLookup;
 import io.minikafka.broker.data.OffsetLookup.Offsets;
 import io.minikafka.broker.data.OffsetLookup.Query;
+import io.minikafka.broker.data.StalePositions;
 import io.minikafka.frontend.kafka.KafkaBroker;
 import io.minikafka.frontend.kafka.KafkaCall;
 import io.minikafka.frontend.kafka.KafkaErrors;
 import io.minikafka.frontend.kafka.KafkaHandler;
+import io.minikafka.partition.Partition;
 import io.minikafka.partition.TimeLookup;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Result;

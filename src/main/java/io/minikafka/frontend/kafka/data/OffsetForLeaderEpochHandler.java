@@ -38,7 +38,8 @@ record OffsetForLeaderEpochHandler(KafkaBroker broker)
 
   private Errors lookUp(String topic, OffsetForLeaderPartition asked, EpochEndOffset result) {
     LeaderEpochs epochs = broker.data().positions().epochs();
-    Optional<Partition> found = broker.topic(topic).flatMap(one -> one.partition(asked.partition()));
+    Optional<Partition> found =
+        broker.topic(topic).flatMap(one -> one.partition(asked.partition()));
     if (found.isEmpty()) {
       return Errors.UNKNOWN_TOPIC_OR_PARTITION;
     }

@@ -1,12 +1,11 @@
 package io.minikafka.frontend.kafka.group;
 
-import io.minikafka.partition.LeaderEpochs;
-import io.minikafka.broker.data.StalePositions;
 import static io.minikafka.security.Operation.DESCRIBE;
 import static io.minikafka.security.ResourceType.GROUP;
 
 import io.minikafka.PartitionId;
 import io.minikafka.broker.api.Reply;
+import io.minikafka.broker.data.StalePositions;
 import io.minikafka.frontend.kafka.KafkaBroker;
 import io.minikafka.frontend.kafka.KafkaCall;
 import io.minikafka.frontend.kafka.KafkaErrors;
@@ -14,7 +13,7 @@ import io.minikafka.group.CommittedOffset;
 import io.minikafka.group.GroupEvent;
 import io.minikafka.group.GroupResult;
 import io.minikafka.group.GroupResult.FetchedOffset;
-import io.minikafka.security.Access;
+import io.minikafka.partition.LeaderEpochs;
 import io.minikafka.topic.Topic;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -104,7 +103,11 @@ final class OffsetFetchHandler {
               } else {
                 offsets.forEach(
                     one ->
-                        fill(Objects.requireNonNull(wanted.get(one.partition())), one, unstable, call));
+                        fill(
+                            Objects.requireNonNull(wanted.get(one.partition())),
+                            one,
+                            unstable,
+                            call));
               }
             }
             case Reply.Failure(var code, _) -> {
@@ -194,7 +197,10 @@ final class OffsetFetchHandler {
   }
 
   private void fill(
-      OffsetFetchResponsePartitions result, FetchedOffset offset, Set<PartitionId> unstable, KafkaCall call) {
+      OffsetFetchResponsePartitions result,
+      FetchedOffset offset,
+      Set<PartitionId> unstable,
+      KafkaCall call) {
     if (unstable.contains(offset.partition())) {
       result.setErrorCode(Errors.UNSTABLE_OFFSET_COMMIT.code());
     } else if (offset.commit().isPresent()) {

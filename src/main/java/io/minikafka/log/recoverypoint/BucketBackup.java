@@ -1,0 +1,243 @@
+package io.minikafka.log.recoverypoint;
+
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+
+import io.minikafka.Timers;
+import io.minikafka.bucket.Bucket;
+import io.minikafka.log.backup.IncrementalSnapshot;
+import io.minikafka.partition.MetaStore;
+import io.minikafka.result.Result;
+import java.io.IOException;
+import java.lang.System.Logger.Level;
+import java.time.InstantSource;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+
+/**
+ * Schedules the {@link BackupRounds} of a running broker, and reports their outcome. Thread-safe;
+ * no method blocks.
+ */
+public final class BucketBackup {
+  /** A failed round is repeated after this fraction of the interval. */
+  private static final int RETRIES_PER_INTERVAL = 4;
+
+  private static final System.Logger LOG = System.getLogger(BucketBackup.class.getName());
+
+  /** Takes a snapshot of the data directory. */
+  public interface Snapshots {
+    CompletableFuture<Result<IncrementalSnapshot>> take(IncrementalSnapshot.Baseline baseline);
+  }
+
+  /** Finds the remote segments that the logs, their readers and their uploads use. */
+  public interface RemoteSegments {
+    /** Empty if that is not known for every partition. Blocks. */
+    Optional<Set<UUID>> inUse() throws IOException;
+  }
+
+  /**
+   * @param intervalMs between recovery points
+   * @param deleteDelayMs how long an object is kept after it was found to be unused
+   */
+  public record Settings(long intervalMs, long deleteDelayMs) {}
+
+  /**
+   * @param executor must be able to run five blocking tasks at once
+   */
+  public record Surroundings(InstantSource wallClock, Timers timers, Executor executor) {}
+
+  /** Whether this broker may write to the bucket. */
+  public enum State {
+    /** The bucket has not responded yet, or has not accepted the first recovery point. */
+    UNKNOWN,
+    OWNER,
+    NOT_OWNER
+  }
+
+  /**
+   * @param recoveryPointMs the wall-clock time of the state that a restore would return, if that is
+   *     this broker's
+   * @param recoveryPointBytes what a restore would download
+   * @param problems those that the recovery point lists for offline or corrupt partitions
+   * @param error why the last round failed or the broker is not the owner; otherwise empty
+   * @param unusedObjects remote segments and recovery point objects that wait for deletion
+   */
+  public record Status(
+      State state,
+      OptionalLong recoveryPointMs,
+      long recoveryPointBytes,
+      int problems,
+      String error,
+      long failures,
+      long unusedObjects,
+      long deletedObjects) {}
+
+  /**
+   * What a claim does, or would do.
+   *
+   * @param replacedPointMs the time of the other owner's recovery point; 0 if there is none
+   * @param foreignSegments remote segments that this broker does not use, and will delete
+   * @param missingSegments remote segments that this broker uses and the bucket lacks
+   */
+  public record Claim(
+      boolean alreadyOwner, long replacedPointMs, int foreignSegments, int missingSegments) {}
+
+  private final Bucket bucket;
+  private final Settings settings;
+  private final Surroundings around;
+
+  /** Its monitor serializes the rounds. */
+  private final BackupRounds rounds;
+
+  private volatile Status status =
+      new Status(State.UNKNOWN, OptionalLong.empty(), 0, 0, "", 0, 0, 0);
+  private volatile Timers.Timer timer = () -> {};
+  private volatile boolean stopping;
+
+  public BucketBackup(
+      Bucket bucket,
+      MetaStore meta,
+      Snapshots snapshots,
+      RemoteSegments segments,
+      Settings settings,
+      Surroundings around) {
+    this.bucket = bucket;
+    this.settings = settings;
+    this.around = around;
+    this.rounds = new BackupRounds(new Prefix(bucket), meta, snapshots, segments, settings, around);
+  }
+
+  /** Call once, when all partitions are open. */
+  public void start() {
+    schedule(0);
+  }
+
+  public Status status() {
+    return status;
+  }
+
+  /** Whether the last response of the bucket showed this broker as its owner. */
+  public boolean ownsBucket() {
+    return rounds.state() == State.OWNER;
+  }
+
+  /**
+   * Makes this broker the owner, and replaces the recovery point with its own.
+   *
+   * @return fails with an {@link IOException}
+   */
+  public CompletableFuture<Claim> claim(boolean validateOnly) {
+    CompletableFuture<Claim> result = new CompletableFuture<>();
+    around
+        .executor()
+        .execute(
+            () -> {
+              synchronized (rounds) {
+                try {
+                  Claim claim = rounds.previewClaim();
+                  if (!validateOnly && !claim.alreadyOwner) {
+                    rounds.claim();
+                    report("");
+                  }
+                  result.complete(claim);
+                } catch (IOException | RuntimeException e) {
+                  result.completeExceptionally(e);
+                }
+              }
+            });
+    return result;
+  }
+
+  /** Writes a last recovery point. Call it after the last append, before the logs are closed. */
+  public CompletableFuture<Void> stop() {
+    stopping = true;
+    timer.cancel();
+    return CompletableFuture.runAsync(
+        () -> {
+          synchronized (rounds) {
+            try {
+              rounds.finish();
+            } catch (IOException e) {
+              LOG.log(
+                  Level.WARNING,
+                  "The last recovery point was not written to {0}: {1}",
+                  bucket,
+                  e.getMessage());
+            }
+          }
+        },
+        around.executor());
+  }
+
+  /** Writes no further recovery point, because the data directory can no longer be trusted. */
+  public void abort() {
+    stopping = true;
+    timer.cancel();
+    rounds.abort();
+  }
+
+  private void schedule(long delayNanos) {
+    if (!stopping) {
+      timer = around.timers().after(delayNanos, () -> around.executor().execute(this::run));
+    }
+  }
+
+  private void run() {
+    long intervalNanos = MILLISECONDS.toNanos(settings.intervalMs);
+    long startNanos = around.timers().nanoTime();
+    long nextNanos = startNanos + intervalNanos / RETRIES_PER_INTERVAL;
+    synchronized (rounds) {
+      try {
+        if (!stopping) {
+          nextNanos = runRound(startNanos, intervalNanos);
+          report("");
+        }
+      } catch (IOException e) {
+        nextNanos = around.timers().nanoTime() + intervalNanos / RETRIES_PER_INTERVAL;
+        report(String.valueOf(e.getMessage()));
+      } catch (RuntimeException e) {
+        report(e.toString());
+        throw e;
+      } finally {
+        schedule(Math.max(0, nextNanos - around.timers().nanoTime()));
+      }
+    }
+  }
+
+  /** Returns when the next round is due. */
+  private long runRound(long startNanos, long intervalNanos) throws IOException {
+    long waitMs = rounds.write();
+    long nowNanos = around.timers().nanoTime();
+    if (waitMs > 0) {
+      return nowNanos + MILLISECONDS.toNanos(waitMs);
+    }
+    // Early by the time that the upload took, so that the next point is stored within the interval.
+    long nextNanos =
+        startNanos + Math.max(intervalNanos / 2, intervalNanos - (nowNanos - startNanos));
+    report("");
+    // Deletion gets some time even if uploads take all of the interval.
+    long untilNanos = nowNanos + Math.max(nextNanos - nowNanos, intervalNanos / 10);
+    rounds.deleteUnused(() -> !stopping && untilNanos - around.timers().nanoTime() > 0);
+    return nextNanos;
+  }
+
+  private void report(String failure) {
+    Status old = status;
+    status = rounds.status(failure, old.failures + (failure.isEmpty() ? 0 : 1));
+    if (status.state == State.NOT_OWNER && old.state != State.NOT_OWNER) {
+      LOG.log(
+          Level.ERROR,
+          "No recovery points are written and nothing is offloaded: {0}",
+          status.error);
+    } else if (!failure.isEmpty() && old.error.isEmpty()) {
+      LOG.log(Level.WARNING, "Cannot write a recovery point to {0}: {1}", bucket, failure);
+    } else if (status.state == State.OWNER
+        && failure.isEmpty()
+        && (old.state != State.OWNER || !old.error.isEmpty())) {
+      LOG.log(Level.INFO, "This broker owns {0} and writes recovery points to it", bucket);
+    }
+  }
+}
