@@ -501,6 +501,7 @@ final class Assembly {
                     coordinator)),
             makeRecordAccess(topics),
             broker,
+            Optional.empty(),
             security.orElseThrow(),
             stopping);
     controls.complete(made);

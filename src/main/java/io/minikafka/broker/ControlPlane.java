@@ -9,6 +9,7 @@ import io.minikafka.broker.offsets.OffsetResets;
 import io.minikafka.broker.records.RecordAccess;
 import io.minikafka.broker.topics.TopicAdministration;
 import io.minikafka.security.Security;
+import java.util.Optional;
 
 /**
  * All that an operator can ask the broker, one part for each service.
@@ -20,6 +21,7 @@ import io.minikafka.security.Security;
  * @param logs what is in the logs of partitions
  * @param records searches, and whole records
  * @param broker the broker itself, and who is connected to it
+ * @param bucket present if the broker has one
  * @param stopping told when the broker begins to stop
  */
 public record ControlPlane(
@@ -31,5 +33,6 @@ public record ControlPlane(
     LogAdministration logs,
     RecordAccess records,
     BrokerAdministration broker,
+    Optional<BucketAdministration> bucket,
     Security security,
     StopSignal stopping) {}

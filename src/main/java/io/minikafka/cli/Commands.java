@@ -4,6 +4,7 @@ import io.minikafka.cli.backup.BackupCommand;
 import io.minikafka.cli.bench.BenchCommand;
 import io.minikafka.cli.broker.BrokerCommand;
 import io.minikafka.cli.broker.ConnectionsCommand;
+import io.minikafka.cli.bucket.BucketCommand;
 import io.minikafka.cli.cluster.ClusterCommand;
 import io.minikafka.cli.consume.ConsumeCommand;
 import io.minikafka.cli.consume.SearchCommand;
@@ -45,6 +46,7 @@ public final class Commands {
     all.put("search", SearchCommand.class);
     all.put("offsets", OffsetsCommand.class);
     all.put("backup", BackupCommand.class);
+    all.put("bucket", BucketCommand.class);
     all.put("import", ImportCommand.class);
     all.put("bench", BenchCommand.class);
     all.put("broker", BrokerCommand.class);

@@ -5,6 +5,7 @@ import io.minikafka.console.records.RecordRoutes;
 import io.minikafka.console.view.AclViews;
 import io.minikafka.console.view.BackupViews;
 import io.minikafka.console.view.BrokerView;
+import io.minikafka.console.view.BucketView;
 import io.minikafka.console.view.ConnectionViews;
 import io.minikafka.console.view.GroupViews;
 import io.minikafka.console.view.OverviewView;
@@ -54,6 +55,7 @@ final class Views {
               .action("quotas/set", QuotaViews::askSet, QuotaViews::set)
               .action("quotas/delete", QuotaViews::askDelete, QuotaViews::delete);
       case "broker" -> routes.get("broker", BrokerView::show);
+      case "bucket" -> routes.get("bucket", BucketView::show);
       case "verify" ->
           routes
               .get("verify", VerifyViews::show)

@@ -390,6 +390,66 @@ public enum MeterNames {
       "Bytes that an empty cluster could store and still repair the loss of any one node.",
       "cluster_id"),
 
+  BUCKET_RECOVERY_POINT_AGE(
+      "bucket.recovery.point.age",
+      Kind.GAUGE,
+      "seconds",
+      "Age of the state that a restore would return; before the first recovery point, the time since startup."),
+  BUCKET_RECOVERY_POINT_BYTES(
+      "bucket.recovery.point", Kind.GAUGE, "bytes", "Bytes that a restore would download."),
+  BUCKET_OWNER(
+      "bucket.owner",
+      Kind.GAUGE,
+      "",
+      "1 if this broker owns the bucket, 0 if it does not, NaN while that is unknown."),
+  BUCKET_PROBLEMS(
+      "bucket.problems",
+      Kind.GAUGE,
+      "",
+      "Problems that the bucket status lists, apart from its own request."),
+  BUCKET_OFFLOAD_LAG(
+      "bucket.offload.lag",
+      Kind.GAUGE,
+      "seconds",
+      "How long the oldest local segment has been due for the bucket, or 0."),
+  BUCKET_OFFLOAD_LAG_BYTES(
+      "bucket.offload.lag.bytes",
+      Kind.GAUGE,
+      "bytes",
+      "Bytes of the local segments that are due for the bucket."),
+  BUCKET_OFFLOADED_BYTES(
+      "bucket.offloaded", Kind.COUNTER, "bytes", "Segment bytes moved to the bucket."),
+  BUCKET_REMOTE_BYTES(
+      "bucket.remote", Kind.GAUGE, "bytes", "Bytes of the segments that are only in the bucket."),
+  BUCKET_REMOTE_SEGMENTS("bucket.remote.segments", Kind.GAUGE, "", "Segments in the bucket."),
+  BUCKET_REMOTE_SEGMENT_LIMIT(
+      "bucket.remote.segment.limit",
+      Kind.GAUGE,
+      "",
+      "Number of remote segments at which the offload stops."),
+  BUCKET_CACHE_BYTES("bucket.cache", Kind.GAUGE, "bytes", "Downloaded bytes on the local disk."),
+  BUCKET_REQUESTS(
+      "bucket.requests",
+      Kind.COUNTER,
+      "",
+      "Requests to the bucket, including retries: put, get, list or delete.",
+      "operation"),
+  BUCKET_REQUEST_FAILURES(
+      "bucket.request.failures",
+      Kind.COUNTER,
+      "",
+      "Requests to the bucket that failed.",
+      "operation"),
+  BUCKET_UPLOADED_BYTES("bucket.uploaded", Kind.COUNTER, "bytes", "Bytes uploaded to the bucket."),
+  BUCKET_DOWNLOADED_BYTES(
+      "bucket.downloaded", Kind.COUNTER, "bytes", "Bytes downloaded from the bucket."),
+  BUCKET_FAILURES(
+      "bucket.failures",
+      Kind.COUNTER,
+      "",
+      "Attempts that failed after all retries: offload or recovery-point.",
+      "task"),
+
   ALLOCATED_BYTES(
       "allocated", Kind.COUNTER, "bytes", "Heap bytes allocated since the process started."),
 

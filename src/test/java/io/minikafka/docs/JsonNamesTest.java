@@ -8,6 +8,7 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.FileDescriptor;
 import io.minikafka.admin.v1.AclServiceProto;
 import io.minikafka.admin.v1.BrokerServiceProto;
+import io.minikafka.admin.v1.BucketServiceProto;
 import io.minikafka.admin.v1.ClusterServiceProto;
 import io.minikafka.admin.v1.GroupServiceProto;
 import io.minikafka.admin.v1.LogServiceProto;
@@ -33,6 +34,7 @@ class JsonNamesTest {
   private static final List<FileDescriptor> FILES =
       List.of(
           BrokerServiceProto.getDescriptor(),
+          BucketServiceProto.getDescriptor(),
           ClusterServiceProto.getDescriptor(),
           TopicServiceProto.getDescriptor(),
           AclServiceProto.getDescriptor(),

@@ -76,6 +76,7 @@ class CommandLineContractTest {
           "acl list",
           "backup create target/unreachable.backup",
           "broker info",
+          "bucket status",
           "cluster status",
           "cluster decommission s4",
           "cluster delete staging --yes",

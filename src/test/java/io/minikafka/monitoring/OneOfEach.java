@@ -2,6 +2,7 @@ package io.minikafka.monitoring;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.minikafka.PartitionId;
+import io.minikafka.broker.BucketStatuses;
 import io.minikafka.membership.BrokerStatus;
 import io.minikafka.topic.Topic;
 import java.time.Instant;
@@ -34,6 +35,7 @@ final class OneOfEach {
     BrokerStatus self = new BrokerStatus("a:8080", BrokerStatus.Role.LEADER, 0);
     new ClusterGauges("c", () -> self, Optional::empty, () -> 1, () -> 2, () -> 3, () -> 4)
         .register(registry);
+    new BucketMeters(BucketStatuses::healthy).register(registry);
     LagMeters lags = new LagMeters(registry, 10);
     lags.begin();
     lags.add(SomeLag.of("g", "t", 1));

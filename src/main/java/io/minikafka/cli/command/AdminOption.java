@@ -13,6 +13,7 @@ import io.grpc.stub.AbstractStub;
 import io.grpc.stub.MetadataUtils;
 import io.minikafka.admin.v1.AclServiceGrpc;
 import io.minikafka.admin.v1.BrokerServiceGrpc;
+import io.minikafka.admin.v1.BucketServiceGrpc;
 import io.minikafka.admin.v1.ClusterServiceGrpc;
 import io.minikafka.admin.v1.GroupServiceGrpc;
 import io.minikafka.admin.v1.LogServiceGrpc;
@@ -115,6 +116,11 @@ public final class AdminOption {
   public <T> T broker(Function<BrokerServiceGrpc.BrokerServiceBlockingStub, T> request)
       throws IOException {
     return call(BrokerServiceGrpc::newBlockingStub, request);
+  }
+
+  public <T> T bucket(Function<BucketServiceGrpc.BucketServiceBlockingStub, T> request)
+      throws IOException {
+    return call(BucketServiceGrpc::newBlockingStub, request);
   }
 
   public <T> T cluster(Function<ClusterServiceGrpc.ClusterServiceBlockingStub, T> request)

@@ -40,7 +40,11 @@ public record Layout(
             List.of(item("Users", "users"), item("ACLs", "acls"), item("Quotas", "quotas"))),
         new Section(
             "Operations",
-            List.of(item("Broker", "broker"), item("Verify", "verify"), item("Backup", "backup"))));
+            List.of(
+                item("Broker", "broker"),
+                item("Verify", "verify"),
+                item("Backup", "backup"),
+                item("Bucket", "bucket"))));
   }
 
   private Item item(String label, String name) {

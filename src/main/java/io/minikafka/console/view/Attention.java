@@ -3,6 +3,7 @@ package io.minikafka.console.view;
 import com.google.protobuf.Duration;
 import io.minikafka.Counted;
 import io.minikafka.admin.v1.BrokerServiceDescribeResponse;
+import io.minikafka.admin.v1.BucketServiceDescribeResponse;
 import io.minikafka.admin.v1.ClusterServiceDescribeResponse;
 import io.minikafka.admin.v1.Topic;
 import io.minikafka.admin.v1.Transaction;
@@ -75,6 +76,17 @@ final class Attention {
               "Only %s (%d%%) of the disk is free. Producers fail when it is full: shorten retention or add space."
                   .formatted(Cell.bytes(cluster.getUsableBytes()).label(), percent),
               Link.to("Largest topics", Url.of("topics").with("sort", "-size"))));
+    }
+    return this;
+  }
+
+  /** A broker without a bucket needs no attention. */
+  Attention bucket(BucketServiceDescribeResponse bucket) {
+    if (!bucket.getUrl().isEmpty()) {
+      Link details = Link.to("Bucket", Url.of("bucket"));
+      bucket
+          .getProblemsList()
+          .forEach(text -> alerts.add(new Alert(Tone.WARNING, "Bucket: " + text, details)));
     }
     return this;
   }

@@ -57,7 +57,12 @@ public final class OverviewView {
     }
     BrokerServiceDescribeResponse broker = described.get();
     ClusterServiceDescribeResponse cluster = BrokerView.cluster(request);
-    List<Alert> alerts = attention.broker(broker, Instant.now()).cluster(cluster).alerts();
+    List<Alert> alerts =
+        attention
+            .broker(broker, Instant.now())
+            .cluster(cluster)
+            .bucket(BucketView.describe(request))
+            .alerts();
     return page.refreshing()
         .add(tiles(broker, cluster, alerts, topics))
         .add(Region.stack("attention", alerts))

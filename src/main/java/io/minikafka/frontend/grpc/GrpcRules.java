@@ -19,6 +19,7 @@ import io.minikafka.admin.v1.AclServiceListRequest;
 import io.minikafka.admin.v1.BrokerServiceCloseConnectionRequest;
 import io.minikafka.admin.v1.BrokerServiceDescribeRequest;
 import io.minikafka.admin.v1.BrokerServiceListConnectionsRequest;
+import io.minikafka.admin.v1.BucketServiceDescribeRequest;
 import io.minikafka.admin.v1.ClusterServiceDecommissionRequest;
 import io.minikafka.admin.v1.ClusterServiceDescribeRequest;
 import io.minikafka.admin.v1.GroupServiceApplyOffsetResetRequest;
@@ -118,6 +119,7 @@ record GrpcRules(Access access, ControlPlane controls) {
       case GroupServiceUndoOffsetResetRequest r -> access.check(READ, GROUP, r.getGroup());
       case BrokerServiceDescribeRequest _,
           BrokerServiceListConnectionsRequest _,
+          BucketServiceDescribeRequest _,
           ClusterServiceDescribeRequest _,
           UserServiceListRequest _,
           AclServiceListRequest _ ->

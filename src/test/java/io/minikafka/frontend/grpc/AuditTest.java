@@ -58,6 +58,7 @@ class AuditTest extends GroupChangesBench {
       Set.of(
           "AclService",
           "BackupService",
+          "BucketService",
           "ClusterService",
           "QuotaService",
           "TransactionService",

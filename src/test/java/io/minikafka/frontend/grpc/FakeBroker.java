@@ -243,6 +243,7 @@ public class FakeBroker implements BrokerAccess {
                         Optional::empty,
                         worker,
                         timers)),
+                Optional.empty(),
                 TestSecurity.disabled(timers),
                 stopping));
   }

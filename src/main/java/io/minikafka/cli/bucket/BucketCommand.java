@@ -1,0 +1,12 @@
+package io.minikafka.cli.bucket;
+
+import picocli.CommandLine.Command;
+
+/** The commands about a broker's bucket. */
+@Command(
+    name = "bucket",
+    mixinStandardHelpOptions = true,
+    synopsisSubcommandLabel = "COMMAND",
+    description = "Inspect or claim the bucket of old segments and recovery points.",
+    subcommands = {BucketStatusCommand.class})
+public final class BucketCommand {}
