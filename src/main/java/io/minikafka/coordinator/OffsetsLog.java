@@ -129,11 +129,15 @@ final class OffsetsLog {
   }
 
   private static Optional<Failed> failure(AppendResult result) {
-    if (!(result instanceof Refused(BrokerError error, String message))) {
+    if (!(result instanceof Refused(var why))) {
       return Optional.empty();
     }
-    boolean passedOn = error == BrokerError.DISK_FULL || error == BrokerError.SHUTTING_DOWN;
-    return Optional.of(new Failed(passedOn ? error : BrokerError.COORDINATOR_UNAVAILABLE, message));
+    boolean passedOn =
+        why.error() == BrokerError.DISK_FULL || why.error() == BrokerError.SHUTTING_DOWN;
+    return Optional.of(
+        passedOn
+            ? new Failed(why)
+            : new Failed(BrokerError.COORDINATOR_UNAVAILABLE, why.message()));
   }
 
   private static byte[] array(ByteBuffer bytes) {

@@ -4,6 +4,7 @@ import io.minikafka.PartitionId;
 import io.minikafka.group.config.GroupConfig;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.CoordinatorError;
+import io.minikafka.result.Refusal;
 import io.minikafka.transaction.ProducerEpoch;
 import java.util.List;
 import java.util.Optional;
@@ -13,7 +14,11 @@ import java.util.Set;
 public sealed interface GroupResult {
 
   /** The request changed nothing, but perhaps refreshed a session. */
-  record Refused(BrokerError error, String message) implements GroupResult {}
+  record Refused(Refusal refusal) implements GroupResult, Refusal.Carrier {
+    public Refused(BrokerError error, String message) {
+      this(Refusal.of(error, message));
+    }
+  }
 
   /** The request was carried out and has no more to say. */
   record Done() implements GroupResult {}

@@ -1,6 +1,7 @@
 package io.minikafka.partition;
 
 import io.minikafka.result.BrokerError;
+import io.minikafka.result.Refusal;
 
 /** The answer to an append. */
 public sealed interface AppendResult {
@@ -25,10 +26,10 @@ public sealed interface AppendResult {
       boolean duplicate)
       implements AppendResult {}
 
-  /**
-   * The batch is not acknowledged.
-   *
-   * @param message names the bound or the cause
-   */
-  record Refused(BrokerError error, String message) implements AppendResult {}
+  /** The batch is not acknowledged. */
+  record Refused(Refusal refusal) implements AppendResult, Refusal.Carrier {
+    public Refused(BrokerError error, String message) {
+      this(Refusal.of(error, message));
+    }
+  }
 }

@@ -389,9 +389,9 @@ public final class Partition {
     Refused why = closed.get();
     return why != null
             && why.error() == BrokerError.SHUTTING_DOWN
-            && result instanceof RepairResult.Refused(BrokerError reason, String message)
-            && reason == BrokerError.UNKNOWN_TOPIC
-        ? new RepairResult.Refused(BrokerError.SHUTTING_DOWN, why.message())
+            && result instanceof RepairResult.Refused refused
+            && refused.error() == BrokerError.UNKNOWN_TOPIC
+        ? new RepairResult.Refused(why.refusal())
         : result;
   }
 

@@ -13,6 +13,19 @@ public record Refusal(BrokerError error, String message, List<FieldError> fields
   /** The field has the broker's name for it, such as {@code name} or {@code settings.KEY}. */
   public record FieldError(String field, String message) {}
 
+  /** An outcome that consists of a refusal. */
+  public interface Carrier {
+    Refusal refusal();
+
+    default BrokerError error() {
+      return refusal().error();
+    }
+
+    default String message() {
+      return refusal().message();
+    }
+  }
+
   public Refusal {
     if (error == BrokerError.NONE) {
       throw new IllegalArgumentException("a refusal needs an error");

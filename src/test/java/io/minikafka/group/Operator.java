@@ -127,8 +127,7 @@ final class Operator {
 
   private static void forced(GroupResult result, boolean force, boolean members) {
     boolean refused =
-        result instanceof GroupResult.Refused(BrokerError error, String message)
-            && error == BrokerError.GROUP_IN_USE;
+        result instanceof GroupResult.Refused(var why) && why.error() == BrokerError.GROUP_IN_USE;
     Promises.require(!force || !refused, "refused in spite of force: %s", result);
     Promises.require(force || !members || refused, "done beside members without force: %s", result);
   }

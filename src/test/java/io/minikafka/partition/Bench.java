@@ -8,7 +8,6 @@ import io.minikafka.partition.AppendResult.Refused;
 import io.minikafka.record.BatchBuilder;
 import io.minikafka.record.BatchCheck;
 import io.minikafka.record.CheckedBatch;
-import io.minikafka.result.BrokerError;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.time.Instant;
@@ -34,7 +33,7 @@ final class Bench {
                 Durability how,
                 _) ->
             "%s@%d %s".formatted(batch, base, how);
-        case Refused(BrokerError reason, String message) -> batch + " " + reason;
+        case Refused(var why) -> batch + " " + why.error();
       };
     }
   }

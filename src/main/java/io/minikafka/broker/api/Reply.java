@@ -13,13 +13,8 @@ public sealed interface Reply<R> {
   /** It was done. Whoever gets the response sends or releases the blobs in it. */
   record Answer<R>(R response) implements Reply<R> {}
 
-  /**
-   * It was not done.
-   *
-   * @param error never {@link BrokerError#NONE}
-   * @param message one sentence for people; names the field and the bound
-   */
-  record Failure<R>(BrokerError error, String message) implements Reply<R> {}
+  /** It was not done. */
+  record Failure<R>(Refusal refusal) implements Reply<R> {}
 
   /** Nobody is there any more to hear it. */
   record Abandoned<R>() implements Reply<R> {}
@@ -29,11 +24,11 @@ public sealed interface Reply<R> {
   }
 
   static <R> Reply<R> failure(BrokerError error, String message) {
-    return new Failure<>(error, message);
+    return failure(Refusal.of(error, message));
   }
 
   static <R> Reply<R> failure(Refusal refusal) {
-    return failure(refusal.error(), refusal.message());
+    return new Failure<>(refusal);
   }
 
   static <R> Reply<R> internalError() {
@@ -48,13 +43,13 @@ public sealed interface Reply<R> {
   default <S> Reply<S> map(Function<? super R, ? extends S> change) {
     return switch (this) {
       case Answer<R>(R response) -> new Answer<>(change.apply(response));
-      case Failure<R>(BrokerError error, String message) -> new Failure<>(error, message);
+      case Failure<R>(Refusal why) -> new Failure<>(why);
       case Abandoned<R>() -> new Abandoned<>();
     };
   }
 
   /** The error of a failure, and otherwise NONE. */
   default BrokerError error() {
-    return BrokerError.NONE;
+    return this instanceof Failure<R>(Refusal why) ? why.error() : BrokerError.NONE;
   }
 }

@@ -79,7 +79,7 @@ public final class Appender {
   private static Reply<Appended> reply(AppendResult result) {
     return switch (result) {
       case Appended done -> Reply.answer(done);
-      case AppendResult.Refused refused -> Reply.failure(refused.error(), refused.message());
+      case AppendResult.Refused(var why) -> Reply.failure(why);
     };
   }
 }

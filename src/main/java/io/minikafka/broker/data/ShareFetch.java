@@ -265,8 +265,8 @@ public final class ShareFetch {
         reply -> {
           switch (reply) {
             case Reply.Answer<List<Fetcher.PartitionData>>(var results) -> onRead(results);
-            case Reply.Failure<?>(BrokerError error, String message) -> {
-              Runnable fail = () -> fail(List.copyOf(reads.keySet()), Refusal.of(error, message));
+            case Reply.Failure<?>(Refusal why) -> {
+              Runnable fail = () -> fail(List.copyOf(reads.keySet()), why);
               ask(nothingSent(), _ -> fail.run(), _ -> fail.run());
             }
             case Reply.Abandoned<?> _ -> {
@@ -358,8 +358,8 @@ public final class ShareFetch {
                     abandon();
                   } else if (reply instanceof Reply.Answer<R>(R result)) {
                     then.accept(result);
-                  } else if (reply instanceof Reply.Failure<R>(var error, String message)) {
-                    failed.accept(Refusal.of(error, message));
+                  } else if (reply instanceof Reply.Failure<R>(Refusal why)) {
+                    failed.accept(why);
                   }
                 });
   }

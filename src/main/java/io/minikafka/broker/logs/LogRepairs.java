@@ -75,8 +75,8 @@ final class LogRepairs {
       Target target, @Nullable RepairResult result, @Nullable Throwable failure) {
     return switch (result) {
       case RepairResult.Done(Repair repair) -> Result.done(repair);
-      case RepairResult.Refused(BrokerError error, String message) ->
-          Result.refused(error, target.text() + ": " + message);
+      case RepairResult.Refused(var why) ->
+          Result.refused(why.error(), target.text() + ": " + why.message());
       case null -> {
         if (failure instanceof IOException e) {
           yield Result.refused(

@@ -27,8 +27,7 @@ public record NativeResponse<R>(
   @Override
   public void encode(ResponseEncoder out) {
     switch (reply) {
-      case Reply.Failure<R>(BrokerError error, String message) ->
-          fail(out, NativeErrors.of(error), message);
+      case Reply.Failure<R>(var why) -> fail(out, NativeErrors.of(why.error()), why.message());
       case Reply.Abandoned<R>() -> throw new IllegalStateException("The connection is closed");
       case Reply.Answer<R>(R response) -> {
         // A fetch limits itself, and a produce response is a few numbers.

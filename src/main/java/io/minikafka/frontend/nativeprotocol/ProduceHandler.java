@@ -94,8 +94,8 @@ final class ProduceHandler {
   private static Produce.BatchResult result(Reply<Produce.Response> reply) {
     return switch (reply) {
       case Reply.Answer<Produce.Response>(var response) -> new Produce.BatchResult(0, "", response);
-      case Reply.Failure<?>(BrokerError code, String message) ->
-          new Produce.BatchResult(NativeErrors.code(code), message, NOT_APPENDED);
+      case Reply.Failure<?>(var why) ->
+          new Produce.BatchResult(NativeErrors.code(why.error()), why.message(), NOT_APPENDED);
       case Reply.Abandoned<?> _ -> result(Reply.internalError());
     };
   }

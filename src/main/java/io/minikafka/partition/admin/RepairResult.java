@@ -1,6 +1,7 @@
 package io.minikafka.partition.admin;
 
 import io.minikafka.result.BrokerError;
+import io.minikafka.result.Refusal;
 
 /** The answer to {@code PartitionStore.repair}. */
 public sealed interface RepairResult {
@@ -8,5 +9,9 @@ public sealed interface RepairResult {
   record Done(Repair repair) implements RepairResult {}
 
   /** Nothing was changed. */
-  record Refused(BrokerError error, String message) implements RepairResult {}
+  record Refused(Refusal refusal) implements RepairResult, Refusal.Carrier {
+    public Refused(BrokerError error, String message) {
+      this(Refusal.of(error, message));
+    }
+  }
 }

@@ -318,8 +318,8 @@ class RepairTest {
           if (action.equals(deed) && path.toString().endsWith(nameEnd)) {
             closing.start();
             while (!(store.repair(RepairAction.SKIP, 15, true)
-                    instanceof RepairResult.Refused(BrokerError reason, String message)
-                && reason == BrokerError.UNKNOWN_TOPIC)) {
+                    instanceof RepairResult.Refused(var why)
+                && why.error() == BrokerError.UNKNOWN_TOPIC)) {
               Thread.onSpinWait();
             }
           }

@@ -187,10 +187,10 @@ final class FetchHandler implements KafkaHandler<FetchRequestData> {
           switch (reply) {
             case Reply.Answer<List<Change>>(var changes) ->
                 call.respond(response(request, call, changes).setSessionId(session.id()));
-            case Reply.Failure<?>(BrokerError code, String _) -> {
+            case Reply.Failure<?>(var why) -> {
               // Session id 0 makes the client send a full fetch next.
               session.close();
-              fail(request, call, code);
+              fail(request, call, why.error());
             }
             case Reply.Abandoned<?> _ -> call.abandon();
           }
@@ -251,7 +251,7 @@ final class FetchHandler implements KafkaHandler<FetchRequestData> {
           switch (reply) {
             case Reply.Answer<List<Fetcher.PartitionData>>(var read) ->
                 respond(request, call, read.iterator()::next);
-            case Reply.Failure<?>(BrokerError code, String _) -> fail(request, call, code);
+            case Reply.Failure<?>(var why) -> fail(request, call, why.error());
             case Reply.Abandoned<?> _ -> call.abandon();
           }
         });

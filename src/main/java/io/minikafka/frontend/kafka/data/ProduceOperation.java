@@ -23,7 +23,6 @@ import io.minikafka.partition.AppendResult.Appended;
 import io.minikafka.partition.Durability;
 import io.minikafka.partition.ProducerSequence;
 import io.minikafka.record.CheckedBatch;
-import io.minikafka.result.BrokerError;
 import io.minikafka.result.Result;
 import io.minikafka.topic.Topic;
 import io.minikafka.transaction.ProducerEpoch;
@@ -357,11 +356,11 @@ final class ProduceOperation {
                 timestamps.logAppendTime()
                     ? (done.duplicate() ? done.appendTime() : batch.maxTimestamp())
                     : -1);
-      } else if (reply instanceof Reply.Failure<Appended>(BrokerError code, String message)) {
+      } else if (reply instanceof Reply.Failure<Appended>(var why)) {
         fail(
             result,
-            KafkaErrors.ofProduceOrFetch(code, call.version() >= STORAGE_ERROR_SINCE),
-            message);
+            KafkaErrors.ofProduceOrFetch(why.error(), call.version() >= STORAGE_ERROR_SINCE),
+            why.message());
       }
       completeOne();
     }

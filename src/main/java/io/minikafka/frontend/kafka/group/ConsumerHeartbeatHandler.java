@@ -142,8 +142,8 @@ final class ConsumerHeartbeatHandler {
         }
         call.respond(failure(KafkaErrors.of(error), message));
       }
-      case Reply.Failure(var code, var message) ->
-          call.respond(failure(KafkaErrors.ofGroupMember(code), message));
+      case Reply.Failure(var why) ->
+          call.respond(failure(KafkaErrors.ofGroupMember(why.error()), why.message()));
       case Reply.Abandoned() -> call.abandon();
     }
   }

@@ -52,12 +52,12 @@ final class CoordinatorCalls {
             case Reply.Answer(GroupResult.Status(var error)) ->
                 call.respond(onStatus.apply(KafkaErrors.of(error)));
             case Reply.Answer(var result) -> call.respond(onResult.apply(result));
-            case Reply.Failure(var code, var message) ->
+            case Reply.Failure(var why) ->
                 call.respond(
                     onStatus.apply(
-                        code == BrokerError.LIMIT_REACHED
-                            ? limitError(group, request, message)
-                            : KafkaErrors.ofGroupMember(code)));
+                        why.error() == BrokerError.LIMIT_REACHED
+                            ? limitError(group, request, why.message())
+                            : KafkaErrors.ofGroupMember(why.error())));
             case Reply.Abandoned() -> call.abandon();
           }
         };

@@ -110,8 +110,8 @@ final class OffsetFetchHandler {
                             call));
               }
             }
-            case Reply.Failure(var code, _) -> {
-              short error = call.noteError(KafkaErrors.ofGroupMember(code));
+            case Reply.Failure(var why) -> {
+              short error = call.noteError(KafkaErrors.ofGroupMember(why.error()));
               if (call.version() < FIRST_TOP_LEVEL_ERROR_VERSION) {
                 wanted.values().forEach(partition -> partition.setErrorCode(error));
               } else {

@@ -90,8 +90,8 @@ record ShareMembersHandler(KafkaBroker broker) {
                 .setHeartbeatIntervalMs(accepted.intervalMs())
                 .setAssignment(accepted.topics().map(this::assignment).orElse(null)));
       }
-      case Reply.Failure(var code, var message) ->
-          call.respond(failure(KafkaErrors.ofGroupMember(code), message));
+      case Reply.Failure(var why) ->
+          call.respond(failure(KafkaErrors.ofGroupMember(why.error()), why.message()));
       case Reply.Abandoned() -> call.abandon();
     }
   }
