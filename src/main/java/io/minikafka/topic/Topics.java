@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -249,6 +250,11 @@ public final class Topics {
   /** The topic defaults that the broker was started with. */
   public PartitionSettings startupDefaults() {
     return defaults;
+  }
+
+  /** See {@link PartitionStores#coldReader}. */
+  public Optional<Executor> coldReader() {
+    return stores.coldReader();
   }
 
   public DynamicDefaults dynamicDefaults() {

@@ -48,8 +48,13 @@ interface FetchPlan<R> {
    * One reading.
    *
    * @param complete there is as much as was asked for, or an error: no reason to wait
+   * @param awaitsBucket it has no records, and a download may bring some
    * @param records that the response holds, as offsets count them
    * @param bytes of them
    */
-  record Attempt<R>(R response, boolean complete, long records, long bytes) {}
+  record Attempt<R>(R response, boolean complete, boolean awaitsBucket, long records, long bytes) {
+    Attempt(R response, boolean complete, long records, long bytes) {
+      this(response, complete, false, records, bytes);
+    }
+  }
 }

@@ -9,6 +9,7 @@ import java.lang.System.Logger.Level;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +20,10 @@ import org.jspecify.annotations.Nullable;
  * reading and the waiting. It reads again only when something of what it watches became visible
  * since, whatever the plan says, and once at the end.
  *
+ * <p>A finished download from the bucket counts as becoming visible. A fetch that has nothing but
+ * downloads to wait for parks briefly even if it asked not to wait, as in Kafka: its client would
+ * repeat it at once.
+ *
  * <p>Everything happens on the connection's thread, except that reads which may block run on the
  * worker, one at a time; {@link #wake} and {@link #finish} are for any thread.
  *
@@ -27,17 +32,23 @@ import org.jspecify.annotations.Nullable;
 final class FetchRun<R> {
   private static final System.Logger LOG = System.getLogger(FetchRun.class.getName());
 
+  /** Kafka's default {@code remote.fetch.max.wait.ms}. */
+  private static final long BUCKET_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
   private final FetchPlan<R> plan;
   private final List<Partition> watched;
   private final Session session;
   private final DataPlane data;
-  private final long deadlineNanos;
 
   private final Consumer<Reply<R>> done;
 
   // Touched only by the connection's thread.
   private State state = State.READING;
   private boolean parked;
+  private long deadlineNanos;
+
+  /** It asked not to wait, and has not yet waited for the bucket. */
+  private boolean immediate;
 
   /** {@link #visible} before the last reading. */
   private long visibleWhenRead;
@@ -65,6 +76,7 @@ final class FetchRun<R> {
     this.session = session;
     this.data = session.data();
     this.last = maxWaitNanos <= 0;
+    this.immediate = last;
     this.deadlineNanos = data.timers().nanoTime() + Math.max(maxWaitNanos, 0);
 
     this.done = done;
@@ -84,6 +96,7 @@ final class FetchRun<R> {
     }
     if (waitNanos > FetchTurn.MAX_WAIT_NANOS) {
       plan.omitRecords();
+      immediate = false;
       last = true;
     }
     // Only the fetch waits: a native connection also carries heartbeats and commits.
@@ -115,7 +128,7 @@ final class FetchRun<R> {
   private long visible() {
     long sum = plan.signals();
     for (Partition partition : watched) {
-      sum += partition.highWatermark() + partition.lastStableOffset();
+      sum += partition.highWatermark() + partition.lastStableOffset() + partition.downloads();
     }
     return sum;
   }
@@ -185,7 +198,14 @@ final class FetchRun<R> {
   }
 
   private void answerOrWait(FetchPlan.Attempt<R> attempt) {
-    if (attempt.complete() || last) {
+    boolean onlyForBucket = immediate && attempt.awaitsBucket();
+    if (onlyForBucket) {
+      immediate = false;
+      last = false;
+      deadlineNanos = data.timers().nanoTime() + BUCKET_WAIT_NANOS;
+      // It was not recorded before this read.
+      visibleWhenRead = -1;
+    } else if (attempt.complete() || last) {
       answerWith(attempt);
       return;
     }
@@ -197,6 +217,10 @@ final class FetchRun<R> {
       }
       timer = data.timers().after(waitNanos, this::finish);
       Optional<String> refusal = park();
+      if (refusal.isPresent() && onlyForBucket) {
+        answerWith(attempt);
+        return;
+      }
       if (refusal.isPresent()) {
         plan.discard(attempt.response());
         answer(Reply.failure(BrokerError.LIMIT_REACHED, refusal.get()));
@@ -254,6 +278,7 @@ final class FetchRun<R> {
   }
 
   private void onFinish() {
+    immediate = false;
     last = true;
     guarded(this::readIfWorthIt);
   }

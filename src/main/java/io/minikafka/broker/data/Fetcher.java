@@ -6,12 +6,15 @@ import static io.minikafka.security.ResourceType.TOPIC;
 import io.minikafka.broker.api.BufferPool;
 import io.minikafka.broker.api.Reply;
 import io.minikafka.broker.data.Locator.Target;
+import io.minikafka.bucket.BucketException;
 import io.minikafka.codec.Blob;
 import io.minikafka.codec.Bytes;
 import io.minikafka.kafkabatch.BatchExpansion;
 import io.minikafka.kafkabatch.OutputBuffer;
 import io.minikafka.kafkabatch.ScratchMemory;
 import io.minikafka.partition.CommittedRead;
+import io.minikafka.partition.DownloadPendingException;
+import io.minikafka.partition.LeaderEpochs;
 import io.minikafka.partition.Partition;
 import io.minikafka.partition.PartitionStore;
 import io.minikafka.partition.ReadResult;
@@ -38,6 +41,10 @@ import org.jspecify.annotations.Nullable;
  * <p>Each fetch of a connection starts spending its budget at another partition, so that a busy one
  * cannot starve the rest. The first entry comes whole, so that a large record cannot block a
  * reader.
+ *
+ * <p>A partition whose records are still in the bucket returns none. Neither that nor a failed
+ * download completes the fetch, so the other partitions are served as usual and clients do not spin
+ * during an outage.
  */
 public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
   /** A fetch of more partitions is read on the worker. */
@@ -111,6 +118,8 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
     private long wantedEnd = Long.MAX_VALUE;
     private long seenEnd;
     private long availableBytes;
+    private boolean awaitsBucket;
+    private int seenDownloads;
 
     /** {@code lastEpoch} is 0 if unknown; {@code maxBytes} is unsigned. */
     public Position(Result<Target> located, long offset, int lastEpoch, int maxBytes) {
@@ -139,6 +148,7 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
 
   private final DataPlane data;
   private final Access access;
+  private final Session session;
   private final List<Position> positions;
   private final FetchEncoder encoder;
   private final boolean converts;
@@ -185,6 +195,7 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
       long totalMaxBytes) {
     this.data = session.data();
     this.access = session.access();
+    this.session = session;
     this.positions = positions;
     this.encoder = encoder;
     this.converts = !encoder.equals(FetchEncoder.STORED);
@@ -240,7 +251,11 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
   public boolean worthReading() {
     long available = 0;
     for (Position at : positions) {
-      if (at.partition != null && limits.isolation.end(at.partition) != at.seenEnd) {
+      if (at.partition != null && at.awaitsBucket) {
+        if (at.partition.downloads() != at.seenDownloads) {
+          return true;
+        }
+      } else if (at.partition != null && limits.isolation.end(at.partition) != at.seenEnd) {
         at.seenEnd = limits.isolation.end(at.partition);
         at.availableBytes = measure(at, at.partition);
       }
@@ -278,26 +293,32 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
     bytes = 0;
     long first = limits.sharing == Sharing.IN_ORDER && left >= limits.maxBytes ? 0 : rotation;
     full = omitsRecords;
+    boolean awaitsBucket = false;
     PartitionData[] results = new PartitionData[positions.size()];
     try {
       for (int i = 0; i < results.length; i++) {
         int index = (int) ((first + i) % results.length);
-        results[index] = readPartition(positions.get(index));
+        Position at = positions.get(index);
+        results[index] = readPartition(at);
         int length = results[index].records.length();
-        positions.get(index).availableBytes = length;
+        at.availableBytes = length;
         bytes += length;
         left = Math.max(0, left - length);
-        complete |= results[index].error != BrokerError.NONE;
+        awaitsBucket |= at.awaitsBucket;
+        complete |= results[index].error != BrokerError.NONE && !at.awaitsBucket;
       }
     } catch (RuntimeException | Error e) {
       discard(Arrays.stream(results).filter(Objects::nonNull).toList());
       throw e;
     }
-    return new Attempt<>(Arrays.asList(results), complete || bytes >= minBytes, records, bytes);
+    awaitsBucket &= bytes == 0 && !complete;
+    complete |= bytes >= minBytes && !awaitsBucket;
+    return new Attempt<>(Arrays.asList(results), complete, awaitsBucket, records, bytes);
   }
 
   private PartitionData readPartition(Position at) {
     Partition partition = at.partition;
+    at.awaitsBucket = false;
     // Checked at every read: access may have been revoked while the fetch was parked.
     if (at.denied || (partition != null && access.denies(READ, TOPIC, at.topic))) {
       return new PartitionData(BrokerError.FORBIDDEN, 0, 0, 0, 0, 0, 0, Bytes.EMPTY);
@@ -307,18 +328,35 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
     }
     // Before the read, so that records arriving during it count as new.
     at.seenEnd = limits.isolation.end(partition);
+    at.seenDownloads = partition.downloads();
     PartitionStore.Snapshot now = partition.snapshot();
     if (now.readable() && Integer.compareUnsigned(at.lastEpoch, now.epoch()) > 0) {
       return result(partition, BrokerError.LOG_TRUNCATED, now.epoch(), now.end(), Bytes.EMPTY);
+    }
+    Optional<LeaderEpochs.End> lost =
+        data.positions().divergence(session, partition, at.offset, at.lastEpoch);
+    if (lost.isPresent()) {
+      return result(
+          partition, BrokerError.LOG_TRUNCATED, at.lastEpoch, lost.get().offset(), Bytes.EMPTY);
     }
     if (full && now.readable() && at.offset >= now.start() && at.offset < at.seenEnd) {
       // Saves an index lookup and a file read for each of the remaining partitions.
       return result(partition, BrokerError.NONE, 0, at.offset, Bytes.EMPTY);
     }
     try (ScratchMemory scratch = ScratchMemory.open()) {
-      return at.offset < 0
-          ? failed(partition, BrokerError.OFFSET_OUT_OF_RANGE)
+      if (at.offset < 0) {
+        return failed(partition, BrokerError.OFFSET_OUT_OF_RANGE);
+      }
+      // A read on an event loop never reaches a remote segment.
+      return onWorker
+          ? partition.readFor(session.coldReader, () -> readRecords(at, partition, scratch))
           : readRecords(at, partition, scratch);
+    } catch (DownloadPendingException e) {
+      at.awaitsBucket = true;
+      return result(partition, BrokerError.NONE, 0, at.offset, Bytes.EMPTY);
+    } catch (BucketException e) {
+      at.awaitsBucket = true;
+      return failed(partition, BrokerError.BUCKET_UNAVAILABLE);
     } catch (IOException | CorruptEntryException e) {
       data.locator().warn(LOG, "Reading", partition.id(), e);
       return failed(

@@ -221,9 +221,14 @@ public final class ShareFetch {
         queries,
         onConnection(
             found -> {
+              List<PartitionId> readable = new ArrayList<>(wanted);
               for (int i = 0; i < found.size(); i++) {
                 PartitionId id = lookup.partitions().get(i);
-                if (found.get(i).error() != BrokerError.NONE) {
+                if (found.get(i).error() == BrokerError.BUCKET_UNAVAILABLE) {
+                  // A topic's partitions start together, so a later fetch starts all of them.
+                  readable.removeIf(other -> other.topicId().equals(id.topicId()));
+                  fetchErrors.put(id, Refusal.of(found.get(i).error(), "Cannot read the bucket"));
+                } else if (found.get(i).error() != BrokerError.NONE) {
                   // The topic's other partitions must not wait for this one, nor may it skip
                   // records.
                   starts.put(id, 0L);
@@ -231,7 +236,7 @@ public final class ShareFetch {
                   starts.put(id, found.get(i).found().offset());
                 }
               }
-              acquire(Map.of(), wanted, starts);
+              acquire(Map.of(), readable, starts);
             },
             why -> fail(wanted, why)));
   }

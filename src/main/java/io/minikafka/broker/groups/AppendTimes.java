@@ -3,6 +3,7 @@ package io.minikafka.broker.groups;
 import io.minikafka.PartitionId;
 import io.minikafka.partition.AppendTimeLookup;
 import io.minikafka.partition.AppendTimeLookup.Found;
+import io.minikafka.partition.NonBlockingReader;
 import io.minikafka.partition.Partition;
 import java.io.IOException;
 import java.util.LinkedHashMap;
@@ -71,7 +72,8 @@ final class AppendTimes {
     int epoch = partition.snapshot().epoch();
     AppendTimeLookup lookup;
     try {
-      lookup = partition.appendTime(offset);
+      // In the bucket the time is estimated, or every scrape would download a part.
+      lookup = NonBlockingReader.cachedOnly(() -> partition.appendTime(offset));
     } catch (IOException e) {
       // Whoever reads there meets the same and is told; here it is one number that is missing.
       LOG.log(System.Logger.Level.DEBUG, () -> "append time in " + partition.id(), e);

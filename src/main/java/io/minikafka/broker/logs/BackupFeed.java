@@ -6,6 +6,7 @@ import io.minikafka.Timers;
 import io.minikafka.broker.api.Feed;
 import io.minikafka.partition.Backup;
 import io.minikafka.result.BrokerError;
+import io.minikafka.result.ReadErrors;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
 import java.io.IOException;
@@ -104,8 +105,7 @@ final class BackupFeed implements Feed<Backup.Chunk> {
     try {
       return Result.done(backup.read());
     } catch (IOException e) {
-      return Result.refused(
-          BrokerError.STORAGE_FAILED, "cannot read the snapshot: " + e.getMessage());
+      return Result.refused(ReadErrors.of(e), "cannot read the snapshot: " + e.getMessage());
     }
   }
 

@@ -53,6 +53,10 @@ public final class LogAdministration {
 
   private final Locator targets;
   private final Executor worker;
+
+  /** Runs what may wait for the bucket. */
+  private final Executor reader;
+
   private final RecordAppends appends;
 
   private final Topics topics;
@@ -91,6 +95,7 @@ public final class LogAdministration {
     this.targets = new Locator(topics);
     this.around = around;
     this.worker = around.worker;
+    this.reader = topics.coldReader().orElse(worker);
     this.appends = new RecordAppends(around.wallClock);
     this.repairs = new LogRepairs(around.parkedFetches, around.coordinator);
   }
@@ -110,7 +115,7 @@ public final class LogAdministration {
                     all,
                     copies,
                     around.verifyBytesPerSecond,
-                    worker,
+                    reader,
                     around.timers,
                     verifications::release));
   }
@@ -127,7 +132,7 @@ public final class LogAdministration {
                 new TailFeed(
                     target,
                     tail,
-                    worker,
+                    reader,
                     around.timers,
                     () -> topics.partition(target.partition().id()).isPresent(),
                     tails::release));
@@ -137,7 +142,7 @@ public final class LogAdministration {
   public Result<Feed<Backup.Chunk>> backup(Caller caller) {
     return backups.tryAcquire()
         ? Result.done(
-            new BackupFeed(caller, topics.backup(), worker, around.timers, backups::release))
+            new BackupFeed(caller, topics.backup(), reader, around.timers, backups::release))
         : Result.refused(
             BrokerError.LIMIT_REACHED, "another backup is running; retry when it ends");
   }

@@ -17,6 +17,7 @@ import io.minikafka.record.Entry;
 import io.minikafka.record.RecordCursor;
 import io.minikafka.record.RecordView;
 import io.minikafka.result.BrokerError;
+import io.minikafka.result.ReadErrors;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
 import java.io.IOException;
@@ -167,8 +168,7 @@ final class TailFeed implements Feed<TailItem> {
     } catch (IOException e) {
       trouble =
           refuse(
-              BrokerError.STORAGE_FAILED,
-              "reading %s failed: %s".formatted(target.text(), e.getMessage()));
+              ReadErrors.of(e), "reading %s failed: %s".formatted(target.text(), e.getMessage()));
     }
   }
 

@@ -66,7 +66,8 @@ public final class OffsetResets {
       long planBytes) {
     this.topics = topics;
     this.coordinator = coordinator;
-    this.worker = worker;
+    // A reset by time may wait for the bucket.
+    this.worker = topics.coldReader().orElse(worker);
     this.planner = new ResetPlanner(topics, clock);
     this.plans = new ResetPlans(clock, tokens, planBytes);
   }

@@ -2,6 +2,7 @@ package io.minikafka.broker.offsets;
 
 import io.minikafka.Counted;
 import io.minikafka.PartitionId;
+import io.minikafka.broker.data.ColdLookups;
 import io.minikafka.broker.offsets.PartitionReset.Clamp;
 import io.minikafka.group.CommittedOffset;
 import io.minikafka.group.GroupPositions;
@@ -13,6 +14,7 @@ import io.minikafka.partition.TimeLookup;
 import io.minikafka.partition.admin.DamagedRange;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Echo;
+import io.minikafka.result.ReadErrors;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
 import io.minikafka.security.Access;
@@ -142,9 +144,6 @@ final class ResetPlanner {
     List<PartitionReset> resets = new ArrayList<>();
     List<OffsetChange> changes = new ArrayList<>();
     for (ChosenPartition one : chosen) {
-      if (question.givenUp().getAsBoolean()) {
-        return Result.refused(WITHDRAWN);
-      }
       PartitionStore.Snapshot log = one.partition().snapshot();
       if (log.isOffline()) {
         return Result.refused(
@@ -153,19 +152,25 @@ final class ResetPlanner {
                 "%s is offline (%s): its start and end offsets are unknown"
                     .formatted(one.name(), log.offline())));
       }
+    }
+    Aim[] aims = new Aim[chosen.size()];
+    try {
+      ColdLookups.run(topics, aims.length, i -> aims[i] = aim(question, chosen.get(i), now));
+    } catch (IOException e) {
+      LOG.log(Level.WARNING, String.valueOf(e.getMessage()));
+      IOException cause = e.getCause() instanceof IOException lookup ? lookup : e;
+      return Result.refused(ReadErrors.of(cause), String.valueOf(e.getMessage()));
+    }
+    if (question.givenUp().getAsBoolean()) {
+      return Result.refused(WITHDRAWN);
+    }
+    for (int i = 0; i < aims.length; i++) {
+      ChosenPartition one = chosen.get(i);
       Optional<CommittedOffset> old = question.committed(one.id());
-      try {
-        Aim aim = aim(question, one, old, now);
-        PartitionReset reset = reset(one, old, aim);
-        resets.add(reset);
-        if (aim.offset().isPresent()) {
-          changes.add(new OffsetChange(one.id(), old, reset.newOffset().orElseThrow(), 0, ""));
-        }
-      } catch (IOException e) {
-        LOG.log(Level.WARNING, "Timestamp lookup in " + one.name() + " failed", e);
-        return Result.refused(
-            BrokerError.STORAGE_FAILED,
-            "Timestamp lookup in %s failed: %s".formatted(one.name(), e.getMessage()));
+      PartitionReset reset = reset(one, old, aims[i]);
+      resets.add(reset);
+      if (aims[i].offset().isPresent()) {
+        changes.add(new OffsetChange(one.id(), old, reset.newOffset().orElseThrow(), 0, ""));
       }
     }
     GroupSummary.State state =
@@ -188,6 +193,17 @@ final class ResetPlanner {
                 changes,
                 names,
                 warnings));
+  }
+
+  private static Aim aim(Question question, ChosenPartition one, Instant now) throws IOException {
+    try {
+      return question.givenUp().getAsBoolean()
+          ? Aim.leave("cancelled")
+          : aim(question, one, question.committed(one.id()), now);
+    } catch (IOException e) {
+      throw new IOException(
+          "Timestamp lookup in %s failed: %s".formatted(one.name(), e.getMessage()), e);
+    }
   }
 
   private static Aim aim(

@@ -3,12 +3,15 @@ package io.minikafka.broker.records;
 import io.minikafka.broker.data.EntryVerifier;
 import io.minikafka.broker.data.Locator.Target;
 import io.minikafka.broker.records.Skipped.Reason;
+import io.minikafka.bucket.BucketException;
 import io.minikafka.codec.Blob;
 import io.minikafka.kafkabatch.InvalidBatchException;
 import io.minikafka.kafkabatch.KafkaRecords;
 import io.minikafka.kafkabatch.OutputBuffer;
 import io.minikafka.kafkabatch.TransactionFlags;
 import io.minikafka.partition.CommittedRead;
+import io.minikafka.partition.DownloadPendingException;
+import io.minikafka.partition.NonBlockingReader;
 import io.minikafka.partition.Partition;
 import io.minikafka.partition.ReadResult;
 import io.minikafka.record.BatchMarker;
@@ -39,6 +42,9 @@ final class LogScanner {
   private long bytes;
   private long records;
 
+  /** Once set, only cached parts are read: each request would wait for its whole deadline. */
+  private @Nullable BucketException bucketFailure;
+
   interface Visitor {
     /** Returns whether to go on. If it throws, the scan stops before this record. */
     boolean visit(RecordFields record);
@@ -68,19 +74,51 @@ final class LogScanner {
     position = from;
     try {
       try {
-        read(target, to, maxBytes, visitor);
+        readUnlessDown(target, to, maxBytes, visitor);
       } catch (CorruptEntryException | InvalidBatchException _) {
         if (position == from) {
-          read(target, to, VERIFIED_ENTRY_BYTES, visitor);
+          readUnlessDown(target, to, VERIFIED_ENTRY_BYTES, visitor);
         }
       }
     } catch (CorruptEntryException | InvalidBatchException e) {
       long end = Math.clamp(readEnd, position + 1, to);
       skip(target, end, Reason.CORRUPT, "are corrupt: " + e.getMessage(), visitor);
+    } catch (BucketException e) {
+      // The local records after these can still be searched.
+      long end = Math.clamp(target.partition().maintenance().remoteEnd(), position + 1, to);
+      skip(target, end, Reason.UNREADABLE, "cannot be read: " + e.getMessage(), visitor);
     } catch (IOException e) {
       skip(target, to, Reason.UNREADABLE, "cannot be read: " + e.getMessage(), visitor);
     }
     position = Math.min(position, to);
+  }
+
+  /** The first offset with at least this timestamp; −1 if there is none. */
+  long offsetForTime(Target target, long timestamp) throws IOException {
+    return unlessDown(() -> target.partition().offsetForTime(timestamp)).offset();
+  }
+
+  private void readUnlessDown(Target target, long to, int maxBytes, Visitor visitor)
+      throws IOException {
+    unlessDown(
+        () -> {
+          read(target, to, maxBytes, visitor);
+          return true;
+        });
+  }
+
+  private <T> T unlessDown(NonBlockingReader.Read<T> read) throws IOException {
+    BucketException failure = bucketFailure;
+    try {
+      return failure == null || failure.isMissing()
+          ? read.call()
+          : NonBlockingReader.cachedOnly(read);
+    } catch (DownloadPendingException e) {
+      throw failure == null ? e : failure;
+    } catch (BucketException e) {
+      bucketFailure = e;
+      throw e;
+    }
   }
 
   private void skip(Target target, long end, Reason reason, String detail, Visitor visitor) {
@@ -225,6 +263,7 @@ final class LogScanner {
 
   /** Applies a function to the record at an offset, whatever its transaction's outcome. */
   static <T> Result<T> readRecord(Target target, long offset, Function<RecordFields, T> reader) {
+    LogScanner scanner = new LogScanner(Search.Visibility.ALL);
     var found =
         new Visitor() {
           Result<T> result =
@@ -243,13 +282,17 @@ final class LogScanner {
             if (range.reason() == Reason.CORRUPT) {
               result = Result.refused(BrokerError.DAMAGED_RANGE, range.message());
             } else if (range.reason() == Reason.UNREADABLE) {
-              result = Result.refused(BrokerError.STORAGE_FAILED, range.message());
+              result =
+                  Result.refused(
+                      scanner.bucketFailure == null
+                          ? BrokerError.STORAGE_FAILED
+                          : BrokerError.BUCKET_UNAVAILABLE,
+                      range.message());
             }
           }
         };
     if (offset >= 0 && offset < target.partition().highWatermark()) {
-      new LogScanner(Search.Visibility.ALL)
-          .scan(target, offset, offset + 1, ONE_ENTRY_BYTES, found);
+      scanner.scan(target, offset, offset + 1, ONE_ENTRY_BYTES, found);
     }
     return found.result;
   }

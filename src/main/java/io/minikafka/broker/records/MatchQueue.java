@@ -86,7 +86,7 @@ final class MatchQueue implements LogScanner.Visitor {
   }
 
   void scan() {
-    range.seekStartTime();
+    range.seekStartTime(scanner);
     if (range.size() == 0) {
       return;
     }

@@ -38,10 +38,10 @@ final class ScanRange {
   }
 
   /** Skips what is older than the search's start time. Call it before the first scan. Blocks. */
-  void seekStartTime() {
+  void seekStartTime(LogScanner scanner) {
     if (startTime.isPresent()) {
       try {
-        long found = target.partition().offsetForTime(startTime.getAsLong()).offset();
+        long found = scanner.offsetForTime(target, startTime.getAsLong());
         from = Math.max(from, found < 0 ? to : found);
       } catch (IOException _) {
         // The scan filters by time anyway, and it reports what cannot be read.

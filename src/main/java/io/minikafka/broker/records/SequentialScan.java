@@ -60,7 +60,7 @@ final class SequentialScan implements ScanOrder {
   }
 
   private void scan(ScanRange range) {
-    range.seekStartTime();
+    range.seekStartTime(scanner);
     if (range.size() == 0) {
       return;
     }

@@ -208,7 +208,9 @@ final class Importer {
     ignored.forEach(
         (name, users) ->
             report.note(
-                "%s has no effect here and is not copied (%s)"
+                (name.equals("remote.storage.enable")
+                        ? "%s is not copied: all records stay on the target's disk unless it has a bucket (%s)"
+                        : "%s has no effect here and is not copied (%s)")
                     .formatted(name, Listing.of(users, 3))));
   }
 

@@ -54,7 +54,7 @@ final class PartitionReader implements AutoCloseable {
     if (inARow >= MAX_EMPTY_FETCHES) {
       throw new IOException(
           ("the %s returns nothing for %s from offset %d; if compaction emptied the end of the log,"
-                  + " produce one more record to it")
+                  + " produce one more record to it; if the offset is in remote storage, check that")
               .formatted(cluster.name(), partition, offset));
     }
     Sides.pause();

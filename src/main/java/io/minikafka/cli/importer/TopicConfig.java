@@ -45,6 +45,8 @@ record TopicConfig(Map<String, String> copied, List<String> ignored) {
           "segment.ms",
           "index.interval.bytes",
           "min.cleanable.dirty.ratio",
+          "local.retention.ms",
+          "local.retention.bytes",
           "flush.ms",
           "flush.messages",
           "flush.policy",
@@ -89,13 +91,19 @@ record TopicConfig(Map<String, String> copied, List<String> ignored) {
     for (ConfigEntry entry : config.entries()) {
       boolean set = entry.source() == ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG;
       if (entry.value() != null
-          && (ALWAYS.contains(entry.name()) || (set && IF_SET.contains(entry.name())))) {
+          && (ALWAYS.contains(entry.name()) || (set && isCopiedIfSet(entry)))) {
         copied.put(entry.name(), entry.value());
       } else if (set) {
         ignored.add(entry.name());
       }
     }
     return new TopicConfig(copied, ignored.stream().sorted().toList());
+  }
+
+  /** A target with a bucket tiers by default, and one without rejects {@code true}. */
+  private static boolean isCopiedIfSet(ConfigEntry entry) {
+    return IF_SET.contains(entry.name())
+        || (entry.name().equals("remote.storage.enable") && "false".equals(entry.value()));
   }
 
   /** No size limit applies until the copy's size is known. */

@@ -183,7 +183,10 @@ final class FetchHandler {
   }
 
   private static Fetch.AnswerV0 version0(Fetch.PartitionV0 asked, PartitionData got) {
-    int error = NativeErrors.of(got.error()).forVersion0().code();
+    // Version 0 has no retriable error. Without one, its clients fetch again.
+    BrokerError reported =
+        got.error() == BrokerError.BUCKET_UNAVAILABLE ? BrokerError.NONE : got.error();
+    int error = NativeErrors.of(reported).forVersion0().code();
     return new Fetch.AnswerV0(
         asked.topic(),
         asked.partition(),

@@ -1,5 +1,6 @@
 package io.minikafka.log.read;
 
+import io.minikafka.bucket.BucketException;
 import io.minikafka.codec.Blob;
 import io.minikafka.codec.Bytes;
 import io.minikafka.codec.Chain;
@@ -8,10 +9,13 @@ import io.minikafka.log.file.DamageRange;
 import io.minikafka.log.segment.ActiveSegment;
 import io.minikafka.log.segment.BadEntryException;
 import io.minikafka.log.segment.LogSegment;
+import io.minikafka.log.segment.OffloadedSegment;
+import io.minikafka.log.segment.Part;
 import io.minikafka.log.segment.SealedSegment;
 import io.minikafka.log.segment.TimeIndex;
 import io.minikafka.log.state.LogState;
 import io.minikafka.log.state.OpenLog;
+import io.minikafka.partition.DownloadPendingException;
 import io.minikafka.partition.ReadResult;
 import io.minikafka.record.BatchMarker;
 import io.minikafka.record.Entry;
@@ -121,7 +125,11 @@ public final class LogReader {
     }
     try {
       answer.fill(atLeastOne, limit);
-    } catch (NoSuchFileException | DoubtException | BadEntryException e) {
+    } catch (NoSuchFileException
+        | DoubtException
+        | BadEntryException
+        | DownloadPendingException
+        | BucketException e) {
       if (answer.isEmpty()) {
         throw e;
       }
@@ -141,7 +149,7 @@ public final class LogReader {
     return answer.result();
   }
 
-  /** The parts of one answer, one for each segment. */
+  /** The parts of one answer, one for each local segment or remote part. */
   private final class Answer {
     private final LogState state;
     private final boolean mayBlock;
@@ -163,21 +171,50 @@ public final class LogReader {
     void fill(boolean atLeastOne, long limit) throws IOException {
       for (int i = state.ordinalOf(next); i < state.viewCount() && next < limit; i++) {
         LogState.View view = state.view(i);
-        boolean more =
-            add(view, atLeastOne && parts.isEmpty(), limit)
-                && parts.size() < MAX_PARTS
-                && remainingBytes > 0
-                && state.damage().at(next).isEmpty();
-        if (!more) {
+        boolean reachedEnd =
+            view.segment() instanceof OffloadedSegment remote
+                ? addRemote(i, remote, atLeastOne, limit)
+                : add(view, view, atLeastOne && parts.isEmpty(), limit);
+        if (!reachedEnd || !mayContinue()) {
           return;
         }
       }
     }
 
+    private boolean mayContinue() {
+      return parts.size() < MAX_PARTS && remainingBytes > 0 && state.damage().at(next).isEmpty();
+    }
+
     /**
+     * Reads part by part, so that no lookup strays into a part that is not cached.
+     *
      * @return whether it reached the end of the segment
      */
-    private boolean add(LogState.View view, boolean atLeastOne, long limit) throws IOException {
+    private boolean addRemote(int ordinal, OffloadedSegment remote, boolean atLeastOne, long limit)
+        throws IOException {
+      if (!mayBlock) {
+        throw new NoSuchFileException(remote.file().path().toString(), null, "in the bucket");
+      }
+      LogSegment following =
+          ordinal + 1 < state.viewCount() ? state.view(ordinal + 1).segment() : null;
+      do {
+        Part part = remote.partAt(next);
+        LogState.View upToPart = new LogState.View(remote, part.nextOffset(), part.end());
+        add(state.view(ordinal), upToPart, atLeastOne && parts.isEmpty(), limit);
+        if (next < part.nextOffset()) {
+          return false;
+        }
+        remote.finished(part, following);
+      } while (next < Math.min(limit, remote.nextOffset()) && mayContinue());
+      return next == remote.nextOffset();
+    }
+
+    /**
+     * @param view the segment, or a prefix of it that ends between batches
+     * @return whether it reached the end of the view
+     */
+    private boolean add(LogState.View whole, LogState.View view, boolean atLeastOne, long limit)
+        throws IOException {
       LogSegment segment = view.segment();
       log.segments().used(segment);
       DiskFile file = segment.file().lease();
@@ -188,9 +225,13 @@ public final class LogReader {
         }
         RangeFinder.Range range =
             new RangeFinder(view, state.damage(), file)
-                .find(next, remainingBytes, atLeastOne, limitIn(view, limit));
+                .find(
+                    next,
+                    remainingBytes,
+                    atLeastOne,
+                    limitIn(view, view.bytes() < whole.bytes(), limit));
         if (!isSure(view, file, range, atLeastOne)) {
-          throw new DoubtException(view, range);
+          throw new DoubtException(whole, range);
         }
         if (range.bytes() == 0) {
           next = range.nextOffset();
@@ -198,12 +239,15 @@ public final class LogReader {
         }
         parts.add(segment.file().slice(file, range.position(), range.bytes()));
         kept = true;
-        segment.hotBlocks().touch(range.position(), range.bytes());
+        // A remote segment is never hot, but reading it displaces other bytes from the page cache.
+        segment
+            .hotBlocks()
+            .touch(segment instanceof OffloadedSegment ? 0 : range.position(), range.bytes());
         next = range.nextOffset();
         remainingBytes -= range.bytes();
         return next == view.nextOffset();
       } catch (BadEntryException e) {
-        throw new DoubtException(view, e);
+        throw new DoubtException(whole, e);
       } finally {
         if (!kept) {
           segment.file().unlease();
@@ -251,7 +295,7 @@ public final class LogReader {
     }
 
     /** The asked limit, the next damage or the end of the segment, whichever is first. */
-    private RangeFinder.Limit limitIn(LogState.View view, long limit) {
+    private RangeFinder.Limit limitIn(LogState.View view, boolean isPrefix, long limit) {
       Optional<DamageRange> damage = state.damage().next(next);
       if (damage.isPresent()
           && damage.get().from() <= Math.min(limit, view.nextOffset())
@@ -259,7 +303,7 @@ public final class LogReader {
         return new RangeFinder.Limit(damage.get().from(), damage.get().fromPosition(), true);
       }
       return limit >= view.nextOffset()
-          ? new RangeFinder.Limit(view.nextOffset(), view.bytes(), false)
+          ? new RangeFinder.Limit(view.nextOffset(), view.bytes(), isPrefix)
           : new RangeFinder.Limit(limit, view.segment().positionOfNewest(limit), false);
     }
 

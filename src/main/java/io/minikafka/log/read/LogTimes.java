@@ -1,11 +1,13 @@
 package io.minikafka.log.read;
 
 import io.minikafka.log.segment.BadEntryException;
+import io.minikafka.log.segment.OffloadedSegment;
 import io.minikafka.log.segment.SealedSegment;
 import io.minikafka.log.segment.TimeIndex;
 import io.minikafka.log.state.LogState;
 import io.minikafka.log.state.OpenLog;
 import io.minikafka.partition.AppendTimeLookup;
+import io.minikafka.partition.NonBlockingReader;
 import io.minikafka.partition.TimeLookup;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
@@ -13,7 +15,7 @@ import java.nio.file.NoSuchFileException;
 /**
  * Finds records by their timestamps, and the append times of records: the time index names the
  * stretch of a segment, the markers in it the batch, the headers in that the record. Any thread;
- * blocks.
+ * blocks. Remote segments are skipped by the times in their descriptors, without a download.
  */
 public final class LogTimes {
   private static final int ATTEMPTS = 4;
@@ -34,8 +36,11 @@ public final class LogTimes {
     return retrying(
         state -> {
           long largest = Long.MIN_VALUE;
-          for (int i = 0; i < state.viewCount(); i++) {
-            largest = Math.max(largest, largestIn(state, state.view(i), limitOffset));
+          for (int i = state.viewCount() - 1; i >= 0; i--) {
+            LogState.View view = state.view(i);
+            if (mayReach(view, largest)) {
+              largest = Math.max(largest, largestIn(state, view, limitOffset));
+            }
           }
           return largest == Long.MIN_VALUE
               ? TimeLookup.NONE
@@ -57,7 +62,16 @@ public final class LogTimes {
         i < state.viewCount() && first instanceof AppendTimeLookup.None;
         i++) {
       LogState.View view = state.view(i);
-      if (!isOutside(state, view, limitOffset) && view.nextOffset() > offset) {
+      if (isOutside(state, view, limitOffset) || view.nextOffset() <= offset) {
+        continue;
+      }
+      if (view.segment() instanceof OffloadedSegment remote
+          && NonBlockingReader.current().isPresent()) {
+        long from = Math.max(offset, remote.baseOffset());
+        if (remote.firstAppendTime() != SealedSegment.NO_BATCH) {
+          first = new AppendTimeLookup.Found(from, remote.estimateAppendTime(from));
+        }
+      } else {
         TimeIndex times = view.segment().indexes().times();
         log.segments().used(view.segment());
         try (TimeScan scan = new TimeScan(log, state, view, times, times.floorByOffset(offset))) {
@@ -99,17 +113,20 @@ public final class LogTimes {
       throws IOException {
     for (int i = 0; i < state.viewCount(); i++) {
       LogState.View view = state.view(i);
-      if (isOutside(state, view, limitOffset)) {
+      if (isOutside(state, view, limitOffset) || !mayReach(view, timestamp)) {
         continue;
       }
       TimeIndex times = view.segment().indexes().times();
       log.segments().used(view.segment());
       int reaching = times.firstReaching(timestamp);
-      if (view.segment() instanceof SealedSegment && reaching == times.count()) {
+      if (view.segment() instanceof SealedSegment sealed
+          && sealed.remote() == null
+          && reaching == times.count()) {
         continue;
       }
       // Everything up to the end of the batch before is older.
-      try (TimeScan scan = new TimeScan(log, state, view, times, reaching - 1)) {
+      int from = Math.max(reaching - 1, entryBeforeStart(state, view, times));
+      try (TimeScan scan = new TimeScan(log, state, view, times, from)) {
         TimeLookup found = scan.first(timestamp, limitOffset);
         if (!found.equals(TimeLookup.NONE)) {
           return found;
@@ -123,9 +140,15 @@ public final class LogTimes {
     if (isOutside(state, view, limitOffset)) {
       return Long.MIN_VALUE;
     }
+    long base = view.segment().baseOffset();
+    if (view.segment() instanceof OffloadedSegment remote
+        && view.nextOffset() <= limitOffset
+        && state.damage().in(base).isEmpty()
+        && hasLargestFrom(remote, state.start())) {
+      return remote.remote().maxTimestamp();
+    }
     TimeIndex times = view.segment().indexes().times();
     log.segments().used(view.segment());
-    long base = view.segment().baseOffset();
     // An index may have the times of batches that were good when it was made.
     boolean whole = base >= state.start() && state.damage().in(base).isEmpty();
     int last = whole ? times.floorByOffset(limitOffset - 1) : -1;
@@ -134,9 +157,31 @@ public final class LogTimes {
     if (whole && all) {
       return largest;
     }
-    try (TimeScan scan = new TimeScan(log, state, view, times, last)) {
+    int from = Math.max(last, entryBeforeStart(state, view, times));
+    try (TimeScan scan = new TimeScan(log, state, view, times, from)) {
       return Math.max(largest, scan.largest(limitOffset));
     }
+  }
+
+  /** False for a remote segment whose records are all older than the timestamp. */
+  private static boolean mayReach(LogState.View view, long timestamp) {
+    return !(view.segment() instanceof OffloadedSegment remote)
+        || remote.remote().maxTimestamp() >= timestamp;
+  }
+
+  /** Whether the segment's largest timestamp certainly belongs to a record from this offset on. */
+  private static boolean hasLargestFrom(OffloadedSegment segment, long offset) throws IOException {
+    if (segment.baseOffset() >= offset) {
+      return true;
+    }
+    TimeIndex times = segment.indexes().times();
+    int before = times.firstReaching(segment.remote().maxTimestamp()) - 1;
+    return before >= 0 && times.offset(before) >= offset;
+  }
+
+  /** Spares a scan the download of a remote segment's deleted records; otherwise −1. */
+  private static int entryBeforeStart(LogState state, LogState.View view, TimeIndex times) {
+    return view.segment() instanceof OffloadedSegment ? times.floorByOffset(state.start()) : -1;
   }
 
   private static boolean isOutside(LogState state, LogState.View view, long limitOffset) {

@@ -73,18 +73,18 @@ final class RangeFinder {
    *
    * @param offset first that must not be in it; a batch boundary
    * @param position where that lies, or −1 if it is not known
-   * @param isDamage whether nothing can be said of what stands there
+   * @param isBarrier whether the segment goes on there with bytes that must not be read
    */
-  record Limit(long offset, int position, boolean isDamage) {}
+  record Limit(long offset, int position, boolean isBarrier) {}
 
   /**
    * @param offset in the segment and not damaged
    * @return of no bytes if the first entry does not fit or lies at or above the limit; then its
-   *     next offset is the limit if compaction left nothing up to damage
+   *     next offset is the limit if compaction left nothing up to a barrier
    * @throws BadEntryException if index and log do not agree
    */
   Range find(long offset, int maxBytes, boolean atLeastOne, Limit limit) throws IOException {
-    int start = seekTo(offset, limit.isDamage ? limit.position : NOWHERE);
+    int start = seekTo(offset, limit.isBarrier ? limit.position : NOWHERE);
     if (start == NOWHERE) {
       return new Range(limit.position, 0, limit.offset, First.AS_ASKED);
     }

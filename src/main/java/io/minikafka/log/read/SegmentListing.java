@@ -3,6 +3,7 @@ package io.minikafka.log.read;
 import io.minikafka.log.file.DamageRange;
 import io.minikafka.log.segment.ActiveSegment;
 import io.minikafka.log.segment.LogSegment;
+import io.minikafka.log.segment.OffloadedSegment;
 import io.minikafka.log.segment.SegmentIndexes;
 import io.minikafka.log.state.LogState;
 import io.minikafka.log.state.OpenLog;
@@ -44,26 +45,35 @@ public final class SegmentListing {
   private static Optional<SegmentDescription> describe(
       OpenLog log, LogState.View view, long cleanTo) throws IOException {
     LogSegment segment = view.segment();
-    SegmentIndexes indexes;
-    try {
-      indexes = segment.indexes();
-    } catch (NoSuchFileException e) {
-      return Optional.empty();
+    long maxTimestamp;
+    long lastAppendTime;
+    if (segment instanceof OffloadedSegment offloaded) {
+      maxTimestamp = offloaded.remote().maxTimestamp();
+      lastAppendTime = offloaded.remote().lastAppendTime();
+    } else {
+      try {
+        SegmentIndexes indexes = segment.indexes();
+        maxTimestamp = indexes.maxTimestamp();
+        lastAppendTime = indexes.lastAppendTime();
+      } catch (NoSuchFileException e) {
+        return Optional.empty();
+      }
+      log.segments().used(segment);
     }
-    log.segments().used(segment);
     boolean active = segment instanceof ActiveSegment;
     return Optional.of(
         new SegmentDescription(
             segment.baseOffset(),
             view.nextOffset(),
             view.bytes(),
-            indexes.maxTimestamp(),
-            indexes.lastAppendTime(),
+            maxTimestamp,
+            lastAppendTime,
             active,
             !active && view.nextOffset() <= cleanTo,
             // Afterwards: whoever loads the indexes may find damage.
             log.state().damage().in(segment.baseOffset()).stream()
                 .map(DamageRange::described)
-                .toList()));
+                .toList(),
+            segment instanceof OffloadedSegment));
   }
 }

@@ -47,7 +47,12 @@ final class TimeScan implements AutoCloseable {
     this.entry = entry;
     LogSegment segment = view.segment();
     this.file = segment.file().lease();
-    this.finder = new RangeFinder(view, state.damage(), file);
+    try {
+      this.finder = new RangeFinder(view, state.damage(), file);
+    } catch (IOException | RuntimeException e) {
+      segment.file().unlease();
+      throw e;
+    }
     this.cursor = finder.cursor();
   }
 

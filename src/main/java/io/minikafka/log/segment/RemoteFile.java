@@ -21,6 +21,9 @@ final class RemoteFile implements DiskFile {
   private final OffloadedSegment segment;
   private final RemoteStore store;
 
+  /** Kept while the file is open, even if the segment drops it. */
+  private volatile @Nullable Footer footer;
+
   // Guarded by this. The part that was read last stays open for the next read.
   private @Nullable CachedPart current;
   private boolean closed;
@@ -36,7 +39,7 @@ final class RemoteFile implements DiskFile {
     boolean sequential = target.remaining() >= SEQUENTIAL_BYTES;
     long at = position;
     while (target.hasRemaining() && at < size()) {
-      Part part = segment.footer().partByPosition(at);
+      Part part = partAt(at);
       try (CachedPart cached = open(part)) {
         at += cached.read(target, (int) at - part.position());
       }
@@ -50,13 +53,22 @@ final class RemoteFile implements DiskFile {
   /** A range within one part is sent from the cache, and so never waits for the bucket. */
   @Override
   public FileSlice slice(long position, int length, Runnable lease) throws IOException {
-    Part part = segment.footer().partByPosition(position);
+    Part part = partAt(position);
     if (position + length > part.end()) {
       return DiskFile.super.slice(position, length, lease);
     }
     try (CachedPart cached = open(part)) {
       return cached.slice((int) position - part.position(), length, lease);
     }
+  }
+
+  private Part partAt(long position) throws IOException {
+    Footer loaded = footer;
+    if (loaded == null) {
+      loaded = segment.footer();
+      footer = loaded;
+    }
+    return loaded.partByPosition(position);
   }
 
   /** Returns a reference that the caller closes. */

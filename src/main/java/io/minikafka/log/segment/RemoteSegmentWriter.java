@@ -1,10 +1,10 @@
 package io.minikafka.log.segment;
 
 import io.minikafka.bucket.Bucket;
+import io.minikafka.bucket.ParallelRequests;
 import io.minikafka.disk.DiskFile;
 import io.minikafka.log.file.DamageRange;
 import io.minikafka.log.part.ObjectRange;
-import io.minikafka.log.part.ParallelUploads;
 import io.minikafka.log.part.RemoteSegment;
 import io.minikafka.log.part.RemoteStore;
 import io.minikafka.record.Crc32c;
@@ -33,6 +33,9 @@ import org.jspecify.annotations.Nullable;
 public final class RemoteSegmentWriter {
   private static final int INDEX_INTERVAL_BYTES = 32 << 10;
   private static final int CHECKSUM_BYTES = 256 << 10;
+
+  /** One request at a time would limit a partition to one part per round trip. */
+  private static final int PARALLEL_PUTS = 3;
 
   /**
    * A sealed segment to upload. The caller keeps it open during the upload.
@@ -231,8 +234,9 @@ public final class RemoteSegmentWriter {
     ByteBuffer footer = new Footer(parts, offsets, times).encode(id).slice();
     Bucket.Source content = (target, position) -> read(footer, target, position);
     List<Part> added = parts.subList(firstNew, parts.size());
-    ParallelUploads.run(
+    ParallelRequests.run(
         store.transfers(),
+        PARALLEL_PUTS,
         added.size(),
         i -> {
           Part part = added.get(i);

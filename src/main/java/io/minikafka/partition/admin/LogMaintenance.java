@@ -12,6 +12,11 @@ public interface LogMaintenance {
   /** The disk usage; empty if recovery failed. Never blocks. */
   Optional<LogStats> stats();
 
+  /** The offset after the last segment in the bucket; −1 if there is none. Never blocks. */
+  default long remoteEnd() {
+    return -1;
+  }
+
   /** The ranges known to be corrupt, in offset order. Never blocks. */
   List<DamagedRange> damage();
 

@@ -13,6 +13,7 @@ import java.util.List;
  * @param active whether it is the one that is written
  * @param compacted whether compaction has been through all of it
  * @param damage what in it is known to be damaged, in offset order
+ * @param remote whether it is in the bucket
  */
 public record SegmentDescription(
     long baseOffset,
@@ -22,7 +23,8 @@ public record SegmentDescription(
     long lastAppendTime,
     boolean active,
     boolean compacted,
-    List<DamagedRange> damage) {
+    List<DamagedRange> damage,
+    boolean remote) {
   public SegmentDescription {
     damage = List.copyOf(damage);
   }

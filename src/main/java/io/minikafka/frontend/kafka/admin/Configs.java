@@ -3,6 +3,7 @@ package io.minikafka.frontend.kafka.admin;
 import io.minikafka.broker.api.BrokerIdentity;
 import io.minikafka.broker.api.BrokerLimits;
 import io.minikafka.kafkabatch.KafkaBatch;
+import io.minikafka.partition.CleanupPolicy;
 import io.minikafka.topic.BrokerConfigNames;
 import io.minikafka.topic.DynamicDefaults;
 import io.minikafka.topic.SettingKey;
@@ -137,7 +138,10 @@ final class Configs {
   private List<DescribeConfigsSynonym> synonyms(SettingKey key, TopicSettings topic) {
     String name = BrokerConfigNames.of(key).orElse(key.key());
     DynamicDefaults dynamic = topics.dynamicDefaults();
-    String startup = key.defaultIn(topics.startupDefaults());
+    String startup =
+        key == SettingKey.REMOTE_STORAGE_ENABLE
+            ? String.valueOf(offloadsByDefault(topic))
+            : key.defaultIn(topics.startupDefaults());
     return Stream.concat(
             Stream.of(
                     synonym(key.key(), topic.own().get(key), ConfigSource.TOPIC_CONFIG),
@@ -150,6 +154,11 @@ final class Configs {
                 .filter(synonym -> synonym.value() != null),
             startupSynonyms(name, startup, options.builtInDefaults().getOrDefault(key, startup)))
         .toList();
+  }
+
+  private boolean offloadsByDefault(TopicSettings topic) {
+    String policy = synonyms(SettingKey.CLEANUP_POLICY, topic).getFirst().value();
+    return topics.coldReader().isPresent() && !CleanupPolicy.of(policy).orElseThrow().compacts();
   }
 
   static Stream<DescribeConfigsSynonym> startupSynonyms(String name, String value, String builtIn) {

@@ -9,6 +9,7 @@ import io.minikafka.codec.Chain;
 import io.minikafka.kafkabatch.ControlBatch;
 import io.minikafka.kafkabatch.KafkaBatch;
 import io.minikafka.kafkabatch.TransactionFlags;
+import io.minikafka.partition.LeaderEpochs;
 import io.minikafka.partition.Partition;
 import io.minikafka.partition.ReadResult;
 import io.minikafka.record.BatchMarker;
@@ -50,7 +51,13 @@ public final class BatchEncoder implements FetchEncoder {
               buffer -> {
                 int end =
                     new EntryVerifier(buffer, partition.hash(), fromOffset).verifiedEnd(start);
-                return convert(buffer, start, end, fromOffset, aborted);
+                int bytes = convert(buffer, start, end, fromOffset, aborted);
+                LeaderEpochs epochs = data.positions().epochs();
+                if (epochs.current() != LeaderEpochs.UNKNOWN) {
+                  BatchWriter.setLeaderEpochs(
+                      buffer, bytes, offset -> epochs.epochAt(partition.id(), offset));
+                }
+                return bytes;
               });
     } catch (CorruptEntryException e) {
       recordCorruption(partition, e.offset());
@@ -114,7 +121,9 @@ public final class BatchEncoder implements FetchEncoder {
     if (!checking.add(partition)) {
       return;
     }
-    data.worker()
+    data.topics()
+        .coldReader()
+        .orElse(data.worker())
         .execute(
             () -> {
               try {

@@ -32,8 +32,6 @@ import org.apache.kafka.common.protocol.Errors;
 
 /** Translates ListOffsets to and from {@link OffsetLookup}. */
 final class ListOffsetsHandler implements KafkaHandler<ListOffsetsRequestData> {
-  /** The log start. The queries below it concern tiered storage and find nothing. */
-  private static final long EARLIEST_LOCAL = -4;
 
   /** The version that introduced each special timestamp. */
   private static final Map<Long, Integer> SINCE =
@@ -72,12 +70,8 @@ final class ListOffsetsHandler implements KafkaHandler<ListOffsetsRequestData> {
           result.setErrorCode(call.noteError(Errors.INVALID_REQUEST));
         } else if (time < 0 && call.version() < SINCE.getOrDefault(time, Integer.MAX_VALUE)) {
           result.setErrorCode(call.noteError(Errors.UNSUPPORTED_VERSION));
-        } else if (time >= EARLIEST_LOCAL || located instanceof Result.Refused<?>) {
-          queries.add(
-              new Query(
-                  located,
-                  time == EARLIEST_LOCAL ? OffsetLookup.EARLIEST : time,
-                  Isolation.ofKafka(request.isolationLevel())));
+        } else {
+          queries.add(new Query(located, time, Isolation.ofKafka(request.isolationLevel())));
           pending.add(result);
         }
       }

@@ -1,4 +1,4 @@
-package io.minikafka.log.part;
+package io.minikafka.bucket;
 
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
@@ -7,20 +7,18 @@ import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs numbered uploads on the calling thread and on up to two others. One request at a time would
- * limit a partition to about 40 MB/s on S3. The caller waits only for uploads that have begun, so a
- * busy executor delays nothing.
+ * Runs numbered tasks that wait for the bucket, on the calling thread and on some others. The
+ * caller waits only for tasks that have begun, so a busy executor delays nothing.
  */
-public final class ParallelUploads {
-  private static final int HELPERS = 2;
+public final class ParallelRequests {
 
   /** Any thread. */
-  public interface Upload {
+  public interface Task {
     void run(int number) throws IOException;
   }
 
   private final int count;
-  private final Upload upload;
+  private final Task task;
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
   // Guarded by this.
@@ -28,28 +26,28 @@ public final class ParallelUploads {
   private int running;
   private @Nullable Throwable failure;
 
-  private ParallelUploads(int count, Upload upload) {
+  private ParallelRequests(int count, Task task) {
     this.count = count;
-    this.upload = upload;
+    this.task = task;
   }
 
-  /**
-   * Returns or throws only when no upload is running. None begins after a failure.
-   *
-   * @param count at least 1
-   */
-  public static void run(Executor helpers, int count, Upload upload) throws IOException {
-    ParallelUploads uploads = new ParallelUploads(count, upload);
+  /** Returns or throws only when no task is running. None begins after a failure. */
+  public static void run(Executor executor, int parallelism, int count, Task task)
+      throws IOException {
+    if (count == 0) {
+      return;
+    }
+    ParallelRequests requests = new ParallelRequests(count, task);
     try {
-      for (int i = 0; i < Math.min(HELPERS, count - 1); i++) {
-        helpers.execute(uploads::work);
+      for (int i = 0; i < Math.min(parallelism, count) - 1; i++) {
+        executor.execute(requests::work);
       }
     } catch (RejectedExecutionException e) {
       // The broker is stopping; the caller does the work alone.
     }
-    uploads.work();
-    uploads.ended.join();
-    switch (uploads.failure()) {
+    requests.work();
+    requests.ended.join();
+    switch (requests.failure()) {
       case null -> {}
       case IOException e -> throw e;
       case Error e -> throw e;
@@ -60,7 +58,7 @@ public final class ParallelUploads {
   private void work() {
     for (int number = begin(); number >= 0; number = begin()) {
       try {
-        upload.run(number);
+        task.run(number);
         end(null);
       } catch (IOException | RuntimeException | Error e) {
         end(e);
