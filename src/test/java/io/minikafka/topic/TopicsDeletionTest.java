@@ -79,8 +79,8 @@ class TopicsDeletionTest {
     topics.start().join();
     create("t", 1);
     done(topics.delete("t", false));
-    assertEquals(
-        List.of("found false, Refused[error=UNKNOWN_TOPIC, message=topic 't' was deleted]"), told);
+    var deleted = new AppendResult.Refused(BrokerError.UNKNOWN_TOPIC, "topic 't' was deleted");
+    assertEquals(List.of("found false, " + deleted), told);
   }
 
   @Test
