@@ -24,6 +24,14 @@ public final class AtomicFile {
    *     a retry cannot make it durable
    */
   public static void replace(Disk disk, Path file, ByteBuffer content) throws IOException {
+    replaceName(disk, file, content);
+    Disk.forceNames(disk, file.toAbsolutePath().resolveSibling("").normalize());
+  }
+
+  /**
+   * Like {@link #replace}, without the directory's fsync. After an exception nothing has changed.
+   */
+  public static void replaceName(Disk disk, Path file, ByteBuffer content) throws IOException {
     Path temporary = file.resolveSibling(file.getFileName() + ".tmp");
     disk.delete(temporary);
     try (DiskFile out = disk.open(temporary, Disk.Mode.CREATE)) {
@@ -31,7 +39,6 @@ public final class AtomicFile {
       out.force();
     }
     disk.rename(temporary, file);
-    Disk.forceNames(disk, file.toAbsolutePath().resolveSibling("").normalize());
   }
 
   /**

@@ -32,11 +32,17 @@ import io.minikafka.log.producer.ProducerRegistry;
 import io.minikafka.log.read.ProducerReplay;
 import io.minikafka.log.recovery.LogRecovery;
 import io.minikafka.log.recovery.RecoveredLog;
+import io.minikafka.log.remote.BucketRequiredException;
+import io.minikafka.log.remote.BucketSetup;
+import io.minikafka.log.remote.OffloadStats;
+import io.minikafka.log.remote.Offloader;
+import io.minikafka.log.remote.RemoteManifests;
 import io.minikafka.log.segment.ActiveIndexes;
 import io.minikafka.log.segment.ByteClock;
 import io.minikafka.log.segment.OpenSegments;
 import io.minikafka.log.segment.Pins;
 import io.minikafka.log.state.BatchWriter;
+import io.minikafka.log.state.BucketAccess;
 import io.minikafka.log.state.FsyncFailure;
 import io.minikafka.log.state.LogContext;
 import io.minikafka.log.state.OpenLog;
@@ -100,6 +106,7 @@ public final class LogDirectory implements PartitionStores {
   private final FlushScheduler flushes;
   private final UnflushedBytes unflushed;
   private final Optional<ActiveSegmentLimit> activeLimit;
+  private final Optional<Offloader> offloader;
 
   /** Partitions whose journal entries could not be replayed, with the cause. */
   private final Map<PartitionId, String> unreplayed;
@@ -126,14 +133,22 @@ public final class LogDirectory implements PartitionStores {
       EngineObserver observer,
       Consumer<String> fatal) {}
 
+  /** Opens a data directory without a bucket. */
+  public static LogDirectory open(Path data, DirectorySettings settings, Surroundings around)
+      throws IOException {
+    return open(data, settings, around, Optional.empty());
+  }
+
   /**
-   * Opens a data directory and creates it if need be.
+   * Opens a data directory and creates it if need be. Does not contact the bucket.
    *
    * @throws io.minikafka.disk.AlreadyLockedException if another broker has it
    * @throws NewerVersionException if a newer broker wrote it; but for the lock nothing was touched
+   * @throws BucketRequiredException if it has remote segments and there is no bucket
    * @throws IOException if it cannot be read or written
    */
-  public static LogDirectory open(Path data, DirectorySettings settings, Surroundings around)
+  public static LogDirectory open(
+      Path data, DirectorySettings settings, Surroundings around, Optional<BucketSetup> bucket)
       throws IOException {
     Disk disk = around.disk();
     disk.createDirectories(data);
@@ -143,6 +158,9 @@ public final class LogDirectory implements PartitionStores {
       int metaFormat = LocalMeta.storedFormat(disk, LogFiles.meta(data));
       CheckpointFile file = new CheckpointFile(disk, data);
       CheckpointFile.Loaded loaded = file.load();
+      if (bucket.isEmpty() && Math.max(metaFormat, file.formatVersion()) >= FormatVersion.BUCKET) {
+        RemoteManifests.requireNone(disk, data);
+      }
       if (disk.exists(LogFiles.backupLinks(data))) {
         Disk.deleteTree(disk, LogFiles.backupLinks(data));
       }
@@ -150,7 +168,7 @@ public final class LogDirectory implements PartitionStores {
       for (String problem : loaded.problems()) {
         around.observer().onStranger(data.toString(), problem);
       }
-      LogDirectory directory = new LogDirectory(data, settings, around, lock, file, loaded);
+      LogDirectory directory = new LogDirectory(data, settings, around, bucket, lock, file, loaded);
       directory.context.producers().load();
       directory.meta.adoptFormat(metaFormat, file.formatVersion());
       directory.checkpointer.begin(loaded.clean());
@@ -190,6 +208,7 @@ public final class LogDirectory implements PartitionStores {
       Path data,
       DirectorySettings settings,
       Surroundings around,
+      Optional<BucketSetup> setup,
       Disk.DiskLock lock,
       CheckpointFile checkpointFile,
       CheckpointFile.Loaded loaded)
@@ -206,12 +225,13 @@ public final class LogDirectory implements PartitionStores {
     this.transactionsRecovered = () -> !restored;
     this.reserve = new Reserve(disk, LogFiles.reserve(data));
     this.strangers = new UnrecognizedFiles(disk, data, around.observer());
+    Disk localDisk = replication.map(Replication::localDisk).orElse(disk);
+    Optional<BucketAccess> bucket =
+        setup.isEmpty()
+            ? Optional.empty()
+            : Optional.of(setup.get().open(localDisk, data, around.timers()));
     Quarantine quarantine =
-        new Quarantine(
-            replication.map(Replication::localDisk).orElse(disk),
-            data,
-            around.observer(),
-            settings.quarantineBytes());
+        new Quarantine(localDisk, data, around.observer(), settings.quarantineBytes());
     this.recoverer =
         new LogRecovery(
             disk,
@@ -262,7 +282,10 @@ public final class LogDirectory implements PartitionStores {
                 settings,
                 around.timers(),
                 around.worker(),
-                failure));
+                failure),
+            bucket);
+    bucket.ifPresent(access -> context.freeSpace().reclaimFrom(access.store()::releaseSpace));
+    this.offloader = bucket.map(_ -> new Offloader(context, meta));
     this.housekeeper = new Housekeeper(context, logs::values);
     this.unreplayed = replayJournal();
     checkpointFile.setJournalInUse(!unreplayed.isEmpty());
@@ -338,6 +361,9 @@ public final class LogDirectory implements PartitionStores {
                       .formatted(unreplayed.get(id)))
               : recoverer.recover(
                   id, known, cleanEnd.holdsFor(id), storeSettings.indexIntervalBytes());
+      if (offloader.isEmpty() && !recovered.remote().isEmpty()) {
+        throw new BucketRequiredException(LogFiles.remote(LogFiles.partition(data, id)));
+      }
       OpenLog open = new OpenLog(LogFiles.partition(data, id), recovered, storeSettings, context);
       ProducerReplay.run(open);
       boolean commits =
@@ -354,6 +380,7 @@ public final class LogDirectory implements PartitionStores {
       PartitionLog log =
           new PartitionLog(open, meta, cleaner, flushes, unflushed, () -> onClosed(open));
       logs.put(id, log);
+      offloader.ifPresent(running -> running.add(open));
       if (context.failure().hasOccurred()) {
         // Whoever took the logs offline may not have seen this one.
         open.goOffline(AFTER_A_FAILED_FORCE);
@@ -389,6 +416,7 @@ public final class LogDirectory implements PartitionStores {
   private void onClosed(OpenLog log) {
     cleanEnd.closed(log.id(), log.state().isOffline());
     log.checkpoint().entry().ifPresent(checkpointer::remember);
+    offloader.ifPresent(running -> running.remove(log));
     logs.remove(log.id());
   }
 
@@ -444,11 +472,37 @@ public final class LogDirectory implements PartitionStores {
     context.producers().forgetTopics(topic -> !known.contains(topic));
   }
 
+  /** Call once, after the logs are open. Nothing is uploaded while the condition is false. */
+  public void startOffloading(BooleanSupplier ownsBucket) {
+    offloader.orElseThrow().start(ownsBucket);
+  }
+
+  /** Empty without a bucket. Never blocks. */
+  public Optional<OffloadStats> offloadStats() {
+    return offloader.map(Offloader::stats);
+  }
+
+  /**
+   * The remote segments in use; empty if they are not all known, so none may be deleted. Blocks.
+   */
+  public Optional<Set<UUID>> remoteSegmentIds() {
+    try {
+      return Optional.of(offloader.orElseThrow().segmentIds());
+    } catch (IOException e) {
+      System.getLogger(LogDirectory.class.getName())
+          .log(
+              System.Logger.Level.WARNING,
+              "No unused objects are deleted from the bucket: {0}",
+              e.getMessage());
+      return Optional.empty();
+    }
+  }
+
   /** The directory as it stands. */
   public DirectoryStats directoryStats() {
     long bytes = 0;
     for (PartitionLog log : logs.values()) {
-      bytes += log.openLog().state().content().bytes();
+      bytes += log.openLog().state().content().localBytes();
     }
     return new DirectoryStats(
         bytes,
@@ -471,6 +525,7 @@ public final class LogDirectory implements PartitionStores {
   public void close() throws IOException {
     housekeeper.end();
     activeLimit.ifPresent(ActiveSegmentLimit::end);
+    offloader.ifPresent(Offloader::stop);
     cleaner.end();
     try {
       journal.close();

@@ -184,8 +184,9 @@ public final class PartitionLog implements PartitionStore, LogMaintenance {
     rolled(sealed);
     if (!sealed.isEmpty()
         && settings.flushPolicy() != FlushPolicy.COMMIT
-        && settings.removesRecords()) {
-      // Retention and compaction work only on durable segments.
+        && (settings.removesRecords()
+            || (settings.remoteStorage() && log.context().bucket().isPresent()))) {
+      // Retention, compaction and offload work only on durable segments.
       flusher.request(1);
     }
     retainIfDue();
@@ -394,8 +395,14 @@ public final class PartitionLog implements PartitionStore, LogMaintenance {
   @Override
   public Optional<LogStats> stats() {
     LogState now = log.state();
+    LogState.Content content = now.content();
     return now.snapshot().readable()
-        ? Optional.of(new LogStats(now.content().bytes(), now.content().segments()))
+        ? Optional.of(
+            new LogStats(
+                content.bytes(),
+                content.segments(),
+                content.bytes() - content.localBytes(),
+                content.remoteEnd()))
         : Optional.empty();
   }
 
@@ -437,6 +444,8 @@ public final class PartitionLog implements PartitionStore, LogMaintenance {
       throw e;
     } finally {
       compactor.stop();
+      // Waits for an offload that is committing. A later one finds the log closed.
+      log.locks().changeSegments().close();
       log.transactions().close();
       log.damage().end();
       try {

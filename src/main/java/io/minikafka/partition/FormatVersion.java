@@ -15,7 +15,10 @@ public final class FormatVersion {
   /** Group configs, share groups, and classic members in a KIP-848 group. */
   public static final int KAFKA_4_GROUPS = 3;
 
-  public static final int LATEST = KAFKA_4_GROUPS;
+  /** Segments in a bucket. A directory gets this version before its first offload. */
+  public static final int BUCKET = 4;
+
+  public static final int LATEST = BUCKET;
 
   private FormatVersion() {}
 }

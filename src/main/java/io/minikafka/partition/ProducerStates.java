@@ -154,6 +154,11 @@ public final class ProducerStates {
     return new Snapshot(end, List.copyOf(producers.values()), truncations);
   }
 
+  /** Recovery replays the batches from this offset on. */
+  public synchronized long savedEnd() {
+    return savedEnd;
+  }
+
   public synchronized void saved(Snapshot snapshot) {
     savedEnd = snapshot.end();
     savedTruncations = snapshot.truncations();

@@ -115,7 +115,7 @@ final class Compaction {
     }
     for (SealedSegment segment : segments) {
       if (segment.nextOffset() > history.cleanTo()) {
-        return segment.indexes().firstAppendTime() <= nowMs - cleanup.maxLagMs();
+        return segment.firstAppendTime() <= nowMs - cleanup.maxLagMs();
       }
     }
     return false;
@@ -202,6 +202,7 @@ final class Compaction {
     if (segment.nextOffset() <= cleanTo()) {
       return 0;
     }
+    long mappedBefore = mappedTo;
     mappedTo = segment.nextOffset();
     if (isDamaged(segment)) {
       return 0;
@@ -212,7 +213,12 @@ final class Compaction {
         log.damage().add(damage);
       }
     } catch (NoSuchFileException e) {
-      // Retention was faster.
+      if (wasOffloaded(segment)) {
+        // Its keys are not in the table, so this pass must end before it.
+        mappedTo = mappedBefore;
+        full = true;
+      }
+      // Otherwise retention was faster.
       return 0;
     }
     return segment.bytes();
@@ -289,6 +295,7 @@ final class Compaction {
       boolean damaged = isDamaged(segment);
       boolean fits =
           !group.isEmpty()
+              && (segment.remote() == null) == (group.getFirst().remote() == null)
               && bytes + segment.bytes() <= log.settings().segmentBytes()
               && segment.nextOffset() - group.getFirst().baseOffset() <= Integer.MAX_VALUE;
       if (!group.isEmpty() && (damaged || !fits)) {
@@ -311,10 +318,20 @@ final class Compaction {
     return !log.state().damage().in(segment.baseOffset()).isEmpty();
   }
 
+  /** Whether its records are still in the log, but in another segment. */
+  private boolean wasOffloaded(SealedSegment segment) {
+    LogState now = log.state();
+    return segment.nextOffset() > now.start() && !now.holds(segment.file());
+  }
+
   private long clean(List<SealedSegment> group, Survivors keeping) throws IOException {
     // Retention takes the oldest first.
     List<SealedSegment> left =
         group.stream().filter(log.state().content().sealed()::contains).toList();
+    if (group.stream().anyMatch(this::wasOffloaded)) {
+      leave(group, keeping);
+      return 0;
+    }
     if (left.isEmpty()) {
       return 0;
     }

@@ -76,6 +76,17 @@ public final class LogCleaner {
     return ended ? null : current;
   }
 
+  /** A step that may wait for the bucket stays off the worker, which appends need. */
+  private Executor executor() {
+    LogCompactor log = current();
+    return log != null
+            && log.log().context().bucket().isPresent()
+            && (log.log().settings().remoteStorage()
+                || log.log().state().content().remoteCount() > 0)
+        ? log.log().context().bucket().get().uploads()
+        : worker;
+  }
+
   private void begin() {
     LogCompactor log = current();
     boolean begun = false;
@@ -85,7 +96,7 @@ public final class LogCleaner {
       failed(log, e);
     }
     if (begun) {
-      worker.execute(this::step);
+      executor().execute(this::step);
     } else {
       another();
     }
@@ -110,10 +121,10 @@ public final class LogCleaner {
     }
     long bytesPerSecond = settings.compactionBytesPerSecond();
     if (bytesPerSecond <= 0 || bytes == 0) {
-      worker.execute(this::step);
+      executor().execute(this::step);
     } else {
       long pauseNanos = (long) (bytes * 1e9 / bytesPerSecond);
-      timers.after(pauseNanos, () -> worker.execute(this::step));
+      timers.after(pauseNanos, () -> executor().execute(this::step));
     }
   }
 

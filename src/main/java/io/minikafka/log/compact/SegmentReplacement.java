@@ -4,6 +4,9 @@ import io.minikafka.disk.DiskFile;
 import io.minikafka.log.file.DamageRange;
 import io.minikafka.log.file.OffsetRange;
 import io.minikafka.log.file.SegmentSwap;
+import io.minikafka.log.part.RemoteSegment;
+import io.minikafka.log.remote.RemoteUpload;
+import io.minikafka.log.segment.RemoteSegmentWriter;
 import io.minikafka.log.segment.SealedSegment;
 import io.minikafka.log.state.LogState;
 import io.minikafka.log.state.OpenLog;
@@ -39,7 +42,8 @@ public final class SegmentReplacement {
   }
 
   /**
-   * @param originals none if the new segment is for offsets that have no file, before all others
+   * @param originals none if the new segment is for offsets that have no file, before all local
+   *     ones
    * @param left what is still damaged in the new segment; empty if no damage is taken over, and
    *     damaged originals are not replaced
    */
@@ -69,6 +73,9 @@ public final class SegmentReplacement {
    *     nothing was changed
    */
   public boolean putInPlace(GroupCleaning.Result.Written written) throws IOException {
+    if (!originals.isEmpty() && originals.getFirst().remote() != null) {
+      return upload(written);
+    }
     DiskFile file = written.file();
     boolean given = false;
     try {
@@ -94,12 +101,39 @@ public final class SegmentReplacement {
     }
   }
 
+  /** The replacement of remote segments gets a new ID, so recovery points keep the originals. */
+  private boolean upload(GroupCleaning.Result.Written written) throws IOException {
+    try (DiskFile file = written.file();
+        var upload = new RemoteUpload(log, null)) {
+      List<DamageRange> corrupt = left.orElse(List.of());
+      var source =
+          new RemoteSegmentWriter.Source(file, null, range.from(), range.to(), written.bytes());
+      RemoteSegment uploaded = upload.upload(List.of(source), !corrupt.isEmpty());
+      try (var _ = log.locks().changeSegments()) {
+        if (!mayReplace()) {
+          return false;
+        }
+        if (left.isPresent()) {
+          // Recovery does not read remote segments, so it would believe an outdated range. A reader
+          // finds a forgotten one again.
+          log.damage().saveWithout(range.from());
+        }
+        upload.commit(originals, uploaded, corrupt);
+        return true;
+      }
+    } finally {
+      swap.giveUp();
+    }
+  }
+
   private boolean mayReplace() {
     LogState now = log.state();
     if (left.isPresent()) {
+      int firstLocal = now.content().remoteCount();
       boolean isFree =
           !originals.isEmpty()
-              || (now.viewCount() > 0 && now.view(0).segment().baseOffset() == range.to());
+              || (now.viewCount() > firstLocal
+                  && now.view(firstLocal).segment().baseOffset() == range.to());
       return !log.isClosed() && isFree && now.content().sealed().containsAll(originals);
     }
     return !log.isClosed()

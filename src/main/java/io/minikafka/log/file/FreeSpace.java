@@ -50,7 +50,7 @@ public final class FreeSpace {
    */
   public void reclaimFrom(LongPredicate release) {
     // In a cluster the free space is that of the storage nodes.
-    cache = disk.replication().isPresent() ? null : release;
+    cache = cluster != null ? null : release;
   }
 
   public static long defaultReserve(long volumeBytes) {

@@ -16,6 +16,8 @@ import io.minikafka.log.file.PartitionListing;
 import io.minikafka.log.file.Quarantine;
 import io.minikafka.log.file.StorageMode;
 import io.minikafka.log.file.UnrecognizedFiles;
+import io.minikafka.log.part.RemoteManifest;
+import io.minikafka.log.part.RemoteSegment;
 import io.minikafka.log.segment.ClosingGap;
 import io.minikafka.log.segment.GapEntry;
 import io.minikafka.log.segment.LogRules;
@@ -102,6 +104,7 @@ public final class LogRecovery {
     return new RecoveredLog(
         id,
         List.of(),
+        List.of(),
         Optional.empty(),
         known.map(CheckpointEntry::logEpoch).orElse(0),
         known.map(CheckpointEntry::start).orElse(0L),
@@ -123,6 +126,9 @@ public final class LogRecovery {
     private final Survey survey;
     private final Leftovers leftovers;
 
+    /** The remote segments that reach above the log start. */
+    private RemoteManifest remote = RemoteManifest.EMPTY;
+
     Attempt(
         PartitionId id, Optional<CheckpointEntry> known, Window window, int indexIntervalBytes) {
       this.id = id;
@@ -139,6 +145,8 @@ public final class LogRecovery {
 
     RecoveredLog run(boolean clean) throws IOException {
       PartitionListing listing = PartitionListing.of(disk, directory);
+      RemoteManifest stored = RemoteManifest.load(disk, directory);
+      remote = stored.from(known.map(CheckpointEntry::start).orElse(0L));
       Leftovers.Settled settled = leftovers.settle(listing);
       if (!listing.leftovers().isEmpty()) {
         listing = PartitionListing.of(disk, directory);
@@ -171,6 +179,7 @@ public final class LogRecovery {
       } else if (!verdict.refusal().isEmpty()) {
         kept = withoutOnlyNamed(kept, verdict.end());
       }
+      finishRemoteChanges(stored, expired);
       mend.removeExpired(expired);
       DamageRanges before = marked.orElse(DamageRanges.NONE);
       DamageRanges damage = damage(verdict, kept, before).notedSince(before, wallClock.millis());
@@ -189,8 +198,32 @@ public final class LogRecovery {
           }
         }
       }
-      tell(listing, damage.from(verdict.start(), Long.MAX_VALUE), verdict.refusal());
+      tell(listing, damage.from(start(verdict), Long.MAX_VALUE), verdict.refusal());
       return recovered(verdict, kept, damage, scannedBytes, cutBytes);
+    }
+
+    /** The verdict covers only the local segments. */
+    private long start(Verdict verdict) {
+      return remote.segments().isEmpty()
+          ? verdict.start()
+          : Math.max(
+              remote.segments().getFirst().baseOffset(),
+              known.map(CheckpointEntry::start).orElse(0L));
+    }
+
+    /** Completes the change of {@code remote} by an interrupted retention or offload. */
+    private void finishRemoteChanges(RemoteManifest stored, List<Long> expired) throws IOException {
+      if (!remote.equals(stored)) {
+        try {
+          remote.write(disk, directory);
+        } catch (DiskFullException e) {
+          // The expired entries do no harm, and the next change removes them.
+        }
+      }
+      if (!remote.equals(stored) || (remote.end() > 0 && !expired.isEmpty())) {
+        // Before any original is deleted: a killed process may not have fsynced the new name.
+        Disk.forceNames(disk, directory);
+      }
     }
 
     private void verifyLocalCopies() throws IOException {
@@ -230,14 +263,23 @@ public final class LogRecovery {
           .anyMatch(base -> !before.in(base).isEmpty() && damage.in(base).isEmpty());
     }
 
-    /** Segments that lie wholly below the log start. */
-    private List<Long> expired(List<Long> bases) {
-      long start = known.map(CheckpointEntry::start).orElse(0L);
+    /** Segments that lie wholly below the log start, or are in the bucket. */
+    private List<Long> expired(List<Long> bases) throws IOException {
+      long start = localStart();
       int count = 0;
       while (count + 1 < bases.size() && bases.get(count + 1) <= start) {
         count++;
       }
+      if (count < bases.size() && bases.get(count) < remote.end()) {
+        throw new IOException(
+            "%s ends at offset %d, where no local segment begins"
+                .formatted(LogFiles.remote(directory), remote.end()));
+      }
       return bases.subList(0, count);
+    }
+
+    private long localStart() {
+      return Math.max(remote.end(), known.map(CheckpointEntry::start).orElse(0L));
     }
 
     private boolean isAsLeft(List<Long> bases, Optional<DamageRanges> marked) throws IOException {
@@ -273,8 +315,8 @@ public final class LogRecovery {
       long end = known.map(CheckpointEntry::end).orElse(0L);
       long durable = known.map(CheckpointEntry::durable).orElse(0L);
       return new Verdict.Known(
-          known.map(CheckpointEntry::start).orElse(0L),
-          startsAreExact && known.isPresent(),
+          localStart(),
+          remote.end() > 0 || (startsAreExact && known.isPresent()),
           Math.max(survey.durable(), clean ? end : durable),
           end,
           !clean && marked.isPresent() && !marked.get().endRefused());
@@ -328,7 +370,11 @@ public final class LogRecovery {
         }
       }
       long firstBase = kept.isEmpty() ? verdict.end() : kept.getFirst().baseOffset();
-      return new DamageRanges(all, !verdict.refusal().isEmpty()).from(verdict.start(), firstBase);
+      for (RemoteSegment segment : remote.segments()) {
+        all.addAll(marked.in(segment.baseOffset()));
+        firstBase = Math.min(firstBase, segment.baseOffset());
+      }
+      return new DamageRanges(all, !verdict.refusal().isEmpty()).from(start(verdict), firstBase);
     }
 
     private void tell(PartitionListing listing, DamageRanges damage, String refusal) {
@@ -367,6 +413,7 @@ public final class LogRecovery {
       int epoch = Math.max(known.map(CheckpointEntry::logEpoch).orElse(0), survey.highestEpoch());
       return new RecoveredLog(
           id,
+          remote.segments(),
           sealed,
           last.map(
               segment ->
@@ -374,8 +421,8 @@ public final class LogRecovery {
                       segment.baseOffset(),
                       segment.readableBytes(damage.in(segment.baseOffset())),
                       segment.indexes().orElseThrow())),
-          Math.addExact(epoch, 1),
-          verdict.start(),
+          Math.addExact(Math.max(epoch, remote.logEpoch()), 1),
+          start(verdict),
           verdict.end(),
           last.map(SegmentReport::lastMarkerCrc).orElse(0),
           lastAppendTime(kept),
@@ -392,7 +439,10 @@ public final class LogRecovery {
           return segment.lastAppendTime();
         }
       }
-      return Long.MIN_VALUE;
+      return remote.segments().stream()
+          .mapToLong(RemoteSegment::lastAppendTime)
+          .max()
+          .orElse(Long.MIN_VALUE);
     }
   }
 }

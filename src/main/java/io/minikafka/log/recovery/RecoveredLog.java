@@ -2,6 +2,7 @@ package io.minikafka.log.recovery;
 
 import io.minikafka.PartitionId;
 import io.minikafka.log.file.DamageRanges;
+import io.minikafka.log.part.RemoteSegment;
 import io.minikafka.log.segment.SegmentIndexes;
 import java.util.List;
 import java.util.Optional;
@@ -11,6 +12,7 @@ import java.util.Optional;
  * and directory; only the checkpoint with {@code epoch} is still to be forced before the first
  * append.
  *
+ * @param remote the segments in the bucket, which precede the local ones
  * @param sealed oldest first; each ends where the next (or the active one) begins
  * @param active the newest segment; empty if there is no file yet, or the log is not readable
  * @param epoch the log epoch from now on: above every epoch seen, 1 or more
@@ -26,6 +28,7 @@ import java.util.Optional;
  */
 public record RecoveredLog(
     PartitionId id,
+    List<RemoteSegment> remote,
     List<Sealed> sealed,
     Optional<Active> active,
     int epoch,
@@ -38,6 +41,24 @@ public record RecoveredLog(
     boolean readable,
     long scannedBytes,
     long cutBytes) {
+
+  public RecoveredLog withEpochAtLeast(int least) {
+    return new RecoveredLog(
+        id,
+        remote,
+        sealed,
+        active,
+        Math.max(epoch, least),
+        start,
+        end,
+        lastMarkerCrc,
+        lastAppendTime,
+        damage,
+        offline,
+        readable,
+        scannedBytes,
+        cutBytes);
+  }
 
   /**
    * A segment that is complete; its indexes are looked at when they are needed.

@@ -15,6 +15,7 @@ import io.minikafka.log.repair.RepairPlan.Outcome;
 import io.minikafka.log.repair.RepairPlan.Piece;
 import io.minikafka.log.segment.ActiveSegment;
 import io.minikafka.log.segment.LogSegment;
+import io.minikafka.log.segment.OffloadedSegment;
 import io.minikafka.log.segment.SealedSegment;
 import io.minikafka.log.segment.SegmentScan;
 import io.minikafka.log.segment.Window;
@@ -250,7 +251,7 @@ public final class LogRepair {
     boolean changed = false;
     try {
       for (Piece piece : plan.pieces()) {
-        copies.add(copy(piece));
+        copies.add(copy(plan, piece));
       }
       changed = change.run();
     } catch (DiskFullException | OpenFileLimitException e) {
@@ -276,7 +277,14 @@ public final class LogRepair {
     return log.isClosed() ? CLOSED : GIVEN_UP;
   }
 
-  private Path copy(Piece piece) throws IOException {
+  private Path copy(RepairPlan plan, Piece piece) throws IOException {
+    if (plan.segment().orElse(null) instanceof OffloadedSegment remote) {
+      try (var lease = remote.file().use()) {
+        return log.context()
+            .quarantine()
+            .keep(log.id(), piece.base(), lease.file(), piece.from(), piece.to());
+      }
+    }
     Path file = LogFiles.log(log.directory(), piece.base());
     try (DiskFile in = log.disk().open(file, Disk.Mode.READ)) {
       return log.context().quarantine().keep(log.id(), piece.base(), in, piece.from(), piece.to());

@@ -3,6 +3,7 @@ package io.minikafka.log.repair;
 import io.minikafka.disk.DiskFile;
 import io.minikafka.log.file.DamageRange;
 import io.minikafka.log.segment.LogSegment;
+import io.minikafka.log.segment.OffloadedSegment;
 import io.minikafka.log.segment.SegmentFile;
 import io.minikafka.log.segment.SegmentScan;
 import io.minikafka.log.segment.Window;
@@ -62,7 +63,7 @@ public final class LogScrub implements LogCheck {
 
   /** See {@link io.minikafka.partition.admin.LogMaintenance#scrub}. */
   public static LogCheck ofSealedSegments(OpenLog log, long from) {
-    var sealed = log.state().content().sealed();
+    var sealed = log.state().content().local();
     return sealed.isEmpty()
         ? NOTHING
         : new LogScrub(log, true, from, sealed.getLast().nextOffset());
@@ -77,7 +78,8 @@ public final class LogScrub implements LogCheck {
     this.cursor = from;
     this.endOffset = endOffset;
     this.log = log;
-    this.totalBytes = log.state().content().bytes();
+    LogState.Content content = log.state().content();
+    this.totalBytes = background ? content.localBytes() : content.bytes();
   }
 
   @Override
@@ -157,6 +159,10 @@ public final class LogScrub implements LogCheck {
       }
       LogState.View view = next.get();
       try {
+        if (view.segment() instanceof OffloadedSegment remote) {
+          // The check is of the bucket, not of the cache.
+          remote.discardCachedParts();
+        }
         DiskFile file = background ? openUncached(view) : view.segment().file().lease();
         open(now, view, file);
         tellIfGone(now, view);
@@ -198,7 +204,9 @@ public final class LogScrub implements LogCheck {
 
   /** What is open can be read without a name, and is lost when it is closed. */
   private void tellIfGone(LogState now, LogState.View view) throws IOException {
-    boolean there = log.disk().exists(view.segment().file().path());
+    boolean there =
+        view.segment() instanceof OffloadedSegment
+            || log.disk().exists(view.segment().file().path());
     if (!there && log.state() == now && !log.isClosed()) {
       found.add(
           new Finding.Unreadable(
@@ -212,6 +220,8 @@ public final class LogScrub implements LogCheck {
     return now.views()
         .filter(view -> view.nextOffset() > cursor && view.bytes() > 0)
         .filter(view -> view.segment().baseOffset() < endOffset)
+        // A background scan would download the whole history again and again.
+        .filter(view -> !(background && view.segment() instanceof OffloadedSegment))
         .filter(view -> !view.segment().file().equals(finished));
   }
 

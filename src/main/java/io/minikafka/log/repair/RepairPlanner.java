@@ -9,6 +9,7 @@ import io.minikafka.log.repair.RepairPlan.Piece;
 import io.minikafka.log.repair.RepairPlan.Way;
 import io.minikafka.log.segment.ActiveSegment;
 import io.minikafka.log.segment.GapEntry;
+import io.minikafka.log.segment.OffloadedSegment;
 import io.minikafka.log.segment.Window;
 import io.minikafka.log.state.LogContext;
 import io.minikafka.log.state.LogState;
@@ -144,6 +145,11 @@ final class RepairPlanner {
           "the log begins at offset %d, inside the corrupt range; skip it instead"
               .formatted(start));
     }
+    if (known.from() < now.content().remoteEnd()) {
+      return refused(
+          BrokerError.NOT_POSSIBLE,
+          "the corrupt range is in the bucket, where the log cannot be truncated; skip it instead");
+    }
     Optional<DamageRange> before =
         now.damage().ranges().stream().filter(range -> range.to() == known.from()).findFirst();
     if (before.isPresent() && before.get().from() < start) {
@@ -171,7 +177,12 @@ final class RepairPlanner {
     boolean newEnd = way == Way.NEW_END;
     if (view.isPresent()) {
       int to = newEnd ? Integer.MAX_VALUE : range.toPosition();
-      addPiece(pieces, range.segmentBase(), range.fromPosition(), to);
+      if (view.get().segment() instanceof OffloadedSegment remote) {
+        pieces.add(
+            new Piece(remote.baseOffset(), range.fromPosition(), Math.min(to, remote.bytes())));
+      } else {
+        addPiece(pieces, range.segmentBase(), range.fromPosition(), to);
+      }
     }
     if (newEnd) {
       // The directory knows also those that are kept and not served.

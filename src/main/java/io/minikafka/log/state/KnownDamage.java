@@ -9,6 +9,7 @@ import io.minikafka.log.file.LogFiles;
 import io.minikafka.log.segment.ActiveSegment;
 import io.minikafka.log.segment.IndexFiles;
 import io.minikafka.log.segment.LogSegment;
+import io.minikafka.log.segment.OffloadedSegment;
 import io.minikafka.log.segment.SealedSegment;
 import io.minikafka.log.segment.SegmentScan;
 import io.minikafka.log.segment.Window;
@@ -53,12 +54,21 @@ public final class KnownDamage {
 
   /** Call when an entry is corrupt. Concurrent callers share one scan of its segment. */
   public void verifySegment(LogState.View view, long offset) throws IOException {
-    synchronized (verifyLock) {
-      if (log.state().damage().at(offset).isEmpty()) {
-        try (Window window = new Window()) {
-          SegmentScan scan = scan(view, window);
-          addAll(view.segment(), scan.damage(), scan.position());
-        }
+    if (view.segment() instanceof OffloadedSegment remote) {
+      // Without the lock, which would make readers of local segments wait for the bucket.
+      remote.verify(() -> verifyUnlessKnown(view, offset));
+    } else {
+      synchronized (verifyLock) {
+        verifyUnlessKnown(view, offset);
+      }
+    }
+  }
+
+  private void verifyUnlessKnown(LogState.View view, long offset) throws IOException {
+    if (log.state().damage().at(offset).isEmpty()) {
+      try (Window window = new Window()) {
+        SegmentScan scan = scan(view, window);
+        addAll(view.segment(), scan.damage(), scan.position());
       }
     }
   }
@@ -162,6 +172,12 @@ public final class KnownDamage {
     } catch (DiskFullException | OpenFileLimitException e) {
       warnNotSaved(e);
     }
+  }
+
+  /** Saves the ranges outside one segment, ahead of its repair. */
+  public synchronized void saveWithout(long segmentBase) throws IOException {
+    DamageRanges others = log.state().damage().replacing(segmentBase, List.of());
+    log.forcing(() -> DamageFile.save(log.disk(), log.directory(), others));
   }
 
   private void warnNotSaved(IOException e) {

@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.InstantSource;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 
 /**
@@ -47,7 +48,8 @@ public record LogContext(
     ByteClock byteClock,
     Pins pins,
     Quarantine quarantine,
-    ProducerRegistry producers) {
+    ProducerRegistry producers,
+    Optional<BucketAccess> bucket) {
 
   /**
    * Makes names durable. A failure is final for the data directory, as of any force; the call may

@@ -4,11 +4,15 @@ import io.minikafka.disk.Disk;
 import io.minikafka.disk.DiskFile;
 import io.minikafka.log.file.LogFiles;
 import io.minikafka.log.file.OffsetRange;
+import io.minikafka.log.part.RemoteManifest;
+import io.minikafka.log.part.RemoteSegment;
+import io.minikafka.log.part.RemoteStore;
 import io.minikafka.log.recovery.RecoveredLog;
 import io.minikafka.log.segment.ActiveSegment;
 import io.minikafka.log.segment.HotBlocks;
 import io.minikafka.log.segment.IndexFiles;
 import io.minikafka.log.segment.LogSegment;
+import io.minikafka.log.segment.OffloadedSegment;
 import io.minikafka.log.segment.SealedSegment;
 import io.minikafka.log.segment.SegmentFile;
 import io.minikafka.log.segment.SegmentIndexes;
@@ -16,6 +20,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Creates the segments of one log, and counts them against the shared limits. Any thread. */
@@ -38,6 +43,7 @@ public final class LogSegments {
 
   LogState.Content open(RecoveredLog recovered) throws IOException {
     List<SealedSegment> sealed = new ArrayList<>();
+    recovered.remote().forEach(one -> sealed.add(remote(one)));
     for (RecoveredLog.Sealed one : recovered.sealed()) {
       sealed.add(
           sealed(new OffsetRange(one.baseOffset(), one.nextOffset()), one.bytes(), null, null));
@@ -66,6 +72,34 @@ public final class LogSegments {
       OffsetRange range, int bytes, @Nullable DiskFile open, @Nullable SegmentIndexes indexes) {
     return new SealedSegment(
         range, bytes, file(range.from(), open), hotBlocks(), indexFiles, indexes, true);
+  }
+
+  public SealedSegment remote(RemoteSegment stored) {
+    RemoteStore store = log.context().bucket().orElseThrow().store();
+    return new OffloadedSegment(
+        stored, store, file(stored.baseOffset(), null), hotBlocks(), indexFiles);
+  }
+
+  /**
+   * Durably replaces the list of remote segments. Call within {@link LogLocks#changeSegments}.
+   * After an exception, either the file is unchanged or the log is offline.
+   */
+  public void saveManifest(List<SealedSegment> remote) throws IOException {
+    var manifest =
+        new RemoteManifest(
+            log.state().epoch().number(),
+            remote.stream().map(s -> Objects.requireNonNull(s.remote())).toList());
+    // Offload and retention free a full disk, so they may use the reserve.
+    log.context()
+        .reserve()
+        .runMakingRoom(() -> log.forcing(() -> manifest.write(log.disk(), log.directory())));
+    try {
+      log.context().forceDirectory(log.directory(), log.id().toString());
+    } catch (IOException e) {
+      log.goOffline(
+          "restart the broker to finish a change of its remote segments: " + e.getMessage());
+      throw e;
+    }
   }
 
   public ActiveSegment active(long baseOffset, DiskFile out, SegmentIndexes indexes) {

@@ -69,8 +69,8 @@ public record LogState(
 
     /** With one segment in place of some that followed each other. */
     public Content replacing(List<SealedSegment> originals, SealedSegment fresh) {
-      // Without any it stands in for one that is missing in front.
-      int at = originals.isEmpty() ? 0 : sealed.indexOf(originals.getFirst());
+      // Without originals, it replaces a missing file before the first local one.
+      int at = originals.isEmpty() ? remoteCount() : sealed.indexOf(originals.getFirst());
       List<SealedSegment> changed = new ArrayList<>(sealed);
       changed.subList(at, at + originals.size()).clear();
       changed.add(at, fresh);
@@ -104,8 +104,37 @@ public record LogState(
       return sealedBytes + endPosition;
     }
 
+    /** The remote segments precede the local ones. */
+    public int remoteCount() {
+      return sealed.isEmpty() || sealed.getFirst().remote() == null
+          ? 0
+          : 1 + Floor.ordinal(sealed.size(), i -> sealed.get(i).remote() == null ? 1 : 0, 0);
+    }
+
+    public List<SealedSegment> remote() {
+      return sealed.subList(0, remoteCount());
+    }
+
+    /** The sealed segments that are not in the bucket. */
+    public List<SealedSegment> local() {
+      return sealed.subList(remoteCount(), sealed.size());
+    }
+
+    /** The offset after the last remote segment; -1 if there is none. */
+    public long remoteEnd() {
+      int count = remoteCount();
+      return count == 0 ? -1 : sealed.get(count - 1).nextOffset();
+    }
+
+    /** Including the active segment. */
+    public long localBytes() {
+      return remoteCount() == 0
+          ? bytes()
+          : endPosition + local().stream().mapToLong(SealedSegment::bytes).sum();
+    }
+
     /** Base offset of the oldest segment; the end of the log if there is none. */
-    long firstBase() {
+    public long firstBase() {
       if (!sealed.isEmpty()) {
         return sealed.getFirst().baseOffset();
       }

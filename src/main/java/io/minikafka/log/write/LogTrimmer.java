@@ -138,6 +138,13 @@ public final class LogTrimmer {
       // The name of what stays must not be lost when those of what goes may not be yet: the oldest
       // segment would then be the newest, and end where nobody expects it.
       log.context().forceDirectory(log.directory(), log.id().toString());
+      if (gone.getFirst().remote() != null) {
+        log.segments()
+            .saveManifest(
+                log.state().content().remote().stream()
+                    .filter(s -> s.nextOffset() > start)
+                    .toList());
+      }
     }
     log.update(
         now -> {

@@ -1,9 +1,15 @@
 package io.minikafka.partition.admin;
 
 /**
- * What a partition takes up.
+ * The storage that a partition uses, from the segment of its log start on.
  *
- * @param bytes of all its batches as they are kept, from the log start's segment on
- * @param segments pieces they are kept in, the active one included
+ * @param bytes of all segments, local and remote
+ * @param segments including the active one
+ * @param remoteBytes of the segments in the bucket
+ * @param remoteEnd the offset after the last segment in the bucket; -1 if there is none
  */
-public record LogStats(long bytes, int segments) {}
+public record LogStats(long bytes, int segments, long remoteBytes, long remoteEnd) {
+  public LogStats(long bytes, int segments) {
+    this(bytes, segments, 0, -1);
+  }
+}
