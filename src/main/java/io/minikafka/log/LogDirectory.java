@@ -477,6 +477,11 @@ public final class LogDirectory implements PartitionStores {
     offloader.orElseThrow().start(ownsBucket);
   }
 
+  @Override
+  public Optional<Executor> coldReader() {
+    return context.bucket().map(bucket -> bucket.store().coldReader());
+  }
+
   /** Empty without a bucket. Never blocks. */
   public Optional<OffloadStats> offloadStats() {
     return offloader.map(Offloader::stats);

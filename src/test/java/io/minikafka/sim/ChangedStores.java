@@ -9,11 +9,16 @@ import java.io.IOException;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
 /** Stores of which each is replaced by one that does something differently. */
-record ChangedStores(PartitionStores to, UnaryOperator<PartitionStore> change)
+record ChangedStores(
+    PartitionStores to, UnaryOperator<PartitionStore> change, Consumer<Boolean> opening)
     implements PartitionStores {
+  ChangedStores(PartitionStores to, UnaryOperator<PartitionStore> change) {
+    this(to, change, _ -> {});
+  }
 
   static Stack stack(Stack stack, UnaryOperator<PartitionStore> change) {
     return process -> new ChangedStores(stack.open(process), change);
@@ -21,7 +26,12 @@ record ChangedStores(PartitionStores to, UnaryOperator<PartitionStore> change)
 
   @Override
   public PartitionStore open(PartitionId id, StoreSettings settings) throws IOException {
-    return change.apply(to.open(id, settings));
+    opening.accept(true);
+    try {
+      return change.apply(to.open(id, settings));
+    } finally {
+      opening.accept(false);
+    }
   }
 
   @Override

@@ -40,6 +40,10 @@ abstract class PartitionStoreContract {
 
   abstract Stack stack();
 
+  long settleMs() {
+    return bench.settleMs;
+  }
+
   void failNextFsync() {
     bench.disk.failNextForce("log");
   }
@@ -47,6 +51,7 @@ abstract class PartitionStoreContract {
   @BeforeEach
   void openStores() throws IOException {
     bench = new StoreBench(stack());
+    bench.settleMs = settleMs();
   }
 
   // Opening.

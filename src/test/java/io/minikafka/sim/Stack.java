@@ -1,11 +1,14 @@
 package io.minikafka.sim;
 
+import io.minikafka.EngineObserver;
 import io.minikafka.disk.Disk;
 import io.minikafka.log.DirectorySettingsBuilder;
 import io.minikafka.log.LogDirectory;
 import io.minikafka.log.file.DirectorySettings;
+import io.minikafka.log.remote.BucketSetup;
 import io.minikafka.partition.PartitionStores;
 import java.io.IOException;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /** Which stores a {@link World} runs on; opened anew for each process. */
@@ -31,6 +34,12 @@ interface Stack {
 
   /** The same on a disk that does something differently. */
   static Stack local(UnaryOperator<Disk> change) {
+    return process -> open(process, change.apply(process.disk), process.observer, Optional.empty());
+  }
+
+  static LogDirectory open(
+      Process process, Disk disk, EngineObserver observer, Optional<BucketSetup> bucket)
+      throws IOException {
     DirectorySettings settings =
         new DirectorySettingsBuilder()
             .unflushedBytes(20_000)
@@ -47,17 +56,17 @@ interface Stack {
             .journalBytes(16 << 10)
             .paddingBytes(128)
             .build();
-    return process ->
-        LogDirectory.open(
-            process.directory,
-            settings,
-            new LogDirectory.Surroundings(
-                change.apply(process.disk),
-                process.clock,
-                process.clock,
-                process.worker,
-                process.forcer,
-                process.observer,
-                process::mustEnd));
+    return LogDirectory.open(
+        process.directory,
+        settings,
+        new LogDirectory.Surroundings(
+            disk,
+            process.clock,
+            process.clock,
+            process.worker,
+            process.forcer,
+            observer,
+            process::mustEnd),
+        bucket);
   }
 }

@@ -40,6 +40,7 @@ final class StoreBench {
   private final Random random = new Random(1);
   Process process;
   PartitionStores stores;
+  long settleMs = 200;
 
   /** What the store told, in order. */
   final List<String> told = new ArrayList<>();
@@ -107,7 +108,7 @@ final class StoreBench {
   void settle() {
     for (int i = 0; i < 10; i++) {
       process.settle();
-      clock.advance(20);
+      clock.advance(settleMs / 10);
     }
     process.settle();
   }

@@ -1,0 +1,17 @@
+package io.minikafka.sim;
+
+/** The log keeps the contract while its sealed segments move to a bucket. */
+class BucketLogContractTest extends PartitionStoreContract {
+  private final BucketStack stack = new BucketStack(1);
+
+  @Override
+  Stack stack() {
+    return stack;
+  }
+
+  /** Past the offloader's next check. */
+  @Override
+  long settleMs() {
+    return 1_200;
+  }
+}

@@ -1,0 +1,155 @@
+package io.minikafka.sim;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
+
+import io.minikafka.bucket.Bucket;
+import io.minikafka.bucket.MemoryBucket;
+import io.minikafka.disk.Disk;
+import io.minikafka.disk.DiskFile;
+import io.minikafka.disk.ForwardingDisk;
+import io.minikafka.partition.FlushPolicy;
+import io.minikafka.partition.StoreSettings;
+import io.minikafka.sim.ModelLog.End;
+import io.minikafka.sim.Script.Step;
+import io.minikafka.suite.Scale;
+import io.minikafka.suite.Scaled;
+import java.io.IOException;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** The lives of {@link SimulationTest} with constant offloading, and its negative controls. */
+@Scaled
+class BucketSimulationTest {
+  private static final int STEPS = 400;
+
+  private static final List<Step> SCRIPT =
+      Stream.of(
+              "APPEND APPEND SETTLE WAIT SETTLE APPEND APPEND_OTHER APPEND SETTLE WAIT SETTLE WAIT SETTLE",
+              "TRIM RESTART APPEND APPEND SETTLE WAIT SETTLE WAIT SETTLE DELETE APPEND SETTLE")
+          .flatMap(line -> Stream.of(line.split(" ")))
+          .map(Step::valueOf)
+          .toList();
+
+  @Test
+  void offloadedLogsMatchTheModel() {
+    AtomicLong objects = new AtomicLong();
+    Seeds.each(
+        Scale.of(20, 2_000),
+        seed -> {
+          BucketStack stack = new BucketStack(seed).withFaults();
+          World world = new World(seed, stack);
+          (seed % 3 == 0 ? world.withKafkaBatches() : world).run(Seeds.steps(STEPS));
+          objects.addAndGet(stack.bucket.objects().size());
+        });
+    assertTrue(objects.get() > 0, "nothing was offloaded");
+  }
+
+  @Test
+  void offloadedLogsOfAClusterMatchTheModel() {
+    Seeds.each(
+        Scale.of(4, 500),
+        seed -> {
+          BucketStack stack = new BucketStack(seed).withFaults();
+          stack.disk = new ClusterStack()::takeOver;
+          new World(seed, stack).run(Seeds.steps(STEPS));
+        });
+  }
+
+  @Test
+  void crashBeforeAnyDiskOrBucketOperationLosesNothing() {
+    var settings = new StoreSettings(1500, 3_000, 200, 30_000, -1, FlushPolicy.COMMIT, 500);
+    Script script = new Script(settings, SCRIPT);
+    int stride = Scale.of(7, 1);
+    BucketStack stack;
+    long point = 0;
+    do {
+      point += stride;
+      new World(7, point, new BucketStack(point)).play(script, point, End.POWER_LOSS);
+      stack = new BucketStack(point);
+    } while (new World(7, point, stack).play(script, point, End.KILL));
+    System.out.printf("%d crash points, %d objects%n", point, stack.bucket.objects().size());
+    assertTrue(stack.bucket.objects().size() > 3, "the script offloads too little");
+  }
+
+  @Test
+  void commitBeforeThePartsAreStoredIsFound() {
+    finds("does not exist", stack -> stack.changeBucket = _ -> delayingPuts(stack.bucket));
+  }
+
+  @Test
+  void manifestWithoutFsyncIsFound() {
+    finds("remote is corrupt", stack -> stack.disk = process -> withoutManifestFsync(process.disk));
+  }
+
+  @Test
+  void reusedKeyIsFound() {
+    finds("the footer of", stack -> stack.withFaults().reusesKeys = true);
+  }
+
+  /** Each PUT returns at once, and takes effect only before the same process's next request. */
+  private static Bucket delayingPuts(MemoryBucket bucket) {
+    Map<String, byte[]> inFlight = new HashMap<>();
+    return (Bucket)
+        Proxy.newProxyInstance(
+            Bucket.class.getClassLoader(),
+            new Class<?>[] {Bucket.class},
+            (_, method, arguments) -> {
+              bucket.objects().putAll(inFlight);
+              inFlight.clear();
+              try {
+                Object result = method.invoke(bucket, arguments);
+                if (method.getName().equals("put")) {
+                  inFlight.put((String) arguments[0], bucket.objects().remove(arguments[0]));
+                }
+                return result;
+              } catch (InvocationTargetException e) {
+                throw e.getCause();
+              }
+            });
+  }
+
+  private static Disk withoutManifestFsync(Disk below) {
+    return new ForwardingDisk(below) {
+      @Override
+      public DiskFile open(Path path, Mode mode) throws IOException {
+        return new ForwardingFile(super.open(path, mode)) {
+          @Override
+          public void force() throws IOException {
+            if (!path.endsWith("remote.tmp")) {
+              super.force();
+            }
+          }
+        };
+      }
+    };
+  }
+
+  private static void finds(String violation, Consumer<BucketStack> bug) {
+    Set<String> others = new TreeSet<>();
+    for (long seed = 1; seed <= 40; seed++) {
+      BucketStack stack = new BucketStack(seed);
+      bug.accept(stack);
+      try {
+        new World(seed, stack).run(STEPS);
+      } catch (AssertionError e) {
+        String said = String.valueOf(e.getMessage()).lines().findFirst().orElse("");
+        if (said.contains(violation)) {
+          return;
+        }
+        others.add(said);
+      }
+    }
+    fail("expected: %s; found: %s".formatted(violation, others));
+  }
+}
