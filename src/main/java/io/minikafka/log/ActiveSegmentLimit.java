@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * Rolls the largest active segments while together they exceed a limit. Recovery scans them, so
- * this limits the time of a takeover. Runs on the worker, once a second.
+ * Rolls the largest active segments while together they exceed a limit. That limits the time of a
+ * takeover, which scans them, and of a restore from a bucket. Runs on the worker, once a second.
  */
 final class ActiveSegmentLimit {
   private static final long INTERVAL_MS = 1000;

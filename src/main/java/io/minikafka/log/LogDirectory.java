@@ -7,6 +7,7 @@ import io.minikafka.disk.Disk;
 import io.minikafka.disk.NewerVersionException;
 import io.minikafka.disk.Replication;
 import io.minikafka.log.backup.DirectorySnapshot;
+import io.minikafka.log.backup.IncrementalSnapshot;
 import io.minikafka.log.backup.Restore;
 import io.minikafka.log.compact.LogCleaner;
 import io.minikafka.log.file.CheckpointEntry;
@@ -50,6 +51,7 @@ import io.minikafka.partition.Backup;
 import io.minikafka.partition.FlushPolicy;
 import io.minikafka.partition.FormatGate;
 import io.minikafka.partition.FormatVersion;
+import io.minikafka.partition.LeaderEpochs;
 import io.minikafka.partition.MetaStore;
 import io.minikafka.partition.PartitionStore;
 import io.minikafka.partition.PartitionStores;
@@ -84,6 +86,9 @@ import java.util.function.Consumer;
  */
 public final class LogDirectory implements PartitionStores {
 
+  /** Active segments cannot be offloaded, and a restore from the bucket must download them. */
+  private static final long MAX_OFFLOADED_ACTIVE_BYTES = 256 << 20;
+
   private static final String AFTER_A_FAILED_FORCE = "an fsync failed; restart the broker";
 
   private final Path data;
@@ -101,6 +106,8 @@ public final class LogDirectory implements PartitionStores {
   private final LogRecovery recoverer;
   private final CleanEnd cleanEnd;
   private final boolean restored;
+  private final Optional<LeaderEpochs> leaderEpochs;
+  private final boolean newLeaderEpoch;
   private volatile BooleanSupplier transactionsRecovered;
   private final JournalCommitter journal;
   private final FlushScheduler flushes;
@@ -161,9 +168,8 @@ public final class LogDirectory implements PartitionStores {
       if (bucket.isEmpty() && Math.max(metaFormat, file.formatVersion()) >= FormatVersion.BUCKET) {
         RemoteManifests.requireNone(disk, data);
       }
-      if (disk.exists(LogFiles.backupLinks(data))) {
-        Disk.deleteTree(disk, LogFiles.backupLinks(data));
-      }
+
+      DirectorySnapshot.deleteLeftovers(disk, data);
       forceNames(disk, data);
       for (String problem : loaded.problems()) {
         around.observer().onStranger(data.toString(), problem);
@@ -256,6 +262,10 @@ public final class LogDirectory implements PartitionStores {
     this.meta =
         new LocalMeta(
             disk, LogFiles.meta(data), reserve, failure::report, checkpointer::raiseFormat);
+    this.leaderEpochs = LeaderEpochs.load(meta);
+    this.newLeaderEpoch =
+        restored
+            && loaded.entries().values().stream().allMatch(entry -> entry.logEpoch() < minEpoch());
     this.cleaner = new LogCleaner(around.worker(), around.timers(), around.observer(), settings);
     this.context =
         new LogContext(
@@ -304,8 +314,15 @@ public final class LogDirectory implements PartitionStores {
         replication.isPresent()
             ? new ReplicationCommitter(context, committer, replication.get())
             : journal;
+    long maxActiveBytes =
+        bucket.isEmpty() ? 0 : Math.min(MAX_OFFLOADED_ACTIVE_BYTES, localDisk.totalBytes(data) / 8);
     this.activeLimit =
-        replication.map(r -> new ActiveSegmentLimit(context, logs::values, r.maxActiveBytes()));
+        replication
+            .map(r -> new ActiveSegmentLimit(context, logs::values, r.maxActiveBytes()))
+            .or(
+                () ->
+                    bucket.map(
+                        _ -> new ActiveSegmentLimit(context, this::offloadedLogs, maxActiveBytes)));
   }
 
   private Map<PartitionId, String> replayJournal() throws IOException {
@@ -364,6 +381,7 @@ public final class LogDirectory implements PartitionStores {
       if (offloader.isEmpty() && !recovered.remote().isEmpty()) {
         throw new BucketRequiredException(LogFiles.remote(LogFiles.partition(data, id)));
       }
+      recovered = recovered.withEpochAtLeast(minEpoch());
       OpenLog open = new OpenLog(LogFiles.partition(data, id), recovered, storeSettings, context);
       ProducerReplay.run(open);
       boolean commits =
@@ -420,6 +438,10 @@ public final class LogDirectory implements PartitionStores {
     logs.remove(log.id());
   }
 
+  private Collection<PartitionLog> offloadedLogs() {
+    return logs.values().stream().filter(log -> log.openLog().settings().remoteStorage()).toList();
+  }
+
   private Collection<OpenLog> openLogs() {
     return logs.values().stream().map(PartitionLog::openLog).toList();
   }
@@ -454,6 +476,31 @@ public final class LogDirectory implements PartitionStores {
   @Override
   public Backup backup(Map<UUID, String> topics) throws IOException {
     return new DirectorySnapshot(context, topics, checkpointer::entry).take(openLogs(), meta);
+  }
+
+  /** Like {@link #backup}, for a recovery point. At most one may be open. */
+  public IncrementalSnapshot recoverySnapshot(
+      Map<UUID, String> topics, IncrementalSnapshot.Baseline baseline) throws IOException {
+    if (context.failure().hasOccurred()) {
+      throw new IOException(AFTER_A_FAILED_FORCE);
+    }
+    return new DirectorySnapshot(context, topics, checkpointer::entry)
+        .takeIncremental(openLogs(), meta, baseline);
+  }
+
+  /** Empty if the data was never restored from a bucket. */
+  public Optional<LeaderEpochs> leaderEpochs() {
+    return leaderEpochs;
+  }
+
+  /** Whether this is the first start since a restore from a bucket. */
+  public boolean hasNewLeaderEpoch() {
+    return leaderEpochs.isPresent() && newLeaderEpoch;
+  }
+
+  /** A broker that was lost may have used the log epochs below this. */
+  private int minEpoch() {
+    return leaderEpochs.map(LeaderEpochs::current).orElse(0);
   }
 
   @Override

@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.UUID;
@@ -30,6 +31,7 @@ import java.util.function.UnaryOperator;
  * and a request while a log is being opened is a violation.
  */
 final class BucketStack implements Stack {
+  private static final List<Fault> FAULTS = List.of(Fault.values());
   private static final int PART_BYTES = 700;
   private static final long CACHE_BYTES = 6_000;
 
@@ -112,7 +114,7 @@ final class BucketStack implements Stack {
       deleteUnused();
     }
     return random.nextInt(putsPerFault) == 0
-        ? Fault.values()[random.nextInt(Fault.values().length)]
+        ? FAULTS.get(random.nextInt(FAULTS.size()))
         : Fault.NONE;
   }
 

@@ -25,7 +25,7 @@ import java.util.Optional;
 public record RemoteManifest(int logEpoch, List<RemoteSegment> segments) {
   public static final RemoteManifest EMPTY = new RemoteManifest(0, List.of());
 
-  private static final MetadataEnvelope ENVELOPE = new MetadataEnvelope("MKR1", 1);
+  private static final MetadataEnvelope ENVELOPE = new MetadataEnvelope("MKL1", 1);
   private static final Codec<RemoteManifest> BODY =
       Messages.of(
           RemoteManifest::new,

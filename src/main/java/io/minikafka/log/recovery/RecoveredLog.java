@@ -42,22 +42,25 @@ public record RecoveredLog(
     long scannedBytes,
     long cutBytes) {
 
-  public RecoveredLog withEpochAtLeast(int least) {
-    return new RecoveredLog(
-        id,
-        remote,
-        sealed,
-        active,
-        Math.max(epoch, least),
-        start,
-        end,
-        lastMarkerCrc,
-        lastAppendTime,
-        damage,
-        offline,
-        readable,
-        scannedBytes,
-        cutBytes);
+  /** An unreadable log keeps the epoch of its checkpoint. */
+  public RecoveredLog withEpochAtLeast(int min) {
+    return epoch >= min || !readable
+        ? this
+        : new RecoveredLog(
+            id,
+            remote,
+            sealed,
+            active,
+            min,
+            start,
+            end,
+            lastMarkerCrc,
+            lastAppendTime,
+            damage,
+            offline,
+            readable,
+            scannedBytes,
+            cutBytes);
   }
 
   /**
