@@ -2,6 +2,7 @@ package io.minikafka.app;
 
 import com.sun.management.ThreadMXBean;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.minikafka.app.bucket.BucketRuntime;
 import io.minikafka.app.kafkaenv.KafkaEnv;
 import io.minikafka.app.listener.AdvertisedAddress;
 import io.minikafka.app.listener.Listeners;
@@ -18,6 +19,7 @@ import io.minikafka.broker.BrokerFacts;
 import io.minikafka.broker.BrokerFacts.ChangedSetting;
 import io.minikafka.broker.BrokerFacts.Recovery;
 import io.minikafka.broker.BrokerHistory;
+import io.minikafka.broker.BucketAdministration;
 import io.minikafka.broker.ControlPlane;
 import io.minikafka.broker.DiskUse;
 import io.minikafka.broker.HttpUse;
@@ -27,6 +29,7 @@ import io.minikafka.broker.api.StopSignal;
 import io.minikafka.broker.data.DataPlane;
 import io.minikafka.broker.data.ParkedFetches;
 import io.minikafka.broker.data.ProducerIds;
+import io.minikafka.broker.data.StalePositions;
 import io.minikafka.broker.groups.GroupInspection;
 import io.minikafka.broker.groups.GroupTopics;
 import io.minikafka.broker.groups.TransactionAdministration;
@@ -38,6 +41,7 @@ import io.minikafka.broker.offsets.OffsetResets;
 import io.minikafka.broker.records.RecordAccess;
 import io.minikafka.broker.schema.SchemaRegistry;
 import io.minikafka.broker.topics.TopicAdministration;
+import io.minikafka.bucket.Bucket;
 import io.minikafka.coordinator.Coordinator;
 import io.minikafka.coordinator.Surroundings;
 import io.minikafka.disk.AlreadyLockedException;
@@ -54,7 +58,9 @@ import io.minikafka.frontend.nativeprotocol.RequestDispatcher;
 import io.minikafka.group.Groups;
 import io.minikafka.log.DirectoryStats;
 import io.minikafka.log.LogDirectory;
+import io.minikafka.log.remote.BucketRequiredException;
 import io.minikafka.monitoring.BrokerObserver;
+import io.minikafka.monitoring.BucketMeters;
 import io.minikafka.monitoring.EngineGauges;
 import io.minikafka.monitoring.EventLog;
 import io.minikafka.monitoring.GroupGauges;
@@ -69,6 +75,7 @@ import io.minikafka.net.LeasedProtocol;
 import io.minikafka.net.WireProtocol;
 import io.minikafka.net.http.HttpConnections;
 import io.minikafka.net.memory.NetMemory;
+import io.minikafka.partition.LeaderEpochs;
 import io.minikafka.partition.Partition;
 import io.minikafka.security.Security;
 import io.minikafka.time.PeriodicTask;
@@ -99,6 +106,7 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import javax.net.ssl.SSLEngine;
 import org.eclipse.microprofile.config.ConfigProvider;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Makes the objects of the engine and knows how they hang together; when each is made, and what
@@ -124,6 +132,10 @@ final class Assembly {
   private final ParkedFetches parkedFetches;
   private final NetMemory memory;
   private final Optional<SchemaRegistry> schemaRegistry;
+
+  /** Not an Optional, whose lambdas would load the bucket's classes in every broker. */
+  private final @Nullable BucketRuntime bucket;
+
   private final HttpConnections httpConnections;
   private final GroupClients groupClients = new GroupClients();
 
@@ -146,6 +158,7 @@ final class Assembly {
    * What the engine needs from outside.
    *
    * @param version of this build
+   * @param bucket the client for the bucket in the settings; the engine closes it
    */
   record Around(
       String version,
@@ -154,14 +167,20 @@ final class Assembly {
       MeterRegistry registry,
       List<ChangedSetting> changedSettings,
       Optional<Supplier<SSLEngine>> tls,
-      KafkaEnv kafkaEnv) {}
+      KafkaEnv kafkaEnv,
+      Optional<Bucket> bucket) {}
 
   Assembly(BrokerSettings settings, Around around) {
     this.settings = settings;
     this.around = around;
     this.listeners = new Listeners(settings, around.kafkaEnv.security());
     this.disk = around.disk;
-    this.budget = MemoryBudget.ofEngine(settings.cluster().peers().isPresent());
+    this.budget =
+        MemoryBudget.ofEngine(settings.cluster().peers().isPresent(), around.bucket.isPresent());
+    this.bucket =
+        around.bucket.isPresent()
+            ? new BucketRuntime(settings.bucket(), around.bucket.get())
+            : null;
     this.threads = new NodeThreads(settings.storage().workers(), settings.storage().forcers());
     this.schemaRegistry = SchemaRegistrySetup.load(settings.schemaRegistry(), budget, threads);
     this.topicMeters =
@@ -212,6 +231,11 @@ final class Assembly {
     return threads;
   }
 
+  /** Null without a bucket. */
+  @Nullable BucketRuntime bucket() {
+    return bucket;
+  }
+
   HttpUse httpUse() {
     return new HttpUse(
         httpConnections.count(), httpConnections.busyCount(), httpConnections.limit());
@@ -255,11 +279,17 @@ final class Assembly {
               threads.worker(),
               threads.forcer(),
               observers,
-              fatal));
+              fatal),
+          bucket != null ? Optional.of(bucket.forLogs()) : Optional.empty());
     } catch (AlreadyLockedException e) {
       throw new StartRefused(
           ("the data directory %s is in use: %s; stop the other broker, or choose another directory"
                   + " with --data-dir")
+              .formatted(directory(), e.getMessage()),
+          e);
+    } catch (BucketRequiredException e) {
+      throw new StartRefused(
+          "the data in %s needs its bucket: %s; add --bucket s3://NAME/PREFIX"
               .formatted(directory(), e.getMessage()),
           e);
     } catch (NewerVersionException e) {
@@ -406,6 +436,16 @@ final class Assembly {
     scrubber.start();
   }
 
+  /** Starts the recovery points and the offload, if there is a bucket. */
+  Optional<BucketAdministration> startBucket(Topics topics, LogDirectory logs) {
+    if (bucket == null) {
+      return Optional.empty();
+    }
+    BucketAdministration started = bucket.start(logs, topics, threads.timers());
+    new BucketMeters(started::status).register(around.registry);
+    return Optional.of(started);
+  }
+
   /** Takes up what recovery brought back. */
   Recovery recovered(List<Topic> topics, long nanos) {
     topics.forEach(partitionMeters::onCreated);
@@ -481,6 +521,7 @@ final class Assembly {
       TopicAdministration administration,
       Coordinator coordinator,
       BrokerAdministration broker,
+      Optional<BucketAdministration> bucketAdministration,
       StopSignal stopping) {
     ControlPlane made =
         new ControlPlane(
@@ -501,7 +542,7 @@ final class Assembly {
                     coordinator)),
             makeRecordAccess(topics),
             broker,
-            Optional.empty(),
+            bucketAdministration,
             security.orElseThrow(),
             stopping);
     controls.complete(made);
@@ -557,7 +598,12 @@ final class Assembly {
             memory,
             groupClients,
             security.orElseThrow(),
-            observers);
+            observers,
+            new StalePositions(
+                logs.leaderEpochs()
+                    .orElse(bucket != null ? LeaderEpochs.INITIAL : LeaderEpochs.NONE),
+                logs.hasNewLeaderEpoch(),
+                threads.timers()));
     RequestDispatcher dispatcher = new RequestDispatcher(data, administration, identity(port));
     WireProtocol own = guard.apply(new NativeProtocol(dispatcher, data.limits().maxFrameBytes()));
     return new DataServer(

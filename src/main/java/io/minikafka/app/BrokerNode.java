@@ -1,6 +1,7 @@
 package io.minikafka.app;
 
 import io.micrometer.core.instrument.MeterRegistry;
+import io.minikafka.app.bucket.BucketRuntime;
 import io.minikafka.app.cluster.ClusterCandidate;
 import io.minikafka.app.cluster.ClusterMember;
 import io.minikafka.app.cluster.ClusterSetup;
@@ -123,6 +124,7 @@ public class BrokerNode implements NodeStatus, BrokerAccess {
     NearbyData.of(settings.dataDir(), config)
         .warning()
         .ifPresent(line -> LOG.log(Level.WARNING, line));
+    Optional<String> bucket = settings.bucket().url();
     var around =
         new Assembly.Around(
             version,
@@ -131,7 +133,10 @@ public class BrokerNode implements NodeStatus, BrokerAccess {
             registry,
             ChangedSettings.of(config),
             tls.start(registry, kafkaEnv.security()),
-            kafkaEnv);
+            kafkaEnv,
+            bucket.isPresent()
+                ? Optional.of(BucketRuntime.connect(bucket.get()))
+                : Optional.empty());
     Engine made = new Engine(settings, around, this::storageFailed);
     ClusterSetup.unusedWarning(settings, around.changedSettings())
         .ifPresent(line -> LOG.log(Level.WARNING, line));

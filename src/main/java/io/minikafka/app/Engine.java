@@ -4,6 +4,7 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import io.minikafka.Caller;
+import io.minikafka.app.bucket.BucketRuntime;
 import io.minikafka.app.listener.DataPorts;
 import io.minikafka.app.listener.Listeners;
 import io.minikafka.app.process.NodeThreads;
@@ -41,6 +42,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The broker without the framework around it: brings its parts up in order, and takes them down in
@@ -52,7 +54,8 @@ import java.util.function.Supplier;
  * <p><b>Threads.</b> Start and stop block; nobody may interrupt them. All else: any, never blocks.
  *
  * <p><b>Bounds.</b> Stopping takes at most the delay, the drain and the flush time-outs of the
- * settings, and {@link #GRACE_MS} for each. What is not forced by then is left to the next start.
+ * settings, and {@link #GRACE_MS} for each. With a bucket, the last recovery point has a flush
+ * time-out of its own. What is not forced by then is left to the next start.
  */
 final class Engine {
   /** For what a time-out sets off to be done. */
@@ -64,6 +67,7 @@ final class Engine {
   private final BrokerSettings settings;
   private final Consumer<String> fatal;
   private final Assembly assembly;
+  private final @Nullable BucketRuntime bucket;
   private final StopSignal stopping = new StopSignal();
   private final CountDownLatch startEnded = new CountDownLatch(1);
 
@@ -100,6 +104,7 @@ final class Engine {
     this.settings = settings;
     this.fatal = fatal;
     this.assembly = new Assembly(settings, around);
+    this.bucket = assembly.bucket();
   }
 
   /**
@@ -118,6 +123,9 @@ final class Engine {
    * @param takeover blocks until this broker leads; empty if it stops first
    */
   boolean start(Supplier<Optional<Disk>> takeover, BooleanSupplier lease, FormatGate formats) {
+    if (bucket != null) {
+      bucket.warnIfUnusable();
+    }
     return start(
         () -> {
           Optional<Disk> disk = takeover.get();
@@ -142,6 +150,9 @@ final class Engine {
 
   private boolean bringUp(FormatGate formats) {
     lookForFreePort();
+    if (!restoreIfEmpty()) {
+      return false;
+    }
     LogDirectory openedLogs = assembly.openLogs(this::storageFailed);
     logs = Optional.of(openedLogs);
     openedLogs.gateFormats(formats);
@@ -154,6 +165,21 @@ final class Engine {
         && createTopics(madeTopics)
         && openPort(madeTopics)
         && enter(Phase.SERVING);
+  }
+
+  /** False if a stop has interrupted the restore, which the next start repeats. */
+  private boolean restoreIfEmpty() {
+    try {
+      if (bucket != null) {
+        bucket.restoreIfEmpty(assembly.directory());
+      }
+      return true;
+    } catch (StartRefused e) {
+      if (phase == Phase.STARTING) {
+        throw e;
+      }
+      return false;
+    }
   }
 
   private boolean recover(Topics made) {
@@ -273,6 +299,7 @@ final class Engine {
                     madeServer,
                     recovery.orElseThrow(),
                     port),
+                assembly.startBucket(made, logs.orElseThrow()),
                 stopping));
     assembly.logMemoryLimits();
     return true;
@@ -280,14 +307,15 @@ final class Engine {
 
   /** Stops serving, finishes what is under way, forces everything and marks the end clean. */
   void stop() {
-    boolean served = phase == Phase.SERVING;
+    boolean serving = phase == Phase.SERVING;
     enter(Phase.DRAINING);
     stopping.stop();
-    if (served) {
+    if (serving) {
       if (failure.isEmpty()) {
         pause(settings.shutdown().delayMs());
       }
     } else {
+      abortBucket();
       coordinator.ifPresent(Coordinator::stop);
       // Recovery gives up between two partitions.
       topics.ifPresent(Topics::close);
@@ -315,9 +343,33 @@ final class Engine {
       long drainMs = settings.shutdown().drainTimeoutMs();
       server.ifPresent(s -> await("the data port", s.stop(drainMs), drainMs + GRACE_MS));
       coordinator.ifPresent(c -> await("the group coordinator", c.stop(), drainMs + GRACE_MS));
+      stopBucket();
       flush();
       assembly.threads().close();
+      if (bucket != null) {
+        bucket.close();
+      }
       enter(Phase.STOPPED);
+    }
+  }
+
+  /**
+   * A single broker may lose its volume with its pod, so it writes a last recovery point. A
+   * cluster's leader leaves that to its successor, whose takeover must not wait for the bucket.
+   */
+  private void stopBucket() {
+    if (bucket != null
+        && controls.isPresent()
+        && failure.isEmpty()
+        && settings.cluster().peers().isEmpty()) {
+      await("the bucket", bucket.writeLastRecoveryPoint(), settings.shutdown().flushTimeoutMs());
+    }
+    abortBucket();
+  }
+
+  private void abortBucket() {
+    if (bucket != null) {
+      bucket.abort();
     }
   }
 
@@ -385,6 +437,7 @@ final class Engine {
 
   private void storageFailed(String reason) {
     failure = Optional.of(reason);
+    abortBucket();
     fatal.accept(reason);
   }
 

@@ -135,7 +135,11 @@ final class KafkaConfigs {
         fixed("transaction.two.phase.commit.enable", false),
         replicas("transaction.state.log.replication.factor", (short) 1),
         replicas("transaction.state.log.min.isr", 1),
-        fixed("remote.log.storage.system.enable", false),
+        new ReadOnly(
+            "remote.log.storage.system.enable",
+            settings.bucket().url().isPresent(),
+            "false",
+            "True if minikafka.bucket.url is set."),
         replicas("default.replication.factor", 1),
         replicas("offsets.topic.replication.factor", (short) 1),
         fixed("offsets.topic.num.partitions", 1),

@@ -5,6 +5,7 @@ import io.minikafka.Caller;
 import io.minikafka.FreePorts;
 import io.minikafka.broker.ControlPlane;
 import io.minikafka.broker.topics.TopicDescription;
+import io.minikafka.bucket.Bucket;
 import io.minikafka.result.Result;
 import io.minikafka.topic.SettingChange;
 import java.io.IOException;
@@ -13,7 +14,9 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Supplier;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 import org.apache.kafka.clients.admin.Admin;
@@ -40,8 +43,19 @@ public final class EmbeddedBroker implements AutoCloseable {
 
   /** Settings are pairs of a name, without the {@code minikafka.} prefix, and a value. */
   public static EmbeddedBroker start(Path directory, String... settings) {
-    KAFKA_LOG.setLevel(Level.parse(System.getProperty("kafka.log", "SEVERE")));
+    return start(new EmbeddedBroker(directory), settings);
+  }
+
+  /** Each start takes a new client, such as {@code MemoryBucket::newClient}, and closes it. */
+  public static EmbeddedBroker start(Path directory, Supplier<Bucket> clients, String... settings) {
     EmbeddedBroker broker = new EmbeddedBroker(directory);
+    broker.bench.buckets = Optional.of(clients);
+    broker.settings.addAll(List.of("bucket.url", "s3://memory/test"));
+    return start(broker, settings);
+  }
+
+  private static EmbeddedBroker start(EmbeddedBroker broker, String... settings) {
+    KAFKA_LOG.setLevel(Level.parse(System.getProperty("kafka.log", "SEVERE")));
     try {
       broker.restart(settings);
     } catch (RuntimeException e) {

@@ -4,6 +4,7 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.minikafka.Caller;
 import io.minikafka.app.kafkaenv.KafkaEnv;
 import io.minikafka.app.settings.BrokerSettings;
+import io.minikafka.bucket.Bucket;
 import io.minikafka.result.Result;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
@@ -19,6 +20,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Engines on a {@link SteeredDisk}, without the framework around them; stops those it started. */
@@ -35,6 +37,9 @@ public final class EngineBench implements AutoCloseable {
   /** The metrics of the newest engine. */
   SimpleMeterRegistry registry = new SimpleMeterRegistry();
 
+  /** Creates the client of each engine. */
+  Optional<Supplier<Bucket>> buckets = Optional.empty();
+
   /** What the engines said was fatal. */
   final List<String> fatal = Collections.synchronizedList(new ArrayList<>());
 
@@ -49,7 +54,14 @@ public final class EngineBench implements AutoCloseable {
         new Engine(
             settings,
             new Assembly.Around(
-                "test", vertx, disk, registry, List.of(), Optional.empty(), KafkaEnv.NONE),
+                "test",
+                vertx,
+                disk,
+                registry,
+                List.of(),
+                Optional.empty(),
+                KafkaEnv.NONE,
+                buckets.map(Supplier::get)),
             fatal::add);
     engines.add(engine);
     return engine;

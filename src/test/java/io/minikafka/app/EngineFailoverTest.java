@@ -121,7 +121,8 @@ class EngineFailoverTest {
                   new SimpleMeterRegistry(),
                   List.of(),
                   Optional.empty(),
-                  KafkaEnv.NONE),
+                  KafkaEnv.NONE,
+                  Optional.empty()),
               fatal::add);
       assertTrue(engine.start(() -> Optional.of(disk), () -> true, formats));
       return this;

@@ -39,8 +39,8 @@ class EngineSettingsTest {
     var single = TestSettings.of(Path.of("data"), unlimited);
     unlimited[3] = "127.0.0.1";
     var cluster = TestSettings.of(Path.of("data"), unlimited);
-    MemoryBudget whole = MemoryBudget.ofEngine(false);
-    MemoryBudget rest = MemoryBudget.ofEngine(true);
+    MemoryBudget whole = MemoryBudget.ofEngine(false, false);
+    MemoryBudget rest = MemoryBudget.ofEngine(true, false);
 
     assertEquals(whole.heapBytes(), rest.heapBytes() + ClusterSetup.replica(cluster).memoryBytes());
     assertTrue(

@@ -121,7 +121,8 @@ class ListenersTest {
     }
     metrics = new SimpleMeterRegistry();
     var around =
-        new Assembly.Around("test", vertx, new LocalDisk(), metrics, List.of(), tls, kafka);
+        new Assembly.Around(
+            "test", vertx, new LocalDisk(), metrics, List.of(), tls, kafka, Optional.empty());
     engine = new Engine(settings, around, _ -> {});
     assertTrue(engine.start());
   }

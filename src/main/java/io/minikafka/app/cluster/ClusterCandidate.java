@@ -13,6 +13,7 @@ import io.minikafka.app.settings.BrokerSettings;
 import io.minikafka.app.settings.ListenerConfig;
 import io.minikafka.app.settings.ListenerSyntax.Address;
 import io.minikafka.broker.BrokerFacts.ChangedSetting;
+import io.minikafka.bucket.s3.S3Location;
 import io.minikafka.membership.BrokerProfile;
 import io.minikafka.membership.SharedSettings;
 import io.minikafka.partition.StoredFormat;
@@ -89,7 +90,7 @@ public record ClusterCandidate(
       return setting.value().toLowerCase(Locale.ROOT);
     }
     if (setting.key().equals("minikafka.bucket.url")) {
-      return setting.value().replaceFirst("/+$", "");
+      return S3Location.parse(setting.value()).toString();
     }
     if (!LISTS.contains(setting.key())) {
       return setting.value();

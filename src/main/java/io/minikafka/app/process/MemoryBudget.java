@@ -22,6 +22,9 @@ public final class MemoryBudget {
   /** An idle broker retains 11 MiB; the rest covers fixed I/O buffers and short-lived objects. */
   private static final long BASE_BYTES = 16 << 20;
 
+  /** A bucket's HTTP client, the index of its cache, and the buffers of a recovery point. */
+  private static final long BUCKET_BYTES = 5 << 20;
+
   /** What the heap is used for. */
   public enum Share {
     /** Topics and open partitions; sized so that a 128 MiB heap holds 10,000 partitions. */
@@ -75,15 +78,24 @@ public final class MemoryBudget {
   }
 
   public static MemoryBudget ofThisProcess() {
-    return ofEngine(
-        ConfigProvider.getConfig()
-            .getOptionalValue("minikafka.cluster.peers", String.class)
-            .isPresent());
+    return ofEngine(isSet("minikafka.cluster.peers"), isSet("minikafka.bucket.url"));
   }
 
-  /** In a cluster, the engine divides what the replica leaves. */
-  public static MemoryBudget ofEngine(boolean inCluster) {
-    return new MemoryBudget(Runtime.getRuntime().maxMemory() - (inCluster ? replicaBytes() : 0));
+  private static boolean isSet(String setting) {
+    return ConfigProvider.getConfig().getOptionalValue(setting, String.class).isPresent();
+  }
+
+  /** The engine divides what a cluster's replica and a bucket leave. */
+  public static MemoryBudget ofEngine(boolean inCluster, boolean hasBucket) {
+    return new MemoryBudget(
+        Runtime.getRuntime().maxMemory()
+            - (inCluster ? replicaBytes() : 0)
+            - (hasBucket ? BUCKET_BYTES + remoteSegmentBytes() : 0));
+  }
+
+  /** The heap for the list of the segments in a bucket. */
+  public static long remoteSegmentBytes() {
+    return Runtime.getRuntime().maxMemory() / 20;
   }
 
   /** The heap for a cluster's queued writes, remote reads and file table. */

@@ -5,6 +5,7 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -110,13 +111,22 @@ public final class NodeThreads implements AutoCloseable {
     schemas.shutdown();
   }
 
-  private static ThreadPoolExecutor pool(String prefix, int size) {
-    AtomicInteger number = new AtomicInteger();
-    ThreadFactory threads = work -> daemon(prefix + number.incrementAndGet(), work);
+  /** Threads start on demand, and end when they are idle. */
+  public static ThreadPoolExecutor pool(String prefix, int size) {
     ThreadPoolExecutor pool =
         new ThreadPoolExecutor(
-            size, size, IDLE.toSeconds(), SECONDS, new LinkedBlockingQueue<>(), threads);
+            size, size, IDLE.toSeconds(), SECONDS, new LinkedBlockingQueue<>(), daemons(prefix));
     pool.allowCoreThreadTimeOut(true);
     return pool;
+  }
+
+  /** Runs every task at once, on an idle thread if there is one. */
+  public static ExecutorService unboundedPool(String prefix) {
+    return Executors.newCachedThreadPool(daemons(prefix));
+  }
+
+  private static ThreadFactory daemons(String prefix) {
+    AtomicInteger number = new AtomicInteger();
+    return work -> daemon(prefix + number.incrementAndGet(), work);
   }
 }

@@ -1,10 +1,12 @@
 package io.minikafka.app.settings;
 
 import io.minikafka.broker.api.BrokerLimits;
+import io.minikafka.bucket.s3.S3Location;
 import io.smallrye.config.SmallRyeConfig;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.OptionalLong;
 
 /** Checks each setting against its declared range, and then the rules between settings. */
@@ -33,9 +35,7 @@ public final class SettingBounds {
     if (settings.cluster().peers().isPresent()) {
       found.addAll(ClusterRules.violations(settings));
     }
-    if (settings.bucket().restore() && settings.bucket().url().isEmpty()) {
-      found.add("minikafka.bucket.restore is true, but there is no bucket; add --bucket");
-    }
+    bucketError(settings.bucket()).ifPresent(found::add);
     found.addAll(OAuthRules.violations(settings.security()));
     long frameBytes = settings.net().maxFrameBytes();
     long messageBytes = settings.log().maxMessageBytes();
@@ -60,6 +60,20 @@ public final class SettingBounds {
     return value < 0
         ? range.special()
         : OptionalLong.of(Math.clamp(value, range.min(), range.max()));
+  }
+
+  private static Optional<String> bucketError(BucketSettings bucket) {
+    if (bucket.url().isEmpty()) {
+      return bucket.restore()
+          ? Optional.of("minikafka.bucket.restore is true, but there is no bucket; add --bucket")
+          : Optional.empty();
+    }
+    try {
+      var _ = S3Location.parse(bucket.url().get());
+      return Optional.empty();
+    } catch (IllegalArgumentException e) {
+      return Optional.of("minikafka.bucket.url is invalid: " + e.getMessage());
+    }
   }
 
   private static void requireOrder(

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ClusterCandidateTest {
   private static final String LEADER =
       "security.enabled=true security.super-users=a;b security.admin-password-file=/p"
-          + " log.retention-ms=7d listeners=INNER://:9093 bucket.url=s3://b/p";
+          + " log.retention-ms=7d listeners=INNER://:9093 bucket.url=s3://logs/p";
 
   @ParameterizedTest
   @CsvSource({
@@ -36,7 +36,7 @@ class ClusterCandidateTest {
     "group.strict-offsets-retention=true, minikafka.group.strict-offsets-retention",
     "console.read-only=true, minikafka.console.read-only",
     "cluster.replicas=3, minikafka.cluster.replicas",
-    "bucket.url=s3://b/other, minikafka.bucket.url",
+    "bucket.url=s3://logs/other, minikafka.bucket.url",
     "bucket.url=, minikafka.bucket.url",
     "cluster.ledgers-path=/other, minikafka.cluster.ledgers-path"
   })
@@ -54,7 +54,7 @@ class ClusterCandidateTest {
     "security.admin-password-file=/elsewhere",
     "security.authentication-timeout-ms=5s",
     "log.retention-ms=168h",
-    "bucket.url=s3://b/p/ bucket.cache-bytes=1GiB",
+    "bucket.url=s3://logs/p/ bucket.cache-bytes=1GiB",
     "listeners=INNER://:19093 port=1 node-id=2 cluster.cache-bytes=1GiB"
   })
   void theseMayDiffer(String change) {

@@ -202,6 +202,24 @@ class SettingsReaderTest {
   }
 
   @Test
+  void aBucketUrlWithAKeyIsRefusedWithoutQuotingIt() {
+    String problem = refused("minikafka.bucket.url", "s3://id:hunter2@logs/p").getFirst();
+    assertTrue(
+        problem.startsWith("minikafka.bucket.url is invalid") && !problem.contains("hunter2"),
+        problem);
+  }
+
+  @Test
+  void aRestoreAtStartupNeedsABucketAndASingleBroker() {
+    assertEquals(
+        List.of("minikafka.bucket.restore is true, but there is no bucket; add --bucket"),
+        refused("minikafka.bucket.restore", "true"));
+    System.setProperty("minikafka.bucket.url", "s3://logs/p");
+    String problem = refused("minikafka.cluster.peers", "a,b,c").getFirst();
+    assertTrue(problem.contains("not supported in a cluster"), problem);
+  }
+
+  @Test
   void everyProblemIsNamed() {
     System.setProperty("minikafka.storage.forcers", "0");
     assertEquals(

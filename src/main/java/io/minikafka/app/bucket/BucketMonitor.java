@@ -1,0 +1,136 @@
+package io.minikafka.app.bucket;
+
+import static java.util.concurrent.TimeUnit.SECONDS;
+
+import io.minikafka.Caller;
+import io.minikafka.broker.BucketAdministration;
+import io.minikafka.broker.BucketStatus;
+import io.minikafka.bucket.Bucket;
+import io.minikafka.log.LogDirectory;
+import io.minikafka.log.recoverypoint.BucketBackup;
+import io.minikafka.log.remote.OffloadStats;
+import io.minikafka.result.BrokerError;
+import io.minikafka.result.Result;
+import java.io.IOException;
+import java.lang.System.Logger.Level;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+
+/** Combines the state of the recovery points and of the offload for an operator. */
+final class BucketMonitor implements BucketAdministration {
+  private static final System.Logger LOG = System.getLogger(BucketMonitor.class.getName());
+  private static final long PROBE_TIMEOUT_S = 5;
+
+  private final Bucket bucket;
+  private final BucketBackup backup;
+  private final LogDirectory logs;
+  private final long intervalMs;
+  private final Executor executor;
+  private final long startedMs = System.currentTimeMillis();
+
+  /** The probe that all callers share while it is in flight. Guarded by this. */
+  private CompletableFuture<String> probe = CompletableFuture.completedFuture("");
+
+  BucketMonitor(
+      Bucket bucket, BucketBackup backup, LogDirectory logs, long intervalMs, Executor executor) {
+    this.bucket = bucket;
+    this.backup = backup;
+    this.logs = logs;
+    this.intervalMs = intervalMs;
+    this.executor = executor;
+  }
+
+  @Override
+  public BucketStatus status() {
+    return status("");
+  }
+
+  private BucketStatus status(String probeError) {
+    BucketBackup.Status point = backup.status();
+    OffloadStats offload = logs.offloadStats().orElseThrow();
+    long ageMs = System.currentTimeMillis() - point.recoveryPointMs().orElse(startedMs);
+    return new BucketStatus(
+        bucket.toString(),
+        switch (point.state()) {
+          case UNKNOWN -> BucketStatus.Ownership.UNKNOWN;
+          case OWNER -> BucketStatus.Ownership.OWNER;
+          case NOT_OWNER -> BucketStatus.Ownership.NOT_OWNER;
+        },
+        new BucketStatus.RecoveryPoint(
+            point.recoveryPointMs(),
+            Math.max(0, ageMs),
+            intervalMs,
+            point.recoveryPointBytes(),
+            point.problems(),
+            point.error(),
+            point.failures()),
+        new BucketStatus.Offload(
+            offload.localBytes(),
+            offload.remoteBytes(),
+            offload.remoteSegments(),
+            offload.maxRemoteSegments(),
+            offload.cacheBytes(),
+            offload.lagBytes(),
+            offload.lagMs(),
+            offload.offloadedBytes(),
+            offload.lastError(),
+            offload.failures()),
+        bucket.requests(),
+        probeError);
+  }
+
+  @Override
+  public synchronized CompletableFuture<BucketStatus> probe() {
+    if (probe.isDone()) {
+      probe = CompletableFuture.supplyAsync(this::probeError, executor);
+    }
+    return probe
+        .copy()
+        .completeOnTimeout(
+            "no response within %d s".formatted(PROBE_TIMEOUT_S), PROBE_TIMEOUT_S, SECONDS)
+        .thenApply(this::status);
+  }
+
+  private String probeError() {
+    try {
+      var _ = bucket.list("", true, null);
+      return "";
+    } catch (IOException e) {
+      return String.valueOf(e.getMessage());
+    }
+  }
+
+  @Override
+  public CompletableFuture<Result<Claim>> claim(Caller caller, boolean validateOnly) {
+    return backup
+        .claim(validateOnly)
+        .thenApply(claim -> claimed(claim, caller, validateOnly))
+        .handle(BucketMonitor::result);
+  }
+
+  private Claim claimed(BucketBackup.Claim claim, Caller caller, boolean validateOnly) {
+    if (!validateOnly && !claim.alreadyOwner()) {
+      LOG.log(
+          Level.INFO,
+          "Bucket %s was claimed by %s at %s".formatted(bucket, caller.principal(), caller.host()));
+    }
+    return new Claim(
+        bucket.toString(),
+        claim.alreadyOwner(),
+        claim.replacedPointMs(),
+        claim.foreignSegments(),
+        claim.missingSegments());
+  }
+
+  private static Result<Claim> result(Claim claim, @Nullable Throwable failure) {
+    if (failure == null) {
+      return Result.done(claim);
+    }
+    if (failure.getCause() instanceof IOException e) {
+      return Result.refused(BrokerError.BUCKET_UNAVAILABLE, String.valueOf(e.getMessage()));
+    }
+    throw new CompletionException(failure.getCause());
+  }
+}

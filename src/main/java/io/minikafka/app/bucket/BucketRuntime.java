@@ -1,0 +1,147 @@
+package io.minikafka.app.bucket;
+
+import io.minikafka.Timers;
+import io.minikafka.app.process.DataDirectory;
+import io.minikafka.app.process.MemoryBudget;
+import io.minikafka.app.process.NodeThreads;
+import io.minikafka.app.process.StartRefused;
+import io.minikafka.app.settings.BucketSettings;
+import io.minikafka.broker.BucketAdministration;
+import io.minikafka.bucket.Bucket;
+import io.minikafka.bucket.s3.S3Bucket;
+import io.minikafka.disk.Disk;
+import io.minikafka.disk.LocalDisk;
+import io.minikafka.log.LogDirectory;
+import io.minikafka.log.part.RemoteStore;
+import io.minikafka.log.recoverypoint.BucketBackup;
+import io.minikafka.log.recoverypoint.BucketRestore;
+import io.minikafka.log.remote.BucketSetup;
+import io.minikafka.topic.Topics;
+import java.io.IOException;
+import java.lang.System.Logger.Level;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+
+/**
+ * Starts and stops everything that uses a broker's bucket. Only {@link #restoreIfEmpty} waits for
+ * the bucket. Its threads start on demand, and none of them is needed for an append:
+ *
+ * <ul>
+ *   <li>{@code minikafka-offload-n}: uploads segments
+ *   <li>{@code minikafka-download-n}: downloads parts into the cache
+ *   <li>{@code minikafka-backup-n}: recovery points, restore, deletion and probes
+ * </ul>
+ */
+public final class BucketRuntime implements AutoCloseable {
+  private static final System.Logger LOG = System.getLogger(BucketRuntime.class.getName());
+  private static final int OFFLOAD_THREADS = 4;
+
+  private final BucketSettings settings;
+  private final Bucket bucket;
+  private final ExecutorService offloads = NodeThreads.pool("minikafka-offload-", OFFLOAD_THREADS);
+  private final ExecutorService downloads =
+      NodeThreads.pool("minikafka-download-", RemoteStore.THREADS);
+
+  /** Its tasks wait for each other, and each user limits how many it submits. */
+  private final ExecutorService backups = NodeThreads.unboundedPool("minikafka-backup-");
+
+  private volatile Optional<BucketBackup> backup = Optional.empty();
+
+  /** Takes ownership of the client. */
+  public BucketRuntime(BucketSettings settings, Bucket bucket) {
+    this.settings = settings;
+    this.bucket = bucket;
+  }
+
+  /**
+   * Creates a client from the {@code AWS_*} variables, without sending a request.
+   *
+   * @throws StartRefused if a variable is missing or invalid
+   */
+  public static Bucket connect(String url) {
+    try {
+      return S3Bucket.open(url, System.getenv());
+    } catch (IllegalArgumentException e) {
+      throw new StartRefused("the bucket cannot be used: " + e.getMessage(), e);
+    }
+  }
+
+  /** A standby sends no other request, so a wrong key would otherwise show only at its takeover. */
+  public void warnIfUnusable() {
+    backups.execute(
+        () -> {
+          try {
+            var _ = bucket.list("", true, null);
+          } catch (IOException e) {
+            LOG.log(Level.WARNING, "This broker cannot use {0}: {1}", bucket, e.getMessage());
+          }
+        });
+  }
+
+  /**
+   * Call before the directory is opened. Does nothing unless the settings ask for a restore.
+   *
+   * @throws StartRefused if the directory is empty and could not be restored
+   */
+  public void restoreIfEmpty(Path directory) {
+    if (!settings.restore()) {
+      return;
+    }
+    Disk disk = new LocalDisk();
+    DataDirectory.prepare(disk, directory);
+    try {
+      var _ = new BucketRestore(bucket, backups, System::nanoTime).runIfEmpty(disk, directory);
+    } catch (IOException e) {
+      throw new StartRefused(String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  public BucketSetup forLogs() {
+    return new BucketSetup(
+        bucket,
+        offloads,
+        downloads,
+        new SecureRandom(),
+        settings.cacheBytes(),
+        MemoryBudget.remoteSegmentBytes());
+  }
+
+  /** Starts the recovery points and the offload. Call once, when all partitions are open. */
+  public BucketAdministration start(LogDirectory logs, Topics topics, Timers timers) {
+    var started =
+        new BucketBackup(
+            bucket,
+            logs.meta(),
+            baseline -> topics.betweenChanges(names -> logs.recoverySnapshot(names, baseline)),
+            logs::remoteSegmentIds,
+            new BucketBackup.Settings(settings.recoveryPointIntervalMs(), settings.deleteDelayMs()),
+            new BucketBackup.Surroundings(InstantSource.system(), timers, backups));
+    backup = Optional.of(started);
+    started.start();
+    logs.startOffloading(started::ownsBucket);
+    return new BucketMonitor(bucket, started, logs, settings.recoveryPointIntervalMs(), backups);
+  }
+
+  /** Call after the last append, and before the partitions are closed. */
+  public CompletableFuture<Void> writeLastRecoveryPoint() {
+    return backup.map(BucketBackup::stop).orElseGet(() -> CompletableFuture.completedFuture(null));
+  }
+
+  /** Writes no further recovery point, and fails the requests in flight. Does not block. */
+  public void abort() {
+    backup.ifPresent(BucketBackup::abort);
+    bucket.close();
+  }
+
+  /** Call after the logs have been closed. */
+  @Override
+  public void close() {
+    abort();
+    List.of(offloads, downloads, backups).forEach(ExecutorService::shutdown);
+  }
+}

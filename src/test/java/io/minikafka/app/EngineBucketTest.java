@@ -1,0 +1,162 @@
+package io.minikafka.app;
+
+import static io.minikafka.app.EngineBench.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.minikafka.Caller;
+import io.minikafka.app.process.StartRefused;
+import io.minikafka.app.settings.BrokerSettings;
+import io.minikafka.broker.BucketAdministration;
+import io.minikafka.broker.BucketStatus.Ownership;
+import io.minikafka.bucket.MemoryBucket;
+import io.minikafka.bucket.MemoryBucket.Fault;
+import io.minikafka.monitoring.NodeState;
+import io.minikafka.result.BrokerError;
+import io.minikafka.result.Result;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** How an engine starts, stops and reports with a bucket. Only the first round is ever due. */
+@Timeout(120)
+class EngineBucketTest {
+  @TempDir Path dir;
+
+  private final EngineBench bench = new EngineBench();
+  private final MemoryBucket objects = new MemoryBucket();
+  private volatile MemoryBucket.Hook hook = (_, _) -> Fault.NONE;
+
+  @BeforeEach
+  void connect() {
+    bench.buckets =
+        Optional.of(
+            () -> objects.newClient().hook((operation, key) -> hook.before(operation, key)));
+  }
+
+  @AfterEach
+  void close() {
+    bench.close();
+  }
+
+  @Test
+  void aCleanShutdownLeavesEverythingInTheBucket() throws Exception {
+    Engine first = healthy("first");
+    bench.createTopic(first, "late", 1);
+    first.stop();
+
+    Engine restored = healthy("second", "bucket.restore", "true");
+
+    var topic = restored.controls().orElseThrow().topics().describe("late");
+    assertInstanceOf(Result.Done.class, topic);
+  }
+
+  @Test
+  void anEmptyBucketIsNotRestored() {
+    var refused =
+        assertThrows(
+            StartRefused.class, () -> bench.started(settings("a", "bucket.restore", "true")));
+
+    assertTrue(refused.getMessage().contains("has no recovery point"), refused::getMessage);
+    assertEquals(0, objects.objects().size());
+  }
+
+  @Test
+  void startupAndShutdownDoNotNeedABucketThatHangs() throws Exception {
+    var release = new CountDownLatch(1);
+    hook = (_, _) -> hang(release);
+    Engine engine = bench.started(settings("a", "shutdown.flush-timeout-ms", "1000"));
+    bench.createTopic(engine, "t", 1);
+    assertEquals(Ownership.UNKNOWN, bucket(engine).status().ownership());
+    assertFalse(bucket(engine).status().problems().isEmpty());
+
+    engine.stop();
+
+    release.countDown();
+    await(engine::hasEndedClean);
+  }
+
+  @Test
+  void aStopDuringTheRestoreIsNotAnError() throws Exception {
+    healthy("first").stop();
+    var requested = new CountDownLatch(1);
+    var release = new CountDownLatch(1);
+    hook =
+        (_, _) -> {
+          requested.countDown();
+          return hang(release);
+        };
+    Engine engine = bench.engine(settings("second", "bucket.restore", "true"));
+    var started = CompletableFuture.supplyAsync(engine::start, task -> new Thread(task).start());
+    requested.await();
+    var stopped = CompletableFuture.runAsync(engine::stop, task -> new Thread(task).start());
+    await(() -> engine.state() instanceof NodeState.Draining);
+
+    release.countDown();
+
+    assertFalse(started.join());
+    stopped.join();
+    hook = (_, _) -> Fault.NONE;
+    healthy("second", "bucket.restore", "true");
+  }
+
+  @Test
+  void aProbeSeesAnOutageBeforeTheNextRound() throws Exception {
+    BucketAdministration bucket = bucket(healthy("a"));
+    assertEquals(List.of(), bucket.probe().join().problems());
+
+    hook = (_, _) -> Fault.UNAVAILABLE;
+
+    assertEquals(List.of(), bucket.status().problems());
+    assertEquals(1, bucket.probe().join().problems().size());
+    var claim = assertInstanceOf(Result.Refused.class, bucket.claim(Caller.BROKER, true).join());
+    assertEquals(BrokerError.BUCKET_UNAVAILABLE, claim.refusal().error());
+  }
+
+  @Test
+  void aSecondBrokerMustClaimTheBucket() throws Exception {
+    healthy("first");
+    BucketAdministration second = bucket(bench.started(settings("second")));
+    await(() -> second.status().ownership() == Ownership.NOT_OWNER);
+    assertEquals(0, bench.registry.get("minikafka.bucket.owner").gauge().value());
+
+    assertInstanceOf(Result.Done.class, second.claim(Caller.BROKER, false).join());
+
+    assertEquals(List.of(), second.probe().join().problems());
+  }
+
+  private static Fault hang(CountDownLatch release) {
+    EngineBench.hold(release);
+    return Fault.UNAVAILABLE;
+  }
+
+  private Engine healthy(String name, String... more) throws Exception {
+    Engine engine = bench.started(settings(name, more));
+    await(() -> bucket(engine).status().problems().isEmpty());
+    return engine;
+  }
+
+  private static BucketAdministration bucket(Engine engine) {
+    return engine.controls().orElseThrow().bucket().orElseThrow();
+  }
+
+  private BrokerSettings settings(String name, String... more) {
+    List<String> all =
+        new ArrayList<>(
+            List.of(
+                "bucket.url", "s3://memory/test", "bucket.recovery-point-interval-ms", "600000"));
+    all.addAll(List.of(more));
+    return TestSettings.of(dir.resolve(name), all.toArray(String[]::new));
+  }
+}
