@@ -45,6 +45,7 @@
         <include>proto/**</include>
         <!-- The manual links to these. -->
         <include>src/main/container/compose.yaml</include>
+        <include>src/main/container/compose-bucket.yaml</include>
         <include>src/main/java/**</include>
         <include>src/test/resources/golden/**</include>
         <include>src/test/resources/authorization-rules.txt</include>

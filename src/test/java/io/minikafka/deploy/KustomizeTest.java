@@ -12,6 +12,7 @@ import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.Service;
+import io.fabric8.kubernetes.api.model.Volume;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
@@ -165,6 +166,48 @@ class KustomizeTest {
   }
 
   @Test
+  void theManualsBucketExampleGivesTheBrokerItsKeysAndAWayOut() throws Exception {
+    Path root = dir.toRealPath().relativize(Path.of("").toRealPath());
+    Files.writeString(
+        dir.resolve("kustomization.yaml"),
+        ManualPage.blocks("BUCKET", "yaml").getFirst().replace("../minikafka", root.toString()));
+    List<HasMetadata> resources = Manifests.resources(build(dir));
+    Map<String, String> settings = settings(broker(resources), resources);
+    assertEquals("s3://my-bucket/prod", settings.get("MINIKAFKA_BUCKET_URL"));
+    assertMounted(broker(resources), settings.get("AWS_ACCESS_KEY_ID_FILE"));
+    assertMounted(broker(resources), settings.get("AWS_SECRET_ACCESS_KEY_FILE"));
+    var policy = only(NetworkPolicy.class, resources).getLast().getSpec();
+    assertEquals(
+        List.of("minikafka"), selected(policy.getPodSelector().getMatchLabels(), resources));
+    assertEquals(443, policy.getEgress().getFirst().getPorts().getFirst().getPort().getIntVal());
+  }
+
+  @Test
+  void webIdentityReplacesTheKeysOfAClustersBrokers() throws Exception {
+    List<HasMetadata> resources = combine("overlays/cluster", "bucket", "bucket-web-identity");
+    Map<String, String> settings = settings(broker(resources), resources);
+    assertEquals("", settings.get("AWS_ACCESS_KEY_ID_FILE"));
+    assertEquals("", settings.get("AWS_SECRET_ACCESS_KEY_FILE"));
+    assertMounted(broker(resources), settings.get("AWS_WEB_IDENTITY_TOKEN_FILE"));
+    List<StatefulSet> sets = only(StatefulSet.class, resources);
+    Volume token = volume(sets.getFirst(), "bucket");
+    assertNull(token.getSecret());
+    assertEquals(
+        "token", token.getProjected().getSources().getFirst().getServiceAccountToken().getPath());
+    assertEquals("minikafka", pod(sets.getFirst()).getServiceAccountName());
+    assertNull(pod(sets.getLast()).getServiceAccountName(), "storage nodes get no role");
+  }
+
+  @Test
+  void aBrokerWithoutAVolumeRestoresAtStartup() throws Exception {
+    List<HasMetadata> resources = combine("overlays/dev", "bucket", "no-volume");
+    StatefulSet set = only(StatefulSet.class, resources).getFirst();
+    assertEquals(List.of(), set.getSpec().getVolumeClaimTemplates());
+    assertNull(volume(set, "data").getEmptyDir().getSizeLimit());
+    assertEquals("true", settings(broker(resources), resources).get("MINIKAFKA_BUCKET_RESTORE"));
+  }
+
+  @Test
   void theManualsEgressPolicyIsValidAndSelectsOnlyTheBrokers() throws Exception {
     String yaml = ManualPage.blocks("DEPLOYING", "yaml").getLast();
     assertEquals(List.of(), Manifests.problems(yaml));
@@ -242,6 +285,13 @@ class KustomizeTest {
         .findFirst()
         .orElseThrow()
         .getData();
+  }
+
+  private static Volume volume(StatefulSet set, String name) {
+    return pod(set).getVolumes().stream()
+        .filter(volume -> volume.getName().equals(name))
+        .findFirst()
+        .orElseThrow();
   }
 
   private static void assertMounted(Container container, String file) {

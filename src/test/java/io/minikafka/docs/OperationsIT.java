@@ -10,13 +10,11 @@ import com.google.common.base.CaseFormat;
 import io.minikafka.docs.Transcript.Step;
 import io.minikafka.it.BrokerProcess;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeoutException;
+import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -40,39 +38,26 @@ class OperationsIT {
       Stream.of(System.getenv("PATH").split(":", -1))
           .anyMatch(directory -> Files.isExecutable(Path.of(directory, "grpcurl")));
 
-  /** Debian's Python packages are visible only to Debian's interpreter. */
-  private static final String PYTHON = System.getProperty("interop.python", "/usr/bin/python3");
-
-  private static final String FUNCTIONS =
-      """
-      minikafka() { "$LAUNCHER" "$@"; }
-      java() { "$TEST_JAVA" -XX:TieredStopAtLevel=1 "$@"; }
-      python3() { "$TEST_PYTHON" "$@"; }
-      """;
-
   /** What only looks is asked again until it sees what others bring about. */
   private static final long PATIENCE_S = 30;
 
   private static final long AGAIN_MS = 100;
 
   private final Likeness likeness = new Likeness();
-  private final List<Process> inBackground = new ArrayList<>();
 
   @TempDir Path temp;
   private BrokerProcess broker;
+  private PageShell shell;
 
   @BeforeEach
   void startBroker() throws IOException, InterruptedException {
     broker = BrokerProcess.start(temp.resolve("minikafka-data"));
+    shell = new PageShell(temp, broker.port(), broker.httpPort(), Map.of());
   }
 
   @AfterEach
   void endAll() {
-    inBackground.forEach(
-        process -> {
-          process.descendants().forEach(ProcessHandle::destroyForcibly);
-          process.destroyForcibly();
-        });
+    shell.close();
     broker.close();
   }
 
@@ -84,6 +69,8 @@ class OperationsIT {
       }
     }
     assertTrue(pages.contains(Path.of("docs/ADMIN.md")), pages::toString);
+    // It starts its own brokers; see BucketGuideIT.
+    pages.remove(BucketGuideIT.PAGE);
     String only = System.getProperty("page");
     pages.removeIf(page -> only != null && !page.endsWith(only + ".md"));
     return pages;
@@ -125,8 +112,9 @@ class OperationsIT {
   }
 
   private boolean lacksClient(String line) throws IOException, InterruptedException {
-    return (line.contains("kcat ") && shell("command -v kcat").isEmpty())
-        || (line.startsWith("python3 ") && !shell("python3 -c 'import confluent_kafka'").isEmpty());
+    return (line.contains("kcat ") && shell.run("command -v kcat").isEmpty())
+        || (line.startsWith("python3 ")
+            && !shell.run("python3 -c 'import confluent_kafka'").isEmpty());
   }
 
   private String address() {
@@ -138,7 +126,7 @@ class OperationsIT {
         likeness.typed(step.line()).replace("-b " + PagePrograms.ADDRESS, "-b " + address());
     long endNanos = System.nanoTime() + SECONDS.toNanos(PATIENCE_S);
     while (true) {
-      String answer = line.startsWith("grpcurl ") ? snakeCase(grpcurl(line)) : shell(line);
+      String answer = line.startsWith("grpcurl ") ? snakeCase(grpcurl(line)) : shell.run(line);
       boolean known = !step.answer().isEmpty() && !step.answer().equals("?");
       boolean again = known && looksOnly(line) && System.nanoTime() < endNanos;
       if (!again || new Likeness().alike(step.answer(), answer)) {
@@ -163,51 +151,6 @@ class OperationsIT {
   private String grpcurl(String line) throws IOException, InterruptedException {
     String command = line.replace("localhost:8080", "127.0.0.1:" + broker.httpPort());
     // A stream that -max-time ends reports its deadline on standard error.
-    return shell(line.contains(" -max-time ") ? command + " 2>/dev/null" : command);
-  }
-
-  private String shell(String line) throws IOException, InterruptedException {
-    if (line.equals("kill %1")) {
-      end(inBackground.getFirst());
-      return "";
-    }
-    boolean background = line.endsWith("&");
-    Path out = Files.createTempFile(temp, "out", ".txt");
-    ProcessBuilder builder =
-        new ProcessBuilder("bash", "-c", FUNCTIONS + line + (background ? " wait" : ""))
-            .directory(temp.toFile())
-            .redirectErrorStream(true)
-            .redirectOutput(out.toFile());
-    builder.environment().put("LAUNCHER", Path.of("target/minikafka").toAbsolutePath().toString());
-    builder.environment().put("TEST_JAVA", System.getProperty("java.home") + "/bin/java");
-    builder.environment().put("TEST_PYTHON", PYTHON);
-    builder.environment().put("MINIKAFKA_BROKER", address());
-    builder.environment().put("MINIKAFKA_ADMIN", "127.0.0.1:" + broker.httpPort());
-    Process process = builder.start();
-    process.getOutputStream().close();
-    if (background) {
-      inBackground.add(process);
-      return "";
-    }
-    if (!process.waitFor(PATIENCE_S * 2, SECONDS)) {
-      process.descendants().forEach(ProcessHandle::destroyForcibly);
-      process.destroyForcibly();
-      throw new IOException("has not ended: " + line);
-    }
-    return Files.readString(out, StandardCharsets.UTF_8).strip();
-  }
-
-  /** Also waits for what the shell started, which takes its leave of the broker meanwhile. */
-  private static void end(Process shell) throws InterruptedException, IOException {
-    List<ProcessHandle> started = shell.descendants().toList();
-    started.forEach(ProcessHandle::destroy);
-    shell.waitFor(PATIENCE_S, SECONDS);
-    for (ProcessHandle each : started) {
-      try {
-        each.onExit().get(PATIENCE_S, SECONDS);
-      } catch (ExecutionException | TimeoutException e) {
-        throw new IOException("has not ended: " + each.info(), e);
-      }
-    }
+    return shell.run(line.contains(" -max-time ") ? command + " 2>/dev/null" : command);
   }
 }

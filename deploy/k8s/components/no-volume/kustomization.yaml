@@ -1,0 +1,13 @@
+# A single broker without a persistent volume. Each new pod restores from the bucket, so a pod that
+# is killed loses about a minute of records. Needs components/bucket; see docs/BUCKET.md.
+apiVersion: kustomize.config.k8s.io/v1alpha1
+kind: Component
+configMapGenerator:
+  - name: minikafka-settings
+    behavior: merge
+    literals:
+      - MINIKAFKA_BUCKET_RESTORE=true
+      # The default is derived from the node's disk, not from the pod's request.
+      - MINIKAFKA_BUCKET_CACHE_BYTES=2GiB
+patches:
+  - path: broker.yaml

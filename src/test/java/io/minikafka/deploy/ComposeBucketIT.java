@@ -1,0 +1,125 @@
+package io.minikafka.deploy;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.minikafka.FreePorts;
+import io.minikafka.bucket.S3Server;
+import io.minikafka.it.BrokerProcess;
+import io.minikafka.suite.Interop;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs the services and health checks of the bucket's Compose example as local processes. */
+@Interop
+@Timeout(600)
+class ComposeBucketIT {
+  private final int s3Port = FreePorts.next();
+  private final int masterPort = FreePorts.next();
+  private final int masterGrpcPort = FreePorts.next();
+
+  @TempDir Path dir;
+
+  @Test
+  void aNewBrokerRestoresWhatTheFirstOneStored() throws Exception {
+    Tools.require("weed");
+    ComposeFile first = compose(false);
+    Process server = startServer(first);
+    try {
+      JsonNode check = first.service("s3").at("/healthcheck/test");
+      awaitSuccess(List.of("sh", "-c", check.get(1).asText()), server);
+      try (var broker = startBroker(first, "first", server, "-Dminikafka.topics=orders")) {
+        broker.terminate();
+      }
+      try (var broker = startBroker(compose(true), "second", server)) {
+        Tools.run(
+            dir, command(broker, List.of("topic", "describe", "orders")).toArray(String[]::new));
+      }
+      // The check runs again and again, so creating the bucket must not have emptied it.
+      awaitSuccess(List.of("sh", "-c", check.get(1).asText()), server);
+      startBroker(compose(true), "third", server).close();
+    } finally {
+      server.destroyForcibly().waitFor();
+    }
+  }
+
+  private ComposeFile compose(boolean restore) throws Exception {
+    return ComposeFile.read(
+        "compose-bucket.yaml",
+        yaml ->
+            yaml.replace("${RESTORE:-false}", "" + restore)
+                .replace("s3:8333", "127.0.0.1:" + s3Port)
+                .replace("s3:9333", "127.0.0.1:%d.%d".formatted(masterPort, masterGrpcPort))
+                .replace("-ip=s3", "-ip=127.0.0.1")
+                .replace("-dir=/data", "-dir=" + dir));
+  }
+
+  private Process startServer(ComposeFile compose) throws Exception {
+    List<String> command = new ArrayList<>(words(compose.service("s3").get("entrypoint")));
+    command.addAll(words(compose.service("s3").get("command")));
+    command.addAll(
+        List.of(
+            "-ip.bind=127.0.0.1",
+            "-s3.port=" + s3Port,
+            "-s3.port.iceberg=0",
+            "-s3.localSocket=s3.sock",
+            "-filer.localSocket=filer.sock",
+            "-master.port=" + masterPort,
+            "-master.port.grpc=" + masterGrpcPort));
+    for (String port :
+        List.of(
+            "s3.port.grpc", "volume.port", "volume.port.grpc", "filer.port", "filer.port.grpc")) {
+      command.add("-%s=%d".formatted(port, FreePorts.next()));
+    }
+    var builder = new ProcessBuilder(command).directory(dir.toFile()).redirectErrorStream(true);
+    builder.environment().putAll(compose.environment("s3"));
+    return builder.redirectOutput(dir.resolve("server.log").toFile()).start();
+  }
+
+  private BrokerProcess startBroker(
+      ComposeFile compose, String name, Process server, String... flags) throws Exception {
+    Map<String, String> variables = S3Server.environment(s3Port);
+    variables.put("AWS_REGION", "");
+    variables.putAll(compose.environment("broker"));
+    var broker = BrokerProcess.startBy(S3Server.env(variables), dir.resolve(name), flags);
+    List<String> check = words(compose.service("broker").at("/healthcheck/test"));
+    try {
+      awaitSuccess(command(broker, check.subList(2, check.size())), server);
+      return broker;
+    } catch (Exception | AssertionError e) {
+      broker.close();
+      throw e;
+    }
+  }
+
+  private static List<String> command(BrokerProcess broker, List<String> arguments) {
+    List<String> command = new ArrayList<>(arguments);
+    command.addFirst(Path.of("target/minikafka").toAbsolutePath().toString());
+    command.add("--admin=127.0.0.1:" + broker.httpPort());
+    return command;
+  }
+
+  private void awaitSuccess(List<String> command, Process server) throws Exception {
+    Path out = dir.resolve("check.log");
+    var builder =
+        new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(out.toFile());
+    builder.environment().put("HOME", dir.toString());
+    long deadline = System.nanoTime() + Duration.ofMinutes(2).toNanos();
+    while (builder.start().waitFor() != 0) {
+      assertTrue(
+          !server.waitFor(Duration.ofSeconds(2)) && System.nanoTime() < deadline,
+          Files.readString(out) + Files.readString(dir.resolve("server.log")));
+    }
+  }
+
+  private static List<String> words(JsonNode array) {
+    return array.valueStream().map(JsonNode::asText).toList();
+  }
+}

@@ -1,0 +1,109 @@
+package io.minikafka.docs;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.minikafka.FreePorts;
+import io.minikafka.bucket.Garage;
+import io.minikafka.bucket.S3Server;
+import io.minikafka.docs.Transcript.Step;
+import io.minikafka.suite.Interop;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Runs the {@code console} blocks of docs/BUCKET.md against Garage. Recovery points are more
+ * frequent than the reader's, and the test waits for a condition wherever the reader waits.
+ */
+@Interop
+class BucketGuideIT {
+  static final Path PAGE = Path.of("docs/BUCKET.md");
+
+  private static final Duration LIMIT = Duration.ofMinutes(2);
+
+  private final int port = FreePorts.next();
+  private final int httpPort = FreePorts.next();
+
+  @TempDir Path dir;
+
+  @Test
+  void theRecordsAndTheGroupOutliveTheDisk() throws Exception {
+    String page = Files.readString(PAGE).replace("my-bucket", S3Server.BUCKET);
+    Likeness likeness = new Likeness();
+    List<String> different = new ArrayList<>();
+    try (Garage garage = Garage.start(dir.resolve("garage"));
+        PageShell shell = new PageShell(dir, port, httpPort, environment(garage))) {
+      for (Step step : new Transcript(page).steps()) {
+        if (step.line().startsWith("sleep ")) {
+          awaitNextRecoveryPoint();
+          continue;
+        }
+        String output = shell.run(step.line());
+        if (!likeness.alike(step.answer(), output)) {
+          different.add("$ %s\n%s".formatted(step.line(), output));
+        }
+        if (step.line().startsWith("minikafka serve ")) {
+          await(metrics -> value(metrics, "owner") == 1 && value(metrics, "problems") == 0);
+        }
+      }
+      assertEquals("", String.join("\n\n", different));
+      // The drill has left the prefix to this broker.
+      awaitNextRecoveryPoint();
+    }
+  }
+
+  private Map<String, String> environment(Garage garage) {
+    Map<String, String> variables = garage.environment();
+    variables.put("MINIKAFKA_HOST", "127.0.0.1");
+    variables.put("MINIKAFKA_PORT", "" + port);
+    variables.put("QUARKUS_HTTP_PORT", "" + httpPort);
+    variables.put("MINIKAFKA_BUCKET_RECOVERY_POINT_INTERVAL_MS", "2000");
+    return variables;
+  }
+
+  private void awaitNextRecoveryPoint() throws Exception {
+    await(
+        metrics -> value(metrics, "remote_bytes") > 0 && value(metrics, "offload_lag_bytes") == 0);
+    long startNanos = System.nanoTime();
+    await(
+        metrics ->
+            value(metrics, "owner") == 1
+                // The margin covers the time between the scrape and this comparison.
+                && value(metrics, "recovery_point_age_seconds") + 1
+                    < (System.nanoTime() - startNanos) / 1e9);
+  }
+
+  private void await(Predicate<String> condition) throws Exception {
+    long deadline = System.nanoTime() + LIMIT.toNanos();
+    while (!condition.test(scrape())) {
+      Thread.sleep(250);
+      assertTrue(System.nanoTime() < deadline, Files.readString(dir.resolve("broker.log")));
+    }
+  }
+
+  private String scrape() {
+    try (var body =
+        URI.create("http://127.0.0.1:" + httpPort + "/q/metrics").toURL().openStream()) {
+      return new String(body.readAllBytes(), StandardCharsets.UTF_8);
+    } catch (IOException stillStarting) {
+      return "";
+    }
+  }
+
+  private static double value(String metrics, String name) {
+    Matcher line = Pattern.compile("(?m)^minikafka_bucket_" + name + " (\\S+)").matcher(metrics);
+    return line.find() ? Double.parseDouble(line.group(1)) : Double.NaN;
+  }
+}
