@@ -178,6 +178,49 @@ spec:
           annotations:
             summary: Transactional ids are evicted after less than an hour of idleness.
             runbook: docs/MONITORING.md#minikafkatransactionalidsevictedearly
+    # Only a broker with a bucket exports these metrics, and in a cluster only the leader.
+    - name: minikafka-bucket
+      rules:
+        - alert: MinikafkaRecoveryPointOld
+          expr: minikafka_bucket_recovery_point_age_seconds > 300
+          for: 5m
+          labels:
+            severity: critical
+          annotations:
+            summary: The bucket's recovery point is more than five minutes old.
+            runbook: docs/MONITORING.md#minikafkarecoverypointold
+        - alert: MinikafkaBucketNotOwned
+          expr: minikafka_bucket_owner == 0
+          for: 1m
+          labels:
+            severity: critical
+          annotations:
+            summary: The broker does not own its bucket and has stopped writing to it.
+            runbook: docs/MONITORING.md#minikafkabucketnotowned
+        - alert: MinikafkaOffloadLag
+          expr: minikafka_bucket_offload_lag_seconds > 900
+          for: 5m
+          labels:
+            severity: warning
+          annotations:
+            summary: Segments have waited more than 15 minutes to move to the bucket.
+            runbook: docs/MONITORING.md#minikafkaoffloadlag
+        - alert: MinikafkaBucketRequestsFailing
+          expr: rate(minikafka_bucket_request_failures_total[5m]) / rate(minikafka_bucket_requests_total[5m]) > 0.1
+          for: 10m
+          labels:
+            severity: warning
+          annotations:
+            summary: More than 10% of the requests to the bucket fail.
+            runbook: docs/MONITORING.md#minikafkabucketrequestsfailing
+        - alert: MinikafkaRemoteSegmentLimit
+          expr: minikafka_bucket_remote_segments / minikafka_bucket_remote_segment_limit > 0.8
+          for: 5m
+          labels:
+            severity: warning
+          annotations:
+            summary: The broker is near its limit of remote segments.
+            runbook: docs/MONITORING.md#minikafkaremotesegmentlimit
     # A single node exports none of these metrics, and a standby none of the engine's above.
     - name: minikafka-cluster
       rules:

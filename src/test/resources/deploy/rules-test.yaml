@@ -188,6 +188,55 @@ tests:
         exp_samples: [{labels: '{instance="broken"}', value: 1}]
   - interval: 1m
     input_series:
+      - {series: 'minikafka_bucket_recovery_point_age_seconds{instance="healthy"}', values: 30x50 90+60x6 30x2}
+      - {series: 'minikafka_bucket_recovery_point_age_seconds{instance="broken"}', values: 30x45 90+60x14}
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="MinikafkaRecoveryPointOld",alertstate="firing"})
+        eval_time: 1h
+        exp_samples: [{labels: '{instance="broken"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'minikafka_bucket_owner{instance="healthy"}', values: 1x60}
+      - {series: 'minikafka_bucket_owner{instance="starting"}', values: NaN+0x60}
+      - {series: 'minikafka_bucket_owner{instance="broken"}', values: 1x55 0x4}
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="MinikafkaBucketNotOwned",alertstate="firing"})
+        eval_time: 1h
+        exp_samples: [{labels: '{instance="broken"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'minikafka_bucket_offload_lag_seconds{instance="healthy"}', values: 0x43 60+60x16}
+      - {series: 'minikafka_bucket_offload_lag_seconds{instance="broken"}', values: 0+60x60}
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="MinikafkaOffloadLag",alertstate="firing"})
+        eval_time: 1h
+        exp_samples: [{labels: '{instance="broken"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'minikafka_bucket_requests_total{operation="put",instance="healthy"}', values: 0+100x60}
+      - {series: 'minikafka_bucket_request_failures_total{operation="put",instance="healthy"}', values: 0+1x60}
+      - {series: 'minikafka_bucket_requests_total{operation="list",instance="healthy"}', values: 1x60}
+      - {series: 'minikafka_bucket_request_failures_total{operation="list",instance="healthy"}', values: 1x60}
+      - {series: 'minikafka_bucket_requests_total{operation="put",instance="broken"}', values: 0+100x60}
+      - {series: 'minikafka_bucket_request_failures_total{operation="put",instance="broken"}', values: 0x60}
+      - {series: 'minikafka_bucket_requests_total{operation="get",instance="broken"}', values: 0+1x60}
+      - {series: 'minikafka_bucket_request_failures_total{operation="get",instance="broken"}', values: 0+1x60}
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="MinikafkaBucketRequestsFailing",alertstate="firing"})
+        eval_time: 1h
+        exp_samples: [{labels: '{instance="broken"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'minikafka_bucket_remote_segments{instance="healthy"}', values: 70x60}
+      - {series: 'minikafka_bucket_remote_segment_limit{instance="healthy"}', values: 100x60}
+      - {series: 'minikafka_bucket_remote_segments{instance="broken"}', values: 90x60}
+      - {series: 'minikafka_bucket_remote_segment_limit{instance="broken"}', values: 100x60}
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="MinikafkaRemoteSegmentLimit",alertstate="firing"})
+        eval_time: 1h
+        exp_samples: [{labels: '{instance="broken"}', value: 1}]
+  - interval: 1m
+    input_series:
       - {series: 'minikafka_cluster_role{role="leader",instance="a",cluster_id="healthy"}', values: 1x30 0x29}
       - {series: 'minikafka_cluster_role{role="leader",instance="b",cluster_id="healthy"}', values: 0x30 1x29}
       - {series: 'minikafka_cluster_role{role="leader",instance="b",cluster_id="broken"}', values: 0x60}

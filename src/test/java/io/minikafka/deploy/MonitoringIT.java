@@ -63,8 +63,8 @@ class MonitoringIT {
   private static List<String> queries(BrokerProcess broker) throws IOException {
     List<String> queries =
         new ArrayList<>(JSON.readTree(DASHBOARD.toFile()).findValuesAsText("expr"));
-    // A single node has no such metrics. AlertRulesTest checks their names.
-    queries.removeIf(query -> query.contains("minikafka_cluster_"));
+    // A single node without a bucket has no such metrics. AlertRulesTest checks their names.
+    queries.removeIf(query -> query.matches(".*minikafka_(cluster|bucket)_.*"));
     assertFalse(queries.isEmpty());
     queries.replaceAll(
         query ->
