@@ -77,6 +77,7 @@ class CommandLineContractTest {
           "backup create target/unreachable.backup",
           "broker info",
           "bucket status",
+          "bucket claim",
           "cluster status",
           "cluster decommission s4",
           "cluster delete staging --yes",

@@ -8,5 +8,5 @@ import picocli.CommandLine.Command;
     mixinStandardHelpOptions = true,
     synopsisSubcommandLabel = "COMMAND",
     description = "Inspect or claim the bucket of old segments and recovery points.",
-    subcommands = {BucketStatusCommand.class})
+    subcommands = {BucketStatusCommand.class, BucketClaimCommand.class})
 public final class BucketCommand {}

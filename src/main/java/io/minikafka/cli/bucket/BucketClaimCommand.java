@@ -1,0 +1,92 @@
+package io.minikafka.cli.bucket;
+
+import io.minikafka.Counted;
+import io.minikafka.admin.v1.BucketServiceClaimRequest;
+import io.minikafka.admin.v1.BucketServiceClaimResponse;
+import io.minikafka.cli.command.ChangeCommand;
+import io.minikafka.cli.option.ConsentOption;
+import io.minikafka.cli.output.Formats;
+import io.minikafka.cli.output.JsonObject;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+@Command(
+    name = "claim",
+    description = "Make the running broker the owner of its bucket's prefix.",
+    footer = {
+      "",
+      "The broker replaces the previous owner's recovery point with its own, and later deletes "
+          + "the segments that it does not use. It uploads all its local files first, so raise --timeout if they are large.",
+      "Shows the plan and asks for confirmation.",
+      "",
+      "Examples:",
+      "  minikafka bucket claim --dry-run",
+      "  minikafka bucket claim --yes"
+    })
+final class BucketClaimCommand extends ChangeCommand {
+  @Mixin ConsentOption consent;
+
+  @Override
+  public Integer call() throws IOException {
+    BucketServiceClaimResponse plan = claim(true);
+    if (dryRun || plan.getAlreadyOwner()) {
+      print(plan, dryRun);
+      return 0;
+    }
+    if (!consent.yes) {
+      output.forPeople(spec, true).ifPresent(to -> describe(plan, true).forEach(to::println));
+    }
+    if (!consent.isGiven(spec, "Claim the prefix?")) {
+      return 1;
+    }
+    print(claim(false), false);
+    return 0;
+  }
+
+  private BucketServiceClaimResponse claim(boolean validateOnly) throws IOException {
+    var request = BucketServiceClaimRequest.newBuilder().setValidateOnly(validateOnly).build();
+    return admin.bucket(stub -> stub.claim(request));
+  }
+
+  private void print(BucketServiceClaimResponse claim, boolean isPlan) {
+    JsonObject json =
+        new JsonObject()
+            .put("url", claim.getUrl())
+            .put("dryRun", isPlan)
+            .put("alreadyOwner", claim.getAlreadyOwner())
+            .put("foreignSegmentCount", claim.getForeignSegmentCount())
+            .put("missingSegmentCount", claim.getMissingSegmentCount());
+    if (claim.hasReplacedRecoveryPointAt()) {
+      json.put("replacedRecoveryPointAt", Formats.instant(claim.getReplacedRecoveryPointAt()));
+    }
+    printResult(json, describe(claim, isPlan).toArray(String[]::new));
+  }
+
+  private static List<String> describe(BucketServiceClaimResponse claim, boolean isPlan) {
+    if (claim.getAlreadyOwner()) {
+      return List.of("this broker already owns " + claim.getUrl());
+    }
+    List<String> lines = new ArrayList<>();
+    lines.add("this broker %s %s".formatted(isPlan ? "would own" : "now owns", claim.getUrl()));
+    if (claim.hasReplacedRecoveryPointAt()) {
+      lines.add(
+          "  the previous owner's recovery point of %s %s replaced"
+              .formatted(
+                  Formats.instant(claim.getReplacedRecoveryPointAt()), isPlan ? "would be" : "was"));
+    }
+    lines.add(
+        "  %s that this broker does not use %s be deleted"
+            .formatted(
+                Counted.of(claim.getForeignSegmentCount(), "remote segment"),
+                isPlan ? "would" : "will"));
+    if (claim.getMissingSegmentCount() > 0) {
+      lines.add(
+          "  the bucket lacks %s of this broker, whose records cannot be read"
+              .formatted(Counted.of(claim.getMissingSegmentCount(), "remote segment")));
+    }
+    return lines;
+  }
+}
