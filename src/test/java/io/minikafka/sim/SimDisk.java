@@ -261,7 +261,18 @@ public final class SimDisk implements Disk {
 
   @Override
   public void link(Path file, Path link) throws IOException {
-    throw new IOException("hard links are not supported");
+    alive();
+    FileImage image = tree.file(file);
+    DirectoryImage parent = tree.directory(Tree.parentOf(link));
+    if (parent.seen.containsKey(Tree.nameOf(link))) {
+      throw new FileAlreadyExistsException(link.toString());
+    }
+    if (usedBytes >= capacityBytes) {
+      throw full(link);
+    }
+    change("link", link);
+    parent.add(Tree.nameOf(link), image);
+    image.names++;
   }
 
   @Override

@@ -75,7 +75,8 @@ final class BucketClaimCommand extends ChangeCommand {
       lines.add(
           "  the previous owner's recovery point of %s %s replaced"
               .formatted(
-                  Formats.instant(claim.getReplacedRecoveryPointAt()), isPlan ? "would be" : "was"));
+                  Formats.instant(claim.getReplacedRecoveryPointAt()),
+                  isPlan ? "would be" : "was"));
     }
     lines.add(
         "  %s that this broker does not use %s be deleted"

@@ -86,7 +86,7 @@ public final class Restore {
   }
 
   public void run(InputStream archive, ArchiveReader.Listener... progress) throws IOException {
-    run(Source.of(archive), progress);
+    run(out -> Source.of(archive).read(out), progress);
   }
 
   /** Durable when this returns. On failure, everything extracted is removed. */

@@ -236,7 +236,7 @@ final class BackupRounds {
     uploaded.retireSparsePacks();
     RecoveryPoint point;
     try (IncrementalSnapshot snapshot = takeSnapshot();
-        PackWriter packs = new PackWriter(prefix.bucket(), snapshot, around.executor())) {
+        PackWriter packs = new PackWriter(prefix, snapshot, around.executor())) {
       point = new SnapshotUpload(snapshot, uploaded, packs).run();
     }
     if (stored == null || !point.hasContentOf(stored.point)) {

@@ -63,7 +63,11 @@ public final class BucketRestore {
    * @param executor runs up to 16 downloads at once
    */
   public BucketRestore(Bucket bucket, Executor executor, LongSupplier nanoTime) {
-    this.prefix = new Prefix(bucket);
+    this(new Prefix(bucket), executor, nanoTime);
+  }
+
+  BucketRestore(Prefix prefix, Executor executor, LongSupplier nanoTime) {
+    this.prefix = prefix;
     this.executor = executor;
     this.nanoTime = nanoTime;
   }

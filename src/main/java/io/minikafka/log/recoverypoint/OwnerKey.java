@@ -28,10 +28,6 @@ record OwnerKey(int generation, long term, UUID writer, long sequence)
           .thenComparing(key -> key.writer.toString())
           .thenComparingLong(OwnerKey::sequence);
 
-  static OwnerKey first(int generation, long term) {
-    return new OwnerKey(generation, term, UUID.randomUUID(), 0);
-  }
-
   /** Empty for a key that no broker wrote. */
   static Optional<OwnerKey> parse(String key) {
     Matcher parts = SYNTAX.matcher(key);

@@ -67,8 +67,8 @@ final class Ownership {
         attempted != null && highest.equals(Optional.of(attempted))
             ? attempted.next()
             : highest
-                .map(last -> OwnerKey.first(last.generation(), last.term() + 1))
-                .orElseGet(() -> OwnerKey.first(0, 0));
+                .map(last -> firstKey(last.generation(), last.term() + 1))
+                .orElseGet(() -> firstKey(0, 0));
     List<OwnerKey> keys = new ArrayList<>(current.stream().toList());
     List<OwnerKey> unconfirmed =
         stored.keys.stream()
@@ -87,7 +87,7 @@ final class Ownership {
   void claim(Optional<OwnerKey> current, int minGeneration, Head head) throws IOException {
     Stored stored = load();
     int last = highest(stored, current).map(OwnerKey::generation).orElse(0);
-    OwnerKey key = OwnerKey.first(Math.max(minGeneration, Math.addExact(last, 1)), 0);
+    OwnerKey key = firstKey(Math.max(minGeneration, Math.addExact(last, 1)), 0);
     // If the PUT fails, a directory that was the owner remains so.
     List<OwnerKey> keys = new ArrayList<>(stored.keys);
     keys.subList(0, Math.max(0, keys.size() - MAX_UNCONFIRMED)).clear();
@@ -99,6 +99,10 @@ final class Ownership {
     for (OwnerKey old : listed.subList(0, Math.max(0, listed.size() - 1))) {
       prefix.bucket().delete(old.toString());
     }
+  }
+
+  private OwnerKey firstKey(int generation, long term) {
+    return new OwnerKey(generation, term, prefix.newIds().get(), 0);
   }
 
   private static Optional<OwnerKey> highest(Stored stored, Optional<OwnerKey> current) {

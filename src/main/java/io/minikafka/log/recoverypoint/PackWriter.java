@@ -12,26 +12,26 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.TreeMap;
-import java.util.UUID;
 import java.util.concurrent.Executor;
 
 /** Fills packs with ranges of a snapshot's files, and uploads them without a copy. */
 final class PackWriter implements AutoCloseable {
   private static final int PARALLEL_UPLOADS = 4;
 
-  private final Bucket bucket;
+  private final Prefix prefix;
   private final IncrementalSnapshot snapshot;
   private final Requests uploads;
 
   // The open pack.
-  private Pack pack = new Pack(UUID.randomUUID(), 0);
+  private Pack pack;
   private NavigableMap<Integer, Range> ranges = new TreeMap<>();
   private List<Requests.Task> waiting = new ArrayList<>();
 
   private record Range(File file, long position, int length) {}
 
-  PackWriter(Bucket bucket, IncrementalSnapshot snapshot, Executor executor) {
-    this.bucket = bucket;
+  PackWriter(Prefix prefix, IncrementalSnapshot snapshot, Executor executor) {
+    this.prefix = prefix;
+    this.pack = new Pack(prefix.newIds().get(), 0);
     this.snapshot = snapshot;
     this.uploads = new Requests(executor, PARALLEL_UPLOADS);
   }
@@ -65,14 +65,14 @@ final class PackWriter implements AutoCloseable {
     Pack full = pack;
     NavigableMap<Integer, Range> content = ranges;
     List<Requests.Task> tasks = waiting;
-    pack = new Pack(UUID.randomUUID(), 0);
+    pack = new Pack(prefix.newIds().get(), 0);
     ranges = new TreeMap<>();
     waiting = new ArrayList<>();
     uploads.submit(
         () -> {
           if (full.bytes() > 0) {
             Bucket.Source source = (target, position) -> read(content, target, (int) position);
-            bucket.put(Prefix.recoveryKey(full.id()), source, 0, full.bytes());
+            prefix.bucket().put(Prefix.recoveryKey(full.id()), source, 0, full.bytes());
           }
         },
         () -> {

@@ -10,13 +10,22 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
-/** The objects under a broker's prefix, by kind. Keys that no broker wrote are never listed. */
-record Prefix(Bucket bucket) {
+/**
+ * The objects under a broker's prefix, by kind. Keys that no broker wrote are never listed.
+ *
+ * @param newIds never returns an ID that any broker has used
+ */
+record Prefix(Bucket bucket, Supplier<UUID> newIds) {
   private static final String RECOVERY = "recovery/";
   private static final String DATA = RemoteSegment.KEY_PREFIX;
   private static final int MAX_HEAD_BYTES = 4 << 10;
   private static final int MAX_POINT_BYTES = 64 << 20;
+
+  Prefix(Bucket bucket) {
+    this(bucket, UUID::randomUUID);
+  }
 
   static Optional<UUID> id(String name) {
     return LogFiles.topicId(name);
@@ -53,7 +62,7 @@ record Prefix(Bucket bucket) {
   }
 
   UUID writePoint(RecoveryPoint point) throws IOException {
-    UUID id = UUID.randomUUID();
+    UUID id = newIds.get();
     bucket.put(recoveryKey(id), point.encode());
     return id;
   }

@@ -8,10 +8,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.minikafka.bucket.MemoryBucket;
 import io.minikafka.bucket.MemoryBucket.Fault;
 import io.minikafka.bucket.RequestCounters.Operation;
-import io.minikafka.disk.DiskFullException;
 import io.minikafka.log.LogBench;
 import io.minikafka.log.recoverypoint.BucketBackup;
 import io.minikafka.log.recoverypoint.BucketRestore;
+import io.minikafka.partition.NoRoomException;
 import io.minikafka.partition.PartitionStore;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Result;
@@ -74,7 +74,8 @@ class IncrementalSnapshotTest {
     bench.append(store, "small");
     clock.advance(MINUTE);
 
-    assertEquals(List.of(DATA.relativize(bench.logFile(bench.bases().getLast())).toString()), linked());
+    assertEquals(
+        List.of(DATA.relativize(bench.logFile(bench.bases().getLast())).toString()), linked());
     assertFalse(disk.exists(ChangedFiles.links(DATA)));
     assertEquals(records(store), restoredRecords());
   }
@@ -101,7 +102,7 @@ class IncrementalSnapshotTest {
   void aFullDiskStillGetsRecoveryPoints() throws IOException {
     append(3);
     disk.limitFreeBytes(0);
-    assertThrows(DiskFullException.class, () -> append(1));
+    assertThrows(NoRoomException.class, () -> append(1));
 
     clock.advance(MINUTE);
 

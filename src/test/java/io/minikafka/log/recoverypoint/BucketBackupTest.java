@@ -120,7 +120,9 @@ class BucketBackupTest {
       directory.append(i + ".log", 3 * MIB, random);
     }
     AtomicInteger puts = new AtomicInteger();
-    bucket.hook((op, _) -> op == Operation.PUT && puts.incrementAndGet() == 3 ? Fault.UNAVAILABLE : Fault.NONE);
+    bucket.hook(
+        (op, _) ->
+            op == Operation.PUT && puts.incrementAndGet() == 3 ? Fault.UNAVAILABLE : Fault.NONE);
     BucketBackup backup = start(directory, bucket);
     assertEquals(State.UNKNOWN, backup.status().state());
     assertTrue(backup.status().error().contains("UNAVAILABLE"));
@@ -226,7 +228,8 @@ class BucketBackupTest {
     Restore.Source source = restore().open(true);
     clock.advance(HOUR);
 
-    IOException e = assertThrows(IOException.class, () -> new Restore(new SimDisk(2), DATA).run(source));
+    IOException e =
+        assertThrows(IOException.class, () -> new Restore(new SimDisk(2), DATA).run(source));
 
     assertTrue(e.getMessage().contains("another broker still writes"), e::getMessage);
     clock.advance(MINUTE);

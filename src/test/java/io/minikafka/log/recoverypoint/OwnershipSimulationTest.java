@@ -73,7 +73,7 @@ class OwnershipSimulationTest {
   private static void simulate(boolean rivals, List<String> events) throws IOException {
     Map<String, Integer> counts = new TreeMap<>();
     long first = Long.getLong("seed", 1);
-    for (long seed = first; seed < first + Long.getLong("seeds", Scale.of(10, 2000)); seed++) {
+    for (long seed = first; seed < first + Long.getLong("seeds", Scale.of(15, 2000)); seed++) {
       OwnershipWorld world = new OwnershipWorld(seed, rivals, Bug.NONE);
       assertEquals(Optional.empty(), world.run(STEPS), "seed " + seed);
       world.counts.forEach((event, count) -> counts.merge(event, count, Integer::sum));

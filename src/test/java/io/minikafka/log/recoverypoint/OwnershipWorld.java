@@ -99,6 +99,10 @@ final class OwnershipWorld {
     return Optional.ofNullable(violation);
   }
 
+  private UUID newId() {
+    return new UUID(random.nextLong(), random.nextLong());
+  }
+
   private SimDisk newDisk() {
     return bug == Bug.KEYS_NOT_DURABLE
         ? new SimDisk(random.nextLong(), SimDisk.Lie.FORCE)
@@ -129,13 +133,12 @@ final class OwnershipWorld {
   }
 
   private void disturb(Broker broker) throws IOException {
-    switch (random.nextInt(rivals ? 5 : 2)) {
+    switch (random.nextInt(rivals ? 4 : 2)) {
       case 0 ->
           broker.directory.disk.stopBefore(broker.directory.disk.operations() + random.nextInt(8));
       case 1 -> failOver(broker);
       case 2 -> copy(broker);
-      case 3 -> restore();
-      default -> broker.run(broker::claim);
+      default -> restore();
     }
   }
 
@@ -185,9 +188,10 @@ final class OwnershipWorld {
         store.newClient().hook((_, _) -> disk.isOff() ? Fault.UNAVAILABLE : fault(disk));
     int earlier = restoredEpoch;
     for (int attempt = 0; attempt < 3; attempt++) {
-      disk.stopBefore(disk.operations() + random.nextInt(150));
+      disk.stopBefore(disk.operations() + random.nextInt(300));
       try {
-        new BucketRestore(client, Runnable::run, clock).runIfEmpty(disk, ModelDirectory.DATA);
+        new BucketRestore(new Prefix(client, this::newId), Runnable::run, clock)
+            .runIfEmpty(disk, ModelDirectory.DATA);
       } catch (IOException | PowerOff e) {
         disk.powerLoss();
         count("failed restore");
@@ -379,7 +383,7 @@ final class OwnershipWorld {
       client = new Client(store.newClient().hook(hook), heads.newClient().hook(hook));
       rounds =
           new BackupRounds(
-              new Prefix(client),
+              new Prefix(client, OwnershipWorld.this::newId),
               directory.meta(),
               baseline -> {
                 snapshots.add(digest(directory.files));
@@ -429,12 +433,15 @@ final class OwnershipWorld {
 
     void round() throws IOException {
       rounds.write();
+      if (faults && rounds.state() == State.NOT_OWNER && random.nextInt(2) == 0) {
+        claim();
+      }
       rounds.deleteUnused(() -> !faults || random.nextInt(20) > 0);
     }
 
     void offload() throws IOException {
       if (rounds.state() == State.OWNER) {
-        UUID id = new UUID(random.nextLong(), random.nextLong());
+        UUID id = newId();
         uploads.add(id);
         try {
           client.put(part(id), new byte[1]);
