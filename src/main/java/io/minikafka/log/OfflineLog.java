@@ -13,6 +13,8 @@ import io.minikafka.log.file.OffsetRange;
 import io.minikafka.log.file.PartitionListing;
 import io.minikafka.log.file.UnrecognizedFiles;
 import io.minikafka.log.journal.JournalReader;
+import io.minikafka.log.part.RemoteManifest;
+import io.minikafka.log.part.RemoteSegment;
 import io.minikafka.log.recovery.Leftovers;
 import io.minikafka.log.segment.EntryCursor;
 import io.minikafka.log.segment.Found;
@@ -67,6 +69,14 @@ public final class OfflineLog {
      */
     record Gap(long segmentBase, int position, int bytes, long offset, int span, boolean lost)
         implements Step {}
+
+    /** A segment in the bucket. It is not read. */
+    record Remote(long segmentBase, int bytes, long nextOffset, String keyPrefix) implements Step {
+      @Override
+      public int position() {
+        return 0;
+      }
+    }
 
     /**
      * Bytes that are not what they should be, or are missing.
@@ -123,8 +133,28 @@ public final class OfflineLog {
       throws IOException {
     Path directory = LogFiles.partition(data, id);
     LogRules rules = LogRules.of(id, 0, 0);
+    RemoteManifest remote = RemoteManifest.load(disk, directory);
+    for (RemoteSegment segment : remote.segments()) {
+      String prefix = RemoteSegment.KEY_PREFIX + segment.id();
+      visitor.accept(
+          new Step.Remote(segment.baseOffset(), segment.bytes(), segment.nextOffset(), prefix));
+    }
     try (Window window = new Window()) {
-      walk(disk, segments(disk, data, directory, window, rules), window, rules, visitor);
+      TreeMap<Long, Path> local = segments(disk, data, directory, window, rules);
+      // An interrupted offload leaves these, and recovery deletes them.
+      local.headMap(remote.end()).clear();
+      long end = remote.end();
+      if (!remote.segments().isEmpty() && !local.isEmpty() && local.firstKey() > end) {
+        visitor.accept(
+            new Step.Bad(
+                end,
+                0,
+                0,
+                end,
+                local.firstKey(),
+                "records are missing after the last remote segment"));
+      }
+      walk(disk, local, window, rules, visitor);
     }
   }
 

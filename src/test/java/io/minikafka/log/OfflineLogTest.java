@@ -85,6 +85,7 @@ class OfflineLogTest {
       case Step.Batch b ->
           "good " + b.marker().baseOffset() + "…" + (b.marker().baseOffset() + b.marker().span());
       case Step.Gap gap -> "gap " + gap.offset();
+      case Step.Remote remote -> "remote " + remote.segmentBase();
       case Step.Bad bad -> "bad " + bad.from() + "…" + bad.to();
     };
   }

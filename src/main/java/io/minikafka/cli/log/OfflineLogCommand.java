@@ -44,6 +44,7 @@ abstract class OfflineLogCommand extends BaseCommand {
   Path directory;
 
   private long checkedBytes;
+  private long remoteBytes;
   private int findings;
 
   @Override
@@ -71,6 +72,12 @@ abstract class OfflineLogCommand extends BaseCommand {
             log.id() + " cannot be read: " + cause);
       }
     }
+    if (remoteBytes > 0) {
+      err()
+          .println(
+              "%s in the bucket not checked; use 'log verify' on a running broker."
+                  .formatted(Counted.grouped(remoteBytes, "byte")));
+    }
     printResult(
         new JsonObject()
             .put("checkedBytes", checkedBytes)
@@ -95,7 +102,11 @@ abstract class OfflineLogCommand extends BaseCommand {
   }
 
   private void visit(PartitionId id, Step step) {
-    checkedBytes += step.bytes();
+    if (step instanceof Step.Remote) {
+      remoteBytes += step.bytes();
+    } else {
+      checkedBytes += step.bytes();
+    }
     if (step instanceof Step.Bad) {
       findings++;
     } else if (this instanceof Check) {
@@ -137,6 +148,15 @@ abstract class OfflineLogCommand extends BaseCommand {
             new JsonObject().put("cause", cause),
             "left by " + cause);
       }
+      case Step.Remote remote ->
+          print(
+              id,
+              step,
+              "remote",
+              remote.segmentBase(),
+              remote.nextOffset() - remote.segmentBase(),
+              new JsonObject().put("keyPrefix", remote.keyPrefix()),
+              "in the bucket under " + remote.keyPrefix());
       case Step.Bad bad ->
           print(
               id,

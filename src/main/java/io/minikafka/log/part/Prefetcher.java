@@ -7,7 +7,10 @@ import io.minikafka.bucket.BucketException;
 import io.minikafka.partition.DownloadPendingException;
 import io.minikafka.partition.NonBlockingReader;
 import io.minikafka.partition.NonBlockingReader.Scope;
+import io.minikafka.time.LogRateLimiter;
 import java.io.IOException;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -36,6 +39,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Any thread; never blocks. Tasks and callbacks run outside the lock.
  */
 public final class Prefetcher {
+  private static final System.Logger LOG = System.getLogger(Prefetcher.class.getName());
+
   static final int MAX_DOWNLOADS = 16;
 
   /** Leaves some downloads for readers that are waiting. */
@@ -125,6 +130,7 @@ public final class Prefetcher {
   private final Timers timers;
   private final int partBytes;
   private final LongSupplier capacity;
+  private final LogRateLimiter warnings = new LogRateLimiter(Duration.ofMinutes(1));
 
   /** Stands in for all readers that block. They only read ahead here. */
   private final Scope blockingReaders = new Scope(new NonBlockingReader(), () -> {});
@@ -372,6 +378,9 @@ public final class Prefetcher {
         finish(request, downloaded, failure);
         callback = request.scope.onDownload();
       }
+    }
+    if (failure != null && warnings.tryAcquire(failure.kind().name(), timers.nanoTime())) {
+      LOG.log(Level.WARNING, "A consumer cannot read from the bucket: {0}", failure.getMessage());
     }
     callback.run();
     startDownloads();

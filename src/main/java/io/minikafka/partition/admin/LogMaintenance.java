@@ -14,7 +14,7 @@ public interface LogMaintenance {
 
   /** The offset after the last segment in the bucket; −1 if there is none. Never blocks. */
   default long remoteEnd() {
-    return -1;
+    return stats().map(LogStats::remoteEnd).orElse(-1L);
   }
 
   /** The ranges known to be corrupt, in offset order. Never blocks. */

@@ -7,11 +7,17 @@ import io.minikafka.cli.command.Failures;
 import io.minikafka.log.RecoveryRig;
 import io.minikafka.log.UnforcedDisk;
 import io.minikafka.log.WrittenLog;
+import io.minikafka.log.file.LogFiles;
+import io.minikafka.log.part.ObjectRange;
+import io.minikafka.log.part.RemoteManifest;
+import io.minikafka.log.part.RemoteSegment;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
@@ -60,6 +66,27 @@ class OfflineLogCommandTest {
         lines.getFirst().contains("corrupt, offsets " + log.batch(1).base()), lines::toString);
     assertTrue(lines.get(1).endsWith("1 finding"), lines::toString);
     assertEquals(before, rig.image());
+  }
+
+  @Test
+  void remoteSegmentsAreListedAndNotCountedAsChecked() throws IOException {
+    WrittenLog log = new WrittenLog(data);
+    log.fill(3).roll().fill(2).roll().fill(1);
+    UUID id = new UUID(1, 2);
+    long end = log.batch(3).base();
+    var segment = new RemoteSegment(id, 0, end, 500, 1, new ObjectRange(id, 500, 90, 0), 0, 0, 0);
+    new RemoteManifest(1, List.of(segment)).write(new UnforcedDisk(), log.directory);
+
+    List<String> lines = run(0, "dump", data);
+    assertEquals(6, lines.size());
+    assertTrue(
+        lines.getFirst().endsWith("500 bytes, in the bucket under data/" + id), lines::toString);
+    assertTrue(lines.get(4).startsWith("500 bytes in the bucket not checked"), lines::toString);
+
+    Files.delete(LogFiles.log(log.directory, end));
+    assertTrue(run(1, "check", data).getFirst().contains("records are missing"));
+    Files.writeString(LogFiles.remote(log.directory), "not a list of segments");
+    assertTrue(run(1, "check", data).getFirst().contains("remote is corrupt"));
   }
 
   @Test

@@ -346,13 +346,17 @@ class RemoteReadTest {
   }
 
   @Test
-  void deletedCacheIsDownloadedAgain() throws IOException {
+  void corruptOrDeletedCacheIsDownloadedAgain() throws IOException {
     bench = new RemoteBench(data, 8);
     PartitionStore log = written(0, 4);
     bench.offloadCold(log);
     long end = log.snapshot().end();
     ByteBuffer intact = LogBench.bytes(log.read(0, 1, true, end));
 
+    for (Path file : cacheFiles()) {
+      flip(file, Math.min(200, (int) Files.size(file) - 1));
+    }
+    assertEquals(intact, LogBench.bytes(log.read(0, 1, true, end)));
     for (Path file : cacheFiles()) {
       Files.delete(file);
     }
