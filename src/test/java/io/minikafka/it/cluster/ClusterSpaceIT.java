@@ -153,7 +153,8 @@ class ClusterSpaceIT {
       operator.await("the topic's space", status -> status.getUsableBytes() > freedBytes / 2);
       System.out.printf("%d MiB: half usable after %d s%n", freedBytes / MIB, secondsSince(began));
       try (var producer = producer(cluster)) {
-        send(producer, "kept", RECORDS);
+        // The leader measures its own figure once a second, so the status can be ahead of it.
+        Node.await("a write", () -> trySend(producer, "kept", RECORDS));
       }
       assertHolds(cluster, "kept", RECORDS + 1);
     }
