@@ -163,7 +163,10 @@ public final class LedgerReplica implements Replica {
     Maintenance work =
         new Maintenance(
             new Maintenance.Settings(
-                settings.snapshotBytes(), settings.snapshotIntervalMs(), settings.deleteDelayMs()),
+                settings.snapshotBytes(),
+                settings.snapshotIntervalMs(),
+                settings.deleteDelayMs(),
+                settings.hasBucket()),
             new Maintenance.Parts(around.ledgers(), root, started, store, space, lifecycle),
             around.wallClock(),
             around.timers(),

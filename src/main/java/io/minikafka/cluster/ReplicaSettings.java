@@ -13,6 +13,7 @@ import java.nio.file.Path;
  * @param snapshotIntervalMs time after which a snapshot is taken
  * @param deleteDelayMs how long replaced ledgers are kept for standbys that still read them
  * @param memoryBytes heap for queued writes, remote reads and the file table
+ * @param hasBucket whether the engine moves sealed segments to a bucket
  */
 public record ReplicaSettings(
     Path dataDir,
@@ -21,7 +22,8 @@ public record ReplicaSettings(
     long snapshotBytes,
     long snapshotIntervalMs,
     long deleteDelayMs,
-    long memoryBytes) {
+    long memoryBytes,
+    boolean hasBucket) {
   private static final long MAX_PART_BYTES = 16 << 20;
 
   /** Four remote reads, and the entries that an archive or snapshot has in flight. */
@@ -32,6 +34,26 @@ public record ReplicaSettings(
    * snapshot's listing and in the engine.
    */
   private static final int FILE_BYTES = 280;
+
+  /** Without a bucket. */
+  public ReplicaSettings(
+      Path dataDir,
+      long cacheBytes,
+      long activeBytes,
+      long snapshotBytes,
+      long snapshotIntervalMs,
+      long deleteDelayMs,
+      long memoryBytes) {
+    this(
+        dataDir,
+        cacheBytes,
+        activeBytes,
+        snapshotBytes,
+        snapshotIntervalMs,
+        deleteDelayMs,
+        memoryBytes,
+        false);
+  }
 
   /** Above this many unconfirmed bytes, writers wait. */
   long maxQueuedBytes() {

@@ -2,6 +2,7 @@ package io.minikafka.log;
 
 import io.minikafka.Timers;
 import io.minikafka.log.state.LogContext;
+import io.minikafka.log.state.OpenLog;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.Comparator;
@@ -11,9 +12,13 @@ import java.util.function.Supplier;
 /**
  * Rolls the largest active segments while together they exceed a limit. That limits the time of a
  * takeover, which scans them, and of a restore from a bucket. Runs on the worker, once a second.
+ *
+ * <p>A cluster's snapshots copy every active segment. With a bucket, it therefore also rolls
+ * segments early if they can leave at once. They merge in the bucket, so they cost no memory.
  */
 final class ActiveSegmentLimit {
   private static final long INTERVAL_MS = 1000;
+  private static final int EARLY_ROLL_BYTES = 8 << 20;
 
   private record Active(PartitionLog log, int bytes) {}
 
@@ -57,8 +62,10 @@ final class ActiveSegmentLimit {
             .sorted(Comparator.comparingInt(Active::bytes).reversed())
             .toList();
     long excess = largestFirst.stream().mapToLong(Active::bytes).sum() - maxBytes;
-    for (int i = 0; excess > 0 && i < largestFirst.size(); i++) {
-      Active active = largestFirst.get(i);
+    for (Active active : largestFirst) {
+      if (excess <= 0 && !rollsEarly(active)) {
+        continue;
+      }
       excess -= active.bytes;
       try {
         active.log.roll();
@@ -69,5 +76,16 @@ final class ActiveSegmentLimit {
                 active.log.openLog().id(), "housekeeping", String.valueOf(e.getMessage()));
       }
     }
+  }
+
+  /** A waiting sealed segment means a local retention, or a bucket that does not keep up. */
+  private boolean rollsEarly(Active active) {
+    OpenLog log = active.log.openLog();
+    return active.bytes >= EARLY_ROLL_BYTES
+        && context.mode().evictsSegments()
+        && context.bucket().isPresent()
+        && log.settings().remoteStorage()
+        && !log.settings().cleanup().compacts()
+        && log.state().content().local().isEmpty();
   }
 }

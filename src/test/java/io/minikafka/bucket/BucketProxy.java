@@ -20,7 +20,7 @@ public final class BucketProxy implements AutoCloseable {
     STALLED
   }
 
-  private final ServerSocket listener = new ServerSocket(0, 128, InetAddress.getLoopbackAddress());
+  private final ServerSocket listener;
   private final int serverPort;
   private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
   private final AtomicLong requests = new AtomicLong();
@@ -29,13 +29,24 @@ public final class BucketProxy implements AutoCloseable {
   private volatile Duration delay = Duration.ZERO;
 
   public BucketProxy(S3Server server) throws IOException {
+    this(server, InetAddress.getLoopbackAddress());
+  }
+
+  /** Listens on the test's own address in a private network, whose nodes cannot reach loopback. */
+  public BucketProxy(S3Server server, InetAddress address) throws IOException {
+    listener = new ServerSocket(0, 128, address);
     serverPort = server.port();
     Thread.ofPlatform().daemon().name("bucket-proxy").start(this::accept);
   }
 
   /** The variables that send a client through this proxy. */
   public Map<String, String> environment() {
-    return S3Server.environment(listener.getLocalPort());
+    Map<String, String> variables = S3Server.environment(listener.getLocalPort());
+    variables.put(
+        "AWS_ENDPOINT_URL",
+        "http://%s:%d"
+            .formatted(listener.getInetAddress().getHostAddress(), listener.getLocalPort()));
+    return variables;
   }
 
   /** Holds back the start of each request. */

@@ -385,6 +385,22 @@ class ReplicaTest {
   }
 
   @Test
+  void withABucketSegmentsAreArchivedOnlyForASnapshotOrTheCache() throws IOException {
+    lead(new ReplicaSettings(DATA, 30 << 20, 1 << 30, 1 << 30, 60_000, 0, 16 << 20, true));
+    putSegments(0, 200);
+    long logBytes = storage.usedBytes();
+    leader.advance(2_000);
+    assertTrue(storage.usedBytes() < logBytes + SEGMENT_BYTES, "archived early");
+
+    putSegments(200, 400);
+    logBytes = storage.usedBytes();
+    leader.advance(2_000);
+    assertTrue(storage.usedBytes() > logBytes + 300 * SEGMENT_BYTES, "the cache is not limited");
+    leader.advance(60_000);
+    assertEquals(contents(disk, DATA), afterCrash(storage));
+  }
+
+  @Test
   void storageThatWasFilledToItsLimitCanBeEmptiedAndFilledAgain() throws IOException {
     storage.limitTotalBytes(100L * SEGMENT_BYTES);
     lead(new ReplicaSettings(DATA, 1 << 30, 1 << 30, 1 << 30, 900_000, 300_000, 16 << 20));

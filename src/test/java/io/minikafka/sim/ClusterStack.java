@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /**
@@ -33,6 +34,9 @@ final class ClusterStack implements Stack {
 
   private final UnaryOperator<Ledgers> changeLedgers;
   private final UnaryOperator<Disk> changeDisk;
+
+  Function<Path, ReplicaSettings> settings =
+      data -> new ReplicaSettings(data, 4_000, 3_000, 12_000, 3_500, 0, 4 << 20);
 
   /** The step that fails, if any. */
   String failing = "";
@@ -73,7 +77,7 @@ final class ClusterStack implements Stack {
     Path data = process.directory;
     Replica replica =
         LedgerReplica.open(
-            new ReplicaSettings(data, 4_000, 3_000, 12_000, 3_500, 0, 4 << 20),
+            settings.apply(data),
             new Replica.Surroundings(
                 changeLedgers.apply(client),
                 client,

@@ -81,7 +81,8 @@ public final class ClusterSetup {
         cluster.snapshotBytes(),
         cluster.snapshotIntervalMs(),
         cluster.deleteDelayMs(),
-        MemoryBudget.replicaBytes());
+        MemoryBudget.replicaBytes(),
+        settings.bucket().url().isPresent());
   }
 
   /** Not the advertised host, which all brokers of a cluster share. */

@@ -50,7 +50,8 @@ public final class Maintenance implements LedgerRepair.Writer {
   private static final int REWRITE_PERCENT = 5;
 
   /** See the fields of the same names in {@code ReplicaSettings}. */
-  public record Settings(long snapshotBytes, long snapshotIntervalMs, long deleteDelayMs) {}
+  public record Settings(
+      long snapshotBytes, long snapshotIntervalMs, long deleteDelayMs, boolean hasBucket) {}
 
   /** The parts of the leader. */
   public record Parts(
@@ -240,8 +241,9 @@ public final class Maintenance implements LedgerRepair.Writer {
     boolean due = isSnapshotDue();
     reportWait(due && !fits && !hasDeletable(), unarchivedBytes);
     boolean snapshot = due && fits;
-    if (snapshot || (fits && position != scannedPosition)) {
-      boolean urgent = snapshot || parts.store.needsArchiving();
+    boolean urgent = snapshot || parts.store.needsArchiving();
+    // Most segments leave for the bucket within seconds, so an early archive would be wasted.
+    if (snapshot || (fits && position != scannedPosition && (urgent || !settings.hasBucket))) {
       archiver.archive(selector.sealed(), urgent ? 0 : Archiver.LEDGER_BYTES);
       scannedPosition = position;
     }

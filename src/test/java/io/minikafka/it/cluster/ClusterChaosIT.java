@@ -7,9 +7,12 @@ import static java.util.stream.Collectors.groupingBy;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.minikafka.bucket.BucketProxy;
+import io.minikafka.bucket.Garage;
 import io.minikafka.it.cluster.Fault.Action;
 import io.minikafka.it.cluster.Fault.Moment;
 import io.minikafka.suite.Chaos;
+import io.vertx.core.json.JsonObject;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -39,7 +42,8 @@ import org.junit.jupiter.api.io.TempDir;
  *
  * <p>The properties {@code seed}, {@code faults}, {@code faults.skip} and {@code tls} change a run,
  * and {@code faults.only=RESTORE,FREEZE} selects actions. A run with TLS does not fill the volumes.
- * The seed decides the faults, but not the timing of the processes.
+ * The brokers have a bucket, which is down during some faults, unless {@code bucket=false}. The
+ * seed decides the faults, but not the timing of the processes.
  */
 @Chaos
 @Timeout(7200)
@@ -49,23 +53,29 @@ class ClusterChaosIT {
   private static final int SKIPPED = Integer.getInteger("faults.skip", 0);
   private static final String ONLY = System.getProperty("faults.only", "");
   private static final boolean TLS = Boolean.getBoolean("tls");
+  private static final boolean BUCKET = Boolean.parseBoolean(System.getProperty("bucket", "true"));
 
   /** Well above the 85% that a repair may reach, and below where a node turns read-only. */
   private static final int MAX_USED_PERCENT = 95;
 
   private static final int CORRUPT_ONE_IN = 250;
+  private static final int BUCKET_OUTAGE_MS = 7_000;
 
   @TempDir Path root;
 
   private final List<Workload> topics = new ArrayList<>();
   private final List<Workload> workloads = new ArrayList<>();
   private PrivateNetwork network;
+  private Garage garage;
+  private BucketProxy bucket;
   private SupervisedCluster cluster;
   private Closeable frozenCache = () -> {};
 
   @AfterEach
   void stop() throws IOException {
     try (var _ = network;
+        var _ = garage;
+        var _ = bucket;
         var _ = cluster) {
       frozenCache.close();
       workloads.forEach(Workload::close);
@@ -83,7 +93,7 @@ class ClusterChaosIT {
             .toList();
     for (int i = 0; i < faults.size(); i++) {
       log("fault %d: %s", SKIPPED + i + 1, faults.get(i));
-      inject(faults.get(i));
+      inject(faults.get(i), BUCKET && i % 3 == 0 && !faults.get(i).brief());
     }
     awaitHealthy();
     awaitAll("the end of the traffic", workloads, Workload::finish);
@@ -97,11 +107,17 @@ class ClusterChaosIT {
       log("%s", workload.verify());
     }
     cluster.operator(leader).run(0, "log verify");
+    if (BUCKET) {
+      String json = cluster.operator(leader).run(0, "bucket status --check --output json");
+      assertTrue(new JsonObject(json).getLong("remoteBytes") > 0, json);
+      log("%s", json);
+    }
     assertTrue(cluster.fullestPercent() < MAX_USED_PERCENT, cluster.fullestPercent() + "% full");
     log(
-        "seed %d, TLS %s, %d faults in %d s, %d broker exits, volumes up to %d%% full; %s %s %s",
+        "seed %d, TLS %s, bucket %s, %d faults in %d s, %d broker exits, volumes up to %d%% full; %s %s %s",
         SEED,
         TLS,
+        BUCKET,
         faults.size(),
         millisSince(began) / 1000,
         cluster.brokerExits(),
@@ -114,7 +130,11 @@ class ClusterChaosIT {
   private void start() throws Exception {
     network = new PrivateNetwork(SupervisedCluster.NODES);
     cluster = new SupervisedCluster(root, network, TLS);
-    cluster.bootstrap();
+    if (BUCKET) {
+      garage = Garage.start(root.resolve("garage"));
+      bucket = new BucketProxy(garage, network.clientAddress());
+    }
+    cluster.bootstrap(bucket);
     awaitWhole();
     Map<String, Object> config = Workload.clientConfig(cluster.dataAddresses());
     // Without C2, which the tests' processes lack, TLS is too slow for that much data.
@@ -141,7 +161,7 @@ class ClusterChaosIT {
     log("%s, volumes %s%% full", filler, cluster.usedPercent());
   }
 
-  private void inject(Fault fault) throws Exception {
+  private void inject(Fault fault, boolean stopsBucket) throws Exception {
     if (fault.action() == Action.RESTORE && fault.brief()) {
       awaitHealthy();
       storageNode(fault).copyData(copyToRestore(fault));
@@ -153,8 +173,16 @@ class ClusterChaosIT {
     Leaders leaders = awaitMoment(fault);
     List<Node> victims = victims(fault, leaders);
     long began = System.nanoTime();
+    if (stopsBucket) {
+      bucket.stop();
+    }
     strike(fault, victims, leaders);
     log("  struck %s", victims);
+    if (stopsBucket) {
+      // Longer than a takeover. A consumer that lags by a segment needs the bucket to go on.
+      await("the bucket's return", () -> millisSince(began) >= BUCKET_OUTAGE_MS);
+      bucket.resume();
+    }
     if (!fault.brief()) {
       awaitAll("progress without " + victims, topics, Workload::progress);
       log("  progress after %d ms", millisSince(began));

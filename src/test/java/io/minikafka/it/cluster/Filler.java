@@ -60,7 +60,8 @@ final class Filler implements Workload {
     this.usableBytes = usableBytes;
     admin = Admin.create(new HashMap<>(config));
     NewTopic topic = new NewTopic(PARTITION.topic(), 1, (short) 1);
-    admin.createTopics(List.of(topic.configs(Map.of("segment.bytes", "1048576")))).all().get();
+    topic.configs(Map.of("segment.bytes", "1048576", "remote.storage.enable", "false"));
+    admin.createTopics(List.of(topic)).all().get();
     producer = new KafkaProducer<>(config, new ByteArraySerializer(), new ByteArraySerializer());
     regulating = new Background("filler", this::regulate);
   }

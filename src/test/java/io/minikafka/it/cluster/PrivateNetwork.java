@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.minikafka.it.cluster.TestCluster.Machine;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -90,6 +91,11 @@ final class PrivateNetwork implements AutoCloseable {
 
   Machine machine(String node) {
     return machines.get(node);
+  }
+
+  /** Where the nodes reach the test. */
+  InetAddress clientAddress() {
+    return InetAddress.ofLiteral(subnet + 1);
   }
 
   List<String> addresses() {

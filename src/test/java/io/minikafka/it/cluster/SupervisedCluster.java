@@ -8,6 +8,7 @@ import io.grpc.StatusRuntimeException;
 import io.minikafka.admin.v1.ClusterServiceDescribeResponse;
 import io.minikafka.admin.v1.StorageNodeState;
 import io.minikafka.bookkeeper.peer.Peer;
+import io.minikafka.bucket.BucketProxy;
 import io.minikafka.it.cluster.TestCluster.Broker;
 import io.minikafka.security.TestCertificate;
 import java.io.Closeable;
@@ -52,6 +53,8 @@ final class SupervisedCluster implements AutoCloseable {
     // A tenth of it applies, because space is low. A starting standby needs that long.
     "-Dminikafka.cluster.delete-delay-ms=120000",
     "-Dminikafka.cluster.cache-bytes=1MiB",
+    "-Dminikafka.bucket.recovery-point-interval-ms=5000",
+    "-Dminikafka.bucket.delete-delay-ms=5000",
     "-Dminikafka.log.segment-bytes=64KiB",
     "-Dminikafka.group.offsets-segment-bytes=64KiB",
     "-Dminikafka.storage.retention-check-interval-ms=1000",
@@ -83,8 +86,15 @@ final class SupervisedCluster implements AutoCloseable {
     }
   }
 
-  /** Starts all nodes and does not wait for them. */
-  void bootstrap() throws IOException {
+  /**
+   * Starts all nodes and does not wait for them.
+   *
+   * @param bucket null for none
+   */
+  void bootstrap(BucketProxy bucket) throws IOException {
+    if (bucket != null) {
+      cluster.bucket(bucket);
+    }
     for (int i = 0; i < 3; i++) {
       Node node = cluster.addStorage();
       volumes.put(node, cluster.tmpfs(node.toString(), STORAGE_MIB));

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.minikafka.FreePorts;
 import io.minikafka.bookkeeper.peer.Peer;
+import io.minikafka.bucket.BucketProxy;
+import io.minikafka.bucket.S3Server;
 import io.minikafka.security.TestCertificate;
 import java.io.IOException;
 import java.nio.file.FileStore;
@@ -49,6 +51,7 @@ public final class TestCluster implements AutoCloseable {
   private final List<String> storageFlags = new ArrayList<>();
   private final List<String> brokerFlags = new ArrayList<>();
   private final List<Volume> volumes = new ArrayList<>();
+  private List<String> environment = List.of();
   private String launcher = Node.launcher();
 
   /** All brokers share it: only the leader opens it. */
@@ -113,6 +116,13 @@ public final class TestCluster implements AutoCloseable {
         "-Dbookie.minorCompactionInterval=4",
         "-Dbookie.majorCompactionInterval=10",
         "-Dbookie.lostBookieRecoveryDelay=10");
+  }
+
+  /** Gives the brokers a bucket. Call it before adding nodes. */
+  public TestCluster bucket(BucketProxy proxy) {
+    environment = S3Server.env(proxy.environment());
+    brokerFlags.add("--bucket=" + S3Server.url("cluster"));
+    return this;
   }
 
   /** Sets the launcher of the nodes that are added from now on. */
@@ -204,6 +214,7 @@ public final class TestCluster implements AutoCloseable {
 
   private Node node(String name, String command, List<String> flags) {
     List<String> words = new ArrayList<>(machines.apply(name).prefix());
+    words.addAll(environment);
     words.addAll(List.of(Node.launcher(), command));
     words.addAll(flags);
     return new Node(root.resolve(name), words).useLauncher(launcher);
