@@ -10,10 +10,9 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.HashMap;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.profiles.ProfileFile;
 
@@ -23,7 +22,7 @@ import software.amazon.awssdk.profiles.ProfileFile;
  */
 final class AwsSettings {
   private final Map<String, String> environment;
-  private final Map<String, String> profile = new HashMap<>();
+  private final Map<String, String> profile = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
 
   /** Reads the profile's files now. */
   AwsSettings(Map<String, String> environment) {
@@ -57,8 +56,7 @@ final class AwsSettings {
 
   /** {@code AWS_CA_BUNDLE}, for example, or else the profile's {@code ca_bundle}. */
   Optional<String> get(String variable) {
-    return variable(variable)
-        .or(() -> property(variable.substring("AWS_".length()).toLowerCase(Locale.ROOT)));
+    return variable(variable).or(() -> property(variable.substring("AWS_".length())));
   }
 
   Optional<Path> file(String variable) {

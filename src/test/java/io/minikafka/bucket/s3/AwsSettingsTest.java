@@ -1,0 +1,133 @@
+package io.minikafka.bucket.s3;
+
+import static java.nio.charset.StandardCharsets.UTF_16;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.minikafka.bucket.S3Server;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Settings only: none of these tests sends a request. */
+class AwsSettingsTest {
+  @ParameterizedTest
+  @CsvSource({
+    "s3://logs,'',s3://logs",
+    "s3://logs/,'',s3://logs",
+    "' S3://logs/eu/west// ',eu/west/,s3://logs/eu/west"
+  })
+  void normalizesALocation(String url, String prefix, String printed) {
+    assertEquals(new S3Location("logs", prefix), S3Location.parse(url));
+    assertEquals(printed, S3Location.parse(url).toString());
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "logs,s3://NAME/PREFIX",
+    "s3://,s3://NAME/PREFIX",
+    "https://logs.example.com,AWS_ENDPOINT_URL",
+    "s3://host:9000/logs,AWS_ENDPOINT_URL",
+    "s3://id:hunter2@logs,AWS_SECRET_ACCESS_KEY",
+    "s3://logs//eu,//",
+    "s3://logs/eu/../us,/../"
+  })
+  void rejectsALocation(String url, String expected) {
+    assertRejected(expected, () -> S3Location.parse(url));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "logs,AWS_REGION=eu-west-1,https://logs.s3.eu-west-1.amazonaws.com",
+    "logs,AWS_DEFAULT_REGION=cn-north-1,https://logs.s3.cn-north-1.amazonaws.com.cn",
+    "my.logs,AWS_REGION=eu-west-1,https://s3.eu-west-1.amazonaws.com/my.logs",
+    "logs,AWS_REGION=eu-west-1 AWS_S3_ADDRESSING_STYLE=path,https://s3.eu-west-1.amazonaws.com/logs",
+    "logs,AWS_ENDPOINT_URL=http://[::1]:9000/,http://[::1]:9000/logs",
+    "logs,AWS_ENDPOINT_URL=http://a AWS_ENDPOINT_URL_S3=https://b/s3,https://b/s3/logs",
+    "logs,AWS_ENDPOINT_URL=http://a AWS_ENDPOINT_URL_S3=,http://a/logs",
+    "logs,AWS_ENDPOINT_URL=https://a:8443 AWS_S3_ADDRESSING_STYLE=virtual,https://logs.a:8443"
+  })
+  void addressesABucket(String bucket, String variables, String base) {
+    assertEquals(base, S3Endpoint.of(bucket, new AwsSettings(parse(variables))).base().toString());
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "AWS_REGION= AWS_ENDPOINT_URL=,set AWS_REGION",
+    "AWS_REGION=eu/west,AWS_REGION must be",
+    "AWS_ENDPOINT_URL=127.0.0.1:9000,AWS_ENDPOINT_URL must be",
+    "AWS_ENDPOINT_URL_S3=http://id:hunter2@127.0.0.1,AWS_ENDPOINT_URL_S3 must be",
+    "AWS_S3_ADDRESSING_STYLE=virtual,AWS_S3_ADDRESSING_STYLE",
+    "AWS_S3_ADDRESSING_STYLE=host,'auto, path or virtual'",
+    "AWS_SECRET_ACCESS_KEY=,AWS_SECRET_ACCESS_KEY is not",
+    "AWS_SESSION_TOKEN=hunter2…,outside ASCII",
+    "AWS_ACCESS_KEY_ID= AWS_SECRET_ACCESS_KEY=,no keys for the bucket",
+    "AWS_ACCESS_KEY_ID= AWS_SECRET_ACCESS_KEY= AWS_WEB_IDENTITY_TOKEN_FILE=/absent,AWS_ROLE_ARN is not",
+    "AWS_SECRET_ACCESS_KEY_FILE=/absent,only one of",
+    "AWS_SECRET_ACCESS_KEY= AWS_SECRET_ACCESS_KEY_FILE=/absent,_FILE: no such file: /absent",
+    "AWS_CA_BUNDLE=/absent,AWS_CA_BUNDLE",
+    "AWS_PROFILE=prod,AWS_PROFILE is 'prod'"
+  })
+  void namesABadVariable(String changes, String expected) {
+    Map<String, String> environment = S3Server.environment(1);
+    environment.putAll(parse(changes));
+    assertRejected(expected, () -> S3Bucket.open("s3://logs", environment));
+  }
+
+  @Test
+  void readsAProfileFromBothFilesAsWindowsSavesThem(@TempDir Path home) throws IOException {
+    Path aws = Files.createDirectory(home.resolve(".aws"));
+    Files.writeString(
+        aws.resolve("config"),
+        """
+        [default]
+        region = wrong
+        [profile prod]
+        region = eu-west-1 # Ireland
+        endpoint_url = https://s3.example.com
+        s3 =
+          addressing_style = virtual
+        """);
+    Files.writeString(
+        aws.resolve("credentials"),
+        "[prod]\r\nAWS_ACCESS_KEY_ID = id\r\naws_secret_access_key=a/b+c=\r\n",
+        UTF_16);
+    AwsSettings settings = new AwsSettings(Map.of("HOME", home.toString(), "AWS_PROFILE", "prod"));
+    S3Endpoint endpoint = S3Endpoint.of("logs", settings);
+    assertEquals(
+        "https://logs.s3.example.com eu-west-1", endpoint.base() + " " + endpoint.region());
+    Keys keys = Keys.fromProfile(settings);
+    assertEquals("id a/b+c=", keys.id() + " " + keys.secret());
+  }
+
+  @Test
+  void aMalformedFileIsNamedAndNotQuoted(@TempDir Path dir) throws IOException {
+    Path file = Files.writeString(dir.resolve("keys"), "[default]\nhunter2\n");
+    assertRejected(
+        "line 2", () -> new AwsSettings(Map.of("AWS_SHARED_CREDENTIALS_FILE", file.toString())));
+  }
+
+  private static Map<String, String> parse(String assignments) {
+    Map<String, String> variables = new HashMap<>();
+    for (String assignment : assignments.split(" ", -1)) {
+      String[] sides = assignment.split("=", 2);
+      variables.put(sides[0], sides[1]);
+    }
+    return variables;
+  }
+
+  private static void assertRejected(String expected, Executable call) {
+    String message = assertThrows(IllegalArgumentException.class, call).getMessage();
+    assertTrue(message.contains(expected), message);
+    assertFalse(message.contains("hunter2"), message);
+  }
+}

@@ -1,0 +1,163 @@
+package io.minikafka.bucket.s3;
+
+import static io.minikafka.bucket.s3.S3BucketTest.assertFails;
+import static io.minikafka.bucket.s3.ScriptedServer.STORED;
+import static io.minikafka.bucket.s3.ScriptedServer.error;
+import static io.minikafka.bucket.s3.ScriptedServer.respond;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.sun.net.httpserver.HttpHandler;
+import io.minikafka.bucket.Bucket;
+import io.minikafka.bucket.BucketException.Kind;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.ZoneOffset;
+import java.util.Map;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class CredentialsTest {
+  @AutoClose private final ScriptedServer s3 = new ScriptedServer();
+  @AutoClose private final ScriptedServer sts = new ScriptedServer();
+  private final Map<String, String> environment = s3.environment();
+  @AutoClose private Bucket bucket;
+  @TempDir private Path dir;
+  private Instant now = Instant.now();
+
+  CredentialsTest() throws IOException {}
+
+  @BeforeEach
+  void withoutKeys() {
+    environment.remove("AWS_ACCESS_KEY_ID");
+    environment.remove("AWS_SECRET_ACCESS_KEY");
+    s3.script(STORED);
+  }
+
+  @Test
+  void rereadsKeyFilesInTimeAndAfterARefusal() throws IOException {
+    write("AWS_ACCESS_KEY_ID_FILE", "first\n");
+    write("AWS_SECRET_ACCESS_KEY_FILE", "\uFEFFsecret\r\n");
+    write("AWS_SESSION_TOKEN_FILE", "token");
+    open();
+    assertEquals("first", keyOfNextRequest());
+    assertEquals("token", s3.lastHeader("X-Amz-Security-Token"));
+
+    write("AWS_ACCESS_KEY_ID_FILE", "second");
+    now = now.plusSeconds(11);
+    assertEquals("second", keyOfNextRequest());
+
+    write("AWS_ACCESS_KEY_ID_FILE", "third");
+    s3.script(error(403, "InvalidAccessKeyId", ""), STORED);
+    assertEquals("third", keyOfNextRequest());
+  }
+
+  @Test
+  void aBrokenFileIsReportedOnlyWhenTheOldKeysAreRefused() throws IOException {
+    write(
+        "AWS_SHARED_CREDENTIALS_FILE",
+        "[default]\naws_access_key_id=old\naws_secret_access_key=s\n");
+    open();
+    Files.delete(dir.resolve("AWS_SHARED_CREDENTIALS_FILE"));
+    now = now.plusSeconds(11);
+    assertEquals("old", keyOfNextRequest());
+
+    s3.script(error(403, "InvalidAccessKeyId", ""));
+    assertFails(Kind.REFUSED, "AWS_SHARED_CREDENTIALS_FILE: no such file", this::keyOfNextRequest);
+  }
+
+  @Test
+  void webIdentityRenewsItsKeysAtHalfTimeAndOutlastsAnStsOutage() throws IOException {
+    openWithWebIdentity();
+    sts.script(keys("first"));
+    assertEquals("first", keyOfNextRequest());
+    assertEquals("session-first", s3.lastHeader("X-Amz-Security-Token"));
+    assertEquals(
+        "Action=AssumeRoleWithWebIdentity&Version=2011-06-15"
+            + "&RoleArn=arn%3Aaws%3Aiam%3A%3A1%3Arole%2Flogs&RoleSessionName=minikafka"
+            + "&WebIdentityToken=jwt.one",
+        sts.received.getLast().body());
+
+    sts.script(respond(503, ""));
+    now = now.plusSeconds(29 * 60);
+    assertEquals("first", keyOfNextRequest());
+    assertEquals(0, sts.received.size());
+    now = now.plusSeconds(2 * 60);
+    assertEquals("first", keyOfNextRequest());
+    assertEquals("first", keyOfNextRequest());
+    assertEquals(1, sts.received.size());
+
+    write("AWS_WEB_IDENTITY_TOKEN_FILE", "jwt.two");
+    now = now.plusSeconds(11);
+    sts.script(keys("second"));
+    assertEquals("second", keyOfNextRequest());
+    assertTrue(sts.received.getLast().body().endsWith("jwt.two"));
+  }
+
+  @Test
+  void stsErrorsNameTheRoleAndNotTheToken() throws IOException {
+    openWithWebIdentity();
+    sts.script(stsError(403, "AccessDenied"));
+    assertFails(Kind.REFUSED, "role/logs (HTTP 403 AccessDenied: bad ***)", this::keyOfNextRequest);
+    sts.script(respond(200, "<html/>"));
+    assertFails(Kind.REFUSED, "AWS_ENDPOINT_URL_STS", this::keyOfNextRequest);
+    assertEquals(0, s3.received.size());
+
+    sts.script(stsError(400, "IDPCommunicationError"), keys("first"));
+    assertEquals("first", keyOfNextRequest());
+  }
+
+  private void openWithWebIdentity() throws IOException {
+    write("AWS_WEB_IDENTITY_TOKEN_FILE", "jwt.one");
+    environment.put("AWS_ROLE_ARN", "arn:aws:iam::1:role/logs");
+    environment.put("AWS_ENDPOINT_URL_STS", "http://127.0.0.1:" + sts.port());
+    open();
+  }
+
+  private void open() {
+    InstantSource time = () -> now;
+    bucket =
+        new S3Bucket(
+            "s3://logs", environment, time.withZone(ZoneOffset.UTC), Duration.ofSeconds(10));
+  }
+
+  private void write(String variable, String content) throws IOException {
+    environment.put(variable, Files.writeString(dir.resolve(variable), content).toString());
+  }
+
+  private String keyOfNextRequest() throws IOException {
+    bucket.put("key", new byte[0]);
+    return s3.lastHeader("Authorization").replaceFirst(".*Credential=(\\w+)/.*", "$1");
+  }
+
+  private HttpHandler keys(String id) {
+    return respond(
+        200,
+        """
+        <AssumeRoleWithWebIdentityResponse xmlns="https://sts.amazonaws.com/doc/2011-06-15/">
+          <AssumeRoleWithWebIdentityResult>
+            <Credentials>
+              <SessionToken>session-%1$s</SessionToken>
+              <SecretAccessKey>secret</SecretAccessKey>
+              <Expiration>%2$s</Expiration>
+              <AccessKeyId>%1$s</AccessKeyId>
+            </Credentials>
+          </AssumeRoleWithWebIdentityResult>
+        </AssumeRoleWithWebIdentityResponse>
+        """
+            .formatted(id, now.plusSeconds(3600)));
+  }
+
+  private static HttpHandler stsError(int status, String code) {
+    return respond(
+        status,
+        "<ErrorResponse><Error><Code>%s</Code><Message>bad jwt.one</Message></Error></ErrorResponse>"
+            .formatted(code));
+  }
+}

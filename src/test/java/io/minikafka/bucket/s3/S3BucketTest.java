@@ -1,0 +1,256 @@
+package io.minikafka.bucket.s3;
+
+import static io.minikafka.bucket.s3.ScriptedServer.STORED;
+import static io.minikafka.bucket.s3.ScriptedServer.begin;
+import static io.minikafka.bucket.s3.ScriptedServer.error;
+import static io.minikafka.bucket.s3.ScriptedServer.respond;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.sun.net.httpserver.HttpHandler;
+import com.sun.net.httpserver.HttpsConfigurator;
+import com.sun.net.httpserver.HttpsServer;
+import io.minikafka.FreePorts;
+import io.minikafka.bucket.Bucket;
+import io.minikafka.bucket.Bucket.Item;
+import io.minikafka.bucket.Bucket.Page;
+import io.minikafka.bucket.BucketException;
+import io.minikafka.bucket.BucketException.Kind;
+import io.minikafka.bucket.RequestCounters.Operation;
+import io.minikafka.bucket.S3Server;
+import io.minikafka.security.TestCertificate;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The failures and responses that AWS documents and Garage cannot be made to give. */
+@Timeout(120)
+class S3BucketTest {
+  private static final byte[] ABC = "abc".getBytes(UTF_8);
+  private static final Duration IMPATIENT = Duration.ofMillis(100);
+
+  @AutoClose private final ScriptedServer server = new ScriptedServer();
+  @AutoClose private final Bucket bucket = S3Bucket.open("s3://logs/eu", server.environment());
+
+  S3BucketTest() throws IOException {}
+
+  @ParameterizedTest
+  @CsvSource({"500,InternalError", "502,''", "503,SlowDown", "400,RequestTimeout", "400,BadDigest"})
+  void sendsAnUploadAgainAfterATransientError(int status, String code) throws IOException {
+    server.script(error(status, code, ""), STORED);
+    bucket.put("key", ABC);
+    assertEquals(List.of("abc", "abc"), server.received.stream().map(one -> one.body()).toList());
+    assertEquals("kAFQmDzST7DWlj99KOF/cg==", server.lastHeader("Content-MD5"));
+    assertTrue(server.lastHeader("Authorization").contains("content-md5"));
+    assertEquals(2, bucket.requests().requests(Operation.PUT));
+    assertEquals(1, bucket.requests().failures(Operation.PUT));
+  }
+
+  @Test
+  void stopsAfterFourAttempts() {
+    server.script(error(500, "InternalError", ""));
+    assertFails(
+        Kind.UNAVAILABLE, "DELETE s3://logs/eu/key: the server failed", () -> bucket.delete("key"));
+    assertEquals(4, server.received.size());
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "403,InvalidAccessKeyId,'',AWS_ACCESS_KEY_ID",
+    "403,SignatureDoesNotMatch,'',the secret key is wrong",
+    "403,AccessDenied,'',s3:GetObject and s3:ListBucket",
+    "400,ExpiredToken,'',session token",
+    "403,RequestTimeTooSkewed,'',clock is wrong",
+    "400,AuthorizationHeaderMalformed,<Region>us-west-2</Region>,'the region is us-west-2, but AWS_REGION'",
+    "404,NoSuchBucket,'',the bucket logs does not exist",
+    "404,'','',AWS_ENDPOINT_URL",
+    "403,InvalidObjectState,<Message>archived</Message>,InvalidObjectState: archived"
+  })
+  void namesTheCauseOfARefusalAndDoesNotRetry(int status, String code, String more, String cause) {
+    server.script(error(status, code, more));
+    assertFails(Kind.REFUSED, cause, () -> bucket.get("key", 9));
+    assertEquals(1, server.received.size());
+  }
+
+  @Test
+  void doesNotFollowARedirectToAnotherRegion() {
+    String elsewhere = "http://127.0.0.1:" + server.port() + "/elsewhere";
+    server.script(
+        error(
+            301,
+            "PermanentRedirect",
+            "",
+            "x-amz-bucket-region",
+            "us-west-2",
+            "Location",
+            elsewhere));
+    assertFails(Kind.REFUSED, "the region is us-west-2", () -> bucket.get("key", 9));
+    assertEquals(1, server.received.size());
+  }
+
+  @Test
+  void saysHowWrongTheClockIs() {
+    server.script(error(403, "RequestTimeTooSkewed", ""));
+    Clock late = Clock.offset(Clock.systemUTC(), Duration.ofSeconds(-3630));
+    try (Bucket skewed =
+        new S3Bucket("s3://logs", server.environment(), late, Duration.ofSeconds(10))) {
+      assertFails(Kind.REFUSED, "60 minutes behind the server's", () -> skewed.get("key", 9));
+    }
+  }
+
+  @Test
+  void aServersMessageStaysOneLineWithoutSecrets() {
+    server.script(error(400, "Odd", "<Message>a\nb " + S3Server.SECRET + "</Message>"));
+    assertFails(Kind.REFUSED, "Odd: a\\nb ***", () -> bucket.get("key", 9));
+  }
+
+  @Test
+  void aWebPageIsNotAStoredObjectOrAnEmptyListing() {
+    server.script(respond(200, "<html><body>Sign in</body></html>", "ETag", "\"page\""));
+    assertFails(Kind.REFUSED, "did not respond as S3", () -> bucket.put("key", ABC));
+    assertFails(Kind.REFUSED, "did not respond as S3", () -> bucket.list("", true, null));
+    assertFails(Kind.REFUSED, "did not respond as S3", () -> bucket.get("key", 5, 9, (_, _) -> {}));
+    server.script(respond(200, ""));
+    assertFails(Kind.REFUSED, "did not respond as S3", () -> bucket.put("key", ABC));
+  }
+
+  @Test
+  void followsAnEmptyTruncatedPageAndDecodesKeys() throws IOException {
+    server.script(
+        listing(
+            "<IsTruncated>true</IsTruncated><NextContinuationToken>1/+=</NextContinuationToken>"),
+        listing(
+            "<IsTruncated>false</IsTruncated><EncodingType>url</EncodingType>"
+                + "<Contents><Key>eu/a+b%2B</Key><Size>5000000000</Size></Contents>"));
+    assertEquals(new Page(List.of(), List.of(), "1/+="), bucket.list("", false, null));
+    assertEquals(
+        new Page(List.of(new Item("a b+", 5_000_000_000L)), List.of(), null),
+        bucket.list("", false, "1/+="));
+    assertTrue(server.received.getLast().target().endsWith("continuation-token=1%2F%2B%3D"));
+  }
+
+  @Test
+  void anIncompleteListingFails() {
+    for (HttpHandler incomplete :
+        List.of(
+            listing("<IsTruncated>true</IsTruncated>"),
+            respond(200, "<ListBucketResult><IsTruncated>false</IsTruncated><Contents>"))) {
+      server.script(incomplete);
+      assertThrows(BucketException.class, () -> bucket.list("", false, null));
+    }
+  }
+
+  @Test
+  void resumesABrokenDownloadOnlyOfTheSameVersion() throws IOException {
+    HttpHandler broken =
+        exchange -> {
+          begin(exchange, 206, 6, "abc", "ETag", "1", "Content-Range", "bytes 0-5/6");
+          while (bucket.requests().downloadedBytes() % 6 == 0 && !Thread.interrupted()) {
+            LockSupport.parkNanos(1_000_000);
+          }
+          throw new IOException("closes the connection");
+        };
+    server.script(broken, respond(206, "def", "ETag", "1", "Content-Range", "bytes 3-5/6"));
+    assertEquals("abcdef", new String(bucket.get("key", 9), UTF_8));
+    assertEquals("bytes=3-8", server.lastHeader("Range"));
+
+    server.script(broken, respond(206, "DEF", "ETag", "2", "Content-Range", "bytes 3-5/6"));
+    assertFails(Kind.UNAVAILABLE, "replaced", () -> bucket.get("key", 9));
+  }
+
+  @Test
+  void theDeadlineCoversABodyThatTrickles() {
+    server.script(
+        exchange -> {
+          String range = exchange.getRequestHeaders().getFirst("Range").replace('=', ' ');
+          begin(exchange, 206, 50_000, "a", "ETag", "1", "Content-Range", range);
+          while (!Thread.interrupted()) {
+            exchange.getResponseBody().write('a');
+            exchange.getResponseBody().flush();
+            LockSupport.parkNanos(10_000_000);
+          }
+        });
+    try (Bucket hasty =
+        new S3Bucket("s3://logs", server.environment(), Clock.systemUTC(), IMPATIENT)) {
+      assertFails(Kind.UNAVAILABLE, "timed out", () -> hasty.get("key", 60_000));
+    }
+  }
+
+  @Test
+  void anUploadThatNobodyReadsTimesOut() throws IOException {
+    try (ServerSocket deaf = new ServerSocket(0, 8, InetAddress.getLoopbackAddress());
+        Bucket hasty =
+            new S3Bucket(
+                "s3://logs",
+                S3Server.environment(deaf.getLocalPort()),
+                Clock.systemUTC(),
+                IMPATIENT)) {
+      assertFails(Kind.UNAVAILABLE, "timed out", () -> hasty.put("key", new byte[16 << 20]));
+    }
+  }
+
+  @Test
+  void closingEndsACallInFlight() {
+    server.script(exchange -> bucket.close());
+    assertFails(Kind.UNAVAILABLE, "closed", () -> bucket.get("key", 9));
+  }
+
+  @Test
+  void namesAnEndpointThatIsNotListening() {
+    int port = FreePorts.next();
+    try (Bucket absent = S3Bucket.open("s3://logs", S3Server.environment(port))) {
+      assertFails(
+          Kind.UNAVAILABLE,
+          "cannot connect to http://127.0.0.1:" + port,
+          () -> absent.delete("key"));
+    }
+  }
+
+  @Test
+  void trustsAPrivateCaOnlyWithItsBundle(@TempDir Path dir) throws Exception {
+    TestCertificate ca = TestCertificate.ca(dir, "ca", TestCertificate.EC);
+    HttpsServer https = HttpsServer.create();
+    https.setHttpsConfigurator(new HttpsConfigurator(ca.issue("s3", 1).context(ca)));
+    try (ScriptedServer secure = new ScriptedServer(https)) {
+      secure.script(STORED, respond(206, "x".repeat(1 << 20), "ETag", "1"));
+      Map<String, String> environment = secure.environment();
+      environment.put("AWS_ENDPOINT_URL_S3", "https://127.0.0.1:" + secure.port());
+      try (Bucket untrusting = S3Bucket.open("s3://logs", environment)) {
+        assertFails(Kind.REFUSED, "AWS_CA_BUNDLE", () -> untrusting.put("key", ABC));
+      }
+      environment.put("AWS_CA_BUNDLE", ca.cert().toString());
+      try (Bucket trusting = S3Bucket.open("s3://logs", environment)) {
+        trusting.put("key", new byte[1 << 20]);
+        assertEquals(1 << 20, secure.received.getLast().body().length());
+        assertEquals(1 << 20, trusting.get("key", 2 << 20).length);
+      }
+    }
+  }
+
+  static void assertFails(Kind kind, String expected, Executable call) {
+    BucketException e = assertThrows(BucketException.class, call);
+    assertTrue(e.getMessage().contains(expected), e.getMessage());
+    assertFalse(e.getMessage().contains(S3Server.SECRET), e.getMessage());
+    assertEquals(kind, e.kind(), e.getMessage());
+  }
+
+  private static HttpHandler listing(String elements) {
+    return respond(200, "<ListBucketResult xmlns=\"urn:s3\">" + elements + "</ListBucketResult>");
+  }
+}
