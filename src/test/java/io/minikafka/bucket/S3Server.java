@@ -2,7 +2,6 @@ package io.minikafka.bucket;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.minikafka.FreePorts;
 import io.minikafka.bucket.s3.S3Bucket;
@@ -29,13 +28,13 @@ public abstract class S3Server implements AutoCloseable {
   private final int port = FreePorts.next();
   private Process process;
 
-  /** Skips the test if the program is missing. */
-  S3Server(String program, Path directory) throws IOException {
-    assumeTrue(
-        Arrays.stream(System.getenv("PATH").split(File.pathSeparator, -1))
-            .anyMatch(folder -> Files.isExecutable(Path.of(folder, program))),
-        "no " + program + " on the PATH; see .ci/tools.txt");
+  S3Server(Path directory) throws IOException {
     this.directory = Files.createDirectories(directory);
+  }
+
+  static boolean isInstalled(String program) {
+    return Arrays.stream(System.getenv("PATH").split(File.pathSeparator, -1))
+        .anyMatch(folder -> Files.isExecutable(Path.of(folder, program)));
   }
 
   /** Also overrides every AWS setting of the developer, so that none can lead off this machine. */

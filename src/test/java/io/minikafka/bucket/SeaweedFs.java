@@ -1,5 +1,7 @@
 package io.minikafka.bucket;
 
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
 import io.minikafka.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -10,10 +12,11 @@ import java.util.List;
 /** SeaweedFS in one process, without telemetry. It creates the bucket at the first upload. */
 final class SeaweedFs extends S3Server {
   private SeaweedFs(Path directory) throws IOException {
-    super("weed", directory);
+    super(directory);
   }
 
   static SeaweedFs start(Path directory) throws IOException, InterruptedException {
+    assumeTrue(isInstalled("weed"), "no weed on the PATH; see .ci/tools.txt");
     SeaweedFs server = new SeaweedFs(directory);
     Files.writeString(
         directory.resolve("s3.json"),

@@ -51,7 +51,7 @@ public final class MemoryCgroup implements AutoCloseable {
     return List.of("sh", "-c", join, dir.resolve("cgroup.procs").toString());
   }
 
-  long anonymousBytes() throws IOException {
+  public long anonymousBytes() throws IOException {
     String key = v1 ? "rss " : "anon ";
     return Files.readAllLines(dir.resolve("memory.stat")).stream()
         .filter(line -> line.startsWith(key))

@@ -11,9 +11,9 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /** Runs each client on its own thread, and collects what they count and how they fail. */
-final class Workload {
+public final class Workload {
   /** Runs until {@link #pause} returns false. */
-  interface Client {
+  public interface Client {
     void run() throws Exception;
   }
 
@@ -22,7 +22,7 @@ final class Workload {
   private final Map<String, Long> figures = new ConcurrentSkipListMap<>();
   private final Queue<Throwable> failures = new ConcurrentLinkedQueue<>();
 
-  void start(String name, Client client) {
+  public void start(String name, Client client) {
     Runnable task =
         () -> {
           try {
@@ -36,28 +36,28 @@ final class Workload {
   }
 
   /** Returns false once the workload has been stopped or a client has failed. */
-  boolean pause(long ms) throws InterruptedException {
+  public boolean pause(long ms) throws InterruptedException {
     return !stopped.await(ms, TimeUnit.MILLISECONDS);
   }
 
-  void count(String figure, long amount) {
+  public void count(String figure, long amount) {
     figures.merge(figure, amount, Long::sum);
   }
 
-  void max(String figure, long value) {
+  public void max(String figure, long value) {
     figures.merge(figure, value, Math::max);
   }
 
-  void maxMsSince(String figure, long startNanos) {
+  public void maxMsSince(String figure, long startNanos) {
     max(figure, TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos));
   }
 
-  Map<String, Long> figures() {
+  public Map<String, Long> figures() {
     return figures;
   }
 
   /** Stops the clients and returns their failures, the earliest first. */
-  List<Throwable> stop() throws InterruptedException {
+  public List<Throwable> stop() throws InterruptedException {
     stopped.countDown();
     long deadlineNanos = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
     for (Thread thread : threads) {
