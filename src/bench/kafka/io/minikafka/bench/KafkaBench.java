@@ -19,7 +19,8 @@ import picocli.CommandLine.Command;
       CompareQueues.class,
       CompareClusters.class,
       CompareImport.class,
-      RetainedData.class
+      RetainedData.class,
+      BucketCost.class
     })
 final class KafkaBench {
   private KafkaBench() {}
