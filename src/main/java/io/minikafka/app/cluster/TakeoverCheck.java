@@ -7,10 +7,14 @@ import io.minikafka.app.settings.ListenerConfig;
 import io.minikafka.bookkeeper.BrokerRegistry;
 import io.minikafka.cluster.Replica;
 import io.minikafka.cluster.ReplicaStatus;
+import io.minikafka.log.file.LocalMeta;
+import io.minikafka.log.file.LogFiles;
+import io.minikafka.log.file.MetadataEnvelope;
 import io.minikafka.membership.BrokerStatus;
 import io.minikafka.membership.SharedSettings;
 import io.minikafka.partition.StoredFormat;
 import io.minikafka.text.Printable;
+import io.minikafka.topic.CatalogFormat;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.net.BindException;
@@ -18,6 +22,7 @@ import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -28,11 +33,6 @@ import java.util.Set;
  */
 public final class TakeoverCheck {
   private static final System.Logger LOG = System.getLogger(TakeoverCheck.class.getName());
-
-  /** Where the files in {@code meta/} have their version, and where the catalog has its own. */
-  private static final int DIRECTORY_VERSION_AT = 4;
-
-  private static final int CATALOG_VERSION_AT = 24;
 
   private final ClusterCandidate self;
   private final String adminAddress;
@@ -102,16 +102,23 @@ public final class TakeoverCheck {
   /** The leader cannot wait for a broker that was not registered when it raised a format. */
   public static Optional<String> formatError(Replica replica) throws IOException {
     Optional<String> directory =
-        formatError(replica, StoredFormat.DIRECTORY, "meta/format", DIRECTORY_VERSION_AT);
+        formatError(replica, StoredFormat.DIRECTORY, LocalMeta.FORMAT, MetadataEnvelope.VERSION_AT);
     return directory.isPresent()
         ? directory
-        : formatError(replica, StoredFormat.CATALOG, "meta/topics", CATALOG_VERSION_AT);
+        : formatError(
+            replica,
+            StoredFormat.CATALOG,
+            CatalogFormat.NAME,
+            LocalMeta.VALUE_AT + CatalogFormat.VERSION_AT);
   }
 
   private static Optional<String> formatError(
-      Replica replica, StoredFormat format, String file, int position) throws IOException {
+      Replica replica, StoredFormat format, String name, int position) throws IOException {
     int bytes = position + Short.BYTES;
-    ByteBuffer head = replica.peek(file, bytes).order(ByteOrder.LITTLE_ENDIAN);
+    ByteBuffer head =
+        replica
+            .peek(LogFiles.meta(Path.of("")).resolve(name).toString(), bytes)
+            .order(ByteOrder.LITTLE_ENDIAN);
     int version = head.remaining() < bytes ? 0 : Short.toUnsignedInt(head.getShort(position));
     return version <= format.latest()
         ? Optional.empty()

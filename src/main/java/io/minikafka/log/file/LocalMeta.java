@@ -34,9 +34,13 @@ import java.util.function.BiConsumer;
  * <p>Any thread; one replacement at a time.
  */
 public final class LocalMeta implements MetaStore {
+  public static final String FORMAT = "format";
+
+  /** The position of the value in its file. */
+  public static final int VALUE_AT = MetadataEnvelope.HEADER_BYTES + Long.BYTES + Integer.BYTES;
+
   private static final MetadataEnvelope ENVELOPE =
       new MetadataEnvelope("MKM1", FormatVersion.LATEST);
-  private static final String FORMAT = "format";
   private static final String NAME_PATTERN = "[a-z0-9][a-z0-9-]{0,99}";
   private static final Codec<Versioned> BODY =
       Messages.of(

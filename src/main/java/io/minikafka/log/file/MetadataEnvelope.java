@@ -17,7 +17,8 @@ import java.nio.file.Path;
  * @param version the version that is written; versions from 1 up to it are read
  */
 public record MetadataEnvelope(String magic, int version) {
-  private static final int HEADER_BYTES = 8;
+  public static final int VERSION_AT = 4;
+  static final int HEADER_BYTES = 8;
 
   public record Contents(int version, int flags, ByteBuffer body) {}
 
@@ -53,7 +54,7 @@ public record MetadataEnvelope(String magic, int version) {
     if (!TrailingCrc.holds(in)) {
       throw new MalformedException("checksum mismatch");
     }
-    int found = Short.toUnsignedInt(in.getShort(4));
+    int found = Short.toUnsignedInt(in.getShort(VERSION_AT));
     if (found < 1 || found > version) {
       throw new NewerVersionException(
           "%s has version %d, this broker knows version %d".formatted(file, found, version));
