@@ -11,6 +11,9 @@ import io.minikafka.FreePorts;
 import io.minikafka.app.cluster.TakeoverCheck;
 import io.minikafka.app.kafkaenv.KafkaEnv;
 import io.minikafka.app.process.NodeThreads;
+import io.minikafka.broker.BucketStatus;
+import io.minikafka.bucket.Bucket;
+import io.minikafka.bucket.MemoryBucket;
 import io.minikafka.cluster.LedgerReplica;
 import io.minikafka.cluster.Replica;
 import io.minikafka.cluster.ReplicaSettings;
@@ -19,6 +22,7 @@ import io.minikafka.disk.Disk;
 import io.minikafka.disk.DiskFile;
 import io.minikafka.disk.LocalDisk;
 import io.minikafka.partition.FormatGate;
+import io.minikafka.partition.FormatVersion;
 import io.minikafka.partition.StoredFormat;
 import io.vertx.core.Vertx;
 import java.io.IOException;
@@ -40,6 +44,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 import java.util.stream.IntStream;
@@ -74,6 +80,8 @@ class EngineFailoverTest {
   private final List<Node> nodes = new ArrayList<>();
   private final int port = FreePorts.next();
   private final int innerPort = FreePorts.next();
+
+  private Optional<Supplier<Bucket>> bucket = Optional.empty();
 
   @TempDir Path temporary;
 
@@ -113,7 +121,9 @@ class EngineFailoverTest {
                   "storage.workers",
                   "1",
                   "listeners",
-                  "INNER://:" + innerPort),
+                  "INNER://:" + innerPort,
+                  "bucket.recovery-point-interval-ms",
+                  "200"),
               new Assembly.Around(
                   "test",
                   vertx,
@@ -122,10 +132,14 @@ class EngineFailoverTest {
                   List.of(),
                   Optional.empty(),
                   KafkaEnv.NONE,
-                  Optional.empty()),
+                  bucket.map(Supplier::get)),
               fatal::add);
       assertTrue(engine.start(() -> Optional.of(disk), () -> true, formats));
       return this;
+    }
+
+    BucketStatus bucketStatus() {
+      return engine.controls().orElseThrow().bucket().orElseThrow().status();
     }
 
     /** Fences the old leader before it stops, so that it cannot shut down cleanly. */
@@ -195,6 +209,57 @@ class EngineFailoverTest {
       EngineBench.await(() -> second.replica.status().cachedBytes() <= CACHE_BYTES);
       assertEquals(List.of(), second.fatal);
     }
+  }
+
+  @Test
+  void aSuccessorTakesOverWithoutTheBucketAndThenOwnsIt() throws Exception {
+    var objects = new MemoryBucket();
+    bucket = Optional.of(objects::newClient);
+    Node first = leadWithTopic(Map.of("segment.bytes", "30000"));
+    List<String> values = IntStream.range(0, 30).mapToObj("%-10000d"::formatted).toList();
+    try (var producer = producer("linger.ms", "0")) {
+      send(producer, values).get();
+    }
+    EngineBench.await(() -> first.bucketStatus().offload().remoteBytes() > 0);
+    MemoryBucket client = objects.newClient().always(MemoryBucket.Fault.UNAVAILABLE);
+    bucket = Optional.of(() -> client);
+
+    Node second = new Node().depose(first);
+
+    EngineBench.await(() -> second.bucketStatus().recoveryPoint().failures() > 0);
+    assertTrue(second.bucketStatus().offload().remoteBytes() > 0);
+    client.always(MemoryBucket.Fault.NONE);
+    EngineBench.await(() -> second.bucketStatus().problems().isEmpty());
+    assertEquals(values, consume());
+    assertEquals(List.of(), second.fatal);
+  }
+
+  @Test
+  void nothingIsOffloadedUntilEveryBrokerCanReadTheNewFormat() throws Exception {
+    bucket = Optional.of(new MemoryBucket()::newClient);
+    var upgraded = new AtomicBoolean();
+    Node leader = new Node();
+    leader.formats =
+        (format, version) -> {
+          if (format == StoredFormat.DIRECTORY
+              && version >= FormatVersion.BUCKET
+              && !upgraded.get()) {
+            throw new IOException("upgrade the broker b:8080");
+          }
+        };
+    leader.serve(leader.replica.takeOver());
+    try (Admin admin = Admin.create(config());
+        var producer = producer("linger.ms", "0")) {
+      var topic = new NewTopic("t", 1, (short) 1).configs(Map.of("segment.bytes", "30000"));
+      admin.createTopics(List.of(topic)).all().get();
+      send(producer, Collections.nCopies(10, "x".repeat(10_000))).get();
+    }
+
+    EngineBench.await(() -> leader.bucketStatus().problems().toString().contains("b:8080"));
+    assertEquals(0, leader.bucketStatus().offload().remoteBytes());
+
+    upgraded.set(true);
+    EngineBench.await(() -> leader.bucketStatus().offload().remoteBytes() > 0);
   }
 
   @Test
