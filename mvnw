@@ -71,6 +71,11 @@ say "JDK $jdk"
 MAVEN_OPTS="--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow ${MAVEN_OPTS:-}"
 # A build without checks is too short for the optimizing compiler to pay off.
 case " $* " in *' -DskipTests '*) MAVEN_OPTS="-XX:TieredStopAtLevel=1 $MAVEN_OPTS" ;; esac
+# A build needs throughput, not short pauses. Java refuses to start with two collectors.
+case "$MAVEN_OPTS ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-}" in
+  *-XX:+Use*GC*) ;;
+  *) MAVEN_OPTS="-XX:+UseParallelGC $MAVEN_OPTS" ;;
+esac
 export MAVEN_OPTS
 
 # ---- Maven
