@@ -22,8 +22,11 @@
     <argLine/>
     <jvm.flags>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</jvm.flags>
 
-    <it.forks>2</it.forks>
-    <!-- true: @Scaled tests run their long form. -->
+    <!-- More than two processors need: tests also wait, for timeouts and for the disk. -->
+    <it.forks>3</it.forks>
+    <!-- Short tests end before C2 has paid for the processor that it takes. -->
+    <test.jit>-XX:TieredStopAtLevel=1</test.jit>
+    <!-- true: @Slow tests run, and @Scaled tests run their long form. -->
     <long>false</long>
 
     <!-- Those that boot Quarkus, and those whose threads race. -->
@@ -734,6 +737,7 @@
         <configuration>
           <appendAssemblyId>false</appendAssemblyId>
           <attach>false</attach>
+          <recompressZippedFiles>false</recompressZippedFiles>
           <tarLongFileMode>posix</tarLongFileMode>
           <overrideUid>0</overrideUid>
           <overrideGid>0</overrideGid>
@@ -781,6 +785,8 @@
           <systemPropertyVariables>
             <java.util.logging.manager>org.jboss.logmanager.LogManager</java.util.logging.manager>
             <io.netty.leakDetection.level>paranoid</io.netty.leakDetection.level>
+            <!-- Finds the same leaks, without a stack trace of every read and write. -->
+            <io.netty.leakDetection.acquireAndReleaseOnly>true</io.netty.leakDetection.acquireAndReleaseOnly>
             <test.fork>${surefire.forkNumber}</test.fork>
             <long>${long}</long>
           </systemPropertyVariables>
@@ -790,7 +796,7 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <version>${surefire-plugin.version}</version>
         <configuration>
-          <argLine>@{argLine} ${jvm.flags} -Xmx1g -XX:+UseSerialGC</argLine>
+          <argLine>@{argLine} ${jvm.flags} -Xmx1g -XX:+UseSerialGC ${test.jit}</argLine>
           <trimStackTrace>false</trimStackTrace>
           <systemPropertyVariables>
             <java.util.logging.manager>org.jboss.logmanager.LogManager</java.util.logging.manager>
@@ -803,7 +809,7 @@
           <environmentVariables>
             <JAVA_OPTS>-XX:TieredStopAtLevel=1</JAVA_OPTS>
           </environmentVariables>
-          <!-- The long ones do not come last, so that both forks end together. -->
+          <!-- The long ones do not come last, so that all forks end together. -->
           <forkCount>${it.forks}</forkCount>
           <runOrder>alphabetical</runOrder>
         </configuration>
@@ -910,7 +916,7 @@
         </plugins>
       </build>
     </profile>
-    <!-- All unit tests, two classes at a time. Those that need Quarkus stay together in one process: it
+    <!-- All unit tests, three classes at a time. Those that need Quarkus stay together in one process: it
          is booted once for all that have the same profile. So do those whose threads race, for the sake of
          C2, whose code leaves them more ways to meet. With -Dtest=… one process runs them all. -->
     <profile>
@@ -931,9 +937,10 @@
               <execution>
                 <id>default-test</id>
                 <configuration>
-                  <forkCount>2</forkCount>
-                  <!-- Both processors are busy with the tests: what C2 makes faster does not pay for C2. -->
-                  <argLine>@{argLine} ${jvm.flags} -Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=1</argLine>
+                  <forkCount>3</forkCount>
+                  <!-- The simulations come first, so that all forks end together. -->
+                  <runOrder>reversealphabetical</runOrder>
+                  <argLine>@{argLine} ${jvm.flags} -Xmx1g -XX:+UseSerialGC ${test.jit}</argLine>
                   <excludes>
                     <exclude>${tests.apart}</exclude>
                   </excludes>
@@ -985,6 +992,9 @@
     <!-- Also runs the long tests against Apache Kafka and its clients. -->
     <profile>
       <id>interop</id>
+      <properties>
+        <it.forks>2</it.forks>
+      </properties>
       <build>
         <plugins>
           <plugin>
@@ -1003,6 +1013,10 @@
     <!-- Also runs the long tests that kill the broker under load. -->
     <profile>
       <id>chaos</id>
+      <properties>
+        <it.forks>1</it.forks>
+        <test.jit/>
+      </properties>
       <build>
         <plugins>
           <plugin>
@@ -1016,11 +1030,12 @@
         </plugins>
       </build>
     </profile>
-    <!-- More seeds, crash points and kills in the @Scaled tests. -->
+    <!-- Also runs the @Slow tests, and more seeds, crash points and kills in the @Scaled ones. -->
     <profile>
       <id>long</id>
       <properties>
         <long>true</long>
+        <test.jit/>
       </properties>
     </profile>
     <!-- target/plain: the same program packaged as Quarkus does by default, without AOT caches. What bench

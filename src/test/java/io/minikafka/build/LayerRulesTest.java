@@ -20,9 +20,11 @@ class LayerRulesTest {
       "io\\.minikafka\\.([^.]+|(console|admin|text|codec|record|cli|app\\.settings)\\..*"
           + "|frontend\\.grpc\\.(LocalChannels|Identity))";
 
+  /** Without the code generated from proto/, which is larger than all the rest. */
   private static final JavaClasses PRODUCT =
       new ClassFileImporter()
           .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
+          .withImportOption(location -> !location.contains("/io/minikafka/admin/v1/"))
           .importPackages("io.minikafka");
 
   @Test
@@ -49,7 +51,6 @@ class LayerRulesTest {
             .map(JavaClass::getPackage)
             .filter(found -> !found.isAnnotatedWith(NullMarked.class))
             .map(JavaPackage::getName)
-            .filter(name -> !name.equals("io.minikafka.admin.v1"))
             .collect(Collectors.toSet()));
   }
 

@@ -16,6 +16,8 @@ import io.minikafka.cluster.ledger.LedgerReader;
 import io.minikafka.cluster.ledger.MemoryStorage;
 import io.minikafka.disk.Disk;
 import io.minikafka.sim.PowerOff;
+import io.minikafka.suite.Scale;
+import io.minikafka.suite.Scaled;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -37,6 +39,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * ledgers are deleted without delay, and every check reads every file from an empty cache, so
  * deleting a ledger that is still needed fails it.
  */
+@Scaled
 class FailoverSimulationTest {
   private static final int SMALL_WRITES = 300;
 
@@ -62,7 +65,7 @@ class FailoverSimulationTest {
   }
 
   static LongStream seeds() {
-    return LongStream.rangeClosed(1, Long.getLong("seeds", 2));
+    return LongStream.rangeClosed(1, Long.getLong("seeds", Scale.of(1, 10)));
   }
 
   @ParameterizedTest

@@ -20,6 +20,7 @@ import io.minikafka.admin.v1.TopicServiceCreateRequest;
 import io.minikafka.admin.v1.TopicServiceGrpc;
 import io.minikafka.console.ui.Url;
 import io.minikafka.it.BrokerProcess;
+import io.minikafka.suite.Slow;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -184,6 +185,7 @@ class ConsoleIT {
   }
 
   @Test
+  @Slow
   void aRunningGroupShowsItsMembersAndIsResetOnlyByForce() {
     create("live", 1);
     append("live", 0, 3);
@@ -282,6 +284,7 @@ class ConsoleIT {
   }
 
   @Test
+  @Slow
   void aBackupIsDownloaded() throws Exception {
     browser.open("/ui/backup").press("Download backup");
     var downloads = dir.resolve("downloads").toFile();

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.it.BrokerProcess;
+import io.minikafka.suite.Slow;
 import java.io.IOException;
 import java.net.CookieManager;
 import java.net.http.HttpClient;
@@ -247,6 +248,7 @@ class ConsoleLoginIT {
   }
 
   @Test
+  @Slow
   void usersAclsAndQuotasAreManaged() {
     String name = "<img src=x> o'neil";
     logIn("admin", "/ui/users");

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.broker.schema.FakeRegistry;
 import io.minikafka.it.BrokerProcess;
+import io.minikafka.suite.Slow;
 import java.io.IOException;
 import java.net.http.HttpClient;
 import java.nio.file.Files;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The records view, in a browser, on a broker with the heap of a 256 MiB container. */
 @Timeout(180)
+@Slow
 class RecordsIT {
   private static final String HTML = "<img src=x> \"a\" &amp; {c}";
   private static final String ROWS = "#record-rows a";

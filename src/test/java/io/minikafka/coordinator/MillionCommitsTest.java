@@ -10,6 +10,8 @@ import io.minikafka.group.nativeprotocol.NativeRequest;
 import io.minikafka.group.nativeprotocol.NativeResult;
 import io.minikafka.partition.admin.LogStats;
 import io.minikafka.sim.SimClock;
+import io.minikafka.suite.Scale;
+import io.minikafka.suite.Scaled;
 import io.minikafka.topic.SettingChange;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -19,18 +21,22 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A million commits through the mailbox, and what is left of them; prints what it took. */
+@Scaled
 class MillionCommitsTest {
-  private static final int COMMITS = 1_000_000;
+  /** The short form divides the commits, the segment size and the limit alike. */
+  private static final int DIVISOR = Scale.of(10, 1);
+
+  private static final int COMMITS = 1_000_000 / DIVISOR;
 
   /** Posted before the coordinator has its turn, as many clients would. */
-  private static final int AT_ONCE = 20_000;
+  private static final int AT_ONCE = 20_000 / DIVISOR;
 
   private static final int GROUPS = 10;
   private static final int PARTITIONS = 2;
-  private static final long LIMIT_BYTES = 16 << 20;
+  private static final long LIMIT_BYTES = (16L << 20) / DIVISOR;
 
   private static final SettingChange SEGMENTS =
-      SettingChange.set("segment.bytes", String.valueOf(4 << 20));
+      SettingChange.set("segment.bytes", String.valueOf((4 << 20) / DIVISOR));
 
   @TempDir Path dir;
   private final SimClock clock = new SimClock();

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.minikafka.FreePorts;
 import io.minikafka.it.BrokerProcess;
+import io.minikafka.suite.Interop;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URLEncoder;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A real Prometheus, without credentials, scrapes a broker configured as in production. */
 @Timeout(240)
+@Interop
 class MonitoringIT {
   private static final Path DASHBOARD = Path.of("deploy/k8s/monitoring/minikafka-dashboard.json");
   private static final ObjectMapper JSON = new ObjectMapper();

@@ -230,8 +230,10 @@ class GroupCapacityTest {
   private void fillWithOffsets() {
     commit("large", PARTITIONS);
     int length = 1;
-    while (commit("large", PARTITIONS, "x".repeat(length)) == CoordinatorError.NONE) {
-      length += 5;
+    for (int step : new int[] {250, 25, 5}) {
+      while (commit("large", PARTITIONS, "x".repeat(length + step)) == CoordinatorError.NONE) {
+        length += step;
+      }
     }
   }
 

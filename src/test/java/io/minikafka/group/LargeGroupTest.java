@@ -9,6 +9,7 @@ import io.minikafka.group.TopicsView.TopicView;
 import io.minikafka.group.nativeprotocol.AssignedPartition;
 import io.minikafka.group.nativeprotocol.NativeRequest;
 import io.minikafka.group.nativeprotocol.NativeResult;
+import io.minikafka.suite.Slow;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -19,6 +20,7 @@ import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
 /** A thousand members on ten thousand partitions: what is quadratic anywhere does not end here. */
+@Slow
 class LargeGroupTest {
   private static final int MEMBERS = 1000;
   private static final int PARTITIONS = 10_000;

@@ -14,6 +14,7 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.minikafka.admin.v1.TopicServiceCreateRequest;
 import io.minikafka.admin.v1.TopicServiceDescribeRequest;
 import io.minikafka.admin.v1.TopicServiceGrpc;
+import io.minikafka.suite.Slow;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The admin API of a broker with a 64 MiB heap. */
 @Timeout(180)
+@Slow
 class AdminMemoryIT {
   private static final List<String> SMALL_HEAP = List.of("env", "JAVA_OPTS=-Xmx64m");
   private static final TopicServiceDescribeRequest DESCRIBE =

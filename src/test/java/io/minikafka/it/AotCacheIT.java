@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.minikafka.it.Launcher.Result;
+import io.minikafka.suite.Slow;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -64,6 +65,7 @@ class AotCacheIT {
 
   /** Elsewhere Java would have to rewrite all of it first, and elsewhere again each time. */
   @Test
+  @Slow
   void whatWasTrainedStandsWhereItWasMadeFor() throws Exception {
     Result first = version("-Xlog:gc+metaspace::none");
     assertTrue(first.out().contains("archive(s) mapped at"), first::out);
@@ -72,6 +74,7 @@ class AotCacheIT {
 
   /** Java takes no such option beside a cache, and would not begin. */
   @Test
+  @Slow
   void whoChoosesAnArchiveByOptionsGetsNoOther() throws Exception {
     for (String option : List.of("-Xshare:off", "-Xshare:auto -XX:SharedArchiveFile=" + dir)) {
       Result chosen = version(option);
@@ -87,6 +90,7 @@ class AotCacheIT {
   }
 
   @Test
+  @Slow
   void whatWasTrainedForAnotherCollectorIsNotUsedAndNotSpokenOf() throws Exception {
     Result plain = version("");
     Result other = version("-XX:+UseZGC");
@@ -99,6 +103,7 @@ class AotCacheIT {
    * {@link LauncherCacheTest}.
    */
   @Test
+  @Slow
   void aBrokerStartsBesideACacheWithZerosInIt() throws Exception {
     Path whole = Launcher.path().getParent();
     List<String> copy =
@@ -119,6 +124,7 @@ class AotCacheIT {
   }
 
   @Test
+  @Slow
   void whatWasTrainedForOtherFilesIsNotUsedAndNotSpokenOf() throws Exception {
     Path jar = Files.copy(APP.resolve("quarkus-run.jar"), dir.resolve("quarkus-run.jar"));
     Path app = Files.createDirectory(dir.resolve("quarkus-app"));

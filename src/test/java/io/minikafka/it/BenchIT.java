@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.minikafka.bench.model.Column;
 import io.minikafka.bench.model.Row;
 import io.minikafka.bench.output.RowFile;
+import io.minikafka.suite.Chaos;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * {@code bench} as people run it. What it measures in a moment means nothing; that it does, does.
  */
+@Chaos
 class BenchIT {
   /** Columns that only some experiments have. */
   private static final List<Column> OF_EVERY_ROW =

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.minikafka.suite.Slow;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -53,6 +54,7 @@ class BrokerCommandLineIT {
   }
 
   @Test
+  @Slow
   void infoAfterAKillSaysWhatRecoveryDid() throws Exception {
     rig.ok("topic", "create", "t", "--partitions", "2");
     Path lines = Files.writeString(dir.resolve("lines"), "one\ntwo\n");

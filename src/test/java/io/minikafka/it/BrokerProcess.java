@@ -34,6 +34,7 @@ public final class BrokerProcess implements AutoCloseable {
   private final int port;
   private final int httpPort;
   private final HttpClient http = HttpClient.newHttpClient();
+  private boolean suspended;
 
   private BrokerProcess(
       Process process, Path log, int logStart, List<String> prefix, int port, int httpPort) {
@@ -131,7 +132,12 @@ public final class BrokerProcess implements AutoCloseable {
 
   /** SIGSTOP: it goes on neither by itself nor when it is asked to end. */
   public void suspend() throws IOException, InterruptedException {
+    suspended = true;
     new ProcessBuilder("kill", "-STOP", "" + process.pid()).start().waitFor();
+  }
+
+  boolean isRunning() {
+    return process.isAlive() && !suspended;
   }
 
   /** SIGKILL; returns when it is gone. */
@@ -174,8 +180,8 @@ public final class BrokerProcess implements AutoCloseable {
         throw new IOException("ended with " + process.exitValue() + ":\n" + output());
       }
       try {
-        // The broker is ready a moment before it prints the ready line, which tests read.
-        if (status("/q/health/ready") == 200 && output().indexOf(" serves: ", logStart) >= 0) {
+        // The ready line comes last. Reading it is cheaper than a request, also for the broker.
+        if (output().indexOf(" serves: ", logStart) >= 0 && status("/q/health/ready") == 200) {
           return;
         }
       } catch (IOException notYet) {

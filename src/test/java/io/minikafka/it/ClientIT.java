@@ -14,6 +14,7 @@ import io.minikafka.client.Producer;
 import io.minikafka.client.ProducerRecord;
 import io.minikafka.client.ProducerSettings;
 import io.minikafka.client.ServerAddress;
+import io.minikafka.suite.Slow;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -122,6 +123,7 @@ class ClientIT {
   }
 
   @Test
+  @Slow
   void aKeyStaysInItsPartitionForEveryProducer() {
     createTopic("t", 5);
     Map<String, Set<Integer>> partitions = new HashMap<>();

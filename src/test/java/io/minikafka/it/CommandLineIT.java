@@ -9,6 +9,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.FreePorts;
+import io.minikafka.suite.Scale;
+import io.minikafka.suite.Scaled;
+import io.minikafka.suite.Slow;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -18,24 +21,21 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The command line as people and scripts use it, against a real broker. */
 class CommandLineIT {
+  @RegisterExtension static final SharedRig SHARED = new SharedRig();
+
   @TempDir Path dir;
   private CommandLineRig rig;
 
   @BeforeEach
   void start() throws IOException, InterruptedException {
-    rig = new CommandLineRig(dir);
-  }
-
-  @AfterEach
-  void stop() {
-    rig.close();
+    rig = SHARED.get();
   }
 
   @Test
@@ -109,13 +109,14 @@ class CommandLineIT {
   }
 
   @Test
+  @Scaled
   void outputThatCannotBeWrittenIsAFailure() throws Exception {
     rig.ok("topic", "create", "t");
     Path line = Files.writeString(dir.resolve("line"), "a\n");
     rig.ok("produce", "t", "--file", line.toString());
     String why = "standard output cannot be written: No space left on device";
 
-    for (String words :
+    List<String> commands =
         List.of(
             "topic list",
             "topic list --output json",
@@ -126,7 +127,9 @@ class CommandLineIT {
             "log verify --output json t",
             "broker info --output json",
             "completion bash",
-            "topic --help")) {
+            "topic --help");
+    for (String words :
+        Scale.of(List.of("topic list", "offsets t --output json", "topic --help"), commands)) {
       Launcher.Result full = rig.shell("MINIKAFKA %s >/dev/full".formatted(words));
 
       assertEquals(1, full.exitCode(), words);
@@ -180,6 +183,7 @@ class CommandLineIT {
   }
 
   @Test
+  @Slow
   void producerThatIsInterruptedSumsUpWhatWasAcknowledged() throws Exception {
     rig.ok("topic", "create", "t");
     for (String signal : List.of("INT", "TERM")) {
@@ -253,6 +257,7 @@ class CommandLineIT {
   }
 
   @Test
+  @Slow
   void addressThatIsNoneIsToldWithTheVariableItCameFrom() throws Exception {
     String program = Launcher.path().toString();
     for (String[] each :
@@ -350,6 +355,7 @@ class CommandLineIT {
   }
 
   @Test
+  @Slow
   void connectionThatBreaksUnderATailIsSaidToBeLost() throws Exception {
     rig.ok("topic", "create", "t");
     rig.produce("t", 0, 3);

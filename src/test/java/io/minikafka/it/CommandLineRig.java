@@ -38,6 +38,11 @@ final class CommandLineRig implements AutoCloseable {
     return broker;
   }
 
+  /** Whether the broker runs and every {@link #background} command has ended. */
+  boolean isIdle() {
+    return broker.isRunning() && processes.stream().noneMatch(Process::isAlive);
+  }
+
   /** Starts the broker, which has ended, once more. */
   void startAgain() throws IOException, InterruptedException {
     broker = broker.restart(dir.resolve("data"));

@@ -2,6 +2,7 @@ package io.minikafka.it;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.minikafka.suite.Slow;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -12,6 +13,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Compaction in a broker with a 64 MiB heap, and with the heap of a 512 MiB memory limit. */
 @Timeout(180)
+@Slow
 class CompactionMemoryIT {
   @ParameterizedTest
   @CsvSource({"2500000, -Xmx64m", "5000000, -XX:MaxRAM=512m"})

@@ -17,7 +17,8 @@ import io.minikafka.client.ProducerRecord;
 import io.minikafka.client.ProducerSettings;
 import io.minikafka.client.SendCallback;
 import io.minikafka.client.ServerAddress;
-import java.io.BufferedReader;
+import io.minikafka.suite.Scale;
+import io.minikafka.suite.Scaled;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -31,12 +32,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A real file through the real command line, and a broker that is killed meanwhile. */
+@Scaled
 class FileSurvivesKillIT {
+  private static final long FILE_BYTES = Scale.of(4_000_000, 100_000_000);
+  private static final long LINES_BEFORE_KILL = Scale.of(20_000, 200_000);
+
   @TempDir Path dir;
 
   @Test
   void everyAcknowledgedLineOfALargeFileOutlivesAKilledBroker() throws Exception {
-    Path text = RealText.write(dir.resolve("text"));
+    Path text = RealText.write(dir.resolve("text"), FILE_BYTES);
     Path data = dir.resolve("data");
     long lines;
     long acknowledged;
@@ -67,7 +72,7 @@ class FileSurvivesKillIT {
 
   private static void produce(BrokerProcess broker, String topic, Path text) throws Exception {
     Launcher.Result result =
-        Launcher.run(
+        WarmCommands.run(
             "produce", topic, "--file", text.toString(), "--broker", "127.0.0.1:" + broker.port());
     assertEquals(0, result.exitCode(), result::err);
     assertTrue(result.err().contains("acknowledged as flushed"), result::err);
@@ -92,7 +97,9 @@ class FileSurvivesKillIT {
     return out;
   }
 
-  /** Sends the file once more, kills the broker half way, and returns how much was acknowledged. */
+  /**
+   * Sends the file repeatedly, kills the broker meanwhile, and returns how much was acknowledged.
+   */
   private static long produceUntilKilled(BrokerProcess broker, Path text) throws Exception {
     AtomicLong acknowledged = new AtomicLong();
     AtomicLong failed = new AtomicLong();
@@ -111,33 +118,34 @@ class FileSurvivesKillIT {
         };
     ClientSettings impatient = ClientSettings.builder(address(broker)).outageMs(0).build();
     boolean killed = false;
-    try (BufferedReader in = Files.newBufferedReader(text, StandardCharsets.ISO_8859_1);
-        Producer producer = Producer.open(ProducerSettings.builder(impatient).build())) {
-      for (String line = in.readLine(); line != null && failed.get() == 0; line = in.readLine()) {
-        byte[] value = line.getBytes(StandardCharsets.ISO_8859_1);
+    List<String> lines = Files.readAllLines(text, StandardCharsets.ISO_8859_1);
+    try (Producer producer = Producer.open(ProducerSettings.builder(impatient).build())) {
+      for (int i = 0; failed.get() == 0; i++) {
+        byte[] value = lines.get(i % lines.size()).getBytes(StandardCharsets.ISO_8859_1);
         producer.send(ProducerRecord.of("one", value), count);
-        if (!killed && acknowledged.get() > 200_000) {
+        if (!killed && acknowledged.get() > LINES_BEFORE_KILL) {
           killed = true;
           broker.kill();
         }
       }
     }
-    assertTrue(killed && failed.get() > 0, "the kill came too late to hit anything in flight");
+    assertTrue(killed, "a send failed before the kill");
     return acknowledged.get();
   }
 
   private static void assertSecondRunIsAPrefix(
       BrokerProcess broker, Path text, long from, long count) throws IOException {
     TopicPartition one = new TopicPartition("one", 0);
-    try (BufferedReader in = Files.newBufferedReader(text, StandardCharsets.ISO_8859_1);
-        Consumer consumer = Consumer.open(ConsumerSettings.builder(client(broker)).build())) {
+    List<String> lines = Files.readAllLines(text, StandardCharsets.ISO_8859_1);
+    try (Consumer consumer = Consumer.open(ConsumerSettings.builder(client(broker)).build())) {
       consumer.assign(List.of(one));
       consumer.seek(one, from);
       for (long next = from; next < from + count; ) {
         for (ConsumerRecord record : consumer.poll(Duration.ofSeconds(10))) {
           assertEquals(next, record.offset());
           byte[] value = record.value().orElseThrow().toArray();
-          assertEquals(in.readLine(), new String(value, StandardCharsets.ISO_8859_1));
+          String line = lines.get((int) ((next - from) % lines.size()));
+          assertEquals(line, new String(value, StandardCharsets.ISO_8859_1));
           next++;
         }
       }

@@ -12,6 +12,8 @@ import io.minikafka.client.ProducerSettings;
 import io.minikafka.client.ServerAddress;
 import io.minikafka.client.ServerException;
 import io.minikafka.protocol.ErrorCode;
+import io.minikafka.suite.Scale;
+import io.minikafka.suite.Scaled;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -27,12 +29,13 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A real disk without any room, and producers that do not let go. */
 @Timeout(180)
+@Scaled
 class FullDiskIT {
   /** So often a checkpoint wants the reserve meanwhile. */
   private static final String CHECKPOINTS = "-Dminikafka.storage.checkpoint-interval-ms=20";
 
   private static final int PRODUCERS = 4;
-  private static final int REFUSALS = 400;
+  private static final int REFUSALS = Scale.of(100, 400);
 
   @TempDir Path dir;
 
@@ -58,7 +61,7 @@ class FullDiskIT {
               List.of("topic", "delete", "victim", "--yes"))) {
         List<String> args = new ArrayList<>(command);
         args.addAll(List.of("--admin", "127.0.0.1:" + broker.httpPort()));
-        Launcher.Result done = Launcher.run(args.toArray(String[]::new));
+        Launcher.Result done = WarmCommands.run(args.toArray(String[]::new));
         assertEquals(0, done.exitCode(), done::err);
       }
       try (Producer producer = Producer.open(ProducerSettings.builder(client(broker)).build())) {
@@ -97,7 +100,7 @@ class FullDiskIT {
 
   private static void joinAndCommit(BrokerProcess broker) throws Exception {
     Launcher.Result done =
-        Launcher.run(
+        WarmCommands.run(
             "consume", "t", "--group", "g", "--max", "1", "--broker", "127.0.0.1:" + broker.port());
     assertEquals(0, done.exitCode(), done::err);
   }

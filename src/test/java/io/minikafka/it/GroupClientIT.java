@@ -16,6 +16,7 @@ import io.minikafka.client.ProducerRecord;
 import io.minikafka.client.ProducerSettings;
 import io.minikafka.client.RebalanceListener;
 import io.minikafka.client.ServerAddress;
+import io.minikafka.suite.Slow;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -185,6 +186,7 @@ class GroupClientIT {
   }
 
   @Test
+  @Slow
   void aMemberThatSaysNothingIsReplacedWhenItsSessionIsOver() {
     Member first = new Member(manual());
     Member second = new Member(manual());
@@ -214,6 +216,7 @@ class GroupClientIT {
   }
 
   @Test
+  @Slow
   void aTopicThatComesLaterIsReadByWhoSubscribedToItsPattern() {
     Member member = new Member(manual());
     member.consumer.unsubscribe();

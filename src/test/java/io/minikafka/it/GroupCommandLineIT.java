@@ -6,6 +6,7 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.minikafka.suite.Slow;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,10 +14,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.function.Predicate;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Groups through the real command line, against a real broker. */
@@ -27,17 +28,14 @@ class GroupCommandLineIT {
   /** Of what {@code offsets --group} prints. */
   private static final int LAG_COLUMN = 5;
 
+  @RegisterExtension static final SharedRig SHARED = new SharedRig();
+
   @TempDir Path dir;
   private CommandLineRig rig;
 
   @BeforeEach
   void start() throws IOException, InterruptedException {
-    rig = new CommandLineRig(dir);
-  }
-
-  @AfterEach
-  void stop() {
-    rig.close();
+    rig = SHARED.get();
   }
 
   @Test
@@ -125,6 +123,7 @@ class GroupCommandLineIT {
   }
 
   @Test
+  @Slow
   void aMemberThatIsInterruptedLeavesAndTheOtherGoesOn() throws Exception {
     rig.ok("topic", "create", "t", "--partitions", "2");
     Path first = dir.resolve("first");
@@ -254,6 +253,7 @@ class GroupCommandLineIT {
   }
 
   @Test
+  @Slow
   void aMemberThatIsInterruptedWhileTheBrokerIsDownEnds() throws Exception {
     rig.ok("topic", "create", "t");
     Path out = dir.resolve("out");

@@ -15,6 +15,7 @@ import io.minikafka.client.ConsumerSettings;
 import io.minikafka.client.GroupSettings;
 import io.minikafka.client.RebalanceListener;
 import io.minikafka.client.ServerAddress;
+import io.minikafka.suite.Slow;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -22,10 +23,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.LongStream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Resets on the real command line, against a real broker and members of the client library. */
@@ -33,19 +34,16 @@ import org.junit.jupiter.api.io.TempDir;
 class GroupResetIT {
   private static final TopicPartition T0 = new TopicPartition("t", 0);
 
+  @RegisterExtension static final SharedRig SHARED = new SharedRig();
+
   @TempDir Path dir;
   private CommandLineRig rig;
 
   @BeforeEach
   void start() throws Exception {
-    rig = new CommandLineRig(dir);
+    rig = SHARED.get();
     rig.ok("topic", "create", "t");
     rig.produce("t", 0, 100);
-  }
-
-  @AfterEach
-  void stop() {
-    rig.close();
   }
 
   @Test
@@ -169,6 +167,7 @@ class GroupResetIT {
   }
 
   @Test
+  @Slow
   void onATerminalItAsksAndOnlyYesIsYes() throws Exception {
     boolean there = Files.isExecutable(Path.of("/usr/bin/script"));
     if (!there) {

@@ -12,6 +12,7 @@ import io.minikafka.client.ProducerRecord;
 import io.minikafka.client.ProducerSettings;
 import io.minikafka.client.SendCallback;
 import io.minikafka.client.ServerAddress;
+import io.minikafka.suite.Slow;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
  * <p>The length is {@code -Dgroup.fire.seconds}, 15 in an ordinary build; the schedule is drawn
  * from {@code -Dseed}.
  */
+@Slow
 class GroupUnderFireIT {
   private static final String TOPIC = "fire";
   private static final String GROUP = "brigade";

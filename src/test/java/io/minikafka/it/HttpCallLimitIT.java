@@ -25,6 +25,9 @@ import io.minikafka.admin.v1.GroupServiceWatchLagRequest;
 import io.minikafka.admin.v1.TopicServiceDescribeRequest;
 import io.minikafka.admin.v1.TopicServiceGrpc;
 import io.minikafka.security.TestAcls;
+import io.minikafka.suite.Scale;
+import io.minikafka.suite.Scaled;
+import io.minikafka.suite.Slow;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -110,9 +113,11 @@ class HttpCallLimitIT {
   }
 
   @Test
+  @Scaled
   void watchesBeyondTheLimitAreRefused() throws Exception {
     Channel channel = connect();
-    var responded = new CountDownLatch(8_000);
+    int watches = Scale.of(1_500, 8_000);
+    var responded = new CountDownLatch(watches);
     var open = new AtomicInteger();
     Set<String> errors = ConcurrentHashMap.newKeySet();
     var observer =
@@ -132,7 +137,7 @@ class HttpCallLimitIT {
           @Override
           public void onCompleted() {}
         };
-    for (int i = 0; i < 8_000; i++) {
+    for (int i = 0; i < watches; i++) {
       HealthGrpc.newStub(channel).watch(HEALTH, observer);
     }
     responded.await();
@@ -142,6 +147,7 @@ class HttpCallLimitIT {
   }
 
   @Test
+  @Slow
   void aBurstOfShortCallsWaitsItsTurn() throws Exception {
     ManagedChannel channel = connect();
     var health = HealthGrpc.newFutureStub(channel);
@@ -171,6 +177,7 @@ class HttpCallLimitIT {
   }
 
   @Test
+  @Slow
   void aCompressedHealthRequestIsNotInflatedBeyondTheLimit() {
     var large = HealthCheckRequest.newBuilder().setService("s".repeat(70_000_000)).build();
     var health = HealthGrpc.newBlockingStub(connect()).withCompression("gzip");
@@ -180,6 +187,7 @@ class HttpCallLimitIT {
   }
 
   @Test
+  @Slow
   void callsThatNeverSendTheirMessageAreLimited() throws Exception {
     double before = closedForMemory();
     for (int i = 0; i < 80; i++) {

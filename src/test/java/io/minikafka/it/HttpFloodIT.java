@@ -22,6 +22,7 @@ import io.minikafka.client.Producer;
 import io.minikafka.client.ProducerRecord;
 import io.minikafka.client.ProducerSettings;
 import io.minikafka.client.ServerAddress;
+import io.minikafka.suite.Slow;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -53,6 +54,7 @@ class HttpFloodIT {
 
   /** What is left of them then is no HTTP/1 any more. */
   @Test
+  @Slow
   void moreUpgradesThanDescriptorsCostNobodyElseAnything() throws Exception {
     flood(
         """
@@ -114,6 +116,7 @@ class HttpFloodIT {
   }
 
   @Test
+  @Slow
   void whateverIsNoWholeRequestEndsAndAQuietStreamDoesNot() throws Exception {
     String[] soon = {
       "-Dminikafka.http.request-timeout-ms=1000", "-Dminikafka.http.idle-timeout-ms=2000"
@@ -168,6 +171,7 @@ class HttpFloodIT {
 
   /** What asks and has its answer always finds a place. */
   @Test
+  @Slow
   void moreStreamsThanConnectionsMayBeLeaveRoomForProbes() throws Exception {
     int bound = 16;
     String few = "-Dminikafka.http.max-connections=" + bound;

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.minikafka.FreePorts;
 import io.minikafka.interop.KafkaNode;
 import io.minikafka.suite.Interop;
+import io.minikafka.suite.Slow;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -88,6 +89,7 @@ class KafkaEnvIT {
   }
 
   @Test
+  @Slow
   void shareGroupVariablesApply() throws Exception {
     List<String> environment =
         List.of(

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.FreePorts;
+import io.minikafka.suite.Interop;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the scripts of the image target {@code kafka} from a directory, without an image. */
 @Timeout(180)
+@Interop
 class KafkaImageScriptsIT {
   private final int port = FreePorts.next();
 

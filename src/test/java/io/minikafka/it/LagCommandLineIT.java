@@ -14,6 +14,7 @@ import io.minikafka.client.ConsumerSettings;
 import io.minikafka.client.GroupSettings;
 import io.minikafka.client.RebalanceListener;
 import io.minikafka.client.ServerAddress;
+import io.minikafka.suite.Slow;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Files;
@@ -28,10 +29,10 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** How far groups have read, on the real command line, against a real broker. */
@@ -40,21 +41,18 @@ class LagCommandLineIT {
   private static final int SIGINT_CODE = 130;
   private static final int SIGTERM_CODE = 143;
 
+  @RegisterExtension static final SharedRig SHARED = new SharedRig();
+
   @TempDir Path dir;
   private CommandLineRig rig;
 
   @BeforeEach
   void start() throws Exception {
-    rig = new CommandLineRig(dir);
+    rig = SHARED.get();
     rig.ok("topic", "create", "t");
     StringBuilder lines = new StringBuilder();
     IntStream.range(0, 100).forEach(i -> lines.append(i).append('\n'));
     rig.ok("produce", "t", "--file", Files.writeString(dir.resolve("numbers"), lines).toString());
-  }
-
-  @AfterEach
-  void stop() {
-    rig.close();
   }
 
   @Test
@@ -323,6 +321,7 @@ class LagCommandLineIT {
   }
 
   @Test
+  @Slow
   void brokerThatIsKilledEndsTheWatchWithALine() throws Exception {
     for (String format : List.of("text", "json")) {
       Path out = dir.resolve("watched-" + format);
@@ -354,6 +353,7 @@ class LagCommandLineIT {
   }
 
   @Test
+  @Slow
   void readerThatHadEnoughEndsTheWatch() throws Exception {
     rig.ok("consume", "t", "--group", "g", "--max", "70");
     for (String format : List.of("text", "json")) {

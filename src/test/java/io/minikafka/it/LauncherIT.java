@@ -6,7 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.minikafka.it.Launcher.Result;
+import io.minikafka.suite.Slow;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -20,6 +23,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class LauncherIT {
+  /** Java applies its options, prints its version and exits without loading the program. */
+  private static final String ONLY_START_JAVA = " --version";
+
   @TempDir Path dir;
 
   @Test
@@ -67,8 +73,8 @@ class LauncherIT {
             .entrySet()) {
       Result result =
           Launcher.runCommand(
-              Map.of("JAVA_OPTS", expected.getKey()),
-              List.of(Launcher.path().toString(), "serve", "--help"));
+              Map.of("JAVA_OPTS", expected.getKey() + ONLY_START_JAVA),
+              List.of(Launcher.path().toString(), "serve"));
       assertEquals(0, result.exitCode(), result::err);
       assertTrue(result.out().contains(expected.getValue()), result::out);
     }
@@ -98,8 +104,8 @@ class LauncherIT {
     for (String variable : List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS")) {
       Result result =
           Launcher.runCommand(
-              Map.of(variable, "-Xmx40m -Xlog:gc+init"),
-              List.of(Launcher.path().toString(), "serve", "--help"));
+              Map.of(variable, "-Xmx40m -Xlog:gc+init", "JAVA_OPTS", ONLY_START_JAVA),
+              List.of(Launcher.path().toString(), "serve"));
       assertEquals(0, result.exitCode(), result::err);
       assertTrue(result.out().contains("Heap Max Capacity: 40M"), result::out);
     }
@@ -109,8 +115,8 @@ class LauncherIT {
   void aSizeWithLeadingZerosIsReadAsJavaDoes() throws Exception {
     Result result =
         Launcher.runCommand(
-            Map.of("JAVA_OPTS", "-Xmx0128m -Xlog:gc+init"),
-            List.of(Launcher.path().toString(), "serve", "--help"));
+            Map.of("JAVA_OPTS", "-Xmx0128m -Xlog:gc+init" + ONLY_START_JAVA),
+            List.of(Launcher.path().toString(), "serve"));
     assertEquals("", result.err());
     assertTrue(result.out().contains("Heap Initial Capacity: 64M"), result::out);
   }
@@ -128,6 +134,7 @@ class LauncherIT {
   }
 
   @Test
+  @Slow
   void coloursOnATerminalOnly() throws Exception {
     assumeTrue(Files.isExecutable(Path.of("/usr/bin/script")), "no script(1) to make a terminal");
     String help = "'" + Launcher.path() + "' --help";
@@ -157,6 +164,7 @@ class LauncherIT {
   }
 
   @Test
+  @Slow
   void tooFewDescriptorsAreToldInOneLine() throws Exception {
     for (int limit : new int[] {64, 100, 300, 1_000}) {
       Result result = serveWith(limit);
@@ -190,12 +198,12 @@ class LauncherIT {
 
   @Test
   void takenHttpPortIsToldInOneLine() throws Exception {
-    try (BrokerProcess broker = BrokerProcess.start(dir.resolve("data"))) {
-      Result second = serveOn(broker.httpPort());
+    try (var other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      Result second = serveOn(other.getLocalPort());
       assertEquals(1, second.exitCode());
       assertEquals(
           "minikafka serve: the HTTP port 127.0.0.1:%d cannot be opened: Address already in use"
-                  .formatted(broker.httpPort())
+                  .formatted(other.getLocalPort())
               + " (change it with --http-port or --host)\n",
           second.err());
       assertEquals("", second.out());
@@ -204,6 +212,7 @@ class LauncherIT {
   }
 
   @Test
+  @Slow
   void whoeverHasTheHttpPortAndTheDirectoryIsToldOfBothAtOnce() throws Exception {
     Path data = dir.resolve("second");
     try (BrokerProcess broker = BrokerProcess.start(data)) {
@@ -221,6 +230,7 @@ class LauncherIT {
   }
 
   @Test
+  @Slow
   void flagWinsOverAPropertyThatOverTheEnvironmentThatOverTheFileThatOverTheDefault()
       throws Exception {
     Files.writeString(

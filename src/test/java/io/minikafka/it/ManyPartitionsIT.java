@@ -12,6 +12,7 @@ import io.minikafka.client.ProducerRecord;
 import io.minikafka.client.ProducerSettings;
 import io.minikafka.client.ServerAddress;
 import io.minikafka.client.ServerException;
+import io.minikafka.suite.Slow;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -44,6 +45,7 @@ class ManyPartitionsIT {
   }
 
   @Test
+  @Slow
   void aTopicThatNeedsTooManyFilesIsRefusedWithTheLimitAndLeavesNothing() throws Exception {
     Path data = dir.resolve("data");
     List<String> limited = List.of("sh", "-c", "ulimit -n 2048 && exec \"$0\" \"$@\"");

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.minikafka.security.TestIssuer;
 import io.minikafka.security.TestKey;
+import io.minikafka.suite.Slow;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the OAuth setup of docs/SECURITY.md with an issuer on loopback. */
 @Timeout(300)
+@Slow
 class OAuthGuideIT {
   /** Kafka's script is replaced by the one of the image, which uses the same client. */
   private static final String PROLOGUE =

@@ -4,6 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.minikafka.suite.Scale;
+import io.minikafka.suite.Scaled;
+import io.minikafka.suite.Slow;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -25,6 +28,7 @@ class OutOfMemoryIT {
   @TempDir Path dir;
 
   @Test
+  @Slow
   void brokerThatCannotHaveMemoryEndsAndSaysSo() throws Exception {
     // Enough to start, and less than what many clients sent that has to wait.
     try (BrokerProcess broker =
@@ -50,6 +54,7 @@ class OutOfMemoryIT {
   }
 
   @Test
+  @Scaled
   void framesAsLongAsItsMemoryBearsAreServedAndLongerOnesCloseTheirConnectionAlone()
       throws Exception {
     try (BrokerProcess broker =
@@ -69,6 +74,7 @@ class OutOfMemoryIT {
               answered(client);
             });
       }
+      int rounds = Scale.of(3, 10);
       AtomicInteger served = new AtomicInteger();
       AtomicInteger closed = new AtomicInteger();
       List<Thread> senders = new ArrayList<>();
@@ -77,7 +83,7 @@ class OutOfMemoryIT {
             Thread.ofPlatform()
                 .start(
                     () -> {
-                      for (int round = 0; round < 10; round++) {
+                      for (int round = 0; round < rounds; round++) {
                         // If the machine stalls for a second, the broker closes a slow sender.
                         for (int attempt = 0; attempt < 5; attempt++) {
                           if (sendWhole(broker.port(), bearable)) {
@@ -92,7 +98,7 @@ class OutOfMemoryIT {
       for (Thread sender : senders) {
         sender.join();
       }
-      assertEquals(120, served.get(), broker.output());
+      assertEquals(12 * rounds, served.get(), broker.output());
       assertEquals(closedAsSlow(broker), closed.get(), broker.output());
       assertEquals(143, broker.terminate());
     }

@@ -12,34 +12,32 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 
 /**
- * A text file of at least 100 MB: the sources of the JDK that runs the test, or, where it came
+ * A text file of a given least size: the sources of the JDK that runs the test, or, where it came
  * without them, words and numbers made from a seed.
  */
 final class RealText {
-  static final long LEAST_BYTES = 100_000_000;
-
   private RealText() {}
 
-  static Path write(Path file) throws IOException {
+  static Path write(Path file, long leastBytes) throws IOException {
     Path sources = Path.of(System.getProperty("java.home"), "lib", "src.zip");
     try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(file), 1 << 20)) {
       if (Files.isReadable(sources)) {
-        unpack(sources, out);
+        unpack(sources, out, leastBytes);
       } else {
-        invent(out);
+        invent(out, leastBytes);
       }
     }
-    if (Files.size(file) < LEAST_BYTES) {
+    if (Files.size(file) < leastBytes) {
       throw new IOException("only " + Files.size(file) + " bytes of text");
     }
     return file;
   }
 
-  private static void unpack(Path sources, OutputStream out) throws IOException {
+  private static void unpack(Path sources, OutputStream out, long leastBytes) throws IOException {
     long bytes = 0;
     try (ZipFile zip = new ZipFile(sources.toFile())) {
       Enumeration<? extends ZipEntry> entries = zip.entries();
-      while (entries.hasMoreElements() && bytes < LEAST_BYTES) {
+      while (entries.hasMoreElements() && bytes < leastBytes) {
         ZipEntry entry = entries.nextElement();
         if (entry.getName().endsWith(".java")) {
           bytes += zip.getInputStream(entry).transferTo(out);
@@ -48,10 +46,10 @@ final class RealText {
     }
   }
 
-  private static void invent(OutputStream out) throws IOException {
+  private static void invent(OutputStream out, long leastBytes) throws IOException {
     Random random = new Random(100);
     long bytes = 0;
-    for (long line = 0; bytes < LEAST_BYTES; line++) {
+    for (long line = 0; bytes < leastBytes; line++) {
       StringBuilder text = new StringBuilder().append(line);
       for (int word = random.nextInt(20); word > 0; word--) {
         text.append(' ').append(Integer.toString(random.nextInt(1 << 24), 36));

@@ -14,6 +14,7 @@ import io.minikafka.admin.v1.LogServiceGrpc;
 import io.minikafka.admin.v1.TopicServiceDescribeRequest;
 import io.minikafka.admin.v1.TopicServiceDescribeResponse;
 import io.minikafka.admin.v1.TopicServiceGrpc;
+import io.minikafka.suite.Slow;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -176,6 +177,7 @@ class RepairIT {
   }
 
   @Test
+  @Slow
   void aBadMarkerHidesNothingButItsBatch() throws Exception {
     written();
     restart();
@@ -204,6 +206,7 @@ class RepairIT {
   }
 
   @Test
+  @Slow
   void onATerminalThePlanIsShownAndAskedForAndProgramsGetOnlyWhatWasDone() throws Exception {
     boolean there = Files.isExecutable(Path.of("/usr/bin/script"));
     if (!there) {
@@ -261,6 +264,7 @@ class RepairIT {
   }
 
   @Test
+  @Slow
   void aMissingMiddleSegmentIsFoundAndSkipped() throws Exception {
     written();
     rig.broker().terminate();
@@ -298,6 +302,7 @@ class RepairIT {
   }
 
   @Test
+  @Slow
   void groupsAreServedAgainWhenTheirLogIsRepaired() throws Exception {
     written();
     rig.ok("consume", "t", "--group", "g", "--max", "20");

@@ -9,6 +9,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
 import io.minikafka.admin.v1.TopicServiceCreateRequest;
 import io.minikafka.admin.v1.TopicServiceGrpc;
+import io.minikafka.suite.Slow;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,6 +30,7 @@ class SettingsFileIT {
   }
 
   @Test
+  @Slow
   void readsUtf16() throws Exception {
     check(SETTINGS, UTF_16);
   }

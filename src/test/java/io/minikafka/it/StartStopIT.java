@@ -19,10 +19,12 @@ import io.minikafka.client.ProducerSettings;
 import io.minikafka.client.SendCallback;
 import io.minikafka.client.ServerAddress;
 import io.minikafka.it.Launcher.Result;
+import io.minikafka.suite.Slow;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.RandomAccessFile;
 import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -75,6 +77,7 @@ class StartStopIT {
 
   /** Zeros behind the records take long to look through, and are a torn tail. */
   @Test
+  @Slow
   void healthAnswersDuringRecoveryAndSigtermEndsThatToo() throws Exception {
     try (BrokerProcess broker = BrokerProcess.startBy(Launcher.AS_SHIPPED, data)) {
       createTopic(broker, 8);
@@ -107,6 +110,7 @@ class StartStopIT {
 
   /** Quarkus reads its own TLS files just before it opens the HTTP port; a pipe stalls it there. */
   @Test
+  @Slow
   void readyLineWaitsForTheHttpPort() throws Exception {
     Path pipe = dir.resolve("pipe");
     assertEquals(0, Launcher.runCommand(Map.of(), List.of("mkfifo", pipe.toString())).exitCode());
@@ -126,6 +130,7 @@ class StartStopIT {
   }
 
   @Test
+  @Slow
   void readyLineIsPrintedIfHttpIsDisabled() throws Exception {
     try (BrokerProcess broker = BrokerProcess.launch(data, "-Dquarkus.http.host-enabled=false")) {
       await(() -> read(dir.resolve("data.out")).contains(" serves: data port " + broker.port()));
@@ -157,18 +162,19 @@ class StartStopIT {
 
   @Test
   void aTakenDataPortIsToldInOneLine() throws Exception {
-    try (BrokerProcess broker = BrokerProcess.startBy(Launcher.AS_SHIPPED, dir.resolve("other"))) {
-      Result second = serve(List.of(), "--port", "" + broker.port());
+    try (var other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      Result second = serve(List.of(), "--port", "" + other.getLocalPort());
       assertEquals(1, second.exitCode());
       assertEquals(
           ("minikafka serve: the data port 127.0.0.1:%d cannot be opened: Address already in "
                   + "use (change it with --port or --host)\n")
-              .formatted(broker.port()),
+              .formatted(other.getLocalPort()),
           second.err());
     }
   }
 
   @Test
+  @Slow
   void aDirectoryThatCannotBeWrittenIsToldInOneLine() throws Exception {
     Path readOnly = Files.createDirectory(dir.resolve("read-only"));
     Files.setPosixFilePermissions(readOnly, PosixFilePermissions.fromString("r-xr-xr-x"));
@@ -187,6 +193,7 @@ class StartStopIT {
 
   /** Java would go to its own below /tmp, and the data with it. */
   @Test
+  @Slow
   void whereTheWorkingDirectoryCannotBeReadTheDataIsStillLookedForThere() throws Exception {
     Path closed = Files.createDirectory(dir.resolve("closed"));
     Files.setPosixFilePermissions(closed, PosixFilePermissions.fromString("--x--x--x"));

@@ -4,11 +4,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.minikafka.suite.Scale;
+import io.minikafka.suite.Scaled;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.Timeout;
@@ -20,8 +23,14 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Opens the data directories and backups that earlier builds wrote with {@code write-fixtures.sh}.
  */
 @Timeout(240)
+@Scaled
 class StoredFormatsIT {
   private static final ObjectMapper JSON = new ObjectMapper();
+
+  /**
+   * The short form kills and restarts the broker only on these: the oldest, and one with a journal.
+   */
+  private static final Set<String> RESTARTED = Set.of("v1", "v2-journal");
 
   @TempDir Path dir;
 
@@ -42,8 +51,10 @@ class StoredFormatsIT {
       rig.ok("group", "undo", "audit", "--yes");
       rig.ok("log", "append", "orders", "0", "--value", "after upgrade");
 
-      rig.broker().kill();
-      rig.startAgain();
+      if (Scale.of(RESTARTED.contains(fixture.getParent().getFileName().toString()), true)) {
+        rig.broker().kill();
+        rig.startAgain();
+      }
 
       assertEquals("after upgrade\n", rig.ok("consume", "orders", "--group", "audit"));
       rig.ok("log", "verify");

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.minikafka.client.Admin;
 import io.minikafka.client.ClientSettings;
 import io.minikafka.client.ServerAddress;
+import io.minikafka.suite.Slow;
 import io.minikafka.text.Printable;
 import java.io.IOException;
 import java.nio.charset.Charset;
@@ -206,6 +207,7 @@ class TextInputIT {
 
   @ParameterizedTest
   @ValueSource(strings = {"x; echo 'hi' $HOME", "--force", "@input", "left\u200Eright\\"})
+  @Slow
   void thePrintedUndoCommandRevertsTheResetOfAnyGroup(String group) throws Exception {
     file("another-group", UTF_8);
     rig.produce(topic, 0, 1);
@@ -241,6 +243,7 @@ class TextInputIT {
     "-Xmx96m, one reset is limited to 10000 partitions",
     "-Xmx24m, the command's heap is limited to"
   })
+  @Slow
   void aHugeOffsetFileGivesOneLineThatNamesTheLimit(String heap, String limit) throws Exception {
     Launcher.Result result =
         rig.shell(

@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.fail;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.minikafka.security.TestCertificate;
+import io.minikafka.suite.Slow;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,6 +34,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** What each client reports for a wrong password, a wrong host name and an expired certificate. */
 @Timeout(120)
+@Slow
 class TlsErrorsIT {
   @TempDir Path dir;
 

@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.minikafka.client.Tls;
 import io.minikafka.security.TestCertificate;
 import io.minikafka.security.TestStore;
+import io.minikafka.suite.Slow;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -359,6 +360,7 @@ class TlsIT {
   }
 
   @Test
+  @Slow
   void incompleteSettingsPreventTheStart() throws Exception {
     String cert = "-Dminikafka.tls.cert-file=" + alice.cert();
     String otherKey = "-Dminikafka.tls.key-file=" + ca.key();

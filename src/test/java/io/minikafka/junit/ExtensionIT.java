@@ -6,7 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.interop.KafkaInstallation;
+import io.minikafka.suite.Chaos;
 import io.minikafka.suite.Interop;
+import io.minikafka.suite.Slow;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -79,6 +81,7 @@ class ExtensionIT {
   }
 
   @Test
+  @Slow
   void parallelClassesGetTheirOwnBrokersAndFailedStartsAreExplained() throws Exception {
     String output = finish(scenarios("", "Lifecycle", "Neighbor", "InvalidValue", "KafkaSetting"));
 
@@ -99,6 +102,7 @@ class ExtensionIT {
   }
 
   @Test
+  @Chaos
   void nothingIsLeftAfterSigkill() throws Exception {
     Process tests = scenarios("", "Hanging");
     while (!Files.readString(log).contains("waiting")) {

@@ -9,6 +9,7 @@ import io.minikafka.net.GroupWire.List1;
 import io.minikafka.net.GroupWire.Owned;
 import io.minikafka.net.WireClient.Answer;
 import io.minikafka.protocol.ErrorCode;
+import io.minikafka.suite.Slow;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.IntFunction;
@@ -174,6 +175,7 @@ class GroupBadInputTest extends GroupPortHarness {
   }
 
   @Test
+  @Slow
   void moreGroupsThanTheBound() throws Exception {
     int bound = TestLimits.GROUPS.maxGroups();
     // The neighbour's is one of them.

@@ -7,6 +7,7 @@ import io.minikafka.net.GroupWire.Joined0;
 import io.minikafka.net.GroupWire.List1;
 import io.minikafka.net.WireClient.Answer;
 import io.minikafka.protocol.ErrorCode;
+import io.minikafka.suite.Slow;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
@@ -134,6 +135,7 @@ class Version0GroupTest extends GroupPortHarness {
   }
 
   @Test
+  @Slow
   void noSessionRunsOutWhileTheBrokerDoesNotReadFromTheConnection() throws Exception {
     WireClient busy = connect();
     List1 list = List1.ofJoin(askInTime(busy, GroupWire.join1("g", MEMBER, SESSION_MS, "orders")));

@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.minikafka.partition.AppendResult.Appended;
 import io.minikafka.partition.AppendResult.Refused;
 import io.minikafka.result.BrokerError;
+import io.minikafka.suite.Scale;
+import io.minikafka.suite.Scaled;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,13 +21,14 @@ import org.junit.jupiter.api.Test;
  * a part, publishes before it tells, runs out of room, changes settings, fails, closes. {@code
  * -Dseed=n} repeats one round.
  */
+@Scaled
 class InterleavingsTest {
   private static final int STEPS = 120;
 
   @Test
   void orderDurabilityAndVisibilityHoldInEveryOrderOfThings() {
     long first = Long.getLong("seed", 1);
-    int rounds = System.getProperty("seed") == null ? 4000 : 1;
+    int rounds = System.getProperty("seed") == null ? Scale.of(400, 20_000) : 1;
     for (long seed = first; seed < first + rounds; seed++) {
       try {
         new Round(seed).play();

@@ -9,6 +9,8 @@ import io.minikafka.partition.FlushPolicy;
 import io.minikafka.partition.StoreSettings;
 import io.minikafka.sim.ModelLog.End;
 import io.minikafka.sim.Script.Step;
+import io.minikafka.suite.Scale;
+import io.minikafka.suite.Scaled;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -19,9 +21,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 /**
  * A compacted log, ended before each of its disk operations in turn; and that this finds faults.
  */
+@Scaled
 class CompactionCrashTest {
   /** What the disk forgets is chance; so many are tried at each point. */
   private static final int POWER_LOSSES = 3;
+
+  /** The short form tries one of the four ends of each point, and takes them in turn. */
+  private static final boolean ALL_ENDS = Scale.of(false, true);
 
   private static final int SEGMENT_BYTES = 1500;
 
@@ -55,7 +61,9 @@ class CompactionCrashTest {
   void crashBeforeAnyDiskOperationKeepsEveryPromise(long seed) {
     Script script = script(seed == 7 ? FlushPolicy.COMMIT : FlushPolicy.INTERVAL);
     long points = 0;
-    while (play(script, seed, points, Stack.local())) {
+    while (ALL_ENDS
+        ? play(script, seed, points, Stack.local())
+        : playOneEnd(script, seed, points)) {
       points++;
     }
     World whole = new World(seed, Stack.local());
@@ -77,24 +85,38 @@ class CompactionCrashTest {
     return reached;
   }
 
-  /** The same script over a swap that is broken must fail; what it says is printed. */
+  private static boolean playOneEnd(Script script, long seed, long point) {
+    End end = point % (POWER_LOSSES + 1) == 0 ? End.KILL : End.POWER_LOSS;
+    return new World(seed, point, Stack.local()).play(script, point, end);
+  }
+
+  /**
+   * The same script over a swap that is broken must fail; what it says is printed. To save time,
+   * the search starts at a seed and point shortly before the fault is known to show.
+   */
   @ParameterizedTest
   @CsvSource({
-    "SEGMENT_NOT_FORCED, 7",
-    "SECOND_NAME_NOT_FORCED, 8",
-    "REMOVAL_NOT_FORCED, 9",
-    "ORIGINALS_FIRST, 7"
+    "SEGMENT_NOT_FORCED, 7, 400",
+    "SECOND_NAME_NOT_FORCED, 8, 430",
+    "REMOVAL_NOT_FORCED, 10, 270",
+    "ORIGINALS_FIRST, 7, 0"
   })
-  void swapThatLeavesAStepOutIsFound(SwapFaultDisk.Fault fault, long firstSeed) {
+  void swapThatLeavesAStepOutIsFound(SwapFaultDisk.Fault fault, long firstSeed, long firstPoint) {
     Stack broken = Stack.local(disk -> new SwapFaultDisk(disk, fault));
-    // Most of the time went into seeds that were known to find nothing.
     for (long seed = firstSeed; seed < firstSeed + 5; seed++) {
+      long point = seed == firstSeed ? firstPoint : 0;
       try {
         Script script = script(FlushPolicy.COMMIT);
-        for (long point = 0; play(script, seed, point, broken); point++) {}
+        while (play(script, seed, point, broken)) {
+          point++;
+        }
       } catch (AssertionError e) {
         System.out.println(
-            fault + ": " + String.valueOf(e.getMessage()).lines().findFirst().orElse(""));
+            fault
+                + ", point "
+                + point
+                + ": "
+                + String.valueOf(e.getMessage()).lines().findFirst().orElse(""));
         return;
       }
     }

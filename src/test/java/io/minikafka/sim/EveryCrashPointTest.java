@@ -6,16 +6,19 @@ import io.minikafka.partition.FlushPolicy;
 import io.minikafka.partition.StoreSettings;
 import io.minikafka.sim.ModelLog.End;
 import io.minikafka.sim.Script.Step;
+import io.minikafka.suite.Scale;
+import io.minikafka.suite.Scaled;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** A fixed script, ended before each of its disk operations in turn. */
+@Scaled
 class EveryCrashPointTest {
   private static final long SEED = 7;
 
   /** What the disk forgets is chance; so many are tried at each point. */
-  private static final int POWER_LOSSES = 4;
+  private static final int POWER_LOSSES = Scale.of(1, 8);
 
   private static final List<Step> STEPS =
       List.of(

@@ -46,7 +46,7 @@ class ReleaseCoverageTest {
             // A measurement.
             "it/smallpod/SearchRateIT.java"),
         filesWith(OWN_SWITCH.asPredicate()),
-        "use @Chaos, @Interop, @Upgrade or @Scaled");
+        "use @Chaos, @Interop, @Upgrade, @Slow or @Scaled");
   }
 
   @Test

@@ -10,6 +10,8 @@ import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
 import io.minikafka.sim.PowerOff;
 import io.minikafka.sim.SimDisk;
+import io.minikafka.suite.Scale;
+import io.minikafka.suite.Scaled;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,8 +32,9 @@ import org.junit.jupiter.params.provider.ValueSource;
  * recovers: what was answered holds, what was not holds as a whole or not at all, and of a deleted
  * topic nothing is left.
  */
+@Scaled
 class TopicsCrashTest {
-  private static final int SEEDS = 10;
+  private static final int SEEDS = Scale.of(1, 20);
   private static final long FIRST_SEED = Long.getLong("seed", 1);
   private static final int NO_END = Integer.MAX_VALUE;
 

@@ -3,6 +3,7 @@ package io.minikafka.it.cluster;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 
 import io.minikafka.FreePorts;
+import io.minikafka.suite.Slow;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -13,6 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Mistakes that are refused without a running cluster. */
+@Slow
 class ClusterMistakesIT {
   private static final String PEERS = "127.0.0.1:10,127.0.0.1:20,127.0.0.1:30";
 

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A broker is ready only if it could lead. Each test has a cluster ID of its own. */
+@Chaos
 class StandbyReadinessIT {
   @TempDir static Path root;
   private static TestCluster cluster;
@@ -112,7 +113,6 @@ class StandbyReadinessIT {
   }
 
   @Test
-  @Chaos
   void aMistypedClusterIdDoesNotStartAnEmptyClusterAtTheSameAddress() throws Exception {
     String[] address = {"-Dminikafka.advertised-host=brokers", "-Dminikafka.advertised-port=9092"};
     Broker leader = broker();
@@ -127,7 +127,6 @@ class StandbyReadinessIT {
   }
 
   @Test
-  @Chaos
   void aLeaderWhoseCacheDiskHangsGivesWay() throws Exception {
     Broker leader = broker();
     Volume cache = cluster.loopVolume(leader.node().toString(), 128);

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.log.KeyedLog;
 import io.minikafka.log.file.SegmentSwap;
+import io.minikafka.suite.Chaos;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A real process, killed with SIGKILL before each disk operation of a compaction. */
+@Chaos
 class CompactionKillIT {
   @TempDir Path dir;
 
