@@ -107,6 +107,11 @@ final class AwsSettings {
     return new IllegalArgumentException(variable + ": " + Printable.of(problem), cause);
   }
 
+  /** Neither Docker's env files nor AWS's profile files remove the quotes that people write. */
+  static String unquote(String value) {
+    return value.strip().replaceFirst("^([\"'])(.*)\\1$", "$2");
+  }
+
   private boolean readProfile(String variable, String defaultName, ProfileFile.Type type) {
     Optional<Path> file =
         variable(variable)
@@ -158,6 +163,6 @@ final class AwsSettings {
   }
 
   private static Optional<String> nonBlank(@Nullable String value) {
-    return Optional.ofNullable(value).map(String::strip).filter(text -> !text.isEmpty());
+    return Optional.ofNullable(value).map(AwsSettings::unquote).filter(text -> !text.isEmpty());
   }
 }

@@ -1,8 +1,10 @@
 package io.minikafka.bucket.s3;
 
+import io.minikafka.bucket.s3.HttpTransport.Limits;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
@@ -40,10 +42,10 @@ final class Credentials {
     }
   }
 
-  Keys get() throws RequestFailure {
+  Keys get(Limits limits) throws RequestFailure {
     Keys keys = current;
     if (keys == null) {
-      return replace(null);
+      return replace(null, limits);
     }
     // One request refreshes. The others do not wait for it.
     if (clock.instant().isBefore(refreshAt) || !loading.tryLock()) {
@@ -60,8 +62,14 @@ final class Credentials {
   }
 
   /** Loads the keys again, unless another thread has already replaced the refused ones. */
-  Keys replace(@Nullable Keys refused) throws RequestFailure {
-    loading.lock();
+  Keys replace(@Nullable Keys refused, Limits limits) throws RequestFailure {
+    try {
+      if (!loading.tryLock(limits.remainingNanos(), TimeUnit.NANOSECONDS)) {
+        throw RequestFailure.unavailable("timed out waiting for new keys");
+      }
+    } catch (InterruptedException e) {
+      throw RequestFailure.interrupted();
+    }
     try {
       Keys keys = current;
       return keys == null || keys.equals(refused) ? load() : keys;

@@ -124,8 +124,7 @@ final class HttpExchange implements AutoCloseable {
     try {
       step = steps.poll(Math.min(remaining, limits.idleNanos()), TimeUnit.NANOSECONDS);
     } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw RequestFailure.aborted("interrupted");
+      throw RequestFailure.interrupted();
     }
     if (step == null || remaining <= 0) {
       throw RequestFailure.unavailable("timed out waiting for " + server);

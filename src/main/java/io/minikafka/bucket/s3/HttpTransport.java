@@ -66,8 +66,7 @@ final class HttpTransport implements AutoCloseable {
         throw RequestFailure.aborted("the client is closed");
       }
     } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw RequestFailure.aborted("interrupted");
+      throw RequestFailure.interrupted();
     }
   }
 

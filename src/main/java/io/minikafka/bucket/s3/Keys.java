@@ -88,7 +88,7 @@ record Keys(
       throw new IllegalArgumentException(
           "set only one of %s and %s".formatted(variable, fileVariable));
     }
-    String value = AwsSettings.read(fileVariable, file.get()).strip();
+    String value = AwsSettings.unquote(AwsSettings.read(fileVariable, file.get()));
     if (value.isEmpty()) {
       throw new IllegalArgumentException("%s: %s is empty".formatted(fileVariable, file.get()));
     }

@@ -36,6 +36,12 @@ final class RequestFailure extends Exception {
     return new RequestFailure(Kind.UNAVAILABLE, Retry.NEVER, message);
   }
 
+  /** Also restores the thread's interrupt status. */
+  static RequestFailure interrupted() {
+    Thread.currentThread().interrupt();
+    return aborted("interrupted");
+  }
+
   static RequestFailure refused(String message) {
     return new RequestFailure(Kind.REFUSED, Retry.NEVER, message);
   }

@@ -84,7 +84,7 @@ final class S3Requests {
       Keys keys = null;
       try {
         counters.addRequest(request.operation());
-        keys = credentials.get();
+        keys = credentials.get(limits);
         return attempt(request, reader, keys, limits, attempt > 1);
       } catch (RequestFailure failure) {
         if (failure.kind != Kind.MISSING) {
@@ -95,7 +95,7 @@ final class S3Requests {
           case SOON -> backOff(failure, attempt, limits.idleNanos() / 100, limits);
           case LATER -> backOff(failure, attempt, limits.idleNanos() / 10, limits);
           case WITH_NEW_KEYS -> {
-            if (reloadedKeys || credentials.replace(keys).equals(keys)) {
+            if (reloadedKeys || credentials.replace(keys, limits).equals(keys)) {
               throw failure;
             }
             reloadedKeys = true;

@@ -99,7 +99,7 @@ class AwsSettingsTest {
         """);
     Files.writeString(
         aws.resolve("credentials"),
-        "[prod]\r\nAWS_ACCESS_KEY_ID = id\r\naws_secret_access_key=a/b+c=\r\n",
+        "[prod]\r\nAWS_ACCESS_KEY_ID = \"id\"\r\naws_secret_access_key=a/b+c=\r\n",
         UTF_16);
     AwsSettings settings = new AwsSettings(Map.of("HOME", home.toString(), "AWS_PROFILE", "prod"));
     S3Endpoint endpoint = S3Endpoint.of("logs", settings);
