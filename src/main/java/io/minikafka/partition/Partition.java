@@ -360,6 +360,12 @@ public final class Partition {
    */
   public CompletableFuture<RepairResult> repair(
       RepairAction action, long offset, boolean validateOnly) {
+    return repair(action, offset, validateOnly, worker);
+  }
+
+  /** The same on another executor, for a repair that may wait for the bucket. */
+  public CompletableFuture<RepairResult> repair(
+      RepairAction action, long offset, boolean validateOnly, Executor executor) {
     CompletableFuture<RepairResult> done = new CompletableFuture<>();
     Runnable work =
         () -> {
@@ -379,7 +385,7 @@ public final class Partition {
     if (action == RepairAction.CUT && !validateOnly) {
       queue.blockingBarrier(work);
     } else {
-      worker.execute(() -> Outside.run(id, work));
+      executor.execute(() -> Outside.run(id, work));
     }
     return done;
   }

@@ -87,6 +87,12 @@ final class FetchRun<R> {
     return watched;
   }
 
+  /** For a caller that waits for downloads in its own way. */
+  FetchRun<R> neverWaiting() {
+    immediate = false;
+    return this;
+  }
+
   void start() {
     session.waits(this);
     long waitNanos = session.fetchTurn.take(session.fetchDelayMs(), data.timers().nanoTime());

@@ -30,6 +30,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -137,6 +138,11 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
       return this;
     }
 
+    /** If the last read had to wait for the bucket, {@link Partition#downloads} before it. */
+    OptionalInt awaitedDownloads() {
+      return awaitsBucket ? OptionalInt.of(seenDownloads) : OptionalInt.empty();
+    }
+
     private long recordsBefore(long next) {
       return Math.max(0, Math.min(next, wantedEnd) - offset);
     }
@@ -175,6 +181,25 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
       Limits limits,
       FetchEncoder encoder,
       Consumer<Reply<List<PartitionData>>> done) {
+    run(session, positions, limits, encoder, done).start();
+  }
+
+  /** Like a {@link #fetch} without a wait, but does not wait for the bucket either. */
+  static void fetchNow(
+      Session session,
+      List<Position> positions,
+      Limits limits,
+      FetchEncoder encoder,
+      Consumer<Reply<List<PartitionData>>> done) {
+    run(session, positions, limits, encoder, done).neverWaiting().start();
+  }
+
+  private static FetchRun<List<PartitionData>> run(
+      Session session,
+      List<Position> positions,
+      Limits limits,
+      FetchEncoder encoder,
+      Consumer<Reply<List<PartitionData>>> done) {
     long totalMaxBytes = 0;
     for (Position at : positions) {
       totalMaxBytes += at.maxBytes;
@@ -182,7 +207,7 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
     Fetcher fetcher =
         new Fetcher(session, positions, limits, encoder, session.nextRotation(), totalMaxBytes);
     long waitNanos = positions.isEmpty() ? 0 : limits.waitNanos(session.data());
-    new FetchRun<>(fetcher, session, waitNanos, done).start();
+    return new FetchRun<>(fetcher, session, waitNanos, done);
   }
 
   /** Positions may be added between reads; {@code totalMaxBytes} includes their limits. */

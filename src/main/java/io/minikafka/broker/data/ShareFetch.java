@@ -39,6 +39,9 @@ import java.util.function.Consumer;
  *   <li>If they differ from the acquired offsets, or the read fails, it notifies the coordinator. A
  *       crash before that costs the unsent records one attempt, and loses nothing.
  * </ol>
+ *
+ * <p>Records that are still in the bucket are returned unsent. The coordinator then passes over
+ * their partition until the download ends, so the other partitions are served meanwhile.
  */
 public final class ShareFetch {
   /**
@@ -90,6 +93,7 @@ public final class ShareFetch {
   private final Map<PartitionId, Delivery> deliveries = new LinkedHashMap<>();
   private final Map<PartitionId, ShareRead> reads = new LinkedHashMap<>();
   private int lockMs;
+  private boolean awaitsBucket;
 
   /** {@code encoder} must return Kafka batches in pooled memory. */
   public ShareFetch(
@@ -164,7 +168,7 @@ public final class ShareFetch {
             active.isDraining() ? 0 : request.maxRecords,
             waitMs,
             startOffsets,
-            id -> data.topics().partition(id).map(ShareFetch::bounds));
+            id -> data.topics().partition(id).filter(this::isReady).map(ShareFetch::bounds));
     ask(
         new ShareRequest.Fetch(session.worker, acknowledgements, demand, request.closes),
         result -> onFetched((ShareResponse.Fetched) result, wanted),
@@ -172,6 +176,13 @@ public final class ShareFetch {
           acknowledgements.keySet().forEach(id -> acknowledgementErrors.put(id, why));
           fail(wanted, why);
         });
+  }
+
+  /** Any thread. */
+  private boolean isReady(Partition partition) {
+    return !data.parkedFetches()
+        .shareWatches
+        .awaitsBucket(session.group, partition, data.timers().nanoTime());
   }
 
   private static LogBounds bounds(Partition partition) {
@@ -253,7 +264,7 @@ public final class ShareFetch {
           new Fetcher.Position(locate(id), read.first, 0, read.maxBytes()).upTo(read.end));
       overhead += RANGE_BYTES * (read.end - read.first);
     }
-    Fetcher.fetch(
+    Fetcher.fetchNow(
         connection,
         positions,
         new Fetcher.Limits(
@@ -269,7 +280,8 @@ public final class ShareFetch {
         },
         reply -> {
           switch (reply) {
-            case Reply.Answer<List<Fetcher.PartitionData>>(var results) -> onRead(results);
+            case Reply.Answer<List<Fetcher.PartitionData>>(var results) ->
+                onRead(positions, results);
             case Reply.Failure<?>(Refusal why) -> {
               Runnable fail = () -> fail(List.copyOf(reads.keySet()), why);
               ask(nothingSent(), _ -> fail.run(), _ -> fail.run());
@@ -288,11 +300,20 @@ public final class ShareFetch {
     return new ShareRequest.Adjust(session.worker, adjustments);
   }
 
-  private void onRead(List<Fetcher.PartitionData> results) {
+  private void onRead(List<Fetcher.Position> positions, List<Fetcher.PartitionData> results) {
+    var position = positions.iterator();
     Map<PartitionId, Adjustment> adjustments = new HashMap<>();
     var result = results.iterator();
     reads.forEach(
         (id, read) -> {
+          position
+              .next()
+              .awaitedDownloads()
+              .ifPresent(
+                  downloads -> {
+                    read.onMiss(downloads, data.timers().nanoTime());
+                    awaitsBucket = true;
+                  });
           take(id, read, result.next());
           read.adjustment(request.wholeBatch).ifPresent(one -> adjustments.put(id, one));
         });
@@ -310,7 +331,7 @@ public final class ShareFetch {
   }
 
   private void respondAfterRead() {
-    if (reads.values().stream().anyMatch(ShareRead::madeProgress)) {
+    if (awaitsBucket || reads.values().stream().anyMatch(ShareRead::madeProgress)) {
       respond();
     } else {
       respondAfterPause();

@@ -48,6 +48,10 @@ final class ShareRead {
     return watch.sizes.bytesFor(end - first);
   }
 
+  void onMiss(int downloads, long nowNanos) {
+    watch.onMiss(downloads, nowNanos);
+  }
+
   /** Notes the Kafka batches of a read, and removes those after the acquired offsets. */
   void scan(BufferPool.Loan records, int storedBytes) {
     List<BatchSpan> all = BatchSpan.of(records.buffer().limit(records.length()));

@@ -4,13 +4,16 @@ import io.minikafka.PartitionId;
 import io.minikafka.coordinator.Coordinator;
 import io.minikafka.group.GroupEvent;
 import io.minikafka.group.share.ShareRequest;
+import io.minikafka.partition.Partition;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Tells the coordinator about new records in the partitions of share sessions. A session watches a
@@ -23,6 +26,12 @@ final class ShareWatches {
   /** Guarded by this object's lock. */
   private final Map<String, Notifier> byGroup = new HashMap<>();
 
+  /** A download that found no place in the queue wakes nobody. */
+  private static final long MAX_DOWNLOAD_WAIT_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+  /** The value of {@link Partition#downloads} when a read had to wait for the bucket. */
+  private record Miss(int downloads, long nanos) {}
+
   /** One group's interest in one partition, shared by its sessions. */
   static final class Watch {
     private final Notifier notifier;
@@ -32,9 +41,15 @@ final class ShareWatches {
     /** The sizes that the last read found. */
     volatile ShareRead.Sizes sizes = ShareRead.Sizes.UNKNOWN;
 
+    private volatile @Nullable Miss miss;
+
     private Watch(Notifier notifier, PartitionId partition) {
       this.notifier = notifier;
       this.partition = partition;
+    }
+
+    void onMiss(int downloads, long nowNanos) {
+      miss = new Miss(downloads, nowNanos);
     }
   }
 
@@ -75,6 +90,18 @@ final class ShareWatches {
             }
           });
     }
+  }
+
+  /** Whether the group's next records are still in the bucket. The download's end wakes it. */
+  boolean awaitsBucket(String group, Partition partition, long nowNanos) {
+    for (Watch watch : byPartition.getOrDefault(partition.id(), List.of())) {
+      Miss miss = watch.miss;
+      if (miss != null && watch.notifier.group.equals(group)) {
+        return miss.downloads == partition.downloads()
+            && nowNanos - miss.nanos < MAX_DOWNLOAD_WAIT_NANOS;
+      }
+    }
+    return false;
   }
 
   void wake(PartitionId partition) {

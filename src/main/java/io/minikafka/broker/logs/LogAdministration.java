@@ -97,7 +97,7 @@ public final class LogAdministration {
     this.worker = around.worker;
     this.reader = topics.coldReader().orElse(worker);
     this.appends = new RecordAppends(around.wallClock);
-    this.repairs = new LogRepairs(around.parkedFetches, around.coordinator);
+    this.repairs = new LogRepairs(around.parkedFetches, around.coordinator, reader);
   }
 
   /**

@@ -13,14 +13,17 @@ import io.minikafka.result.Result;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /** Repairs of partitions, and what follows from them for those who read there. Any thread. */
 final class LogRepairs {
   private final ParkedFetches parkedFetches;
   private final Coordinator coordinator;
+  private final Executor executor;
 
-  LogRepairs(ParkedFetches parkedFetches, Coordinator coordinator) {
+  LogRepairs(ParkedFetches parkedFetches, Coordinator coordinator, Executor executor) {
+    this.executor = executor;
     this.parkedFetches = parkedFetches;
     this.coordinator = coordinator;
   }
@@ -66,7 +69,7 @@ final class LogRepairs {
       Target target, RepairAction action, long offset, boolean validateOnly) {
     return target
         .partition()
-        .repair(action, offset, validateOnly)
+        .repair(action, offset, validateOnly, executor)
         .handle((result, failure) -> answer(target, result, failure))
         .thenCompose(result -> settled(target, validateOnly, result));
   }

@@ -173,7 +173,7 @@ final class FetchHandler {
     return new Fetch.Answer(
         asked.topicId(),
         asked.partition(),
-        NativeErrors.code(got.error()),
+        NativeErrors.code(reported(got)),
         got.highWatermark(),
         got.logStart(),
         got.epoch(),
@@ -183,10 +183,7 @@ final class FetchHandler {
   }
 
   private static Fetch.AnswerV0 version0(Fetch.PartitionV0 asked, PartitionData got) {
-    // Version 0 has no retriable error. Without one, its clients fetch again.
-    BrokerError reported =
-        got.error() == BrokerError.BUCKET_UNAVAILABLE ? BrokerError.NONE : got.error();
-    int error = NativeErrors.of(reported).forVersion0().code();
+    int error = NativeErrors.of(reported(got)).forVersion0().code();
     return new Fetch.AnswerV0(
         asked.topic(),
         asked.partition(),
@@ -194,6 +191,11 @@ final class FetchHandler {
         got.highWatermark(),
         got.logStart(),
         got.records());
+  }
+
+  /** Released clients have no error that only means "retry", but they repeat an empty fetch. */
+  private static BrokerError reported(PartitionData got) {
+    return got.error() == BrokerError.BUCKET_UNAVAILABLE ? BrokerError.NONE : got.error();
   }
 
   /** Pairs each element of a request with its result. */

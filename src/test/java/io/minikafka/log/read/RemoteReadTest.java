@@ -20,6 +20,8 @@ import io.minikafka.partition.NonBlockingReader;
 import io.minikafka.partition.PartitionStore;
 import io.minikafka.partition.ReadResult;
 import io.minikafka.record.BatchBuilder;
+import io.minikafka.suite.Scale;
+import io.minikafka.suite.Scaled;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -35,6 +37,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Scaled
 class RemoteReadTest {
   @TempDir Path data;
 
@@ -192,7 +195,7 @@ class RemoteReadTest {
     bench = new RemoteBench(data, 8);
     List<PartitionStore> logs = new ArrayList<>();
     List<OffloadedSegment> segments = new ArrayList<>();
-    for (int i = 0; i < 100; i++) {
+    for (int i = 0; i < Scale.of(50, 1000); i++) {
       logs.add(written(i, 3));
       segments.add(bench.offloadCold(logs.getLast()));
     }
@@ -201,7 +204,7 @@ class RemoteReadTest {
     long[] offsets = new long[logs.size()];
     boolean done = false;
     for (int round = 0; !done; round++) {
-      assertTrue(round < 2000, "no progress");
+      assertTrue(round < 20 * offsets.length, "no progress");
       done = true;
       for (int i = 0; i < offsets.length; i++) {
         if (offsets[i] < segments.get(i).nextOffset()) {
