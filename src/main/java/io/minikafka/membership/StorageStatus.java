@@ -18,14 +18,6 @@ public record StorageStatus(
     int mostCopies,
     List<String> notices) {
 
-  public StorageStatus(
-      List<StorageNodeStatus> nodes,
-      LedgerTotal underReplicated,
-      LedgerTotal unavailable,
-      int mostCopies) {
-    this(nodes, underReplicated, unavailable, mostCopies, List.of());
-  }
-
   public long count(State state) {
     return nodes.stream().filter(node -> node.state() == state).count();
   }

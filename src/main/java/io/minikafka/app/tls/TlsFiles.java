@@ -46,18 +46,6 @@ public final class TlsFiles extends BaseTlsConfiguration {
 
   private record Loaded(Content content, SSLOptions options, SSLContext context, Instant expiry) {}
 
-  /** For files without passwords. */
-  public TlsFiles(Path certFile, Path keyFile, Optional<Path> clientCaFile, InstantSource clock)
-      throws IOException {
-    this(
-        certFile,
-        keyFile,
-        clientCaFile,
-        StorePasswords.Source.NONE,
-        StorePasswords.Source.NONE,
-        clock);
-  }
-
   public TlsFiles(
       Path certFile,
       Path keyFile,

@@ -12,6 +12,7 @@ import io.minikafka.app.kafkaenv.KafkaSecurity;
 import io.minikafka.app.listener.Listeners;
 import io.minikafka.app.process.StartRefused;
 import io.minikafka.app.tls.TlsFiles;
+import io.minikafka.protocol.StorePasswords;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.InstantSource;
@@ -62,7 +63,14 @@ class SecuritySetupTest {
     var refused =
         assertThrows(
             IOException.class,
-            () -> new TlsFiles(key, key, Optional.empty(), InstantSource.system()));
+            () ->
+                new TlsFiles(
+                    key,
+                    key,
+                    Optional.empty(),
+                    StorePasswords.Source.NONE,
+                    StorePasswords.Source.NONE,
+                    InstantSource.system()));
     assertEquals("expected the path of a PEM file, not its content", refused.getMessage());
   }
 }

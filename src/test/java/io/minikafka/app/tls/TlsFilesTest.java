@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.LogLines;
+import io.minikafka.protocol.StorePasswords;
 import io.minikafka.security.TestCertificate;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -26,7 +27,13 @@ class TlsFilesTest {
   @TempDir Path dir;
 
   private static TlsFiles load(Path cert, Path key) throws IOException {
-    return new TlsFiles(cert, key, Optional.empty(), InstantSource.system());
+    return new TlsFiles(
+        cert,
+        key,
+        Optional.empty(),
+        StorePasswords.Source.NONE,
+        StorePasswords.Source.NONE,
+        InstantSource.system());
   }
 
   @ParameterizedTest
