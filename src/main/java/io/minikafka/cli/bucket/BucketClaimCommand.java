@@ -58,10 +58,11 @@ final class BucketClaimCommand extends ChangeCommand {
             .put("dryRun", isPlan)
             .put("alreadyOwner", claim.getAlreadyOwner())
             .put("foreignSegmentCount", claim.getForeignSegmentCount())
-            .put("missingSegmentCount", claim.getMissingSegmentCount());
-    if (claim.hasReplacedRecoveryPointAt()) {
-      json.put("replacedRecoveryPointAt", Formats.instant(claim.getReplacedRecoveryPointAt()));
-    }
+            .put("missingSegmentCount", claim.getMissingSegmentCount())
+            .putIf(
+                claim.hasReplacedRecoveryPointAt(),
+                "replacedRecoveryPointAt",
+                claim.getReplacedRecoveryPointAt());
     printResult(json, describe(claim, isPlan).toArray(String[]::new));
   }
 

@@ -93,6 +93,21 @@ final class BackupRounds {
     aborted = true;
   }
 
+  /** Any thread. Lists twice before it fails, because rounds may have replaced the listed head. */
+  void checkOwner() throws IOException {
+    boolean confirmed = isStillOwner();
+    if (!confirmed && !isStillOwner()) {
+      throw new IOException(
+          prefix.bucket() + " was emptied, or another data directory has taken it");
+    }
+  }
+
+  private boolean isStillOwner() throws IOException {
+    boolean wasOwner = state == State.OWNER;
+    List<OwnerKey> heads = prefix.heads();
+    return !wasOwner || (!heads.isEmpty() && ownership.owns(heads.getLast()));
+  }
+
   /** Runs a round. Returns 0, or the milliseconds to wait if it is too early for one. */
   long write() throws IOException {
     return write(false);
@@ -100,9 +115,7 @@ final class BackupRounds {
 
   /** Runs the last round of this process. */
   void finish() throws IOException {
-    if (write(true) > 0) {
-      throw new IOException("the broker was started less than one interval after a crash");
-    }
+    write(true);
   }
 
   private long write(boolean last) throws IOException {
@@ -115,7 +128,7 @@ final class BackupRounds {
       resume(heads.getLast());
     }
     long waitMs = NANOSECONDS.toMillis(firstWriteNanos - around.timers().nanoTime());
-    if (waitMs > 0) {
+    if (waitMs > 0 && !last) {
       return waitMs;
     }
     Optional<ObjectCollector.Survey> survey = last ? Optional.empty() : survey();

@@ -19,7 +19,7 @@ import java.util.concurrent.Executor;
 
 /**
  * Schedules the {@link BackupRounds} of a running broker, and reports their outcome. Thread-safe;
- * no method blocks.
+ * only {@link #checkOwner} blocks.
  */
 public final class BucketBackup {
   /** A failed round is repeated after this fraction of the interval. */
@@ -117,6 +117,11 @@ public final class BucketBackup {
 
   public Status status() {
     return status;
+  }
+
+  /** Fails if the bucket does not respond, or this broker has lost it since the last round. */
+  public void checkOwner() throws IOException {
+    rounds.checkOwner();
   }
 
   /** Whether the last response of the bucket showed this broker as its owner. */
