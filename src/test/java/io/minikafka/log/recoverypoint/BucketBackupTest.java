@@ -215,6 +215,7 @@ class BucketBackupTest {
 
     SimDisk disk = new SimDisk(3);
     assertTrue(restore().runIfEmpty(disk, DATA));
+    assertThrows(IOException.class, running::checkOwner);
     BucketBackup restored = start(ModelDirectory.restored(disk), bucket.newClient());
     clock.advance(MINUTE);
 
