@@ -39,8 +39,7 @@ class ComposeBucketIT {
         broker.terminate();
       }
       try (var broker = startBroker(compose(true), "second", server)) {
-        Tools.run(
-            dir, command(broker, List.of("topic", "describe", "orders")).toArray(String[]::new));
+        Tools.run(new ProcessBuilder(command(broker, List.of("topic", "describe", "orders"))), 0);
       }
       // The check runs again and again, so creating the bucket must not have emptied it.
       awaitSuccess(List.of("sh", "-c", check.get(1).asText()), server);
