@@ -9,6 +9,8 @@ import io.minikafka.broker.api.Paging;
 import io.minikafka.broker.data.Locator;
 import io.minikafka.broker.data.Locator.Target;
 import io.minikafka.broker.data.ParkedFetches;
+import io.minikafka.broker.records.AppendedRecord;
+import io.minikafka.broker.records.TailItem;
 import io.minikafka.coordinator.Coordinator;
 import io.minikafka.partition.Backup;
 import io.minikafka.partition.Durability;

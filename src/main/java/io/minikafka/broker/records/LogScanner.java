@@ -50,6 +50,8 @@ final class LogScanner {
     boolean visit(RecordFields record);
 
     void skipped(Skipped range);
+
+    default void compacted(long from, long to) {}
   }
 
   LogScanner(Search.Visibility visibility) {
@@ -59,6 +61,11 @@ final class LogScanner {
   /** The offset at which the last scan stopped, also if it threw. */
   long position() {
     return position;
+  }
+
+  /** The error for a range that was skipped as unreadable. */
+  BrokerError readError() {
+    return bucketFailure == null ? BrokerError.STORAGE_FAILED : BrokerError.BUCKET_UNAVAILABLE;
   }
 
   long bytes() {
@@ -186,6 +193,7 @@ final class LogScanner {
         position = to;
       } else if (cursor.type() == RecordCursor.EntryType.BATCH_HEADER) {
         headerAt = cursor.position();
+        fields.appendTime = in.getLong(headerAt + BatchMarker.APPEND_TIME);
       } else if (cursor.nextOffset() > position) {
         more =
             switch (cursor.type()) {
@@ -206,6 +214,7 @@ final class LogScanner {
   private boolean passGap(Target target, RecordCursor gap, long to, Visitor visitor) {
     position = Math.max(position, gap.offset());
     if (!gap.isLostGap()) {
+      visitor.compacted(position, gap.nextOffset());
       position = gap.nextOffset();
       return true;
     }
@@ -239,6 +248,9 @@ final class LogScanner {
             }
           }
         }
+      }
+      if (position < batch.nextOffset()) {
+        visitor.compacted(position, batch.nextOffset());
       }
     }
     position = batch.nextOffset();
@@ -282,12 +294,7 @@ final class LogScanner {
             if (range.reason() == Reason.CORRUPT) {
               result = Result.refused(BrokerError.DAMAGED_RANGE, range.message());
             } else if (range.reason() == Reason.UNREADABLE) {
-              result =
-                  Result.refused(
-                      scanner.bucketFailure == null
-                          ? BrokerError.STORAGE_FAILED
-                          : BrokerError.BUCKET_UNAVAILABLE,
-                      range.message());
+              result = Result.refused(scanner.readError(), range.message());
             }
           }
         };

@@ -5,7 +5,6 @@ import io.minikafka.Timers;
 import io.minikafka.broker.api.Feed;
 import io.minikafka.broker.data.Locator;
 import io.minikafka.broker.data.Locator.Target;
-import io.minikafka.broker.logs.AppendedRecord;
 import io.minikafka.broker.schema.SchemaRegistry;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Refusal;

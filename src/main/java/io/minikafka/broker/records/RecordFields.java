@@ -17,6 +17,10 @@ final class RecordFields implements KafkaRecords.ByteSink {
   ByteBuffer buffer = ByteBuffer.allocate(0);
   long offset;
   long timestamp;
+
+  /** From the last batch header; the minimum if the scan began inside the batch. */
+  long appendTime = Long.MIN_VALUE;
+
   TransactionOutcome transaction = TransactionOutcome.NONE;
   int keyAt;
   int keyLength;

@@ -2,7 +2,6 @@ package io.minikafka.broker.records;
 
 import io.minikafka.Caller;
 import io.minikafka.broker.data.Locator.Target;
-import io.minikafka.broker.logs.AppendedRecord;
 import io.minikafka.partition.AppendResult;
 import io.minikafka.partition.AppendResult.Appended;
 import io.minikafka.partition.Durability;

@@ -14,7 +14,7 @@ import io.minikafka.admin.v1.RecordServiceSearchRequest;
 import io.minikafka.admin.v1.RecordServiceSearchResponse;
 import io.minikafka.broker.ControlPlane;
 import io.minikafka.broker.api.Feed;
-import io.minikafka.broker.logs.AppendedRecord;
+import io.minikafka.broker.records.AppendedRecord;
 import io.minikafka.broker.records.RecordAccess.Location;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;

@@ -1,11 +1,11 @@
-package io.minikafka.broker.logs;
+package io.minikafka.broker.records;
 
 import io.minikafka.codec.Bytes;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** What comes along when somebody looks at the records of a partition. */
+/** A record or a gap in the tail of a partition. */
 public sealed interface TailItem {
   /**
    * A record.

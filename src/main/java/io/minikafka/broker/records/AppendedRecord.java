@@ -1,4 +1,4 @@
-package io.minikafka.broker.logs;
+package io.minikafka.broker.records;
 
 import io.minikafka.partition.Durability;
 import io.minikafka.result.Refusal;
