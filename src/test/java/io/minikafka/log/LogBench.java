@@ -8,6 +8,7 @@ import io.minikafka.disk.Disk;
 import io.minikafka.disk.LocalDisk;
 import io.minikafka.log.file.DirectorySettings;
 import io.minikafka.log.file.LogFiles;
+import io.minikafka.log.remote.BucketSetup;
 import io.minikafka.partition.FlushPolicy;
 import io.minikafka.partition.PartitionStore;
 import io.minikafka.partition.ReadResult;
@@ -27,6 +28,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
 
@@ -52,6 +54,9 @@ public final class LogBench implements AutoCloseable {
   public PartitionId writeAs = ID;
 
   public LogDirectory directory;
+
+  /** For the next {@link #openDirectory}. */
+  public Optional<BucketSetup> bucket = Optional.empty();
 
   public LogBench(Path data) throws IOException {
     this(data, new LocalDisk());
@@ -127,7 +132,8 @@ public final class LogBench implements AutoCloseable {
             worker,
             forcers,
             observer,
-            fatal::add));
+            fatal::add),
+        bucket);
   }
 
   public PartitionStore open(StoreSettings storeSettings) throws IOException {

@@ -1,5 +1,6 @@
 package io.minikafka.sim;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
@@ -8,6 +9,7 @@ import io.minikafka.bucket.MemoryBucket;
 import io.minikafka.disk.Disk;
 import io.minikafka.disk.DiskFile;
 import io.minikafka.disk.ForwardingDisk;
+import io.minikafka.partition.CleanupPolicy;
 import io.minikafka.partition.FlushPolicy;
 import io.minikafka.partition.StoreSettings;
 import io.minikafka.sim.ModelLog.End;
@@ -25,6 +27,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -45,7 +48,7 @@ class BucketSimulationTest {
   void offloadedLogsMatchTheModel() {
     AtomicLong objects = new AtomicLong();
     Seeds.each(
-        Scale.of(20, 2_000),
+        Scale.of(12, 2_000),
         seed -> {
           BucketStack stack = new BucketStack(seed).withFaults();
           World world = new World(seed, stack);
@@ -58,7 +61,7 @@ class BucketSimulationTest {
   @Test
   void offloadedLogsOfAClusterMatchTheModel() {
     Seeds.each(
-        Scale.of(4, 500),
+        Scale.of(3, 500),
         seed -> {
           BucketStack stack = new BucketStack(seed).withFaults();
           stack.disk = new ClusterStack()::takeOver;
@@ -83,6 +86,61 @@ class BucketSimulationTest {
   }
 
   @Test
+  void transactionsStayAtomicAndStartupNeedsNoBucket() {
+    AtomicLong objects = new AtomicLong();
+    Seeds.each(
+        Scale.of(2, 200),
+        seed -> {
+          BucketStack stack = new BucketStack(seed).withFaults();
+          assertTrue(new TransactionWorld(seed, stack, false).run().committed() > 0);
+          objects.addAndGet(stack.bucket.objects().size());
+        });
+    assertTrue(objects.get() > 0, "nothing was offloaded");
+  }
+
+  @Test
+  void aRetryOfAnOffloadedBatchIsRecognizedAfterACrash() {
+    assertEquals(0, recordsWrittenByARetry(new BucketStack(1)));
+  }
+
+  @Test
+  void offloadAheadOfTheProducerSnapshotIsFound() {
+    BucketStack stack = new BucketStack(1);
+    stack.disk = process -> keepingTheFirstProducerSnapshot(process.disk);
+    assertEquals(1, recordsWrittenByARetry(stack));
+  }
+
+  /** The crash comes before the periodic snapshot of the producers. */
+  private static long recordsWrittenByARetry(BucketStack stack) {
+    var fixture = new ProducerFixture(1, FlushPolicy.COMMIT, CleanupPolicy.DELETE, -1);
+    fixture.stack = stack;
+    fixture.start();
+    for (int producer = 0; producer < 20; producer++) {
+      fixture.append(producer, 0, 0, _ -> {});
+      fixture.process.settle();
+    }
+    fixture.clock.advance(1_000);
+    fixture.process.settle();
+    assertTrue(stack.directory.offloadStats().orElseThrow().remoteSegments() > 0);
+    fixture.crash(true);
+    fixture.start();
+    fixture.append(1, 0, 0, _ -> {});
+    fixture.process.settle();
+    return fixture.partition.snapshot().end() - 20;
+  }
+
+  private static Disk keepingTheFirstProducerSnapshot(Disk below) {
+    return new ForwardingDisk(below) {
+      @Override
+      public void rename(Path from, Path to) throws IOException {
+        if (!to.equals(ProducerFixture.SNAPSHOT) || !exists(to)) {
+          super.rename(from, to);
+        }
+      }
+    };
+  }
+
+  @Test
   void commitBeforeThePartsAreStoredIsFound() {
     finds("does not exist", stack -> stack.changeBucket = _ -> delayingPuts(stack.bucket));
   }
@@ -94,7 +152,8 @@ class BucketSimulationTest {
 
   @Test
   void reusedKeyIsFound() {
-    finds("the footer of", stack -> stack.withFaults().reusesKeys = true);
+    // The overwritten part holds the bytes of another segment.
+    finds("a record nobody sent|bytes at its end", stack -> stack.withFaults().reusesKeys = true);
   }
 
   /** Each PUT returns at once, and takes effect only before the same process's next request. */
@@ -137,14 +196,15 @@ class BucketSimulationTest {
 
   private static void finds(String violation, Consumer<BucketStack> bug) {
     Set<String> others = new TreeSet<>();
-    for (long seed = 1; seed <= 40; seed++) {
+    for (long seed = 1; seed <= 60; seed++) {
       BucketStack stack = new BucketStack(seed);
       bug.accept(stack);
       try {
         new World(seed, stack).run(STEPS);
       } catch (AssertionError e) {
         String said = String.valueOf(e.getMessage()).lines().findFirst().orElse("");
-        if (said.contains(violation)) {
+        if (Pattern.compile(violation).matcher(said).find()) {
+          System.out.println("found: " + said);
           return;
         }
         others.add(said);

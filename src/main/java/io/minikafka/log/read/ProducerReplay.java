@@ -1,5 +1,6 @@
 package io.minikafka.log.read;
 
+import io.minikafka.log.segment.OffloadedSegment;
 import io.minikafka.log.segment.SealedSegment;
 import io.minikafka.log.segment.TimeIndex;
 import io.minikafka.log.state.LogState;
@@ -21,6 +22,9 @@ public final class ProducerReplay {
       state
           .views()
           .filter(view -> view.nextOffset() > from && view.bytes() > 0)
+          // Startup must not need the bucket. A segment is offloaded only once a snapshot covers
+          // it.
+          .filter(view -> !(view.segment() instanceof OffloadedSegment))
           .forEach(view -> replay(log, state, view, from));
     }
     log.producers().moveTo(state.end());

@@ -371,7 +371,9 @@ public final class LogRecovery {
       }
       long firstBase = kept.isEmpty() ? verdict.end() : kept.getFirst().baseOffset();
       for (RemoteSegment segment : remote.segments()) {
-        all.addAll(marked.in(segment.baseOffset()));
+        // A range at position 0 without bytes says that the file was missing, which it no longer
+        // is.
+        marked.in(segment.baseOffset()).stream().filter(r -> r.toPosition() > 0).forEach(all::add);
         firstBase = Math.min(firstBase, segment.baseOffset());
       }
       return new DamageRanges(all, !verdict.refusal().isEmpty()).from(start(verdict), firstBase);

@@ -40,7 +40,8 @@ final class OffloadRules {
   static List<SealedSegment> due(LogState state, StoreSettings settings, long nowMs)
       throws IOException {
     Tiering tiering = settings.tiering();
-    if (!tiering.enabled()) {
+    // Startup reads the internal logs, and must not need the bucket.
+    if (!tiering.enabled() || settings.internal()) {
       return List.of();
     }
     List<SealedSegment> local = state.content().local();
