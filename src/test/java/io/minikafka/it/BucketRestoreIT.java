@@ -60,7 +60,6 @@ class BucketRestoreIT {
       String claim = ask(original, "bucket claim --yes");
       assertTrue(claim.startsWith("this broker now owns " + URL), claim);
       ask(original, "bucket status --check");
-      System.out.println(typo + summary + claim);
     }
     try (BrokerProcess reader = start("restored", List.of())) {
       assertEquals(RECORDS, ask(reader, "consume t"));
