@@ -125,8 +125,8 @@ class EngineBucketTest {
   }
 
   @Test
-  void aSecondBrokerMustClaimTheBucket() throws Exception {
-    healthy("first");
+  void aProbeSeesAnotherOwnerBeforeTheNextRound() throws Exception {
+    BucketAdministration first = bucket(healthy("first"));
     BucketAdministration second = bucket(bench.started(settings("second")));
     await(() -> second.status().ownership() == Ownership.NOT_OWNER);
     assertEquals(0, bench.registry.get("minikafka.bucket.owner").gauge().value());
@@ -134,6 +134,7 @@ class EngineBucketTest {
     assertInstanceOf(Result.Done.class, second.claim(Caller.BROKER, false).join());
 
     assertEquals(List.of(), second.probe().join().problems());
+    assertEquals(1, first.probe().join().problems().size());
   }
 
   private static Fault hang(CountDownLatch release) {

@@ -95,7 +95,7 @@ final class BucketMonitor implements BucketAdministration {
 
   private String probeError() {
     try {
-      var _ = bucket.list("", true, null);
+      backup.checkOwner();
       return "";
     } catch (IOException e) {
       return String.valueOf(e.getMessage());

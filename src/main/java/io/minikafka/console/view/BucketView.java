@@ -78,8 +78,8 @@ public final class BucketView {
         .add("Remote segments", Cell.count(bucket.getRemoteSegmentCount()))
         .add("Remote segment limit", Cell.count(bucket.getRemoteSegmentLimit()))
         .add("Cache", Cell.bytes(bucket.getCacheBytes()))
-        .add("Uploaded since the start", Cell.bytes(bucket.getUploadedBytes()))
-        .add("Downloaded since the start", Cell.bytes(bucket.getDownloadedBytes()));
+        .add("Uploaded", Cell.bytes(bucket.getUploadedBytes()))
+        .add("Downloaded", Cell.bytes(bucket.getDownloadedBytes()));
   }
 
   private static Block requests(BucketServiceDescribeResponse bucket) {
