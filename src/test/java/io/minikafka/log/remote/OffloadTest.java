@@ -401,17 +401,19 @@ class OffloadTest {
     rig.store = log.store;
     log.append("a=" + "x".repeat(700))
         .append("b=" + "x".repeat(700))
-        .append("a", "c=" + "x".repeat(700))
-        .seal();
+        .append("a", "c=" + "x".repeat(700));
 
     rig.uploads.hold();
     log.configure(compacted.withTiering(new Tiering(true, Tiering.UNLIMITED, Tiering.UNLIMITED)));
-    rig.waitSeconds(30);
+    log.seal();
+    assertEquals(1, rig.uploads.waiting(), "a compaction has begun");
     for (int i = 1; i < steps; i++) {
       rig.uploads.runNext();
     }
     log.configure(compacted.withTiering(new Tiering(true, Tiering.UNLIMITED, 3500)));
     rig.waitSeconds(1);
+    // In turns: after a release, the compaction would run to its end first.
+    while (rig.uploads.runNext()) {}
     rig.uploads.release();
     for (int i = 0; i < 3; i++) {
       rig.waitSeconds(70);
