@@ -21,6 +21,7 @@ import io.minikafka.coordinator.Coordinator;
 import io.minikafka.coordinator.Status;
 import io.minikafka.disk.Disk;
 import io.minikafka.log.LogDirectory;
+import io.minikafka.log.backup.DirectorySnapshot;
 import io.minikafka.monitoring.EngineGauges;
 import io.minikafka.monitoring.NodeState;
 import io.minikafka.net.DataServer;
@@ -156,6 +157,7 @@ final class Engine {
     LogDirectory openedLogs = assembly.openLogs(this::storageFailed);
     logs = Optional.of(openedLogs);
     openedLogs.gateFormats(formats);
+    warnOfDroppedBucket(openedLogs);
     assembly.loadSecurity(openedLogs);
     Topics madeTopics = assembly.makeTopics(openedLogs);
     topics = Optional.of(madeTopics);
@@ -179,6 +181,20 @@ final class Engine {
         throw e;
       }
       return false;
+    }
+  }
+
+  /** Without remote segments nothing else fails, and the bucket's alerts lose their metrics. */
+  private void warnOfDroppedBucket(LogDirectory opened) {
+    try {
+      if (settings.bucket().url().isEmpty()
+          && opened.meta().read(DirectorySnapshot.OWNER_KEYS).isPresent()) {
+        LOG.log(
+            Level.WARNING,
+            "This data had a bucket, and is no longer backed up. Add --bucket unless that is intended");
+      }
+    } catch (IOException e) {
+      LOG.log(Level.WARNING, "Cannot tell whether this data had a bucket: {0}", e.getMessage());
     }
   }
 

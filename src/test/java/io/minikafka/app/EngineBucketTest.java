@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.Caller;
+import io.minikafka.LogLines;
 import io.minikafka.app.process.StartRefused;
 import io.minikafka.app.settings.BrokerSettings;
 import io.minikafka.broker.BucketAdministration;
@@ -60,6 +61,18 @@ class EngineBucketTest {
 
     var topic = restored.controls().orElseThrow().topics().describe("late");
     assertInstanceOf(Result.Done.class, topic);
+  }
+
+  @Test
+  void aDroppedBucketSettingIsLogged() throws Exception {
+    healthy("a").stop();
+    bench.buckets = Optional.empty();
+
+    try (var log = new LogLines(Engine.class.getName())) {
+      bench.started(TestSettings.of(dir.resolve("a")));
+
+      assertTrue(log.lines().toString().contains("is no longer backed up"), log.lines()::toString);
+    }
   }
 
   @Test
