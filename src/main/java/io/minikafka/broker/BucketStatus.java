@@ -35,6 +35,7 @@ public record BucketStatus(
    * @param timeMs wall clock; empty until this broker has confirmed one
    * @param ageMs without a recovery point, the time since the broker started
    * @param partitionProblems offline partitions and corrupt ranges in it
+   * @param lostSegments remote segments that it lists and the bucket lacks
    * @param error why the last attempt failed, or why the broker is not the owner; otherwise empty
    */
   public record RecoveryPoint(
@@ -43,6 +44,7 @@ public record BucketStatus(
       long intervalMs,
       long bytes,
       int partitionProblems,
+      int lostSegments,
       String error,
       long failures) {}
 
@@ -87,6 +89,11 @@ public record BucketStatus(
       found.add("no recovery point has been confirmed since the broker started");
     } else if (recoveryPoint.ageMs > MAX_AGE_INTERVALS * recoveryPoint.intervalMs + AGE_MARGIN_MS) {
       found.add("the recovery point is %d s old".formatted(recoveryPoint.ageMs / 1000));
+    }
+    if (recoveryPoint.lostSegments > 0) {
+      found.add(
+          "the bucket has lost %s; check its lifecycle rules, and run 'minikafka log verify'"
+              .formatted(Counted.of(recoveryPoint.lostSegments, "remote segment")));
     }
     if (recoveryPoint.partitionProblems > 0) {
       found.add(

@@ -550,6 +550,11 @@ public final class LogDirectory implements PartitionStores {
     }
   }
 
+  /** The remote segments that hold the records of open logs. */
+  public Set<UUID> committedSegmentIds() {
+    return offloader.orElseThrow().committedSegmentIds();
+  }
+
   /** The directory as it stands. */
   public DirectoryStats directoryStats() {
     long bytes = 0;

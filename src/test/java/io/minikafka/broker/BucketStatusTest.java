@@ -26,7 +26,7 @@ class BucketStatusTest {
 
   @Test
   void eachFaultAloneIsAProblem() {
-    var none = new RecoveryPoint(OptionalLong.empty(), 0, 60_000, 0, 0, "", 0);
+    var none = new RecoveryPoint(OptionalLong.empty(), 0, 60_000, 0, 0, 0, "", 0);
     assertOnly("no recovery point has been confirmed", status(OWNER, none, IN_TIME, ""));
     assertOnly("no recovery point has been confirmed", status(UNKNOWN, RECENT, IN_TIME, ""));
     assertOnly("191 s old", status(OWNER, point(191_000, 0, ""), IN_TIME, ""));

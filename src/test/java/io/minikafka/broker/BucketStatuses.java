@@ -21,7 +21,7 @@ public final class BucketStatuses {
 
   /** The interval is a minute. */
   static RecoveryPoint point(long ageMs, int partitionProblems, String error) {
-    return new RecoveryPoint(OptionalLong.of(1), ageMs, 60_000, 5, partitionProblems, error, 0);
+    return new RecoveryPoint(OptionalLong.of(1), ageMs, 60_000, 5, partitionProblems, 0, error, 0);
   }
 
   /** The limit is 10 segments. */

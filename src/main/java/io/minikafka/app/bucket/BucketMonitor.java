@@ -64,6 +64,7 @@ final class BucketMonitor implements BucketAdministration {
             intervalMs,
             point.recoveryPointBytes(),
             point.problems(),
+            point.lostSegments(),
             point.error(),
             point.failures()),
         new BucketStatus.Offload(

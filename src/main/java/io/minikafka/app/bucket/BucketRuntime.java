@@ -24,6 +24,8 @@ import java.security.SecureRandom;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 
@@ -118,13 +120,25 @@ public final class BucketRuntime implements AutoCloseable {
             bucket,
             logs.meta(),
             baseline -> topics.betweenChanges(names -> logs.recoverySnapshot(names, baseline)),
-            logs::remoteSegmentIds,
+            new LogSegments(logs),
             new BucketBackup.Settings(settings.recoveryPointIntervalMs(), settings.deleteDelayMs()),
             new BucketBackup.Surroundings(InstantSource.system(), timers, backups));
     backup = Optional.of(started);
     started.start();
     logs.startOffloading(started::ownsBucket);
     return new BucketMonitor(bucket, started, logs, settings.recoveryPointIntervalMs(), backups);
+  }
+
+  private record LogSegments(LogDirectory logs) implements BucketBackup.RemoteSegments {
+    @Override
+    public Optional<Set<UUID>> inUse() {
+      return logs.remoteSegmentIds();
+    }
+
+    @Override
+    public Set<UUID> committed() {
+      return logs.committedSegmentIds();
+    }
   }
 
   /** Call after the last append, and before the partitions are closed. */

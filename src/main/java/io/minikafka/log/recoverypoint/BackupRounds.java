@@ -214,10 +214,11 @@ final class BackupRounds {
 
   /** Empty if none is due, or if it fails, which must not prevent the recovery point. */
   private Optional<ObjectCollector.Survey> survey() {
-    if (!collector.isDue()) {
-      return Optional.empty();
-    }
     try {
+      if (!collector.isDue()) {
+        collector.recheckLostSegments();
+        return Optional.empty();
+      }
       ObjectCollector.Survey survey = collector.survey(pointObjects());
       if (!survey.missing().isEmpty()) {
         LOG.log(
@@ -337,6 +338,7 @@ final class BackupRounds {
         pointMs,
         stored == null ? 0 : stored.point.manifest().bytes(),
         stored == null ? 0 : stored.point.problems().size(),
+        collector.lostSegmentCount(),
         failure.isEmpty() && state == State.NOT_OWNER ? whyNotOwner : failure,
         failures,
         collector.unusedCount(),

@@ -36,6 +36,11 @@ public final class BucketBackup {
   public interface RemoteSegments {
     /** Empty if that is not known for every partition. Blocks. */
     Optional<Set<UUID>> inUse() throws IOException;
+
+    /** Those that hold a log's records, and so must be in the bucket. */
+    default Set<UUID> committed() {
+      return Set.of();
+    }
   }
 
   /**
@@ -62,6 +67,7 @@ public final class BucketBackup {
    *     this broker's
    * @param recoveryPointBytes what a restore would download
    * @param problems those that the recovery point lists for offline or corrupt partitions
+   * @param lostSegments remote segments that the logs list and the bucket lacks
    * @param error why the last round failed or the broker is not the owner; otherwise empty
    * @param unusedObjects remote segments and recovery point objects that wait for deletion
    */
@@ -70,6 +76,7 @@ public final class BucketBackup {
       OptionalLong recoveryPointMs,
       long recoveryPointBytes,
       int problems,
+      int lostSegments,
       String error,
       long failures,
       long unusedObjects,
@@ -93,7 +100,7 @@ public final class BucketBackup {
   private final BackupRounds rounds;
 
   private volatile Status status =
-      new Status(State.UNKNOWN, OptionalLong.empty(), 0, 0, "", 0, 0, 0);
+      new Status(State.UNKNOWN, OptionalLong.empty(), 0, 0, 0, "", 0, 0, 0);
   private volatile Timers.Timer timer = () -> {};
   private volatile boolean stopping;
 

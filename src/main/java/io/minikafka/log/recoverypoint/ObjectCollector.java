@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
 /**
  * Deletes the objects that neither the log nor the latest recovery point needs. Once per delay:
@@ -44,6 +45,7 @@ final class ObjectCollector {
   private Set<Item> marked = Set.of();
   private long dueNanos;
   private long deleted;
+  private int lostSegments;
 
   /** A remote segment, or one object under {@code recovery/}. */
   record Item(UUID id, boolean segment) {}
@@ -77,14 +79,12 @@ final class ObjectCollector {
   Survey survey(Set<UUID> pointObjects) throws IOException {
     Set<Item> unused = new HashSet<>();
     Optional<Set<UUID>> before = segments.inUse();
-    if (before.isPresent()) {
-      prefix.forEachSegment(
-          id -> {
-            if (!before.get().contains(id) && unused.size() < MAX_UNUSED / 2) {
-              unused.add(new Item(id, true));
-            }
-          });
-    }
+    listSegments(
+        id -> {
+          if (before.isPresent() && !before.get().contains(id) && unused.size() < MAX_UNUSED / 2) {
+            unused.add(new Item(id, true));
+          }
+        });
     // Again, for the uploads that began during the listing.
     Optional<Set<UUID>> after = unused.isEmpty() ? before : segments.inUse();
     unused.removeIf(item -> after.isEmpty() || after.get().contains(item.id));
@@ -96,6 +96,23 @@ final class ObjectCollector {
           }
         });
     return new Survey(unused, missing);
+  }
+
+  /** Notices when an operator has put lost segments back, or deleted their records. */
+  void recheckLostSegments() throws IOException {
+    if (lostSegments > 0) {
+      listSegments(_ -> {});
+    }
+  }
+
+  private void listSegments(Consumer<UUID> action) throws IOException {
+    Set<UUID> lost = new HashSet<>(segments.committed());
+    prefix.forEachSegment(action.andThen(lost::remove));
+    lostSegments = lost.size();
+  }
+
+  int lostSegmentCount() {
+    return lostSegments;
   }
 
   /**

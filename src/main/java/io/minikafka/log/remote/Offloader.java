@@ -24,6 +24,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
 
 /**
  * Schedules the offloads of a data directory. Once a second, a check on the worker measures the lag
@@ -253,8 +254,16 @@ public final class Offloader {
             "the oldest files of partition %s are missing, and may have listed remote segments"
                 .formatted(offload.log().id()));
       }
-      state.content().remote().forEach(s -> ids.add(Objects.requireNonNull(s.remote()).id()));
     }
+    ids.addAll(committedSegmentIds());
     return ids;
+  }
+
+  /** The remote segments of the open logs. Never blocks. */
+  public Set<UUID> committedSegmentIds() {
+    return logs.values().stream()
+        .flatMap(offload -> offload.log().state().content().remote().stream())
+        .map(segment -> Objects.requireNonNull(segment.remote()).id())
+        .collect(Collectors.toSet());
   }
 }
