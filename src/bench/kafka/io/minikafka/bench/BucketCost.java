@@ -1,5 +1,6 @@
 package io.minikafka.bench;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static java.util.stream.Collectors.toMap;
 
@@ -276,7 +277,7 @@ final class BucketCost implements Callable<Integer> {
   private static double metric(OwnBroker broker, String name) throws IOException {
     String start = "minikafka_bucket_" + name + " ";
     try (var in = URI.create("http://" + broker.http() + "/q/metrics").toURL().openStream()) {
-      return new String(in.readAllBytes())
+      return new String(in.readAllBytes(), UTF_8)
           .lines()
           .filter(line -> line.startsWith(start))
           .mapToDouble(line -> Double.parseDouble(line.substring(start.length())))
