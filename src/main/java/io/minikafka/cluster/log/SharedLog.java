@@ -101,6 +101,11 @@ public final class SharedLog {
     return confirmedPosition;
   }
 
+  /** The entries confirmed since the takeover. */
+  public synchronized long confirmedEntries() {
+    return confirmedEntries;
+  }
+
   public long maxQueuedBytes() {
     return maxQueuedBytes;
   }
