@@ -24,7 +24,7 @@ public final class Printable {
     return out.toString();
   }
 
-  private static boolean needsEscape(char c) {
+  static boolean needsEscape(char c) {
     return switch (Character.getType(c)) {
       case Character.CONTROL, Character.LINE_SEPARATOR, Character.PARAGRAPH_SEPARATOR -> true;
       // The two joiners are part of ordinary Persian and Indic words, and of emoji.
