@@ -2,20 +2,14 @@ package io.minikafka.log.remote;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.minikafka.bucket.BucketFixture;
 import io.minikafka.disk.Disk;
 import io.minikafka.log.RepairRig;
 import io.minikafka.partition.FormatVersion;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
-import java.util.stream.Stream;
-import java.util.zip.ZipEntry;
-import java.util.zip.ZipInputStream;
-import java.util.zip.ZipOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -25,7 +19,6 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class RemoteFormatTest {
   private static final Path FIXTURE = Path.of("src/test/resources/formats/v4-remote.zip");
-  private static final String OBJECTS = "bucket/";
 
   @TempDir Path data;
 
@@ -37,17 +30,7 @@ class RemoteFormatTest {
     OffloadRig rig = new OffloadRig(data, OffloadRig.SETTINGS, 100);
     rig.stop();
     Disk.deleteTree(rig.bench.disk, data);
-    try (var in = new ZipInputStream(Files.newInputStream(FIXTURE))) {
-      for (ZipEntry entry = in.getNextEntry(); entry != null; entry = in.getNextEntry()) {
-        if (entry.getName().startsWith(OBJECTS)) {
-          rig.bucket.objects().put(entry.getName().substring(OBJECTS.length()), in.readAllBytes());
-        } else {
-          Path file = data.resolve(entry.getName());
-          Files.createDirectories(file.getParent());
-          Files.copy(in, file);
-        }
-      }
-    }
+    BucketFixture.read(FIXTURE, data, rig.bucket);
     rig.bench.bucket = Optional.of(OffloadRig.setup(rig.bucket, rig.uploads, 100, 2));
     rig.start();
 
@@ -73,18 +56,6 @@ class RemoteFormatTest {
       rig.waitSeconds(1);
     }
     rig.stop();
-    Map<String, byte[]> files = new TreeMap<>();
-    rig.bucket.objects().forEach((key, content) -> files.put(OBJECTS + key, content));
-    try (Stream<Path> paths = Files.walk(data)) {
-      for (Path file : paths.filter(Files::isRegularFile).toList()) {
-        files.put(data.relativize(file).toString(), Files.readAllBytes(file));
-      }
-    }
-    try (var out = new ZipOutputStream(Files.newOutputStream(fixture))) {
-      for (var file : files.entrySet()) {
-        out.putNextEntry(new ZipEntry(file.getKey()));
-        out.write(file.getValue());
-      }
-    }
+    BucketFixture.write(fixture, data, rig.bucket);
   }
 }
