@@ -35,8 +35,7 @@ class ApacheKafkaScenariosIT extends ScenarioSuite {
           Map.entry("share.coordinator.state.topic.replication.factor", "1"),
           Map.entry("share.coordinator.state.topic.min.isr", "1"),
           Map.entry("group.share.min.heartbeat.interval.ms", "50"),
-          Map.entry("group.share.min.record.lock.duration.ms", "1000"),
-          Map.entry("group.share.assignment.interval.ms", "0"));
+          Map.entry("group.share.min.record.lock.duration.ms", "1000"));
 
   private KafkaNode node;
 

@@ -141,8 +141,9 @@ abstract class ShareScenarios extends Scenarios {
     start(EARLIEST_FIRST);
     append(Batches.of("a", "b", "c"));
     append(Batches.of("d"));
-    assertEquals(List.of("a#1", "b#1", "c#1"), names(take(worker("max.poll.records=2"), 1)));
-    assertEquals(List.of("d#1"), names(take(worker(), 1)));
+    var worker = worker("max.poll.records=2");
+    assertEquals(List.of("a#1", "b#1", "c#1"), names(take(worker, 1)));
+    assertEquals(List.of("d#1"), names(take(worker, 1)));
   }
 
   @Test
