@@ -139,6 +139,8 @@ final class BucketCost implements Callable<Integer> {
     awaitOffload(broker);
     Map<TopicPartition, Long> localStarts = localStarts(clients, topic, partitions);
     double mb = localStarts.values().stream().mapToDouble(n -> n).sum() * RECORD_BYTES / MB;
+    // Warms up the broker, the proxy and the consumer. The cache keeps only the end of the topic.
+    readUpTo(clients, localStarts);
     for (int rep = 0; rep < reps; rep++) {
       Writeback.finish();
       long before = proxy.responseBytes();

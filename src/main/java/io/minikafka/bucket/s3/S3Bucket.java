@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,6 +31,10 @@ public final class S3Bucket implements Bucket {
   private final HttpTransport http;
   private final S3Errors errors;
   private final S3Requests requests;
+
+  /** MD5 is half the cost of an upload. A burst of uploads must leave processors for clients. */
+  private final Semaphore hashing =
+      new Semaphore(Math.max(1, Runtime.getRuntime().availableProcessors() / 2), true);
 
   /**
    * Checks the settings and reads the files that they name, but sends no request.
@@ -61,7 +66,7 @@ public final class S3Bucket implements Bucket {
   public void put(String key, Source source, long position, int length) throws IOException {
     Upload upload = new Upload(source, position, length);
     Map<String, String> headers =
-        Map.of("Content-MD5", upload.md5(), "Content-Type", "application/octet-stream");
+        Map.of("Content-MD5", md5(upload), "Content-Type", "application/octet-stream");
     requests.call(
         new Request(Operation.PUT, name(key), path(key), () -> headers, upload, length),
         (response, body) -> {
@@ -72,6 +77,15 @@ public final class S3Bucket implements Bucket {
           return true;
         });
     requests().addBytes(Operation.PUT, length);
+  }
+
+  private String md5(Upload upload) throws IOException {
+    hashing.acquireUninterruptibly();
+    try {
+      return upload.md5();
+    } finally {
+      hashing.release();
+    }
   }
 
   @Override
