@@ -11,6 +11,7 @@ import io.minikafka.broker.api.GroupClients;
 import io.minikafka.broker.data.DataPlane;
 import io.minikafka.broker.data.ParkedFetches;
 import io.minikafka.broker.data.ProducerIds;
+import io.minikafka.broker.data.StalePositions;
 import io.minikafka.broker.groups.GroupTopics;
 import io.minikafka.broker.topics.TopicAdministration;
 import io.minikafka.coordinator.Coordinator;
@@ -21,6 +22,7 @@ import io.minikafka.net.WireProtocol;
 import io.minikafka.partition.FakeStore;
 import io.minikafka.partition.FakeStores;
 import io.minikafka.partition.FlushPolicy;
+import io.minikafka.partition.LeaderEpochs;
 import io.minikafka.partition.Partition;
 import io.minikafka.partition.PartitionSettings;
 import io.minikafka.partition.StoreSettings;
@@ -125,7 +127,8 @@ public final class TestBroker implements AutoCloseable {
             pool,
             clients,
             TestSecurity.disabled(timers),
-            observer);
+            observer,
+            new StalePositions(LeaderEpochs.NONE, false, timers));
     dispatcher =
         new RequestDispatcher(
             data,

@@ -8,7 +8,6 @@ import io.minikafka.broker.api.BufferPool;
 import io.minikafka.broker.api.Endpoint;
 import io.minikafka.broker.api.GroupClients;
 import io.minikafka.coordinator.Coordinator;
-import io.minikafka.partition.LeaderEpochs;
 import io.minikafka.security.Security;
 import io.minikafka.topic.Topics;
 import java.util.concurrent.Executor;
@@ -34,36 +33,6 @@ public record DataPlane(
     Security security,
     EngineObserver observer,
     StalePositions positions) {
-  /** For a broker without a bucket. */
-  public DataPlane(
-      Topics topics,
-      Coordinator coordinator,
-      ProducerIds producerIds,
-      ParkedFetches parkedFetches,
-      BrokerLimits limits,
-      Timers timers,
-      Executor worker,
-      Executor reader,
-      BufferPool pool,
-      GroupClients clients,
-      Security security,
-      EngineObserver observer) {
-    this(
-        topics,
-        coordinator,
-        producerIds,
-        parkedFetches,
-        limits,
-        timers,
-        worker,
-        reader,
-        pool,
-        clients,
-        security,
-        observer,
-        new StalePositions(LeaderEpochs.NONE, false, timers));
-  }
-
   public Session open(Caller caller, Session.Peer peer) {
     return open(caller, Endpoint.DEFAULT, peer);
   }

@@ -38,9 +38,7 @@ public final class BucketBackup {
     Optional<Set<UUID>> inUse() throws IOException;
 
     /** Those that hold a log's records, and so must be in the bucket. */
-    default Set<UUID> committed() {
-      return Set.of();
-    }
+    Set<UUID> committed();
   }
 
   /**

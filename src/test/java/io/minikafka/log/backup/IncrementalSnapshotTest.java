@@ -11,6 +11,7 @@ import io.minikafka.bucket.RequestCounters.Operation;
 import io.minikafka.log.LogBench;
 import io.minikafka.log.recoverypoint.BucketBackup;
 import io.minikafka.log.recoverypoint.BucketRestore;
+import io.minikafka.log.recoverypoint.ListedSegments;
 import io.minikafka.partition.NoRoomException;
 import io.minikafka.partition.PartitionStore;
 import io.minikafka.result.BrokerError;
@@ -21,7 +22,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
@@ -50,7 +50,7 @@ class IncrementalSnapshotTest {
             bucket,
             bench.directory.meta(),
             baseline -> CompletableFuture.completedFuture(snapshot(baseline)),
-            () -> Optional.of(Set.of()),
+            new ListedSegments(Set::of),
             new BucketBackup.Settings(MINUTE, 60 * MINUTE),
             new BucketBackup.Surroundings(clock, clock, Runnable::run));
     backup.start();

@@ -19,7 +19,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.List;
-import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.UUID;
@@ -256,7 +255,7 @@ class BucketBackupTest {
             client,
             of.meta(),
             baseline -> of.snapshot(baseline, clock.millis()),
-            () -> Optional.of(Set.copyOf(of.segments())),
+            new ListedSegments(of::segments),
             new BucketBackup.Settings(MINUTE, HOUR),
             new BucketBackup.Surroundings(clock, clock, Runnable::run));
     backup.start();

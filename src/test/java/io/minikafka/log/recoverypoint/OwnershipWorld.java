@@ -355,7 +355,7 @@ final class OwnershipWorld {
     counts.merge(event, 1, Integer::sum);
   }
 
-  private final class Broker {
+  private final class Broker implements BucketBackup.RemoteSegments {
     final ModelDirectory directory;
     final MemoryBucket heads;
     final Set<UUID> uploads = new HashSet<>();
@@ -389,16 +389,20 @@ final class OwnershipWorld {
                 snapshots.add(digest(directory.files));
                 return directory.snapshot(baseline, clock.millis());
               },
-              this::inUse,
+              this,
               new BucketBackup.Settings(INTERVAL_MS, DELETE_DELAY_MS),
               new BucketBackup.Surroundings(clock, clock, Runnable::run));
     }
 
-    private Optional<Set<UUID>> inUse() {
+    @Override
+    public Set<UUID> committed() {
+      return offline ? Set.of() : Set.copyOf(directory.segments());
+    }
+
+    @Override
+    public Optional<Set<UUID>> inUse() {
       Set<UUID> ids = new HashSet<>(uploads);
-      if (!offline) {
-        ids.addAll(directory.segments());
-      }
+      ids.addAll(committed());
       return offline && bug != Bug.OFFLINE_PARTITION_SKIPPED ? Optional.empty() : Optional.of(ids);
     }
 
