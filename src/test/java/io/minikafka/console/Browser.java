@@ -29,8 +29,8 @@ import org.openqa.selenium.logging.LogEntry;
 import org.openqa.selenium.remote.RemoteWebDriver;
 
 /**
- * A headless Chromium on the console of one broker. It works by keyboard. Each step waits for what
- * it needs, because pages refresh their parts at any time.
+ * A headless Chromium on the console of one broker, in Berlin's time zone. It works by keyboard.
+ * Each step waits for what it needs, because pages refresh their parts at any time.
  */
 public final class Browser implements AutoCloseable {
   private static final Duration LIMIT = Duration.ofSeconds(Long.getLong("browser.wait", 60));
@@ -46,8 +46,10 @@ public final class Browser implements AutoCloseable {
     assumeTrue(chromium.isPresent() && program.isPresent(), "needs chromium and chromedriver");
     origin = "http://127.0.0.1:" + httpPort;
     int port = FreePorts.next();
+    var builder = new ProcessBuilder(program.get().toString(), "--port=" + port);
+    builder.environment().put("TZ", "Europe/Berlin");
     chromedriver =
-        new ProcessBuilder(program.get().toString(), "--port=" + port)
+        builder
             .redirectErrorStream(true)
             .redirectOutput(dir.resolve("chromedriver.log").toFile())
             .start();

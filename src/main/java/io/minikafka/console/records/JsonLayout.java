@@ -15,6 +15,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
  * Indents JSON. Only white space changes: numbers, escapes and repeated names stay as they are
@@ -57,6 +58,13 @@ final class JsonLayout {
    */
   static Optional<List<Span>> format(String text, boolean truncated) {
     return isJson(text, truncated) ? new JsonLayout().indent(text) : Optional.empty();
+  }
+
+  /** The text with its JSON indented, or unchanged. */
+  static String indented(String text) {
+    return format(text, false)
+        .map(spans -> spans.stream().map(Span::text).collect(Collectors.joining()))
+        .orElse(text);
   }
 
   private static boolean isJson(String text, boolean truncated) {

@@ -88,10 +88,8 @@ final class RecordList {
                 .option("offset", "From an offset")
                 .option("time", "From a time"),
             Field.text("offset", "Offset").onlyIf("start", "offset"),
-            Field.text("time", "Time")
-                .onlyIf("start", "time")
-                .suggesting("1h or 2026-01-31T12:00Z"),
-            Field.text("until", "Before").suggesting("15m or 2026-01-31T12:00Z"),
+            Field.time("time", "Time").onlyIf("start", "time"),
+            Field.time("until", "Before"),
             Field.text("partition", "Partition").suggesting("All"),
             Field.checkbox("case", "Match case"));
     Stream.concat(conditions.stream(), scope.stream())

@@ -81,7 +81,7 @@ public record Cell(
     return of(Kind.DURATION, "", duration.getSeconds() * 1000 + duration.getNanos() / 1_000_000);
   }
 
-  /** The browser shows it in its own time zone. */
+  /** The browser shows it in its own time zone, in a form that {@link Field#time} accepts. */
   public static Cell time(Timestamp time) {
     return of(Kind.TIME, "", Formats.instant(time).toEpochMilli());
   }

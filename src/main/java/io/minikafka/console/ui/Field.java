@@ -28,6 +28,14 @@ public final class Field implements Block {
     return new Field("text", name, label);
   }
 
+  /**
+   * Has a picker. The browser completes a date and time to RFC 3339, in its own zone unless the
+   * text names one. Read the value with {@code TimeConverter}, which also accepts a duration.
+   */
+  public static Field time(String name, String label) {
+    return new Field("time", name, label).suggesting("2026-01-31 12:00 or 15m ago");
+  }
+
   /** Its value is never sent back to the browser. */
   public static Field password(String name, String label) {
     return new Field("password", name, label);

@@ -1,4 +1,4 @@
-// Dialogs, refreshing, streams and charts. Templates ask for them with data attributes.
+// Times, dialogs, refreshing, streams and charts. Templates ask for them with data attributes.
 'use strict';
 
 const REFRESH_MS = 5000;
@@ -22,6 +22,7 @@ function all(root, selector) {
 
 function prepare(root) {
   all(root, 'time[datetime]').forEach(showLocalTime);
+  all(root, '[data-time]').forEach(explainTime);
   all(root, '[data-only-if]').forEach(showIfChosen);
   all(root, '[data-chart]').forEach(drawChart);
   all(root, 'form[data-start]').forEach(form => {
@@ -30,14 +31,6 @@ function prepare(root) {
   });
 }
 htmx.onLoad(prepare);
-
-function showLocalTime(element) {
-  const time = new Date(element.dateTime);
-  if (!isNaN(time)) {
-    // This locale writes dates as in ISO 8601.
-    element.textContent = time.toLocaleString('sv-SE');
-  }
-}
 
 function showIfChosen(field) {
   const [name, ...values] = field.dataset.onlyIf.split(' ');
@@ -58,6 +51,66 @@ document.addEventListener('htmx:sendError', () => {
   showProblem('The broker cannot be reached. Check that it is running, then try again.');
 });
 
+// Times
+
+/** Such as 2026-01-31 13:00:00.000+01:00. With its zone, a copy means the same instant everywhere. */
+function localTime(time) {
+  const offsetMs = Math.round(-time.getTimezoneOffset()) * 60000;
+  const zone = (offsetMs < 0 ? '-' : '+') + new Date(Math.abs(offsetMs)).toISOString().slice(11, 16);
+  return new Date(+time + offsetMs).toISOString().replace('T', ' ').replace('Z', offsetMs ? zone : 'Z');
+}
+
+const zoneOf = text => text.match(/(Z|[+-]\d\d:\d\d)$/)?.[0];
+
+function showLocalTime(element) {
+  const time = new Date(element.dateTime);
+  if (!isNaN(time)) {
+    const [seconds, rest] = localTime(time).split(/(?=\.)/);
+    element.replaceChildren(seconds, Object.assign(document.createElement('small'), {textContent: rest}));
+  }
+}
+
+const DATE_TIME = /^(\d{4}-\d\d-\d\d)(?:[T\s]+(\d\d:\d\d(?::\d\d(?:\.\d+)?)?))?\s*(?:([+-]\d\d):?(\d\d))?\s*(Z|UTC)?$/i;
+
+/** Returns RFC 3339 for a date or a Unix time. The broker reads a duration and refuses the rest. */
+function completeTime(text) {
+  const [, unixSeconds, unixMs] = text.match(/^(\d{10})(?:(\d{3})(?:\s*ms)?)?$/) ?? [];
+  if (unixSeconds) return localTime(new Date(Number(unixSeconds + (unixMs ?? '000'))));
+  const [, date, clock = '00:00', hours, minutes, utc] = text.match(DATE_TIME) ?? [];
+  const local = new Date(`${date}T${clock}`);
+  if (isNaN(local)) return text.replace(/\s+ago$/, '');
+  return `${date} ${clock}` + (hours ? `${hours}:${minutes}` : utc ? 'Z' : zoneOf(localTime(local)));
+}
+
+function timeOf(input) {
+  const text = completeTime(input.value.trim());
+  return zoneOf(text) && !isNaN(Date.parse(text.replace(' ', 'T'))) ? new Date(text.replace(' ', 'T')) : undefined;
+}
+
+/** Translates a time in another zone, so that a mistaken Z is noticed. */
+function explainTime(input) {
+  const time = timeOf(input);
+  const foreign = time && zoneOf(localTime(time)) !== zoneOf(completeTime(input.value.trim()));
+  input.closest('.field').querySelector('[data-local-time]').textContent = foreign ? 'Local time: ' + localTime(time) : '';
+}
+
+function pickTime(button) {
+  const [input, picker] = button.parentElement.querySelectorAll('input');
+  picker.value = localTime(timeOf(input) ?? new Date()).slice(0, 19);
+  picker.oninput = () => {
+    input.value = completeTime(picker.value);
+    explainTime(input);
+  };
+  picker.showPicker();
+}
+
+document.addEventListener('input', event => all(event.target, '[data-time]').forEach(explainTime));
+
+// It captures, so that it runs before htmx reads the form.
+document.addEventListener('submit', event => {
+  all(event.target, '[data-time]').forEach(input => (input.value = completeTime(input.value.trim())));
+}, true);
+
 // Dialogs and keys
 
 document.addEventListener('htmx:afterSwap', event => {
@@ -69,7 +122,7 @@ document.addEventListener('htmx:afterSwap', event => {
 });
 
 document.addEventListener('click', event => {
-  const target = event.target.closest('[data-close], [data-copy], [data-stop]');
+  const target = event.target.closest('[data-close], [data-copy], [data-pick], [data-stop]');
   if (target?.matches('dialog [data-close]')) {
     event.preventDefault();
     dialog.close();
@@ -78,6 +131,8 @@ document.addEventListener('click', event => {
     const text = target.previousElementSibling;
     getSelection().selectAllChildren(text);
     navigator.clipboard?.writeText(text.textContent).then(() => (target.textContent = 'Copied'));
+  } else if (target?.matches('[data-pick]')) {
+    pickTime(target);
   } else if (target?.matches('[data-stop]')) {
     streams.get(target.closest('form'))?.abort();
   }
