@@ -14,6 +14,9 @@ public interface Replication {
   /** Fsyncs every change made so far, to all files and directories, at the cost of one fsync. */
   void forceAll() throws IOException;
 
+  /** The bytes of all changes since the cluster was created. Never blocks. */
+  long logPosition();
+
   /** With more unflushed bytes than this, writes may block. */
   long maxUnflushedBytes();
 

@@ -7,6 +7,7 @@ import io.minikafka.disk.OpenFileLimitException;
 import io.minikafka.log.file.CheckpointEntry;
 import io.minikafka.log.file.CheckpointFile;
 import io.minikafka.log.file.Reserve;
+import io.minikafka.log.file.RewritePacer;
 import io.minikafka.log.state.LogContext;
 import io.minikafka.log.state.OpenLog;
 import java.io.IOException;
@@ -43,6 +44,7 @@ final class Checkpointer implements LogContext.Checkpoints {
   private final Timers timers;
   private final Executor worker;
   private final long intervalNanos;
+  private final RewritePacer pacer;
   private final BiConsumer<String, Throwable> onForceFailure;
 
   private final AtomicBoolean timerSet = new AtomicBoolean();
@@ -69,6 +71,7 @@ final class Checkpointer implements LogContext.Checkpoints {
       Timers timers,
       Executor worker,
       long intervalMs,
+      RewritePacer pacer,
       BiConsumer<String, Throwable> onForceFailure) {
     this.file = file;
     this.reserve = reserve;
@@ -77,6 +80,7 @@ final class Checkpointer implements LogContext.Checkpoints {
     this.timers = timers;
     this.worker = worker;
     this.intervalNanos = intervalMs * 1_000_000;
+    this.pacer = pacer;
     this.onForceFailure = onForceFailure;
   }
 
@@ -112,6 +116,10 @@ final class Checkpointer implements LogContext.Checkpoints {
       if (ended) {
         return;
       }
+    }
+    if (!pacer.tryAcquire()) {
+      soon();
+      return;
     }
     try {
       write();

@@ -20,6 +20,7 @@ import io.minikafka.log.file.LogFiles;
 import io.minikafka.log.file.ProducerSnapshotFile;
 import io.minikafka.log.file.Quarantine;
 import io.minikafka.log.file.Reserve;
+import io.minikafka.log.file.RewritePacer;
 import io.minikafka.log.file.StorageMode;
 import io.minikafka.log.file.UnrecognizedFiles;
 import io.minikafka.log.flush.FlushScheduler;
@@ -258,6 +259,7 @@ public final class LogDirectory implements PartitionStores {
             around.timers(),
             around.worker(),
             settings.checkpointIntervalMs(),
+            new RewritePacer(disk, LogFiles.checkpoint(data), around.timers()),
             failure::report);
     this.meta =
         new LocalMeta(
@@ -288,11 +290,7 @@ public final class LogDirectory implements PartitionStores {
             new Pins(),
             quarantine,
             new ProducerRegistry(
-                new ProducerSnapshotFile(disk, data),
-                settings,
-                around.timers(),
-                around.worker(),
-                failure),
+                disk, data, settings, around.timers(), around.worker(), failure),
             bucket);
     bucket.ifPresent(access -> context.freeSpace().reclaimFrom(access.store()::releaseSpace));
     this.offloader = bucket.map(_ -> new Offloader(context, meta));

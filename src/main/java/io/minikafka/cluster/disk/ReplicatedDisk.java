@@ -222,6 +222,11 @@ public final class ReplicatedDisk implements Disk, Replication {
   }
 
   @Override
+  public long logPosition() {
+    return log.end();
+  }
+
+  @Override
   public long maxUnflushedBytes() {
     return log.maxQueuedBytes() / 2;
   }

@@ -2,15 +2,18 @@ package io.minikafka.log.producer;
 
 import io.minikafka.PartitionId;
 import io.minikafka.Timers;
+import io.minikafka.disk.Disk;
 import io.minikafka.disk.FsyncFailedException;
 import io.minikafka.log.file.DirectorySettings;
 import io.minikafka.log.file.ProducerSnapshotFile;
 import io.minikafka.log.file.ProducerSnapshotFile.Entry;
+import io.minikafka.log.file.RewritePacer;
 import io.minikafka.log.state.FsyncFailure;
 import io.minikafka.partition.ProducerState;
 import io.minikafka.partition.ProducerStates;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -48,6 +51,7 @@ public final class ProducerRegistry {
   private static final System.Logger LOG = System.getLogger(ProducerRegistry.class.getName());
 
   private final ProducerSnapshotFile file;
+  private final RewritePacer pacer;
   private final Timers timers;
   private final Executor worker;
   private final FsyncFailure failure;
@@ -69,12 +73,14 @@ public final class ProducerRegistry {
   private boolean closed;
 
   public ProducerRegistry(
-      ProducerSnapshotFile file,
+      Disk disk,
+      Path data,
       DirectorySettings settings,
       Timers timers,
       Executor worker,
       FsyncFailure failure) {
-    this.file = file;
+    this.file = new ProducerSnapshotFile(disk, data);
+    this.pacer = new RewritePacer(disk, file.path(), timers);
     this.timers = timers;
     this.worker = worker;
     this.failure = failure;
@@ -117,7 +123,15 @@ public final class ProducerRegistry {
   /** Schedules a snapshot. */
   public void changed() {
     if (inUse && !saveScheduled.get() && saveScheduled.compareAndSet(false, true)) {
-      timers.after(SAVE_DELAY_NANOS, () -> worker.execute(this::saveIfChanged));
+      timers.after(SAVE_DELAY_NANOS, () -> worker.execute(this::saveIfDue));
+    }
+  }
+
+  private synchronized void saveIfDue() {
+    if (pacer.tryAcquire()) {
+      saveIfChanged();
+    } else if (saveScheduled.getAndSet(false)) {
+      changed();
     }
   }
 
