@@ -24,6 +24,13 @@ spec:
         - podSelector:
             matchLabels:
               app.kubernetes.io/name: minikafka
+        # The brokers of other cluster IDs; see components/shared-storage.
+        - namespaceSelector:
+            matchLabels:
+              minikafka-storage-client: "true"
+          podSelector:
+            matchLabels:
+              app.kubernetes.io/name: minikafka
       ports:
         - port: 2181
         - port: 2184

@@ -143,6 +143,33 @@ class KustomizeTest {
   }
 
   @Test
+  void aSecondClusterHasItsOwnIdAndReachesTheFirstOnesStorageNodes() throws Exception {
+    List<HasMetadata> first = Manifests.resources(build(CLUSTER));
+    List<HasMetadata> second = combine("overlays/production", "cluster", "shared-storage");
+    assertTrue(
+        second.stream().noneMatch(one -> one.getMetadata().getName().equals("minikafka-storage")));
+    Map<String, String> settings = settings(broker(second), second);
+    assertEquals("${POD_NAMESPACE}", settings.get("MINIKAFKA_CLUSTER_ID"));
+    assertEquals(
+        settings(broker(first), first).get("MINIKAFKA_CLUSTER_PEERS"),
+        settings.get("MINIKAFKA_CLUSTER_PEERS"));
+    assertEquals(
+        List.of("events.svc.cluster.local"),
+        pod(only(StatefulSet.class, second).getFirst()).getDnsConfig().getSearches());
+
+    var egress = only(NetworkPolicy.class, second).getLast().getSpec().getEgress().getFirst();
+    var ingress = only(NetworkPolicy.class, first).getLast().getSpec().getIngress().get(1);
+    assertEquals(ingress.getPorts(), egress.getPorts());
+    assertEquals(
+        List.of("minikafka-storage"),
+        selected(egress.getTo().getFirst().getPodSelector().getMatchLabels(), first));
+    var admitted = ingress.getFrom().getLast();
+    assertEquals(List.of("minikafka"), selected(admitted.getPodSelector().getMatchLabels(), second));
+    assertEquals(
+        Map.of("minikafka-storage-client", "true"), admitted.getNamespaceSelector().getMatchLabels());
+  }
+
+  @Test
   void theBackupJobIsAClientOfAProductionBroker() throws Exception {
     List<HasMetadata> resources = combine("overlays/production", "backup", "arbitrary-uid");
     var template =
