@@ -273,7 +273,10 @@ spec:
             summary: A bad copy on a storage node has not been repaired.
             runbook: docs/MONITORING.md#minikafkacorruptcopy
         - alert: MinikafkaSnapshotOld
-          expr: minikafka_cluster_snapshot_age_seconds > 3600 and ignoring (cluster_id) increase(minikafka_produced_bytes_total[1h]) > 0
+          # Under a light load, a snapshot that would free little waits for up to six hours.
+          expr: >-
+            (minikafka_cluster_snapshot_age_seconds > 3600 and ignoring (cluster_id) increase(minikafka_produced_bytes_total[1h]) > 2^31)
+            or (minikafka_cluster_snapshot_age_seconds > 7 * 3600 and ignoring (cluster_id) increase(minikafka_produced_bytes_total[1h]) > 0)
           for: 15m
           labels:
             severity: warning

@@ -289,14 +289,18 @@ tests:
         exp_samples: [{labels: '{cluster_id="broken"}', value: 1}]
   - interval: 1m
     input_series:
-      - {series: 'minikafka_cluster_snapshot_age_seconds{instance="idle",cluster_id="healthy"}', values: 3600+60x60}
+      - {series: 'minikafka_cluster_snapshot_age_seconds{instance="idle",cluster_id="healthy"}', values: 25200+60x60}
       - {series: 'minikafka_produced_bytes_total{instance="idle"}', values: 5x60}
+      - {series: 'minikafka_cluster_snapshot_age_seconds{instance="slow",cluster_id="healthy"}', values: 3600+60x60}
+      - {series: 'minikafka_produced_bytes_total{instance="slow"}', values: 0+5x60}
+      - {series: 'minikafka_cluster_snapshot_age_seconds{instance="stalled",cluster_id="broken"}', values: 25200+60x60}
+      - {series: 'minikafka_produced_bytes_total{instance="stalled"}', values: 0+5x60}
       - {series: 'minikafka_cluster_snapshot_age_seconds{instance="busy",cluster_id="broken"}', values: 3600+60x60}
-      - {series: 'minikafka_produced_bytes_total{instance="busy"}', values: 0+5x60}
+      - {series: 'minikafka_produced_bytes_total{instance="busy"}', values: 0+100000000x60}
     promql_expr_test:
       - expr: count by (cluster_id) (ALERTS{alertname="MinikafkaSnapshotOld",alertstate="firing"})
         eval_time: 1h
-        exp_samples: [{labels: '{cluster_id="broken"}', value: 1}]
+        exp_samples: [{labels: '{cluster_id="broken"}', value: 2}]
   - interval: 1m
     input_series:
       - {series: 'minikafka_cluster_files{cluster_id="healthy"}', values: 50x60}

@@ -17,7 +17,6 @@ import io.minikafka.log.file.DirectorySettings;
 import io.minikafka.log.file.FreeSpace;
 import io.minikafka.log.file.LocalMeta;
 import io.minikafka.log.file.LogFiles;
-import io.minikafka.log.file.ProducerSnapshotFile;
 import io.minikafka.log.file.Quarantine;
 import io.minikafka.log.file.Reserve;
 import io.minikafka.log.file.RewritePacer;
@@ -289,8 +288,7 @@ public final class LogDirectory implements PartitionStores {
             new ByteClock(settings.hotBytes()),
             new Pins(),
             quarantine,
-            new ProducerRegistry(
-                disk, data, settings, around.timers(), around.worker(), failure),
+            new ProducerRegistry(disk, data, settings, around.timers(), around.worker(), failure),
             bucket);
     bucket.ifPresent(access -> context.freeSpace().reclaimFrom(access.store()::releaseSpace));
     this.offloader = bucket.map(_ -> new Offloader(context, meta));

@@ -13,13 +13,16 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.minikafka.cluster.format.Root;
 import io.minikafka.cluster.ledger.EarlyConfirmation;
 import io.minikafka.cluster.ledger.LedgerReader;
+import io.minikafka.cluster.ledger.Ledgers;
 import io.minikafka.cluster.ledger.MemoryStorage;
 import io.minikafka.disk.Disk;
+import io.minikafka.disk.DiskFile;
 import io.minikafka.sim.PowerOff;
 import io.minikafka.suite.Scale;
 import io.minikafka.suite.Scaled;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -27,6 +30,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -45,6 +49,10 @@ class FailoverSimulationTest {
 
   /** Makes snapshots and archives span several entries. */
   private static final int LARGE_WRITES = 128 << 10;
+
+  private static final ReplicaSettings WITH_BUCKET =
+      new ReplicaSettings(
+          DATA, 1 << 30, 1 << 30, 2_000, SimBroker.SNAPSHOT_INTERVAL_MS, 0, 16 << 20, true);
 
   private interface Brokers {
     SimBroker on(MemoryStorage storage) throws IOException;
@@ -107,6 +115,58 @@ class FailoverSimulationTest {
     List<String> steps = crashAtEveryStep(lowOnSpace, seed, SMALL_WRITES);
     assertTrue(Collections.frequency(steps, "after list") > 5, "only snapshots listed ledgers");
     deposeAtEveryStep(lowOnSpace, seed, false);
+  }
+
+  /** Its snapshots wait, and then omit the segments that have been deleted since the capture. */
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void aLeaderWithABucketOmitsNothingThatIsNeeded(long seed) throws IOException {
+    Brokers withBucket = storage -> new SimBroker(storage, WITH_BUCKET);
+    List<String> steps = crashAtEveryStep(withBucket, seed, SMALL_WRITES);
+    assertTrue(steps.contains("after delete"), "no snapshot was published");
+    deposeAtEveryStep(withBucket, seed, false);
+  }
+
+  @Test
+  void aSegmentIsOmittedOnlyOnceItsDeletionIsDurable() throws IOException {
+    crashWhileOmittingASegment(ledgers -> ledgers);
+  }
+
+  @Test
+  void omittingASegmentBeforeItsDeletionIsDurableIsFound() {
+    assertFound(
+        "the segment has only zeros.*", () -> crashWhileOmittingASegment(EarlyConfirmation::of));
+  }
+
+  private static void crashWhileOmittingASegment(UnaryOperator<Ledgers> change) throws IOException {
+    MemoryStorage storage = new MemoryStorage();
+    MemoryStorage.Client client = storage.connect();
+    SimBroker leader = new SimBroker(client, change.apply(client), WITH_BUCKET);
+    Disk disk = leader.replica.takeOver();
+    Path segment = SimBroker.segment("t", 0);
+    put(disk, segment, bytes(1, 3_000));
+    leader.advance(1_000);
+    // Replay needs the length of the omitted segment for this.
+    try (DiskFile file = disk.open(segment, Disk.Mode.WRITE)) {
+      file.truncate(2_000);
+    }
+    leader.clock.advance(1_000);
+    ByteBuffer truncated = contents(disk, DATA).get("t/" + segment.getFileName());
+    AtomicReference<AssertionError> first = new AtomicReference<>();
+    Work crash =
+        () -> {
+          ByteBuffer found = afterCrash(storage).get("t/" + segment.getFileName());
+          assertFalse(ByteBuffer.allocate(2_000).equals(found), "the segment has only zeros");
+          assertTrue(found == null || found.equals(truncated), "the segment has other bytes");
+        };
+    client.observe(_ -> check(first, crash));
+    disk.delete(segment);
+    leader.advance(0);
+    if (first.get() != null) {
+      throw first.get();
+    }
+    Root.Snapshot snapshot = Root.decode(client.read().orElseThrow().value()).snapshot();
+    assertTrue(snapshot.exists() && snapshot.bytes() < 100, snapshot::toString);
   }
 
   /** The new ledger of a takeover is not in the root record yet, so it looks obsolete. */

@@ -164,9 +164,11 @@ class KustomizeTest {
         List.of("minikafka-storage"),
         selected(egress.getTo().getFirst().getPodSelector().getMatchLabels(), first));
     var admitted = ingress.getFrom().getLast();
-    assertEquals(List.of("minikafka"), selected(admitted.getPodSelector().getMatchLabels(), second));
     assertEquals(
-        Map.of("minikafka-storage-client", "true"), admitted.getNamespaceSelector().getMatchLabels());
+        List.of("minikafka"), selected(admitted.getPodSelector().getMatchLabels(), second));
+    assertEquals(
+        Map.of("minikafka-storage-client", "true"),
+        admitted.getNamespaceSelector().getMatchLabels());
   }
 
   @Test

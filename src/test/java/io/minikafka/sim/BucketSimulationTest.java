@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.fail;
 
 import io.minikafka.bucket.Bucket;
 import io.minikafka.bucket.MemoryBucket;
+import io.minikafka.cluster.ReplicaSettings;
 import io.minikafka.disk.Disk;
 import io.minikafka.disk.DiskFile;
 import io.minikafka.disk.ForwardingDisk;
@@ -64,7 +65,13 @@ class BucketSimulationTest {
         Scale.of(3, 500),
         seed -> {
           BucketStack stack = new BucketStack(seed).withFaults();
-          stack.disk = new ClusterStack()::takeOver;
+          ClusterStack cluster = new ClusterStack();
+          if (seed % 2 == 1) {
+            // With space in the cache, snapshots wait for the offloads.
+            cluster.settings =
+                data -> new ReplicaSettings(data, 1 << 20, 3_000, 12_000, 3_500, 0, 4 << 20, true);
+          }
+          stack.disk = cluster::takeOver;
           new World(seed, stack).run(Seeds.steps(STEPS));
         });
   }

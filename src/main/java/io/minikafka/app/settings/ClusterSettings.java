@@ -68,7 +68,10 @@ public interface ClusterSettings {
   @Range(min = MIB)
   long snapshotBytes();
 
-  /** Time after which a snapshot is taken. */
+  /**
+   * Time after which a snapshot is taken. One that would [free little](CLUSTER.md#snapshots) waits
+   * for up to 24 intervals, and at most six hours.
+   */
   @WithDefault("900000")
   @Range(min = 1_000, max = DAY_MS)
   long snapshotIntervalMs();

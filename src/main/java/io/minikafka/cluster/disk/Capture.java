@@ -5,6 +5,7 @@ import io.minikafka.cluster.disk.Namespace.Node;
 import io.minikafka.cluster.format.Archive;
 import io.minikafka.cluster.format.Operation;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -34,6 +35,7 @@ public final class Capture implements AutoCloseable {
   private final List<Listed> directories = new ArrayList<>();
   private final Set<FileNode> withSeveralNames = new HashSet<>();
   private final List<FileCopy> contents = new ArrayList<>();
+  private final List<FileCopy> omitted = new ArrayList<>();
 
   /** The caller holds the tree's monitor. */
   Capture(long logPosition, FileStore store) {
@@ -62,9 +64,29 @@ public final class Capture implements AutoCloseable {
     return logPosition;
   }
 
-  /** The files that have no archive. */
+  /** The files whose bytes the snapshot must copy. */
   public List<FileCopy> contents() {
     return contents;
+  }
+
+  public long contentBytes() {
+    return contents.stream().mapToLong(FileCopy::length).sum();
+  }
+
+  /**
+   * Releases the segments that have been deleted since the capture. Replay deletes them too, so the
+   * snapshot needs only their lengths, which a later truncation is checked against.
+   */
+  public void omitDeletedSegments() {
+    Set<FileCopy> deleted = new HashSet<>();
+    for (FileCopy file : contents) {
+      if (file.isSegment() && file.isDeleted()) {
+        file.close();
+        deleted.add(file);
+        omitted.add(file);
+      }
+    }
+    contents.removeIf(deleted::contains);
   }
 
   /** The ledgers that the listing refers to. */
@@ -80,7 +102,7 @@ public final class Capture implements AutoCloseable {
     return ledgers;
   }
 
-  /** Passes on the operations that create every name and refer to every archive. */
+  /** Passes on the operations that create all files, except for the bytes of the contents. */
   public void list(Sink sink) throws IOException {
     Set<FileNode> created = new HashSet<>();
     for (Listed directory : directories) {
@@ -99,6 +121,9 @@ public final class Capture implements AutoCloseable {
           }
         }
       }
+    }
+    for (FileCopy file : omitted) {
+      sink.accept(new Operation.Write(file.fileId(), file.length() - 1, ByteBuffer.allocate(1)));
     }
   }
 

@@ -2,6 +2,7 @@ package io.minikafka.cluster.disk;
 
 import io.minikafka.cluster.format.Archive;
 import io.minikafka.cluster.format.Operation;
+import io.minikafka.log.file.LogFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -44,6 +45,18 @@ public final class FileCopy implements AutoCloseable {
 
   public long length() {
     return length;
+  }
+
+  /** Whether the file has lost its last name. The deletion is then in the shared log's queue. */
+  public boolean isDeleted() {
+    synchronized (store.tree()) {
+      return file.links == 0;
+    }
+  }
+
+  /** A backup's link has another name, with the same suffix. */
+  boolean isSegment() {
+    return file.name.endsWith(LogFiles.LOG);
   }
 
   /**

@@ -11,10 +11,12 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 
 /** Chooses the files that archives and snapshots copy. The caller closes every copy. Any thread. */
 public final class FileSelector {
@@ -42,30 +44,55 @@ public final class FileSelector {
    * segment is sealed if its directory has a later one. A wrong guess costs only a download.
    */
   public List<FileCopy> sealed() {
-    return segments(false);
+    return segments(false, _ -> true);
   }
 
   /** Like {@link #sealed}, with the active segments. */
   public List<FileCopy> sealedAndActive() {
-    return segments(true);
+    return segments(true, _ -> true);
   }
 
-  private List<FileCopy> segments(boolean withActive) {
+  /**
+   * Like {@link #sealed}, for the partitions whose oldest segment is archived or has not changed
+   * since a position of the log. Segments move to a bucket in order, so these will stay.
+   */
+  public List<FileCopy> sealedAndStaying(long logPosition) {
+    return segments(false, oldest -> oldest.archive != null || oldest.logPosition <= logPosition);
+  }
+
+  private List<FileCopy> segments(boolean withActive, Predicate<FileNode> oldestSegment) {
     synchronized (tree) {
       Set<FileNode> files = new LinkedHashSet<>();
-      tree.names().forEachDirectory((_, directory) -> addSegments(directory, withActive, files));
+      tree.names()
+          .forEachDirectory(
+              (_, directory) -> {
+                if (oldestSegment(directory).filter(oldestSegment).isPresent()) {
+                  addSegments(directory, withActive, files);
+                }
+              });
       return files.stream().map(file -> new FileCopy(store, file)).toList();
     }
   }
 
+  private static Optional<FileNode> oldestSegment(Directory directory) {
+    for (int i = 0; i < directory.names.size(); i++) {
+      if (directory.nodes.get(i) instanceof FileNode file && isSegment(directory.names.get(i))) {
+        return Optional.of(file);
+      }
+    }
+    return Optional.empty();
+  }
+
+  private static boolean isSegment(String name) {
+    return LogFiles.baseOffset(name, LogFiles.LOG).isPresent();
+  }
+
+  /** The directory has a segment. */
   private static void addSegments(Directory directory, boolean withActive, Set<FileNode> files) {
     List<String> names = directory.names;
     int last = names.size() - 1;
-    while (last >= 0 && LogFiles.baseOffset(names.get(last), LogFiles.LOG).isEmpty()) {
+    while (!isSegment(names.get(last))) {
       last--;
-    }
-    if (last < 0) {
-      return;
     }
     String active = names.get(last).replace(LogFiles.LOG, "");
     for (int i = 0; i < names.size(); i++) {

@@ -40,7 +40,7 @@ final class Archiver {
             && (bytes < LEDGER_BYTES || files.get(to).length() < files.get(to - 1).length() / 16)) {
           bytes += files.get(to++).length();
         }
-        writeLedger(files.subList(from, to), bytes);
+        writeLedger(files.subList(from, to).stream().filter(file -> !file.isDeleted()).toList());
         remaining -= bytes;
         from = to;
       }
@@ -49,7 +49,11 @@ final class Archiver {
     }
   }
 
-  private void writeLedger(List<FileCopy> files, long ledgerBytes) throws IOException {
+  private void writeLedger(List<FileCopy> files) throws IOException {
+    if (files.isEmpty()) {
+      return;
+    }
+    long ledgerBytes = files.stream().mapToLong(FileCopy::length).sum();
     long ledger;
     try (LedgerOutput out = new LedgerOutput(ledgers, progress)) {
       ByteBuffer entry = ByteBuffer.allocate(Archive.ENTRY_BYTES);

@@ -9,7 +9,6 @@ import io.minikafka.cluster.disk.FileSelector;
 import io.minikafka.cluster.disk.FileStore;
 import io.minikafka.cluster.disk.NeededArchives;
 import io.minikafka.cluster.disk.StorageSpace;
-import io.minikafka.cluster.format.Root;
 import io.minikafka.cluster.ledger.Ledgers;
 import io.minikafka.cluster.log.Lifecycle;
 import io.minikafka.cluster.log.RootRecord;
@@ -24,12 +23,14 @@ import java.util.Objects;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.FutureTask;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Decides, once a second, what the leader archives, snapshots, evicts and deletes. Archives and
  * snapshots never overlap, which {@link Snapshotter} relies on. Failed work is tried again later.
+ *
+ * <p>With a bucket, most unarchived bytes are deleted soon, so copying them would be wasted. A
+ * captured snapshot therefore waits for that, and only segments that stay are archived.
  *
  * <p>Archives and snapshots write a copy before they free anything. They exceed the free space only
  * when no obsolete ledger is left to delete, and then only by the storage nodes' reserve.
@@ -39,9 +40,6 @@ public final class Maintenance implements LedgerRepair.Writer {
 
   private static final long INTERVAL_NANOS = SECONDS.toNanos(1);
   private static final long RETRY_NANOS = SECONDS.toNanos(10);
-
-  /** An idle cluster's log grows only by heartbeats, so its snapshots can be rare. */
-  private static final long IDLE_SNAPSHOT_MS = TimeUnit.HOURS.toMillis(6);
 
   /** Standbys get this fraction of the deletion delay when space is low. */
   private static final int LOW_SPACE_DELAY_DIVISOR = 10;
@@ -70,7 +68,11 @@ public final class Maintenance implements LedgerRepair.Writer {
   private final FileSelector selector;
   private final Archiver archiver;
   private final Snapshotter snapshotter;
+  private final SnapshotSchedule schedule;
   private final ObsoleteLedgers obsolete;
+
+  /** The snapshot that waits for the bucket. */
+  private Snapshotter.@Nullable Pending pending;
 
   private long measureAtNanos;
   private long scannedPosition = -1;
@@ -93,6 +95,7 @@ public final class Maintenance implements LedgerRepair.Writer {
     NeededArchives archives = new NeededArchives(parts.store);
     this.snapshotter =
         new Snapshotter(parts.ledgers, parts.log, selector, archives, this::whileBusy);
+    this.schedule = new SnapshotSchedule(settings, parts, wallClock);
     this.obsolete = new ObsoleteLedgers(parts.ledgers, parts.root, parts.log, archives);
     this.measureAtNanos = timers.nanoTime();
   }
@@ -134,6 +137,7 @@ public final class Maintenance implements LedgerRepair.Writer {
       files.forEach(FileCopy::close);
       throw e;
     }
+    abandonSnapshot();
     hasRewrittenSinceSearch = true;
     archiver.archive(files, 0);
   }
@@ -142,8 +146,9 @@ public final class Maintenance implements LedgerRepair.Writer {
   @Override
   public void snapshot() throws IOException {
     requireSpace(parts.store.usage().unarchivedBytes());
+    abandonSnapshot();
     archiver.archive(selector.sealed(), 0);
-    takeSnapshot();
+    publish(capture());
   }
 
   private void requireSpace(long bytes) throws IOException {
@@ -152,11 +157,26 @@ public final class Maintenance implements LedgerRepair.Writer {
     }
   }
 
-  private void takeSnapshot() throws IOException {
-    obsolete.add(snapshotter.take(wallClock.millis()), timers.nanoTime());
+  private Snapshotter.Pending capture() throws IOException {
+    Snapshotter.Pending captured = snapshotter.capture(wallClock.millis());
+    schedule.onCapture();
+    return captured;
+  }
+
+  private void publish(Snapshotter.Pending captured) throws IOException {
+    obsolete.add(snapshotter.publish(captured), timers.nanoTime());
+  }
+
+  /** The log keeps its additional ledger until the next snapshot. */
+  private void abandonSnapshot() {
+    if (pending != null) {
+      pending.close();
+      pending = null;
+    }
   }
 
   private void archiveForSpace() throws IOException {
+    abandonSnapshot();
     archiver.archive(selector.sealed(), 0);
     if (parts.store.needsArchiving()) {
       // The last resort, because the next append to such a segment must download it.
@@ -197,7 +217,9 @@ public final class Maintenance implements LedgerRepair.Writer {
 
   private void deleteObsolete() throws IOException {
     measure();
-    searchIfDue();
+    if (pending == null) {
+      searchIfDue();
+    }
     long delayNanos = MILLISECONDS.toNanos(settings.deleteDelayMs);
     if (parts.space.isLow()) {
       delayNanos /= LOW_SPACE_DELAY_DIVISOR;
@@ -212,7 +234,7 @@ public final class Maintenance implements LedgerRepair.Writer {
     if (!hasSearched) {
       // Standbys have had the time since the snapshot. If the delay began again with each leader,
       // leaders that keep crashing would never delete anything.
-      long ageMs = Math.clamp(snapshotAgeMs(), 0, settings.deleteDelayMs);
+      long ageMs = Math.clamp(schedule.ageMs(), 0, settings.deleteDelayMs);
       obsolete.search(timers.nanoTime() - MILLISECONDS.toNanos(ageMs));
     } else if ((deletedBytes != deletedBytesAtSearch || hasRewrittenSinceSearch) && mustFree()) {
       obsolete.search(timers.nanoTime());
@@ -234,17 +256,37 @@ public final class Maintenance implements LedgerRepair.Writer {
   }
 
   private void copy() throws IOException {
+    if (pending == null) {
+      archiveAndCapture();
+    }
+    if (pending != null) {
+      publishIfDue(pending);
+    }
+    parts.store.evict();
+  }
+
+  private long budgetBytes() {
+    return parts.space.backgroundBytes(hasSearched && !hasDeletable());
+  }
+
+  private void archiveAndCapture() throws IOException {
     long position = parts.log.end();
-    long budgetBytes = parts.space.backgroundBytes(hasSearched && !hasDeletable());
+    long budgetBytes = budgetBytes();
     long unarchivedBytes = parts.store.usage().unarchivedBytes();
     boolean fits = unarchivedBytes <= budgetBytes;
-    boolean due = isSnapshotDue();
+    boolean due =
+        schedule.isDue(hasSparseArchives)
+            || (schedule.freesMoreThan(parts.space.totalBytes() / 100) && mustFree());
     reportWait(due && !fits && !hasDeletable(), unarchivedBytes);
     boolean snapshot = due && fits;
-    boolean urgent = snapshot || parts.store.needsArchiving();
-    // Most segments leave for the bucket within seconds, so an early archive would be wasted.
-    if (snapshot || (fits && position != scannedPosition && (urgent || !settings.hasBucket))) {
-      archiver.archive(selector.sealed(), urgent ? 0 : Archiver.LEDGER_BYTES);
+    boolean cacheIsFull = parts.store.needsArchiving();
+    if (settings.hasBucket && !cacheIsFull) {
+      if (snapshot) {
+        long lastSnapshot = parts.root.current().snapshot().logPosition();
+        archiver.archive(selector.sealedAndStaying(lastSnapshot), 0);
+      }
+    } else if (snapshot || (fits && position != scannedPosition)) {
+      archiver.archive(selector.sealed(), snapshot || cacheIsFull ? 0 : Archiver.LEDGER_BYTES);
       scannedPosition = position;
     }
     if (snapshot || (mayHaveSparseArchives() && mustFree())) {
@@ -253,9 +295,24 @@ public final class Maintenance implements LedgerRepair.Writer {
       attempt("rewrite sparse archives", () -> rewriteSparseArchives(leftBytes));
     }
     if (snapshot) {
-      takeSnapshot();
+      pending = capture();
     }
-    parts.store.evict();
+  }
+
+  private void publishIfDue(Snapshotter.Pending captured) throws IOException {
+    if (settings.hasBucket) {
+      captured.capture().omitDeletedSegments();
+      boolean needsSpace = parts.space.isLow() || parts.store.needsArchiving();
+      if (!needsSpace && schedule.waitsForBucket(captured)) {
+        return;
+      }
+      if (captured.capture().contentBytes() > budgetBytes()) {
+        abandonSnapshot();
+        return;
+      }
+    }
+    pending = null;
+    publish(captured);
   }
 
   private void reportWait(boolean waits, long unarchivedBytes) {
@@ -291,31 +348,13 @@ public final class Maintenance implements LedgerRepair.Writer {
     hasSparseArchives = bytes >= enoughBytes;
   }
 
-  private boolean isSnapshotDue() throws IOException {
-    Root.Snapshot last = parts.root.current().snapshot();
-    long logBytes = parts.log.end() - last.logPosition();
-    // The previous leader's clock may have been ahead.
-    long ageMs = Math.abs(snapshotAgeMs());
-    boolean useful = logBytes > 0 || hasSparseArchives || ageMs >= IDLE_SNAPSHOT_MS;
-    if (logBytes >= settings.snapshotBytes || (ageMs >= settings.snapshotIntervalMs && useful)) {
-      return true;
-    }
-    // A snapshot frees the log, and what was deleted from the previous snapshot.
-    long freedBytes = Math.max(logBytes, last.bytes() - parts.store.usage().unarchivedBytes());
-    return logBytes > 0 && freedBytes > parts.space.totalBytes() / 100 && mustFree();
-  }
-
-  private long snapshotAgeMs() {
-    return wallClock.millis() - parts.root.current().snapshot().timeMs();
-  }
-
   /** Keeps the limits in force during work that takes longer than the interval. */
   private void whileBusy() throws IOException {
     parts.lifecycle.check();
     if (measure()) {
       parts.store.evict();
-      // Producers must not outrun the archiver, or the cache would fill its volume.
-      parts.log.throttle(parts.store.needsArchiving());
+      // Producers must not outrun this work, or the cache and the log would keep growing.
+      parts.log.throttle(parts.store.needsArchiving() || schedule.isLate());
     }
   }
 

@@ -21,9 +21,10 @@ import java.util.TreeSet;
  * <ol>
  *   <li>List the cluster's ledgers.
  *   <li>Roll the log, and capture names and lengths at exactly that position.
- *   <li>Write the listing and the unarchived bytes to a ledger, and close it.
- *   <li>Wait until the log is confirmed. The copy may show later overwrites and truncations, and
- *       replay repeats those only if they are in the log.
+ *   <li>Write the listing and the unarchived bytes to a ledger, and close it. With a bucket this
+ *       step comes later, and omits the bytes of the segments that have been deleted by then.
+ *   <li>Wait until the log is confirmed. The copy may reflect later overwrites, truncations and
+ *       deletions, and replay repeats those only if they are in the log.
  *   <li>Publish the snapshot by compare-and-set. Until then, a crash leaves only unused ledgers.
  * </ol>
  *
@@ -33,6 +34,18 @@ import java.util.TreeSet;
  */
 final class Snapshotter {
   private static final System.Logger LOG = System.getLogger(Snapshotter.class.getName());
+
+  /**
+   * A snapshot after step 2. Until it is published or closed, nothing may be archived.
+   *
+   * @param listed the result of step 1
+   */
+  record Pending(Set<Long> listed, Capture capture, long timeMs) implements AutoCloseable {
+    @Override
+    public void close() {
+      capture.close();
+    }
+  }
 
   private final Ledgers ledgers;
   private final SharedLog log;
@@ -53,24 +66,29 @@ final class Snapshotter {
     this.progress = progress;
   }
 
-  /** Takes a snapshot, and returns the ledgers that it has made obsolete. */
-  Set<Long> take(long nowMs) throws IOException {
-    Set<Long> obsolete = new TreeSet<>(ledgers.list());
+  Pending capture(long nowMs) throws IOException {
+    Set<Long> listed = ledgers.list();
     LOG.log(Level.DEBUG, "Taking a snapshot");
     LedgerWriter nextLog = ledgers.create();
-    try (Capture capture = log.roll(nextLog, selector::capture)) {
-      Root.Snapshot snapshot = write(capture, nowMs);
+    return new Pending(listed, log.roll(nextLog, selector::capture), nowMs);
+  }
+
+  /** Returns the ledgers that the snapshot has made obsolete. Closes it in any case. */
+  Set<Long> publish(Pending pending) throws IOException {
+    try (pending) {
+      Root.Snapshot snapshot = write(pending.capture, pending.timeMs);
       log.awaitConfirmed(log.end());
       log.publish(snapshot);
       LOG.log(Level.DEBUG, () -> "Published a snapshot in ledger " + snapshot.ledger());
-      Set<Long> listed = capture.archiveLedgers();
-      archives.snapshotPublished(listed);
-      obsolete.removeAll(listed);
+      Set<Long> used = pending.capture.archiveLedgers();
+      archives.snapshotPublished(used);
+      Set<Long> obsolete = new TreeSet<>(pending.listed);
+      obsolete.removeAll(used);
       return obsolete;
     }
   }
 
-  private Root.Snapshot write(Capture capture, long nowMs) throws IOException {
+  private Root.Snapshot write(Capture capture, long timeMs) throws IOException {
     try (LedgerOutput out = new LedgerOutput(ledgers, progress)) {
       LogEntry.Builder entry = new LogEntry.Builder(0);
       capture.list(operation -> add(operation, entry, out));
@@ -80,7 +98,7 @@ final class Snapshotter {
         file.close();
       }
       out.append(entry.take());
-      return new Root.Snapshot(out.finish(), entry.end(), capture.logPosition(), nowMs);
+      return new Root.Snapshot(out.finish(), entry.end(), capture.logPosition(), timeMs);
     }
   }
 
