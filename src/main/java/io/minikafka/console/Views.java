@@ -7,11 +7,13 @@ import io.minikafka.console.view.BackupViews;
 import io.minikafka.console.view.BrokerView;
 import io.minikafka.console.view.BucketView;
 import io.minikafka.console.view.ConnectionViews;
+import io.minikafka.console.view.GroupConfigViews;
 import io.minikafka.console.view.GroupViews;
 import io.minikafka.console.view.OverviewView;
 import io.minikafka.console.view.QuotaViews;
 import io.minikafka.console.view.RepairActions;
 import io.minikafka.console.view.ResetActions;
+import io.minikafka.console.view.SkipActions;
 import io.minikafka.console.view.TopicActions;
 import io.minikafka.console.view.TopicViews;
 import io.minikafka.console.view.TransactionViews;
@@ -89,6 +91,9 @@ final class Views {
         .get("groups/lag", GroupViews::lag)
         .get("groups/members", GroupViews::members)
         .get("groups/rebalances", GroupViews::rebalances)
+        .get("groups/configs", GroupConfigViews::show)
+        .action("groups/configure", GroupConfigViews::askChange, GroupConfigViews::change)
+        .action("groups/skip", SkipActions::ask, SkipActions::skip)
         .action("groups/delete", GroupViews::askDelete, GroupViews::delete)
         .action("groups/reset", ResetActions::askReset, ResetActions::reset)
         .action("groups/undo", ResetActions::askUndo, ResetActions::undo);

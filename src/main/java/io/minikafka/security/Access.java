@@ -52,6 +52,12 @@ public final class Access {
     return !caller.principal().equals(Caller.ANONYMOUS);
   }
 
+  /** Whether the operation is allowed on at least one possible name. Does not log. */
+  public boolean allowsAny(Operation operation, ResourceType type) {
+    return authorizer == null
+        || (isAuthenticated() && authorizer.allowsAny(caller, operation, type));
+  }
+
   public boolean allowsCluster(Operation operation) {
     return allows(operation, CLUSTER, ResourceType.CLUSTER_NAME);
   }
@@ -111,9 +117,7 @@ public final class Access {
 
   /** Whether the caller may have a producer id. */
   public Optional<Refusal> checkIdempotentWrite() {
-    return authorizer == null
-            || allowsCluster(IDEMPOTENT_WRITE)
-            || (isAuthenticated() && authorizer.allowsAny(caller, WRITE, TOPIC))
+    return allowsCluster(IDEMPOTENT_WRITE) || allowsAny(WRITE, TOPIC)
         ? Optional.empty()
         : refuse("WRITE any topic");
   }

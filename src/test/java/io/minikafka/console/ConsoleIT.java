@@ -23,9 +23,11 @@ import io.minikafka.it.BrokerProcess;
 import io.minikafka.suite.Slow;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.net.http.HttpClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -57,17 +59,20 @@ class ConsoleIT {
   private static BrokerProcess broker;
   private static ManagedChannel admin;
   private static Browser browser;
+  private static Visitor visitor;
 
   @BeforeAll
   static void start() throws Exception {
     broker = BrokerProcess.start(dir.resolve("data"));
     admin = ManagedChannelBuilder.forAddress("127.0.0.1", broker.httpPort()).usePlaintext().build();
+    visitor = new Visitor(HttpClient.newBuilder(), "http://127.0.0.1:" + broker.httpPort());
     browser = new Browser(dir, broker.httpPort());
   }
 
   @AfterAll
   static void stop() {
     admin.shutdownNow();
+    visitor.close();
     broker.close();
     if (browser != null) {
       browser.close();
@@ -185,6 +190,40 @@ class ConsoleIT {
   }
 
   @Test
+  void aGroupIsMovedPastTheRecordAfterItsOffset() {
+    create("poison", 1);
+    // Offset 1 is a commit marker, 2 an aborted record and 3 its marker.
+    writeTransactions("poison", "good", "aborted", "bad", "later");
+    commit("stuck", "poison", 1);
+    String skip = "/ui/groups/skip?group=stuck&topic=poison&partition=0";
+
+    browser.open("/ui/groups/lag?group=stuck").pressIn("poison", "1").seesIn("h1", "offset 2");
+    browser.open("/ui/groups/lag?group=stuck").pressIn("poison", "Skip record");
+    browser.seesIn("dialog", "from 1 to 3", "was aborted").press("Choose offset 4");
+    browser.seesIn("dialog", "Value bad", "from offset 2 on", "--to-offset 5 --topic poison:0");
+    browser.press("Skip record").sees("Skipped offset 4 of poison partition 0.");
+    assertEquals(List.of(5L), committed("stuck"));
+
+    // A second click, or a dialog that stayed open, skips nothing more.
+    assertTrue(visitor.post(skip, "committed", "1", "record", "6").body().contains("has moved"));
+    assertTrue(visitor.get(skip + "&offset=4").body().contains("already past this record"));
+    assertEquals(List.of(5L), committed("stuck"));
+  }
+
+  @Test
+  void aGroupConfigIsChangedAndReset() {
+    create("tuned", 1);
+    commit("tuned", "tuned", 0);
+
+    browser.open("/ui/groups/lag?group=tuned").press("Configs").sees("only to members with");
+    browser.pressIn("consumer.session", "Edit").fill("value", "2 h").press("Change config");
+    browser.seesIn("dialog .alert", "must be 100 to 1800000").fill("value", "1m 30s");
+    browser.press("Change config").seesIn("tbody", "consumer.session.timeout.ms 1m 30s group");
+    browser.pressIn("consumer.session", "Edit").fill("value", "").press("Change config");
+    browser.seesIn("tbody", "consumer.session.timeout.ms 45s default");
+  }
+
+  @Test
   @Slow
   void aRunningGroupShowsItsMembersAndIsResetOnlyByForce() {
     create("live", 1);
@@ -207,7 +246,7 @@ class ConsoleIT {
           .open("/ui/groups")
           .press("running")
           .press("Members")
-          .sees("<img src=x> live 127.0.0.1");
+          .sees("<img src=x> live 127.0.0.1 live:0");
       browser.press("Rebalances").sees("Moved partitions");
       browser
           .press("Reset offsets")
@@ -217,6 +256,19 @@ class ConsoleIT {
       consumer.commitSync(Map.of(new TopicPartition("live", 0), new OffsetAndMetadata(2)));
       browser.toggle("force").press("Reset offsets").sees("Reset 1 partition.");
       assertEquals(List.of(0L), committed("running"));
+
+      browser.await("a member", () -> !consumer.poll(Duration.ofMillis(100)).isEmpty());
+      browser.open("/ui/groups/lag?group=running").pressIn("live", "Skip record");
+      browser.sees("The group is running.", "--force").toggle("force").press("Skip record");
+      browser.sees("Skipped offset 0");
+      List<Long> read = new ArrayList<>();
+      browser.await(
+          "the records after it",
+          () -> {
+            consumer.poll(Duration.ofMillis(100)).forEach(record -> read.add(record.offset()));
+            return read.contains(2L);
+          });
+      assertEquals(List.of(1L, 2L), read);
 
       browser
           .press("Connections")
@@ -335,6 +387,27 @@ class ConsoleIT {
           AppendRecord.newBuilder().setValue(ByteString.copyFromUtf8("x".repeat(200))));
     }
     var _ = LogServiceGrpc.newBlockingStub(admin).append(request.build());
+  }
+
+  /** Writes each value in a transaction of its own, and aborts that of "aborted". */
+  private static void writeTransactions(String topic, String... values) {
+    var settings =
+        Map.<String, Object>of(
+            "bootstrap.servers", "127.0.0.1:" + broker.port(), "transactional.id", topic);
+    try (var producer =
+        new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
+      producer.initTransactions();
+      for (String value : values) {
+        producer.beginTransaction();
+        var _ = producer.send(new ProducerRecord<>(topic, value));
+        producer.flush();
+        if (value.equals("aborted")) {
+          producer.abortTransaction();
+        } else {
+          producer.commitTransaction();
+        }
+      }
+    }
   }
 
   private static void commit(String group, String topic, long offset) {

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.common.collect.Sets;
 import io.minikafka.it.BrokerProcess;
 import io.minikafka.suite.Slow;
 import java.io.IOException;
@@ -12,6 +13,11 @@ import java.net.http.HttpClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -27,6 +33,8 @@ import org.junit.jupiter.api.io.TempDir;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ConsoleLoginIT {
   private static final String PASSWORD = "pass word&+ü";
+  private static final Pattern DIALOG =
+      Pattern.compile("hx-get=\"/ui/([^?\"]*)[^\"]*\" hx-target=\"#dialog");
 
   @TempDir static Path dir;
   private static BrokerProcess broker;
@@ -174,14 +182,13 @@ class ConsoleLoginIT {
     logIn("alice", "/ui/");
     browser.sees("team-a", "need DESCRIBE on the cluster");
     assertFalse(browser.text("main").contains("secret"));
+    assertTrue(
+        browser.text("aside nav").matches("(?i)Overview Topics .*Transactions Operations Verify"),
+        browser.text("aside nav"));
     browser
         .open("/ui/topics/secret")
         .sees("Not allowed", "not authorized to DESCRIBE topic 'secret'");
-    browser.press("Users").sees("not authorized to DESCRIBE the cluster");
-    browser
-        .open("/ui/topics/team-a")
-        .press("Delete topic")
-        .seesIn("dialog", "not authorized to DELETE topic");
+    browser.open("/ui/users").sees("not authorized to DESCRIBE the cluster");
     try (Visitor alice = visitor("alice")) {
       assertEquals(403, alice.post("/ui/topics/team-a/delete").statusCode());
       assertEquals(403, alice.post("/ui/backup").statusCode());
@@ -191,19 +198,74 @@ class ConsoleLoginIT {
   }
 
   @Test
-  @Order(Integer.MAX_VALUE)
-  void theLagHistoryIsWithheldFromAUserWhoMayNotSeeItsTopics() {
-    createUser("dave");
+  void eachActionAppearsWithTheAclThatAllowsIt() {
+    createUser("erin");
+    for (String acl : List.of("DESCRIBE TOPIC hidden", "DESCRIBE GROUP g", "DESCRIBE CLUSTER *")) {
+      allow("erin", acl);
+    }
+    try (Visitor erin = visitor("erin")) {
+      Set<String> before = actions(erin);
+      assertEquals(Set.of(), before);
+      for (String step :
+          List.of(
+              "CREATE TOPIC new: topics/~create",
+              "ALTER TOPIC hidden: topics/hidden/add-partitions",
+              "DELETE CLUSTER *: topics/hidden/delete",
+              "DELETE TOPIC hidden: topics/hidden/delete-records",
+              "ALTER_CONFIGS TOPIC hidden: topics/hidden/configure",
+              "READ GROUP g: ",
+              "READ TOPIC hidden: groups/reset, groups/undo",
+              "DELETE GROUP g: groups/delete",
+              "ALTER_CONFIGS GROUP g: groups/configure",
+              "DESCRIBE_CONFIGS CLUSTER *: ")) {
+        allow("erin", step.substring(0, step.indexOf(':')));
+        Set<String> after = actions(erin);
+        assertEquals(
+            step.substring(step.indexOf(':') + 2),
+            String.join(", ", Sets.difference(after, before)),
+            step);
+        before = after;
+      }
+    }
+  }
+
+  /** The paths of the dialogs that the pages offer. */
+  private static Set<String> actions(Visitor visitor) {
+    return Stream.of(
+            "topics",
+            "topics/hidden/settings",
+            "groups/lag?group=g",
+            "groups/configs?group=g",
+            "users",
+            "acls",
+            "quotas")
+        .flatMap(page -> DIALOG.matcher(visitor.get("/ui/" + page).body()).results())
+        .map(found -> found.group(1))
+        .collect(Collectors.toCollection(TreeSet::new));
+  }
+
+  /**
+   * @param acl the operation, resource type and name
+   */
+  private static void allow(String user, String acl) {
+    String[] words = acl.split(" ", -1);
     admin.change(
         "/ui/acls/create",
         "principal",
-        "dave",
+        user,
         "operation",
-        "DESCRIBE",
+        words[0],
         "type",
-        "GROUP",
+        words[1],
         "name",
-        "g");
+        words[2]);
+  }
+
+  @Test
+  @Order(Integer.MAX_VALUE)
+  void theLagHistoryIsWithheldFromAUserWhoMayNotSeeItsTopics() {
+    createUser("dave");
+    allow("dave", "DESCRIBE GROUP g");
     logIn("admin", "/ui/groups/lag?group=g");
     browser.await("two charts", () -> browser.count("canvas") == 2);
 
@@ -217,6 +279,7 @@ class ConsoleLoginIT {
   @Test
   void aNewPasswordOrADeletionEndsTheSession() {
     createUser("bob");
+    allow("bob", "CREATE TOPIC bob");
     logIn("bob", "/ui/topics");
     admin.change("/ui/users/password?user=bob", "password", "other", "repeated", "other");
     browser.press("Create topic").seesIn("h1", "Log in");

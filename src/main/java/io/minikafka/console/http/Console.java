@@ -12,6 +12,7 @@ import io.minikafka.console.ui.Templates;
 import io.minikafka.console.ui.Url;
 import io.minikafka.frontend.grpc.Identity;
 import io.minikafka.frontend.grpc.LocalChannels;
+import io.minikafka.security.Access;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -146,7 +147,8 @@ public final class Console {
 
   private void runView(Exchange exchange, Responder responder, Url url, Identity visitor)
       throws IOException {
-    responder.setVisitor(visitor);
+    Access access = channels.access(visitor, exchange.request);
+    responder.setVisitor(visitor, access);
     Routes.Match match = Routes.find(sections, exchange.isPost(), url.path());
     if (match.route().changes() && shared.readOnly()) {
       throw CallPolicy.readOnlyError();
@@ -161,7 +163,7 @@ public final class Console {
           exchange.isPost() ? Request.decode(exchange.readBody(MAX_FORM_BYTES)) : Map.of();
       Optional<byte[]> body;
       try (var _ = renders.acquire()) {
-        response = match.route().view().apply(new Request(url, match.name(), form, admin));
+        response = match.route().view().apply(new Request(url, match.name(), form, admin, access));
         body = responder.render(response, url);
       }
       if (body.isPresent()) {

@@ -8,6 +8,9 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.minikafka.console.ui.Dialog;
 import io.minikafka.console.ui.Url;
+import io.minikafka.security.Access;
+import io.minikafka.security.Operation;
+import io.minikafka.security.ResourceType;
 import java.net.URLDecoder;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -19,8 +22,15 @@ import java.util.concurrent.TimeUnit;
  * @param name the path segment that matched the {@code *} of the route
  * @param form the posted fields; empty for a GET
  * @param admin reaches the admin services as the visitor; its calls end with the request
+ * @param access decides which actions a page offers; the services enforce it
  */
-public record Request(Url url, String name, Map<String, String> form, Channel admin) {
+public record Request(
+    Url url, String name, Map<String, String> form, Channel admin, Access access) {
+  /** Whether the visitor's ACLs allow this. It does not log a denial. */
+  public boolean may(Operation operation, ResourceType type, String resource) {
+    return access.allows(operation, type, resource);
+  }
+
   /** A parameter of the URL; empty if it is absent. */
   public String query(String parameter) {
     return url.get(parameter);

@@ -11,11 +11,13 @@ import io.minikafka.console.ui.Response;
 import io.minikafka.console.ui.Templates;
 import io.minikafka.console.ui.Url;
 import io.minikafka.frontend.grpc.Identity;
+import io.minikafka.security.Access;
 import io.minikafka.text.Printable;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.URLEncoder;
 import java.util.Optional;
+import java.util.Set;
 
 /** Turns the response of a view, or a problem, into HTTP. One per request. */
 final class Responder {
@@ -29,6 +31,7 @@ final class Responder {
   private final Shared shared;
   private final boolean hadSession;
   private Optional<Identity> visitor = Optional.empty();
+  private Set<String> hiddenSections = Set.of();
   private boolean sendsUpdates;
 
   /** What all requests use. */
@@ -40,8 +43,9 @@ final class Responder {
     this.hadSession = shared.logins.session(exchange).isPresent();
   }
 
-  void setVisitor(Identity identity) {
+  void setVisitor(Identity identity, Access access) {
     visitor = Optional.of(identity);
+    hiddenSections = Navigation.hiddenFrom(access);
   }
 
   /** Whether a script of a page sent the request, and not a navigation. */
@@ -91,7 +95,8 @@ final class Responder {
         hadSession,
         shared.readOnly,
         Printable.of(notice),
-        shared.assetVersion);
+        shared.assetVersion,
+        hiddenSections);
   }
 
   private void redirect(Url target, String notice) {

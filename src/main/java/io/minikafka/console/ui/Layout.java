@@ -1,6 +1,7 @@
 package io.minikafka.console.ui;
 
 import java.util.List;
+import java.util.Set;
 
 /**
  * A complete HTML document.
@@ -9,6 +10,7 @@ import java.util.List;
  * @param user empty if security is disabled or nobody is logged in
  * @param notice the result of the last action; may be empty
  * @param assets the version of the scripts and styles
+ * @param hidden the first path segments that the navigation leaves out
  */
 public record Layout(
     Page page,
@@ -17,7 +19,8 @@ public record Layout(
     boolean canLogOut,
     boolean readOnly,
     String notice,
-    String assets)
+    String assets,
+    Set<String> hidden)
     implements Block {
   /** An entry of the navigation or a tab. */
   public record Item(String label, String href, String icon, boolean current) {}
@@ -26,6 +29,19 @@ public record Layout(
   public record Section(String label, List<Item> items) {}
 
   public List<Section> sections() {
+    return allSections().stream()
+        .map(
+            section ->
+                new Section(section.label, section.items.stream().filter(this::shows).toList()))
+        .filter(section -> !section.items.isEmpty())
+        .toList();
+  }
+
+  private boolean shows(Item item) {
+    return !hidden.contains(item.href.substring(Url.ROOT.length()));
+  }
+
+  private List<Section> allSections() {
     return List.of(
         new Section(
             "",

@@ -17,6 +17,7 @@ import java.io.InputStreamReader;
 import java.io.Reader;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 
 /**
@@ -42,7 +43,7 @@ public final class Templates {
   public void warmUp() {
     Block table = new Table<>("", List.of("x")).text("x", Cell::text).paged(Url.of(""));
     Page page = new Page("").add(table).add(Facts.tiles().add("", Cell.NONE));
-    var _ = render(new Layout(page, "", "", false, false, "", ""));
+    var _ = render(new Layout(page, "", "", false, false, "", "", Set.of()));
   }
 
   public String render(Block block) {

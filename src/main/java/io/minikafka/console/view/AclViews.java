@@ -1,5 +1,7 @@
 package io.minikafka.console.view;
 
+import static io.minikafka.security.Operation.ALTER;
+
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.minikafka.admin.v1.Acl;
@@ -61,12 +63,12 @@ public final class AclViews {
                   "Security is off, so every client may do everything. Set minikafka.security.enabled=true to use ACLs.")
               .first(0));
     }
-    return page.action(Link.action("Create ACL", Url.of("acls/create")).primary())
-        .add(
-            table(acls)
-                .actions(acl -> Cell.actions(Link.action("Delete", deleteUrl(acl)).dangerous()))
-                .ifEmpty("Only superusers can do anything until you create one.")
-                .paged(request.url()));
+    var table = table(acls).ifEmpty("Only superusers can do anything until you create one.");
+    if (request.access().allowsCluster(ALTER)) {
+      page.action(Link.action("Create ACL", Url.of("acls/create")).primary());
+      table.actions(acl -> Cell.actions(Link.action("Delete", deleteUrl(acl)).dangerous()));
+    }
+    return page.add(table.paged(request.url()));
   }
 
   private static Table<Acl> table(List<Acl> acls) {

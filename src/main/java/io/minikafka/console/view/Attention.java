@@ -91,7 +91,7 @@ final class Attention {
     return this;
   }
 
-  Attention topics(List<Topic> topics) {
+  Attention topics(List<Topic> topics, boolean mayRepair) {
     some(
         topics,
         topic -> topic.getUsage().getOfflinePartitionCount() > 0,
@@ -114,7 +114,7 @@ final class Attention {
                     .formatted(
                         topic.getName(),
                         Counted.of(topic.getUsage().getDamagedRangeCount(), "corrupt range")),
-                Link.to("Repair", Url.of("verify"))));
+                Link.to(mayRepair ? "Repair" : "Details", Url.of("verify"))));
     return this;
   }
 

@@ -4,6 +4,7 @@ import io.minikafka.admin.v1.BackupServiceCreateRequest;
 import io.minikafka.admin.v1.BackupServiceGrpc;
 import io.minikafka.console.http.Request;
 import io.minikafka.console.ui.Block;
+import io.minikafka.console.ui.EmptyState;
 import io.minikafka.console.ui.Page;
 import io.minikafka.console.ui.Response;
 import java.time.Instant;
@@ -15,7 +16,12 @@ public final class BackupViews {
 
   public static Page show(Request request) {
     Block form = () -> "backup";
-    return new Page("Backup").add(form);
+    return new Page("Backup")
+        .add(
+            request.access().isUnrestricted()
+                ? form
+                : new EmptyState(
+                    "Only a superuser can take a backup", "It contains all topics and users."));
   }
 
   public static Response download(Request request) {

@@ -1,5 +1,7 @@
 package io.minikafka.console.view;
 
+import static io.minikafka.security.Operation.ALTER;
+
 import io.minikafka.admin.v1.BrokerServiceCloseConnectionRequest;
 import io.minikafka.admin.v1.BrokerServiceGrpc;
 import io.minikafka.admin.v1.BrokerServiceListConnectionsRequest;
@@ -30,30 +32,28 @@ public final class ConnectionViews {
             token -> broker.listConnections(list.setPageToken(token).build()),
             BrokerServiceListConnectionsResponse::getConnectionsList,
             BrokerServiceListConnectionsResponse::getNextPageToken);
-    Url close = Url.of("connections/close");
-    return new Page("Connections")
-        .refreshing()
-        .add(
-            new Table<>("connections", connections)
-                .text("Client", one -> Cell.text(one.getClientName()))
-                .text("Address", one -> Cell.code(one.getPeer()))
-                .text("Group", one -> Urls.groupLink(one.getGroup()))
-                .minor()
-                .number("Opened", one -> Cell.time(one.getOpenedAt()))
-                .minor()
-                .number("Requests", one -> Cell.count(one.getRequestCount()))
-                .minor()
-                .number("Received", one -> Cell.bytes(one.getReceivedBytes()))
-                .minor()
-                .number("Sent", one -> Cell.bytes(one.getSentBytes()))
-                .minor()
-                .actions(
-                    one ->
-                        Cell.actions(
-                            Link.action("Close", close.with("id", one.getId())).dangerous()))
-                .ifEmpty(
-                    "Producers and consumers appear here while they are connected to the data port.")
-                .paged(request.url()));
+    var table =
+        new Table<>("connections", connections)
+            .text("Client", one -> Cell.text(one.getClientName()))
+            .text("Address", one -> Cell.code(one.getPeer()))
+            .text("Group", one -> Urls.groupLink(one.getGroup()))
+            .minor()
+            .number("Opened", one -> Cell.time(one.getOpenedAt()))
+            .minor()
+            .number("Requests", one -> Cell.count(one.getRequestCount()))
+            .minor()
+            .number("Received", one -> Cell.bytes(one.getReceivedBytes()))
+            .minor()
+            .number("Sent", one -> Cell.bytes(one.getSentBytes()))
+            .minor()
+            .ifEmpty(
+                "Producers and consumers appear here while they are connected to the data port.");
+    if (request.access().allowsCluster(ALTER)) {
+      Url close = Url.of("connections/close");
+      table.actions(
+          one -> Cell.actions(Link.action("Close", close.with("id", one.getId())).dangerous()));
+    }
+    return new Page("Connections").refreshing().add(table.paged(request.url()));
   }
 
   public static Dialog askClose(Request request) {

@@ -1,7 +1,14 @@
 package io.minikafka.console.view;
 
+import static io.minikafka.security.Operation.DELETE;
+import static io.minikafka.security.Operation.DESCRIBE_CONFIGS;
+import static io.minikafka.security.Operation.READ;
+import static io.minikafka.security.ResourceType.GROUP;
+import static io.minikafka.security.ResourceType.TOPIC;
+
 import io.minikafka.Counted;
 import io.minikafka.admin.v1.Group;
+import io.minikafka.admin.v1.GroupKind;
 import io.minikafka.admin.v1.GroupServiceDeleteRequest;
 import io.minikafka.admin.v1.GroupServiceDescribeRequest;
 import io.minikafka.admin.v1.GroupServiceDescribeResponse;
@@ -9,8 +16,10 @@ import io.minikafka.admin.v1.GroupServiceGrpc;
 import io.minikafka.admin.v1.LagSample;
 import io.minikafka.admin.v1.Member;
 import io.minikafka.admin.v1.MemberState;
+import io.minikafka.admin.v1.OwnedPartition;
 import io.minikafka.admin.v1.PartitionLag;
 import io.minikafka.admin.v1.Rebalance;
+import io.minikafka.cli.option.PartitionRanges;
 import io.minikafka.cli.output.Formats;
 import io.minikafka.cli.output.ShellCommand;
 import io.minikafka.console.http.Request;
@@ -27,14 +36,25 @@ import io.minikafka.console.ui.Response;
 import io.minikafka.console.ui.Table;
 import io.minikafka.console.ui.Tone;
 import io.minikafka.console.ui.Url;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.StringJoiner;
+import java.util.TreeMap;
+import java.util.function.ToLongFunction;
 
 /** The list of groups, the tabs of one group, and its deletion. */
 public final class GroupViews {
   private static final Url GROUPS = Url.of("groups");
+
+  /** Twelve of a Kafka consumer's automatic commits. */
+  private static final long STALLED_S = 60;
+
+  private static final int MAX_ASSIGNMENT_CHARS = 300;
 
   private GroupViews() {}
 
@@ -86,25 +106,38 @@ public final class GroupViews {
     return Cell.badge(Formats.state(group.getState()), tone);
   }
 
-  private static Page page(Group group) {
-    String name = group.getName();
-    return new Page(name)
-        .under("Groups", GROUPS)
-        .badge(state(group))
-        .refreshing()
-        .tab("Lag", Urls.group(name, "lag"))
-        .tab("Members", Urls.group(name, "members"))
-        .tab("Rebalances", Urls.group(name, "rebalances"))
-        .action(Link.action("Reset offsets", Urls.group(name, "reset")))
-        .action(Link.action("Undo reset", Urls.group(name, "undo")))
-        .action(Link.action("Delete group", Urls.group(name, "delete")).dangerous());
+  /** The heading, actions and tabs that all views of a group share. */
+  static Page page(Request request, GroupServiceDescribeResponse described) {
+    String name = described.getGroup().getName();
+    Page page =
+        new Page(name)
+            .under("Groups", GROUPS)
+            .badge(state(described.getGroup()))
+            .refreshing()
+            .tab("Lag", Urls.group(name, "lag"))
+            .tab("Members", Urls.group(name, "members"))
+            .tab("Rebalances", Urls.group(name, "rebalances"));
+    if (request.may(DESCRIBE_CONFIGS, GROUP, name)) {
+      page.tab("Configs", Urls.group(name, "configs"));
+    }
+    if (described.getPartitionsList().stream()
+        .anyMatch(one -> ResetActions.mayReset(request, name, one.getTopic()))) {
+      page.action(Link.action("Reset offsets", Urls.group(name, "reset")))
+          .action(Link.action("Undo reset", Urls.group(name, "undo")));
+    }
+    if (request.may(DELETE, GROUP, name)) {
+      page.action(Link.action("Delete group", Urls.group(name, "delete")).dangerous());
+    }
+    return page;
   }
 
   public static Page lag(Request request) {
     GroupServiceDescribeResponse described = describe(request);
     Group group = described.getGroup();
     Lag total = Lag.of(group, described.getPartitionsList());
-    return page(group)
+    List<Alert> problems = problems(total, described.getPartitionsList());
+    stalled(request, described).ifPresent(problems::add);
+    return page(request, described)
         .add(
             Facts.tiles()
                 .add("Lag", total.records(), "unread records")
@@ -119,9 +152,9 @@ public final class GroupViews {
                     "Members",
                     Cell.count(group.getMemberCount()),
                     Formats.kind(group.getKind()) + " protocol"))
-        .add(Region.stack("problems", problems(total, described.getPartitionsList())))
+        .add(Region.stack("problems", problems))
         .add(charts(described.getLagHistoryList()))
-        .add(partitions(described).paged(request.url()));
+        .add(partitions(request, described).paged(request.url()));
   }
 
   private static List<Alert> problems(Lag total, List<PartitionLag> partitions) {
@@ -156,6 +189,45 @@ public final class GroupViews {
     return alerts;
   }
 
+  /** Points to the partition with unread records in which the group has waited longest. */
+  private static Optional<Alert> stalled(Request request, GroupServiceDescribeResponse described) {
+    Group group = described.getGroup();
+    long now = System.currentTimeMillis() / 1000;
+    ToLongFunction<PartitionLag> waited =
+        one -> Math.min(one.getLagTime().getSeconds(), now - one.getCommittedAt().getSeconds());
+    return described.getPartitionsList().stream()
+        .filter(one -> nextRecord(request, group, one).isPresent())
+        .filter(one -> !one.hasBlockingTransaction() && waited.applyAsLong(one) >= STALLED_S)
+        .max(Comparator.comparingLong(waited))
+        .map(
+            one ->
+                new Alert(
+                    Tone.WARNING,
+                    "The group has stayed at offset %d of %s partition %d for %s. %s"
+                        .formatted(
+                            one.getCommittedOffset(),
+                            one.getTopic(),
+                            one.getPartition(),
+                            Cell.duration(
+                                    Formats.toProto(Duration.ofSeconds(waited.applyAsLong(one))))
+                                .label(),
+                            group.getMemberCount() == 0
+                                ? "Its consumers are not running; that record may have stopped them."
+                                : "Its consumer may be failing on that record."),
+                    Link.to("Show the record", nextRecord(request, group, one).orElseThrow())));
+  }
+
+  /** The page of the record that the group reads next; empty if there is none to show. */
+  private static Optional<Url> nextRecord(Request request, Group group, PartitionLag lag) {
+    return lag.getLagRecords() > 0 && request.may(READ, TOPIC, lag.getTopic())
+        ? Optional.of(
+            Urls.topic(lag.getTopic(), "/records/next")
+                .with("partition", lag.getPartition())
+                .with("from", lag.getCommittedOffset())
+                .with("group", group.getName()))
+        : Optional.empty();
+  }
+
   private static Block charts(List<LagSample> history) {
     return Region.row(
         "charts",
@@ -165,9 +237,9 @@ public final class GroupViews {
             .line("Behind", sample -> sample.getLagTime().getSeconds()));
   }
 
-  private static Table<PartitionLag> partitions(GroupServiceDescribeResponse described) {
+  private static Table<PartitionLag> partitions(
+      Request request, GroupServiceDescribeResponse described) {
     Group group = described.getGroup();
-    Url reset = Urls.group(group.getName(), "reset");
     Map<String, String> clients = new HashMap<>();
     described.getMembersList().stream()
         .filter(member -> !member.getClientId().isEmpty())
@@ -179,10 +251,7 @@ public final class GroupViews {
             .text(
                 "Consumer", one -> Cell.text(clients.getOrDefault(one.getOwner(), one.getOwner())))
             .minor()
-            .number(
-                "Committed",
-                one -> Cell.id(one.getCommittedOffset()).when(one.hasCommittedOffset()))
-            .minor()
+            .number("Committed", one -> committed(request, group, one))
             .number("High watermark", one -> Cell.id(one.getHighWatermark()))
             .minor()
             .number(
@@ -199,34 +268,72 @@ public final class GroupViews {
       table.number("In flight", one -> Cell.count(one.getInFlightRecords()));
     }
     return table
-        .actions(
-            one ->
-                Cell.actions(
-                    Link.action(
-                        "Reset",
-                        reset
-                            .with("topic", one.getTopic())
-                            .with("partitions", one.getPartition()))))
+        .actions(one -> actions(request, group, one))
         .ifEmpty("They appear when a member subscribes to a topic that you may see.");
+  }
+
+  private static Cell committed(Request request, Group group, PartitionLag lag) {
+    Cell offset = Cell.id(lag.getCommittedOffset()).when(lag.hasCommittedOffset());
+    return nextRecord(request, group, lag).map(offset::linkedTo).orElse(offset);
+  }
+
+  private static Cell actions(Request request, Group group, PartitionLag lag) {
+    if (!ResetActions.mayReset(request, group.getName(), lag.getTopic())) {
+      return Cell.actions();
+    }
+    Link reset =
+        Link.action(
+            "Reset",
+            Urls.group(group.getName(), "reset")
+                .with("topic", lag.getTopic())
+                .with("partitions", lag.getPartition()));
+    return lag.getLagRecords() > 0 && group.getKind() != GroupKind.GROUP_KIND_SHARE
+        ? Cell.actions(
+            Link.action(
+                "Skip record",
+                SkipActions.url(group.getName(), lag.getTopic(), lag.getPartition())),
+            reset)
+        : Cell.actions(reset);
   }
 
   public static Page members(Request request) {
     GroupServiceDescribeResponse described = describe(request);
-    return page(described.getGroup())
+    return page(request, described)
         .add(
             new Table<>("members", described.getMembersList())
                 .text("Client", member -> Cell.text(member.getClientId()))
                 .text("State", GroupViews::state)
                 .text("Host", member -> Cell.code(member.getHost()))
+                .minor()
+                .text("Partitions", GroupViews::assignment)
                 .text("Member id", member -> Cell.code(member.getId()))
                 .minor()
                 .text("Instance id", member -> Cell.text(member.getInstanceId()))
                 .minor()
-                .number("Partitions", member -> Cell.count(member.getOwnedCount()))
                 .number("Last seen", member -> Cell.duration(member.getSessionAge()))
                 .minor()
                 .ifEmpty("No consumer of this group is running. Its offsets are kept.")
                 .paged(request.url()));
+  }
+
+  /** Such as {@code orders:0-3,7 payments:1}, which {@code group reset --topic} reads. */
+  private static Cell assignment(Member member) {
+    Map<String, List<Integer>> byTopic = new TreeMap<>();
+    for (OwnedPartition owned : member.getOwnedList()) {
+      byTopic.computeIfAbsent(owned.getTopic(), _ -> new ArrayList<>()).add(owned.getPartition());
+    }
+    var text = new StringJoiner(" ");
+    byTopic.forEach((topic, numbers) -> text.add(topic + ":" + PartitionRanges.format(numbers)));
+    if (member.getPendingCount() > 0) {
+      text.add("(waiting for %d more)".formatted(member.getPendingCount()));
+    }
+    return Cell.code(
+        text.length() <= MAX_ASSIGNMENT_CHARS
+            ? text.toString()
+            : "%s… (%s)"
+                .formatted(
+                    text.toString().substring(0, MAX_ASSIGNMENT_CHARS),
+                    Counted.grouped(member.getOwnedCount(), "partition")));
   }
 
   private static Cell state(Member member) {
@@ -236,7 +343,7 @@ public final class GroupViews {
 
   public static Page rebalances(Request request) {
     GroupServiceDescribeResponse described = describe(request);
-    return page(described.getGroup())
+    return page(request, described)
         .add(
             new Table<Rebalance>("rebalances", described.getRebalancesList())
                 .text("Started", one -> Cell.time(one.getStartedAt()))

@@ -1,7 +1,7 @@
 package io.minikafka.console.view;
 
-import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
+import static io.minikafka.security.Operation.DESCRIBE;
+
 import io.minikafka.Counted;
 import io.minikafka.admin.v1.BrokerCounts;
 import io.minikafka.admin.v1.BrokerSample;
@@ -41,13 +41,12 @@ public final class OverviewView {
     List<Lag> groups = hasGroups ? Lag.ofAllGroups(request, _ -> true) : List.of();
     Attention attention =
         new Attention()
-            .topics(all)
+            .topics(all, VerifyViews.mayRepair(request))
             .groups(groups)
             .transactions(hasGroups ? TransactionViews.all(request, true) : List.of());
     Block tables = Region.row("tables", furthestBehind(groups), largest(topics));
-    var page = new Page("Overview");
+    var page = new Page("Overview").refreshing();
     if (described.isEmpty()) {
-      // It does not refresh, because the audit log would get a denial each time.
       return page.add(
               new Alert(
                   Tone.NEUTRAL,
@@ -63,24 +62,17 @@ public final class OverviewView {
             .cluster(cluster)
             .bucket(BucketView.describe(request))
             .alerts();
-    return page.refreshing()
-        .add(tiles(broker, cluster, alerts, topics))
+    return page.add(tiles(broker, cluster, alerts, topics))
         .add(Region.stack("attention", alerts))
         .add(charts(broker.getHistoryList()))
         .add(tables);
   }
 
   private static Optional<BrokerServiceDescribeResponse> describe(Request request) {
-    try {
-      return Optional.of(
-          BrokerServiceGrpc.newBlockingStub(request.admin())
-              .describe(BrokerServiceDescribeRequest.newBuilder().setIncludeHistory(true).build()));
-    } catch (StatusRuntimeException e) {
-      if (e.getStatus().getCode() == Status.Code.PERMISSION_DENIED) {
-        return Optional.empty();
-      }
-      throw e;
-    }
+    var describe = BrokerServiceDescribeRequest.newBuilder().setIncludeHistory(true);
+    return request.access().allowsCluster(DESCRIBE)
+        ? Optional.of(BrokerServiceGrpc.newBlockingStub(request.admin()).describe(describe.build()))
+        : Optional.empty();
   }
 
   private static Facts tiles(

@@ -1,5 +1,7 @@
 package io.minikafka.console.view;
 
+import static io.minikafka.security.Operation.ALTER_CONFIGS;
+
 import io.minikafka.admin.v1.Quota;
 import io.minikafka.admin.v1.QuotaServiceGrpc;
 import io.minikafka.admin.v1.QuotaServiceListRequest;
@@ -28,21 +30,23 @@ public final class QuotaViews {
     var quotas =
         QuotaServiceGrpc.newBlockingStub(request.admin())
             .list(QuotaServiceListRequest.getDefaultInstance());
-    return new Page("Quotas")
-        .action(Link.action("Set quota", SET).primary())
-        .add(
-            new Table<>("quotas", quotas.getQuotasList())
-                .text(
-                    "User",
-                    quota ->
-                        quota.getIsDefault()
-                            ? Cell.badge("default", Tone.NEUTRAL)
-                            : Cell.text(quota.getUser()))
-                .number("Produce", quota -> rate(quota.getProduceBytesPerSecond()))
-                .number("Fetch", quota -> rate(quota.getFetchBytesPerSecond()))
-                .actions(QuotaViews::actions)
-                .ifEmpty("Set one to limit how many bytes per second a user may produce or fetch.")
-                .paged(request.url()));
+    var page = new Page("Quotas");
+    var table =
+        new Table<>("quotas", quotas.getQuotasList())
+            .text(
+                "User",
+                quota ->
+                    quota.getIsDefault()
+                        ? Cell.badge("default", Tone.NEUTRAL)
+                        : Cell.text(quota.getUser()))
+            .number("Produce", quota -> rate(quota.getProduceBytesPerSecond()))
+            .number("Fetch", quota -> rate(quota.getFetchBytesPerSecond()))
+            .ifEmpty("Set one to limit how many bytes per second a user may produce or fetch.");
+    if (request.access().allowsCluster(ALTER_CONFIGS)) {
+      page.action(Link.action("Set quota", SET).primary());
+      table.actions(QuotaViews::actions);
+    }
+    return page.add(table.paged(request.url()));
   }
 
   private static Cell rate(long bytesPerSecond) {

@@ -1,5 +1,9 @@
 package io.minikafka.console.view;
 
+import static io.minikafka.security.Operation.READ;
+import static io.minikafka.security.ResourceType.GROUP;
+import static io.minikafka.security.ResourceType.TOPIC;
+
 import com.google.protobuf.Empty;
 import io.minikafka.Counted;
 import io.minikafka.admin.v1.GroupServiceApplyOffsetResetRequest;
@@ -10,6 +14,7 @@ import io.minikafka.admin.v1.OffsetClamp;
 import io.minikafka.admin.v1.PartitionLag;
 import io.minikafka.admin.v1.PartitionReset;
 import io.minikafka.admin.v1.TopicPartitions;
+import io.minikafka.cli.option.PartitionRanges;
 import io.minikafka.cli.option.TimeConverter;
 import io.minikafka.cli.output.Formats;
 import io.minikafka.cli.output.ShellCommand;
@@ -25,7 +30,6 @@ import io.minikafka.console.ui.Tone;
 import io.minikafka.console.ui.Url;
 import java.time.Instant;
 import java.util.List;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Resets the offsets of a group after a preview, and undoes the last reset. */
@@ -35,13 +39,23 @@ public final class ResetActions {
 
   private ResetActions() {}
 
+  static boolean mayReset(Request request, String group, String topic) {
+    return request.may(READ, GROUP, group) && request.may(READ, TOPIC, topic);
+  }
+
   public static Dialog askReset(Request request) {
     String group = request.query("group");
-    Field topic = Field.select("topic", "Topic").option("", "All topics");
-    GroupViews.describe(request).getPartitionsList().stream()
-        .map(PartitionLag::getTopic)
-        .distinct()
-        .forEach(name -> topic.option(name, name));
+    List<String> topics =
+        GroupViews.describe(request).getPartitionsList().stream()
+            .map(PartitionLag::getTopic)
+            .distinct()
+            .toList();
+    List<String> allowed = topics.stream().filter(name -> mayReset(request, group, name)).toList();
+    Field topic = Field.select("topic", "Topic");
+    if (allowed.equals(topics)) {
+      topic.option("", "All topics");
+    }
+    allowed.forEach(name -> topic.option(name, name));
     return new Dialog("Reset offsets of " + group, Urls.group(group, "lag"))
         .add(
             Field.select("to", "Reset to")
@@ -51,10 +65,7 @@ public final class ResetActions {
                 .option("offset", "An offset")
                 .option("shift", "The current offset plus or minus a number")
                 .option("group", "The offsets of another group"))
-        .add(
-            Field.text("time", "Time")
-                .onlyIf("to", "time")
-                .explained("2026-01-31T12:00:00Z, or how long ago: 15m, 2h, 7d."))
+        .add(Field.time("time", "Time").onlyIf("to", "time"))
         .add(Field.text("offset", "Offset").onlyIf("to", "offset"))
         .add(
             Field.text("shift", "Shift by")
@@ -65,7 +76,7 @@ public final class ResetActions {
         .add(
             Field.text("partitions", "Partitions")
                 .filledWith(request.query("partitions"))
-                .explained("Such as 0,3. Leave it empty for all partitions."))
+                .explained("Such as 0,3 or 0-7. Leave it empty for all partitions."))
         .submit("Preview");
   }
 
@@ -145,17 +156,22 @@ public final class ResetActions {
   private static void setPartitions(
       Request request, GroupServicePlanOffsetResetRequest.Builder wanted, ShellCommand command) {
     String topic = request.field("topic");
+    String typed = request.field("partitions").strip();
     List<Integer> numbers =
-        Stream.of(request.field("partitions").split("[,\\s]+"))
-            .filter(text -> !text.isEmpty())
-            .map(text -> Request.smallNumber("A partition", text))
-            .toList();
+        typed.isEmpty()
+            ? List.of()
+            : PartitionRanges.parse(String.join(",", typed.split("[,\\s]+", 0)))
+                .orElseThrow(
+                    () ->
+                        Request.invalid(
+                            "The partitions are '%s', must be numbers such as 0,3 or 0-7."
+                                .formatted(typed)));
     if (topic.isEmpty() && !numbers.isEmpty()) {
       throw Request.invalid("Choose the topic of these partitions.");
     }
     if (!topic.isEmpty()) {
       wanted.addPartitions(TopicPartitions.newBuilder().setTopic(topic).addAllPartitions(numbers));
-      String listed = numbers.stream().map(String::valueOf).collect(Collectors.joining(","));
+      String listed = PartitionRanges.format(numbers);
       command.option("--topic", listed.isEmpty() ? topic : topic + ":" + listed);
     }
   }
@@ -193,7 +209,7 @@ public final class ResetActions {
   }
 
   /** Changing the offsets of a running group needs a further, explicit choice. */
-  private static Dialog withForce(Dialog dialog, int members, ShellCommand command) {
+  static Dialog withForce(Dialog dialog, int members, ShellCommand command) {
     if (members > 0) {
       command.flag("--force");
       dialog.add(

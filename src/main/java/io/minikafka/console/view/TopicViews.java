@@ -1,5 +1,13 @@
 package io.minikafka.console.view;
 
+import static io.minikafka.security.Operation.ALTER;
+import static io.minikafka.security.Operation.ALTER_CONFIGS;
+import static io.minikafka.security.Operation.CREATE;
+import static io.minikafka.security.Operation.DELETE;
+import static io.minikafka.security.Operation.DESCRIBE_CONFIGS;
+import static io.minikafka.security.Operation.READ;
+import static io.minikafka.security.ResourceType.TOPIC;
+
 import com.google.protobuf.Duration;
 import io.minikafka.Names;
 import io.minikafka.admin.v1.LogServiceGrpc;
@@ -25,6 +33,7 @@ import io.minikafka.console.ui.Region;
 import io.minikafka.console.ui.Table;
 import io.minikafka.console.ui.Tone;
 import io.minikafka.console.ui.Url;
+import io.minikafka.security.Access;
 import java.util.Comparator;
 import java.util.List;
 
@@ -57,9 +66,11 @@ public final class TopicViews {
   }
 
   public static Page list(Request request) {
-    return new Page("Topics")
-        .refreshing()
-        .action(Link.action("Create topic", Url.of("topics/~create")).primary())
+    var page = new Page("Topics");
+    if (request.access().allowsCluster(CREATE) || request.access().allowsAny(CREATE, TOPIC)) {
+      page.action(Link.action("Create topic", Url.of("topics/~create")).primary());
+    }
+    return page.refreshing()
         .add(
             new Table<>("topics", all(request))
                 .text("Name", topic -> Urls.topicLink(topic.getName()))
@@ -90,19 +101,37 @@ public final class TopicViews {
   }
 
   /** The heading, actions and tabs that all views of a topic share. */
+  public static Page page(Request request) {
+    return page(request.name(), request.access());
+  }
+
+  /** Offers every action, whatever the visitor's ACLs. */
   public static Page page(String name) {
-    Page page =
-        new Page(name)
-            .under("Topics", TOPICS)
-            .tab("Partitions", Urls.topic(name, ""))
-            .tab("Records", Urls.topic(name, "/records"))
-            .tab("Groups", Urls.topic(name, "/groups"))
-            .tab("Settings", Urls.topic(name, "/settings"));
-    return Names.isInternal(name)
-        ? page.badge(Cell.badge("internal", Tone.NEUTRAL))
-        : page.action(Link.action("Add partitions", Urls.topic(name, "/add-partitions")))
-            .action(Link.action("Delete records", Urls.topic(name, "/delete-records")).dangerous())
-            .action(Link.action("Delete topic", Urls.topic(name, "/delete")).dangerous());
+    return page(name, Access.UNRESTRICTED);
+  }
+
+  private static Page page(String name, Access access) {
+    Page page = new Page(name).under("Topics", TOPICS).tab("Partitions", Urls.topic(name, ""));
+    if (access.allows(READ, TOPIC, name)) {
+      page.tab("Records", Urls.topic(name, "/records"));
+    }
+    page.tab("Groups", Urls.topic(name, "/groups"));
+    if (access.allows(DESCRIBE_CONFIGS, TOPIC, name)) {
+      page.tab("Settings", Urls.topic(name, "/settings"));
+    }
+    if (Names.isInternal(name)) {
+      return page.badge(Cell.badge("internal", Tone.NEUTRAL));
+    }
+    if (access.allows(ALTER, TOPIC, name)) {
+      page.action(Link.action("Add partitions", Urls.topic(name, "/add-partitions")));
+    }
+    if (access.allows(DELETE, TOPIC, name)) {
+      page.action(Link.action("Delete records", Urls.topic(name, "/delete-records")).dangerous());
+    }
+    if (access.allows(DELETE, TOPIC, name) || access.allowsCluster(DELETE)) {
+      page.action(Link.action("Delete topic", Urls.topic(name, "/delete")).dangerous());
+    }
+    return page;
   }
 
   public static Page partitions(Request request) {
@@ -110,7 +139,7 @@ public final class TopicViews {
     TopicServiceDescribeResponse topic = describe(request, name);
     List<Partition> partitions = topic.getPartitionsList();
     Url segments = Urls.topic(name, "/segments");
-    return page(name)
+    return page(request)
         .refreshing()
         .add(
             Facts.tiles()
@@ -119,7 +148,7 @@ public final class TopicViews {
                 .add("Size", Cell.bytes(bytes(partitions)))
                 .add("Retention", setting(topic, "retention.ms"))
                 .add("Cleanup", setting(topic, "cleanup.policy")))
-        .add(Region.stack("problems", problems(partitions)))
+        .add(Region.stack("problems", problems(partitions, VerifyViews.mayRepair(request))))
         .add(
             new Table<>("partitions", partitions)
                 .number("Partition", one -> Cell.id(one.getPartition()))
@@ -144,7 +173,7 @@ public final class TopicViews {
                 .paged(request.url()));
   }
 
-  private static List<Alert> problems(List<Partition> partitions) {
+  private static List<Alert> problems(List<Partition> partitions, boolean mayRepair) {
     return partitions.stream()
         .filter(one -> !one.getOfflineReason().isEmpty() || one.getDamagedRangeCount() > 0)
         .limit(3)
@@ -158,7 +187,7 @@ public final class TopicViews {
                             one.getOfflineReason().isEmpty()
                                 ? "has corrupt records"
                                 : "is offline: " + one.getOfflineReason()),
-                    Link.to("Verify and repair", Url.of("verify"))))
+                    mayRepair ? Link.to("Verify and repair", Url.of("verify")) : null))
         .toList();
   }
 
@@ -180,11 +209,14 @@ public final class TopicViews {
         .orElse(Cell.NONE);
   }
 
-  /** The value with a unit, if its name gives one. */
   static String readable(Setting setting) {
-    String value = setting.getValue();
-    boolean isTime = setting.getKey().endsWith(".ms");
-    if (!value.matches("-1|\\d{1,19}") || !(isTime || setting.getKey().endsWith(".bytes"))) {
+    return readable(setting.getKey(), setting.getValue());
+  }
+
+  /** The value of a topic's or group's config with a unit, if its name gives one. */
+  static String readable(String key, String value) {
+    boolean isTime = key.endsWith(".ms");
+    if (!value.matches("-1|\\d{1,19}") || !(isTime || key.endsWith(".bytes"))) {
       return value;
     }
     long number = Long.parseLong(value);
@@ -244,7 +276,7 @@ public final class TopicViews {
         Lag.ofAllGroups(request, partition -> partition.getTopic().equals(name)).stream()
             .filter(lag -> lag.partitions() > 0)
             .toList();
-    return page(name)
+    return page(request)
         .refreshing()
         .add(
             GroupViews.table(groups)
@@ -268,12 +300,12 @@ public final class TopicViews {
             .text("Description", setting -> Cell.text(setting.getDescription()).toned(Tone.MUTED))
             .minor()
             .ifEmpty("You need DESCRIBE_CONFIGS on this topic to see them.");
-    if (!Names.isInternal(name)) {
+    if (!Names.isInternal(name) && request.may(ALTER_CONFIGS, TOPIC, name)) {
       Url edit = Urls.topic(name, "/configure");
       table.actions(
           setting -> Cell.actions(Link.action("Edit", edit.with("key", setting.getKey()))));
     }
-    return page(name).add(table.paged(request.url()));
+    return page(request).add(table.paged(request.url()));
   }
 
   static boolean isOwn(Setting setting) {

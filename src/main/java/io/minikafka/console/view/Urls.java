@@ -14,7 +14,7 @@ public final class Urls {
     return Url.of("topics/" + name + view);
   }
 
-  static Url group(String name, String view) {
+  public static Url group(String name, String view) {
     return Url.of("groups/" + view).with("group", name);
   }
 

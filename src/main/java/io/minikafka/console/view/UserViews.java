@@ -1,5 +1,7 @@
 package io.minikafka.console.view;
 
+import static io.minikafka.security.Operation.ALTER;
+
 import io.minikafka.admin.v1.User;
 import io.minikafka.admin.v1.UserServiceCreateRequest;
 import io.minikafka.admin.v1.UserServiceDeleteRequest;
@@ -29,20 +31,22 @@ public final class UserViews {
   }
 
   public static Page list(Request request) {
-    return new Page("Users")
-        .action(Link.action("Create user", Url.of("users/create")).primary())
-        .add(
-            new Table<>(
-                    "users",
-                    users(request).list(UserServiceListRequest.getDefaultInstance()).getUsersList())
-                .text("Name", user -> Cell.text(user.getName()))
-                .text("Access", UserViews::access)
-                .text("Mechanisms", user -> Cell.text(String.join(", ", user.getMechanismsList())))
-                .minor()
-                .actions(UserViews::actions)
-                .ifEmpty(
-                    "Create one for each application. Passwords are checked once minikafka.security.enabled is true.")
-                .paged(request.url()));
+    var page = new Page("Users");
+    var table =
+        new Table<>(
+                "users",
+                users(request).list(UserServiceListRequest.getDefaultInstance()).getUsersList())
+            .text("Name", user -> Cell.text(user.getName()))
+            .text("Access", UserViews::access)
+            .text("Mechanisms", user -> Cell.text(String.join(", ", user.getMechanismsList())))
+            .minor()
+            .ifEmpty(
+                "Create one for each application. Passwords are checked once minikafka.security.enabled is true.");
+    if (request.access().allowsCluster(ALTER)) {
+      page.action(Link.action("Create user", Url.of("users/create")).primary());
+      table.actions(UserViews::actions);
+    }
+    return page.add(table.paged(request.url()));
   }
 
   private static Cell access(User user) {

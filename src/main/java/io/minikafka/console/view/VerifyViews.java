@@ -1,5 +1,9 @@
 package io.minikafka.console.view;
 
+import static io.minikafka.security.Operation.ALTER;
+import static io.minikafka.security.Operation.READ;
+import static io.minikafka.security.ResourceType.TOPIC;
+
 import io.minikafka.Counted;
 import io.minikafka.admin.v1.DamagedRange;
 import io.minikafka.admin.v1.LogServiceGrpc;
@@ -50,19 +54,26 @@ public final class VerifyViews {
 
   private record Corruption(String topic, int partition, long offset, String text) {}
 
+  static boolean mayRepair(Request request) {
+    return request.access().allowsCluster(ALTER);
+  }
+
   public static Page show(Request request) {
-    return new Page("Verify and repair")
-        .refreshing()
-        .add(new Form(request.query("topic")))
-        .add(
-            new Table<>("known corruption", known(request))
-                .title("Known corruption")
-                .text("Topic", one -> Urls.topicLink(one.topic))
-                .number("Partition", one -> Cell.id(one.partition))
-                .text("Problem", one -> Cell.text(one.text))
-                .actions(one -> Cell.actions(repair(one.topic, one.partition, one.offset)))
-                .ifEmpty("Reads, recovery and the background scrubber report what they find here.")
-                .first(MAX_FINDINGS));
+    var page = new Page("Verify and repair").refreshing();
+    var table =
+        new Table<>("known corruption", known(request))
+            .title("Known corruption")
+            .text("Topic", one -> Urls.topicLink(one.topic))
+            .number("Partition", one -> Cell.id(one.partition))
+            .text("Problem", one -> Cell.text(one.text))
+            .ifEmpty("Reads, recovery and the background scrubber report what they find here.");
+    if (mayRepair(request)) {
+      table.actions(one -> Cell.actions(repair(one.topic, one.partition, one.offset)));
+    }
+    if (mayRepair(request) || request.access().allowsAny(READ, TOPIC)) {
+      page.add(new Form(request.query("topic")));
+    }
+    return page.add(table.first(MAX_FINDINGS));
   }
 
   private static List<Corruption> known(Request request) {
@@ -127,7 +138,9 @@ public final class VerifyViews {
     while (messages.hasNext()) {
       LogServiceVerifyResponse message = messages.next();
       List<Alert> findings =
-          message.getFindingsList().stream().flatMap(one -> alert(message, one).stream()).toList();
+          message.getFindingsList().stream()
+              .flatMap(one -> alert(message, one, mayRepair(request)).stream())
+              .toList();
       List<Alert> shown = findings.stream().limit(Math.max(0, MAX_FINDINGS - problems)).toList();
       problems += findings.size();
       last = message;
@@ -156,7 +169,8 @@ public final class VerifyViews {
   }
 
   /** Empty for a gap that a repair left, which is not a problem. */
-  private static Optional<Alert> alert(LogServiceVerifyResponse in, VerifyFinding finding) {
+  private static Optional<Alert> alert(
+      LogServiceVerifyResponse in, VerifyFinding finding, boolean mayRepair) {
     String where = in.getTopic() + " partition " + in.getPartition() + ": ";
     return switch (finding.getFindingCase()) {
       case NEW_DAMAGE, KNOWN_DAMAGE -> {
@@ -166,7 +180,9 @@ public final class VerifyViews {
             new Alert(
                 Tone.BAD,
                 where + Formats.damage(range),
-                repair(in.getTopic(), in.getPartition(), range.getFromOffset())));
+                mayRepair
+                    ? repair(in.getTopic(), in.getPartition(), range.getFromOffset())
+                    : null));
       }
       case UNREADABLE ->
           Optional.of(

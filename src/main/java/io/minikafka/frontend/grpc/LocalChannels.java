@@ -10,11 +10,14 @@ import io.grpc.MethodDescriptor;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerMethodDefinition;
+import io.minikafka.Caller;
 import io.minikafka.broker.ControlPlane;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
+import io.minikafka.security.Access;
 import io.minikafka.security.Authenticator;
 import io.minikafka.security.Login;
+import io.minikafka.security.Security;
 import io.quarkus.grpc.GrpcService;
 import io.vertx.core.Context;
 import io.vertx.core.http.HttpServerRequest;
@@ -87,10 +90,22 @@ public class LocalChannels {
   }
 
   private Authenticator authenticator() {
+    return security().authenticator();
+  }
+
+  private Security security() {
     return switch (broker.state()) {
-      case BrokerAccess.State.Serving(ControlPlane controls) -> controls.security().authenticator();
+      case BrokerAccess.State.Serving(ControlPlane controls) -> controls.security();
       case BrokerAccess.State.Unavailable unavailable -> throw Statuses.of(unavailable);
     };
+  }
+
+  /** What the calls of this visitor will be allowed to do, so that a page offers nothing else. */
+  public Access access(Identity identity, HttpServerRequest request) {
+    return identity.isAnonymous()
+        ? Access.UNRESTRICTED
+        : security()
+            .access(new Caller(0, identity.name(), "", request.remoteAddress().hostAddress()));
   }
 
   /**

@@ -23,6 +23,15 @@ class PartitionsConverterTest {
   }
 
   @Test
+  void rangesAreReadAsTheyArePrinted() {
+    assertEquals("0-2,5,7-8", PartitionRanges.format(List.of(8, 0, 1, 2, 5, 7)));
+    assertEquals(List.of(0, 1, 2, 5, 7, 8), converter.convert("a:0-2,5,7-8").getPartitionsList());
+    for (String wrong : List.of("a:2-1", "a:1-", "a:0-999999999", "a:0-9999,0-9999")) {
+      assertThrows(TypeConversionException.class, () -> converter.convert(wrong), wrong);
+    }
+  }
+
+  @Test
   void whatIsNeitherIsRefused() {
     for (String wrong : List.of("", ":1", "a:", "a:x", "a:1,", "a:-1", "a:1:2", "a:9999999999")) {
       assertThrows(TypeConversionException.class, () -> converter.convert(wrong), wrong);

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.Timestamp;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
@@ -47,7 +48,7 @@ class TemplatesTest {
                     .paged(URL))
             .add(dialog.at(URL, true));
 
-    String html = templates.render(new Layout(page, "/ui/", TEXT, true, true, TEXT, "1"));
+    String html = templates.render(new Layout(page, "/ui/", TEXT, true, true, TEXT, "1", Set.of()));
 
     assertFalse(html.contains("<evil") || html.contains("\"'"), html);
     assertTrue(html.contains("<h1>&quot;&#39;&gt;&lt;evil&gt;{title}</h1>"), html);
