@@ -230,25 +230,8 @@ final class CompareWithKafka implements Callable<Integer> {
   }
 
   private void add(String row, Side side, Saturation.Result result) {
-    Saturation.Phase produce = result.produce();
-    results.add(Figure.PRODUCE, row, side.system(), produce.mbPerSecond());
-    results.add(Figure.PRODUCE_CPU, row, side.system(), produce.cpuSecondsPerGb());
-    results.add(Figure.DISK, row, side.system(), result.diskBytesPerByte());
-    System.err.printf(
-        "%s, %s: produce %.0f MB/s, %.2f s/GB, disk %.2f",
-        row,
-        side.system(),
-        produce.mbPerSecond(),
-        produce.cpuSecondsPerGb(),
-        result.diskBytesPerByte());
-    if (result.fetch().isPresent()) {
-      Saturation.Phase fetch = result.fetch().get();
-      results.add(Figure.FETCH, row, side.system(), fetch.mbPerSecond());
-      results.add(Figure.FETCH_CPU, row, side.system(), fetch.cpuSecondsPerGb());
-      System.err.printf(
-          "; fetch %.0f MB/s, %.2f s/GB", fetch.mbPerSecond(), fetch.cpuSecondsPerGb());
-    }
-    System.err.println();
+    results.add(row, side.system(), result);
+    System.err.printf("%s, %s: %s%n", row, side.system(), result);
   }
 
   private String row(int count) {

@@ -18,6 +18,8 @@ import picocli.CommandLine.Command;
       CompareTransactions.class,
       CompareQueues.class,
       CompareClusters.class,
+      CompareClusterRates.class,
+      ClusterCosts.class,
       CompareImport.class,
       RetainedData.class,
       BucketCost.class

@@ -105,14 +105,18 @@ final class KafkaSide implements Side {
 
   @Override
   public void awaitNoTopics() throws IOException, InterruptedException {
+    awaitNoTopics(dataDirectory());
+  }
+
+  static void awaitNoTopics(Path dataDirectory) throws IOException, InterruptedException {
     long began = System.nanoTime();
-    while (hasTopicFiles() && System.nanoTime() - began < DELETE_TIMEOUT_NANOS) {
+    while (hasTopicFiles(dataDirectory) && System.nanoTime() - began < DELETE_TIMEOUT_NANOS) {
       Thread.sleep(20);
     }
   }
 
-  private boolean hasTopicFiles() throws IOException {
-    try (Stream<Path> partitions = Files.list(dataDirectory())) {
+  private static boolean hasTopicFiles(Path dataDirectory) throws IOException {
+    try (Stream<Path> partitions = Files.list(dataDirectory)) {
       return partitions.anyMatch(path -> path.getFileName().toString().startsWith("bench-"));
     }
   }

@@ -2,6 +2,7 @@ package io.minikafka.bench;
 
 import io.minikafka.bench.model.Usage;
 import io.minikafka.bench.process.LinuxProcess;
+import io.minikafka.bench.process.Writeback;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -11,11 +12,16 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.NewTopic;
 
 /**
  * Servers on loopback. Closing the cluster, or exiting this JVM, kills them and deletes their data.
  */
 abstract class LocalCluster implements AutoCloseable {
+  private static final long IDLE_CHECK_MS = 400;
+  private static final double IDLE_CORES = 0.2;
+  private static final long IDLE_TIMEOUT_MS = 20_000;
+
   private final String name;
   private final Path out;
   private final Path data;
@@ -35,6 +41,14 @@ abstract class LocalCluster implements AutoCloseable {
   abstract void start() throws IOException, InterruptedException;
 
   abstract KafkaClients clients();
+
+  /** The address of the first broker. */
+  abstract String firstAddress();
+
+  abstract Path firstDataDirectory();
+
+  /** A replicated topic whose partitions the first broker leads, until a failover. */
+  abstract NewTopic topicOnFirstBroker(String name, int partitions);
 
   /** The leader of the topic's first partition. */
   abstract ServerProcess leader(String topic)
@@ -59,6 +73,39 @@ abstract class LocalCluster implements AutoCloseable {
 
   final Usage usage() {
     return servers.stream().map(s -> Usage.ofProcess(s.pid())).reduce(Usage.none(), Usage::plus);
+  }
+
+  /** In the order of launch. */
+  final List<Double> cpuSeconds() {
+    return servers.stream()
+        .map(server -> Usage.ofProcess(server.pid()).cpuNanos().orElseThrow() / 1e9)
+        .toList();
+  }
+
+  /** Waits until the servers have almost stopped using the processors, or for a time limit. */
+  final void awaitIdle() throws InterruptedException {
+    for (long waitedMs = 0; waitedMs < IDLE_TIMEOUT_MS; waitedMs += IDLE_CHECK_MS) {
+      Usage before = usage();
+      Thread.sleep(IDLE_CHECK_MS);
+      if (usage().since(before).cpuNanos().orElseThrow() / 1e6 < IDLE_CORES * IDLE_CHECK_MS) {
+        return;
+      }
+    }
+  }
+
+  /** Stops every server with SIGSTOP, and leaves no writes for the kernel to do. */
+  final void suspend() throws IOException, InterruptedException {
+    for (ServerProcess server : servers.reversed()) {
+      server.signal(ServerProcess.Signal.STOP);
+    }
+    Writeback.finish();
+  }
+
+  final void resume() throws IOException, InterruptedException {
+    for (ServerProcess server : servers) {
+      server.resume();
+    }
+    awaitIdle();
   }
 
   /** In the order of launch. */

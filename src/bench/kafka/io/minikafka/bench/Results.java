@@ -23,7 +23,9 @@ final class Results {
     FETCH_CPU("Fetch, broker CPU seconds per GB", 2),
     TOP_RATE("Top rate, records/s", 0),
     P50("Latency at 5,000 records/s, p50, ms", 2),
-    P99("Latency at 5,000 records/s, p99, ms", 1);
+    P99("Latency at 5,000 records/s, p99, ms", 1),
+    SINGLE_P50("One record at a time, p50, ms", 2),
+    SINGLE_P99("One record at a time, p99, ms", 1);
 
     private final String title;
     private final int decimals;
@@ -43,6 +45,20 @@ final class Results {
 
   void add(Figure figure, String row, String column, double value) {
     values.computeIfAbsent(new Cell(figure, row, column), _ -> new ArrayList<>()).add(value);
+  }
+
+  void add(String row, String column, Saturation.Result result) {
+    add(Figure.PRODUCE, row, column, result.produce().mbPerSecond());
+    add(Figure.PRODUCE_CPU, row, column, result.produce().cpuSecondsPerGb());
+    add(Figure.DISK, row, column, result.diskBytesPerByte());
+    if (result.fetch().isPresent()) {
+      add(Figure.FETCH, row, column, result.fetch().get().mbPerSecond());
+      add(Figure.FETCH_CPU, row, column, result.fetch().get().cpuSecondsPerGb());
+    }
+    if (result.latency().isPresent()) {
+      add(Figure.SINGLE_P50, row, column, result.latency().get().p50Ms());
+      add(Figure.SINGLE_P99, row, column, result.latency().get().p99Ms());
+    }
   }
 
   /** A table per figure. Ratios are to Kafka's column, and for 256 MiB to minikafka's. */

@@ -24,28 +24,53 @@ import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.TopicPartition;
 
 /** One repetition of the saturation workload: fills a new topic, reads it and deletes it. */
 record Saturation(Side side, Optional<Certificate> tls, int partitions) {
   private static final int CONNECTIONS = 4;
+  private static final int SMALL_BYTES = 100;
   private static final int SECTOR_BYTES = 512;
 
   /** A rate in MB/s, with the broker's CPU seconds per GB. Both count the bytes of batches. */
   record Phase(double mbPerSecond, double cpuSecondsPerGb, long bytes) {}
 
-  /** A fetch time of 0 skips the fetch phase. */
-  record Result(Phase produce, double diskBytesPerByte, Optional<Phase> fetch) {}
+  record Result(
+      Phase produce,
+      double diskBytesPerByte,
+      Optional<Phase> fetch,
+      Optional<SingleRecords.Latency> latency) {
+    @Override
+    public String toString() {
+      String text =
+          "produce %.0f MB/s, %.2f s/GB, disk %.2f"
+              .formatted(produce.mbPerSecond, produce.cpuSecondsPerGb, diskBytesPerByte);
+      return text
+          + fetch
+              .map(
+                  it ->
+                      "; fetch %.0f MB/s, %.2f s/GB".formatted(it.mbPerSecond, it.cpuSecondsPerGb))
+              .orElse("")
+          + latency
+              .map(it -> "; p50 %.2f ms, p99 %.1f ms".formatted(it.p50Ms(), it.p99Ms()))
+              .orElse("");
+    }
+  }
 
   Result run(Limit produce, long fetchNanos)
+      throws IOException, InterruptedException, ExecutionException {
+    return run(produce, fetchNanos, 0);
+  }
+
+  /** A time of 0 skips its phase. The latency phase does not use TLS. */
+  Result run(Limit produce, long fetchNanos, long latencyNanos)
       throws IOException, InterruptedException, ExecutionException {
     Map<String, Object> config = new HashMap<>(Map.of("bootstrap.servers", side.bootstrap()));
     tls.ifPresent(certificate -> config.putAll(certificate.kafkaClientConfig()));
     String topic = "bench-" + System.currentTimeMillis();
     try (Admin admin = Admin.create(config)) {
-      admin.createTopics(List.of(new NewTopic(topic, partitions, (short) 1))).all().get();
+      admin.createTopics(List.of(side.newTopic(topic, partitions))).all().get();
       while (!admin.listTopics().names().get().contains(topic)) {
         Thread.sleep(10);
       }
@@ -58,6 +83,7 @@ record Saturation(Side side, Optional<Certificate> tls, int partitions) {
         // Kafka creates files with the topic and minikafka with the first batch. Neither is timed.
         long once = requests.stream().mapToLong(ByteBuffer::limit).sum();
         producers.run(new Limit(produce.nanos(), once));
+        side.awaitBackgroundWork();
         double before = diskBytesAfterSync();
         produced = measure(producers, produce);
         diskBytes = diskBytesAfterSync() - before;
@@ -69,9 +95,15 @@ record Saturation(Side side, Optional<Certificate> tls, int partitions) {
           fetched = Optional.of(measure(readers, new Limit(fetchNanos, Long.MAX_VALUE)));
         }
       }
+      Optional<SingleRecords.Latency> latency = Optional.empty();
+      if (latencyNanos > 0) {
+        try (var records = new SingleRecords(side.bootstrap(), topic, partitions, SMALL_BYTES)) {
+          latency = Optional.of(records.measure(latencyNanos));
+        }
+      }
       admin.deleteTopics(List.of(topic)).all().get();
       side.awaitNoTopics();
-      return new Result(produced, diskBytes / produced.bytes(), fetched);
+      return new Result(produced, diskBytes / produced.bytes(), fetched, latency);
     }
   }
 
@@ -108,6 +140,7 @@ record Saturation(Side side, Optional<Certificate> tls, int partitions) {
   private Phase measure(Crew crew, Limit limit) throws IOException, InterruptedException {
     var before = side.usage();
     Work work = crew.run(limit);
+    side.awaitBackgroundWork();
     double cpuNanos = side.usage().since(before).cpuNanos().orElse(Double.NaN);
     return new Phase(work.wireMbPerSecond(), cpuNanos / work.wireBytes(), work.wireBytes());
   }

@@ -60,11 +60,20 @@ final class ServerProcess {
 
   /** Returns when the process has stopped serving. */
   void signal(Signal signal) throws IOException, InterruptedException {
-    if (new ProcessBuilder("kill", "-" + signal, "" + pid()).start().waitFor() != 0) {
-      throw new IOException("the server has already exited; see " + log);
-    }
+    send(signal.name());
     if (signal != Signal.STOP && !process.waitFor(TIMEOUT_MINUTES, MINUTES)) {
       throw new IOException("the server did not exit; see " + log);
+    }
+  }
+
+  /** Undoes {@link Signal#STOP}. */
+  void resume() throws IOException, InterruptedException {
+    send("CONT");
+  }
+
+  private void send(String signal) throws IOException, InterruptedException {
+    if (new ProcessBuilder("kill", "-" + signal, "" + pid()).start().waitFor() != 0) {
+      throw new IOException("the server has already exited; see " + log);
     }
   }
 
