@@ -21,8 +21,10 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.openqa.selenium.By;
+import org.openqa.selenium.Dimension;
 import org.openqa.selenium.ImmutableCapabilities;
 import org.openqa.selenium.Keys;
+import org.openqa.selenium.OutputType;
 import org.openqa.selenium.WebDriverException;
 import org.openqa.selenium.WebElement;
 import org.openqa.selenium.logging.LogEntry;
@@ -112,6 +114,20 @@ public final class Browser implements AutoCloseable {
     return this;
   }
 
+  public Browser back() {
+    driver.navigate().back();
+    return this;
+  }
+
+  public Browser resize(int width, int height) {
+    driver.manage().window().setSize(new Dimension(width, height));
+    return this;
+  }
+
+  public void screenshot(Path file) throws IOException {
+    Files.write(file, driver.getScreenshotAs(OutputType.BYTES));
+  }
+
   /** The path and query of the current page. */
   public String location() {
     return String.valueOf(script("return location.pathname + location.search"));
@@ -131,6 +147,11 @@ public final class Browser implements AutoCloseable {
             && (!arguments[0] || e.closest('tr')?.innerText.includes(arguments[0])));
         """;
     return await("a control '" + label + "'", () -> type(script(find, row, label), Keys.ENTER));
+  }
+
+  /** Activates the first match of a selector, for a control without text. */
+  public Browser pressAt(String selector) {
+    return await(selector, () -> type(driver.findElement(By.cssSelector(selector)), Keys.ENTER));
   }
 
   /** Replaces the text of the field with this name. */

@@ -1,11 +1,14 @@
 package io.minikafka.console.records;
 
 import com.google.protobuf.ByteString;
+import io.minikafka.admin.v1.FieldFormat;
 import io.minikafka.admin.v1.RecordField;
 import io.minikafka.cli.recordjson.FoundRecords;
 import io.minikafka.console.http.Request;
+import io.minikafka.text.JsonEscapes;
 import io.minikafka.text.Printable;
 import java.util.HexFormat;
+import java.util.Optional;
 
 /** Shows bytes as text if they are text, and otherwise as hex. Stateless. */
 final class FieldText {
@@ -55,24 +58,57 @@ final class FieldText {
         && field.getText().chars().allMatch(c -> c >= ' ' || c == '\n' || c == '\r' || c == '\t');
   }
 
-  static Line line(boolean present, RecordField field) {
-    ByteString stored = FoundRecords.bytes(field);
-    if (field.getSizeBytes() == 0 && field.getDecoded().isEmpty()) {
-      return new Line("absent", present ? "empty" : "null");
-    }
-    if (!field.getDecoded().isEmpty()) {
-      return text(field.getDecodedBytes(), field.getDecodedSizeBytes());
-    }
-    if (isText(field)) {
-      return text(stored, field.getSizeBytes());
-    }
-    ByteString shown = stored.substring(0, Math.min(stored.size(), LINE_HEX_BYTES));
-    return new Line("hex", hex(shown) + (shown.size() < field.getSizeBytes() ? " …" : ""));
+  static boolean isEmpty(RecordField field) {
+    return field.getSizeBytes() == 0 && field.getDecoded().isEmpty();
   }
 
-  private static Line text(ByteString utf8, long wholeBytes) {
-    String text = utf8.toStringUtf8().replaceAll("[\r\n\t]\\s*", " ");
-    return new Line("text", Printable.of(text) + (utf8.size() < wholeBytes ? "…" : ""));
+  /** The decoded JSON, or else the stored bytes, as far as the result has them. */
+  static ByteString shown(RecordField field) {
+    return field.getDecoded().isEmpty() ? FoundRecords.bytes(field) : field.getDecodedBytes();
+  }
+
+  /** The size of {@link #shown} before truncation. */
+  static long wholeBytes(RecordField field) {
+    return field.getDecoded().isEmpty() ? field.getSizeBytes() : field.getDecodedSizeBytes();
+  }
+
+  static boolean isTruncated(RecordField field) {
+    return shown(field).size() < wholeBytes(field);
+  }
+
+  /** The text to show, with letters in place of JSON escapes. Empty if it must be shown as hex. */
+  static Optional<String> text(RecordField field, FieldFormat format) {
+    if (!field.getDecoded().isEmpty()) {
+      return Optional.of(
+          format == FieldFormat.FIELD_FORMAT_UUID
+              ? field.getDecoded().replace("\"", "")
+              : JsonEscapes.unescape(field.getDecoded()));
+    }
+    return switch (format) {
+      case FIELD_FORMAT_HEX -> Optional.empty();
+      case FIELD_FORMAT_TEXT -> Optional.of(field.getText()).filter(_ -> field.hasText());
+      default -> Optional.of(field.getText()).filter(_ -> isText(field)).map(JsonEscapes::unescape);
+    };
+  }
+
+  static Line line(boolean present, RecordField field, FieldFormat format) {
+    if (isEmpty(field)) {
+      return new Line("absent", present ? "empty" : "null");
+    }
+    return text(field, format)
+        .map(text -> line(text, isTruncated(field)))
+        .orElseGet(() -> hexLine(field));
+  }
+
+  static Line line(String text, boolean truncated) {
+    return new Line(
+        "text", Printable.of(text.replaceAll("[\r\n\t]\\s*", " ")) + (truncated ? "…" : ""));
+  }
+
+  private static Line hexLine(RecordField field) {
+    ByteString stored = FoundRecords.bytes(field);
+    ByteString shown = stored.substring(0, Math.min(stored.size(), LINE_HEX_BYTES));
+    return new Line("hex", hex(shown) + (shown.size() < field.getSizeBytes() ? " …" : ""));
   }
 
   static String hex(ByteString bytes) {

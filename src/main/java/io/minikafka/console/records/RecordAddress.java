@@ -17,10 +17,13 @@ record RecordAddress(String topic, int partition, long offset) {
   static final int SHOWN_BYTES = 64 << 10;
 
   static RecordAddress of(Request request) {
+    return of(request, Request.number("The offset", request.query("offset")));
+  }
+
+  /** Another offset in the URL's partition. */
+  static RecordAddress of(Request request, long offset) {
     return new RecordAddress(
-        request.name(),
-        Request.smallNumber("The partition", request.query("partition")),
-        Request.number("The offset", request.query("offset")));
+        request.name(), Request.smallNumber("The partition", request.query("partition")), offset);
   }
 
   /**
@@ -28,6 +31,11 @@ record RecordAddress(String topic, int partition, long offset) {
    */
   Url url(String view) {
     return Urls.topic(topic, "/records" + view).with("partition", partition).with("offset", offset);
+  }
+
+  /** Keeps the formats that the visitor has chosen, and the group whose page led to the record. */
+  Url url(String view, Request request) {
+    return FieldFormats.of(request.url()).addTo(url(view)).with("group", request.query("group"));
   }
 
   /** Finds just this record, whatever its transaction's outcome. */
@@ -46,11 +54,14 @@ record RecordAddress(String topic, int partition, long offset) {
   }
 
   FoundRecord load(Request request) {
-    var all = RecordServiceSearchResponse.newBuilder();
-    RecordServiceGrpc.newBlockingStub(request.admin())
-        .withDeadline(Request.pageDeadline())
-        .search(search().setMaxPayloadBytes(SHOWN_BYTES).build())
-        .forEachRemaining(all::mergeFrom);
+    FieldFormats formats = FieldFormats.of(request.url());
+    RecordServiceSearchResponse all =
+        find(
+            request,
+            search()
+                .setKeyFormat(formats.key())
+                .setValueFormat(formats.value())
+                .setMaxPayloadBytes(SHOWN_BYTES));
     all.getSkippedList().forEach(RecordAddress::failIfUnreadable);
     if (all.getRecordsCount() == 0) {
       throw Status.NOT_FOUND
@@ -61,6 +72,17 @@ record RecordAddress(String topic, int partition, long offset) {
           .asRuntimeException();
     }
     return all.getRecords(0);
+  }
+
+  /** Runs a search for a few records, and merges its responses. */
+  static RecordServiceSearchResponse find(
+      Request request, RecordServiceSearchRequest.Builder search) {
+    var all = RecordServiceSearchResponse.newBuilder();
+    RecordServiceGrpc.newBlockingStub(request.admin())
+        .withDeadline(Request.pageDeadline())
+        .search(search.build())
+        .forEachRemaining(all::mergeFrom);
+    return all.build();
   }
 
   static boolean isUnreadable(SkippedRange range) {

@@ -1,71 +1,78 @@
 package io.minikafka.console.records;
 
-import com.google.protobuf.ByteString;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import io.minikafka.Names;
-import io.minikafka.admin.v1.FoundHeader;
 import io.minikafka.admin.v1.FoundRecord;
-import io.minikafka.admin.v1.RecordField;
-import io.minikafka.cli.recordjson.FoundRecords;
+import io.minikafka.admin.v1.GroupServiceDescribeRequest;
+import io.minikafka.admin.v1.GroupServiceGrpc;
+import io.minikafka.admin.v1.PartitionLag;
+import io.minikafka.console.http.Problem;
 import io.minikafka.console.http.Request;
-import io.minikafka.console.records.JsonLayout.Span;
 import io.minikafka.console.ui.Alert;
 import io.minikafka.console.ui.Block;
 import io.minikafka.console.ui.Cell;
 import io.minikafka.console.ui.Facts;
 import io.minikafka.console.ui.Link;
 import io.minikafka.console.ui.Page;
-import io.minikafka.console.ui.Table;
+import io.minikafka.console.ui.Response;
 import io.minikafka.console.ui.Tone;
 import io.minikafka.console.ui.Url;
+import io.minikafka.console.view.SkipActions;
 import io.minikafka.console.view.Urls;
+import io.minikafka.security.Operation;
+import io.minikafka.security.ResourceType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
-/** The page of one record. */
+/** One record, as a page or as the panel of an expanded row. Used once. */
 final class RecordDetail {
-  private static final int DUMP_BYTES = 4 << 10;
+  private final Request request;
+  private final RecordAddress address;
+  private final FieldFormats formats;
+  private final FoundRecord record;
 
-  private RecordDetail() {}
-
-  /**
-   * A key or value.
-   *
-   * @param style how its text is laid out; a CSS class
-   * @param notes say what is left out
-   */
-  record Content(
-      String title,
-      String summary,
-      String style,
-      List<Span> spans,
-      List<String> notes,
-      @Nullable Url download)
-      implements Block {
+  record Panel(List<Block> blocks, List<Link> actions) implements Block {
     @Override
     public String template() {
-      return "record-content";
+      return "record-panel";
     }
   }
 
+  private RecordDetail(Request request) {
+    this.request = request;
+    this.address = RecordAddress.of(request);
+    this.formats = FieldFormats.of(request.url());
+    this.record = address.load(request);
+  }
+
   static Page show(Request request) {
-    RecordAddress address = RecordAddress.of(request);
-    FoundRecord record = address.load(request);
+    return new RecordDetail(request).page();
+  }
+
+  /** An error stays in the row, because the top of the page may be out of sight. */
+  static Response showPanel(Request request) {
+    try {
+      return new Response.Part(new RecordDetail(request).panel());
+    } catch (StatusRuntimeException e) {
+      return new Response.Part(new Alert(Tone.BAD, Problem.of(e).message()));
+    }
+  }
+
+  private Page page() {
     Page page =
         new Page("Partition %d, offset %d".formatted(address.partition(), address.offset()))
             .under("Topics", Url.of("topics"))
-            .under(address.topic(), Urls.topic(address.topic(), "/records"))
-            .action(Link.button("Download as JSON", address.url("/download").with("one", "on")));
+            .under(address.topic(), formats.addTo(Urls.topic(address.topic(), "/records")))
+            .action(Link.button("Previous", address.url("/previous", request)))
+            .action(Link.button("Next", address.url("/next", request)));
+    actions().forEach(page::action);
     RecordRow.badges(record).forEach(page::badge);
-    if (!Names.isInternal(address.topic())) {
-      if (ProduceActions.isEditable(record)) {
-        page.action(Link.action("Edit and send", address.url("/produce")));
-      }
-      page.action(Link.action("Resend", address.url("/resend")).primary());
-    }
     uncommitted(record).ifPresent(page::add);
+    groupPosition().ifPresent(page::add);
+    Url here = address.url("/detail", request);
     page.add(
             Facts.tiles()
                 .add("Timestamp", RecordRow.time(record), record.getTimestampMs() + " ms")
@@ -73,13 +80,60 @@ final class RecordDetail {
                     "Value size",
                     Cell.bytes(record.getValue().getSizeBytes()).when(record.hasValue()))
                 .add("Headers", Cell.count(record.getHeaderCount()))
-                .add("Transaction", Cell.text(transaction(record))))
-        .add(content("Key", record.hasKey(), record.getKey(), address))
-        .add(content("Value", record.hasValue(), record.getValue(), address));
-    return record.getHeaderCount() == 0 ? page : page.add(headers(record));
+                .add("Transaction", Cell.text(transaction())))
+        .add(key().choosing(formats.keyField(), here))
+        .add(value().choosing(formats.valueField(), here));
+    return record.getHeaderCount() == 0 ? page : page.add(RecordHeaders.of(record));
   }
 
-  private static String transaction(FoundRecord record) {
+  private Panel panel() {
+    List<Block> blocks = new ArrayList<>();
+    uncommitted(record).ifPresent(blocks::add);
+    if (record.hasKey()) {
+      blocks.add(key());
+    }
+    blocks.add(value());
+    if (record.getHeaderCount() > 0) {
+      blocks.add(RecordHeaders.of(record));
+    }
+    List<Link> actions = actions();
+    actions.addFirst(Link.button("Open", address.url("/detail", request)));
+    return new Panel(blocks, actions);
+  }
+
+  private RecordContent key() {
+    return RecordContent.of("Key", record.hasKey(), record.getKey(), formats.key(), address);
+  }
+
+  private RecordContent value() {
+    return RecordContent.of(
+        "Value", record.hasValue(), record.getValue(), formats.value(), address);
+  }
+
+  private List<Link> actions() {
+    List<Link> actions = new ArrayList<>();
+    actions.add(Link.button("Download as JSON", address.url("/download").with("one", "on")));
+    if (mayResend(request)) {
+      actions.add(Link.action("Resend", address.url("/resend", request)));
+    }
+    if (mayProduce(request) && ProduceActions.isEditable(record)) {
+      actions.add(Link.action("Edit and send", address.url("/produce", request)));
+    }
+    return actions;
+  }
+
+  static boolean mayProduce(Request request) {
+    return !Names.isInternal(request.name())
+        && request.may(Operation.WRITE, ResourceType.TOPIC, request.name());
+  }
+
+  /** A copy can go to any topic. */
+  static boolean mayResend(Request request) {
+    return !Names.isInternal(request.name())
+        && request.access().allowsAny(Operation.WRITE, ResourceType.TOPIC);
+  }
+
+  private String transaction() {
     return record.getTransactionValue() == 0
         ? "none"
         : record.getTransaction().name().replaceFirst(".*_", "").toLowerCase(Locale.ROOT);
@@ -100,60 +154,45 @@ final class RecordDetail {
     };
   }
 
-  private static Block headers(FoundRecord record) {
-    int shown = record.getHeadersCount();
-    return new Table<>("headers", record.getHeadersList())
-        .title(shown < record.getHeaderCount() ? "First " + shown + " headers" : "Headers")
-        .text("Name", header -> Cell.code(header.getKey()))
-        .text("Value", RecordDetail::headerValue)
-        .first(shown);
+  /** Where the group is whose page led here. */
+  private Optional<Alert> groupPosition() {
+    String group = request.query("group");
+    if (group.isEmpty()) {
+      return Optional.empty();
+    }
+    return partitions(group).stream()
+        .filter(one -> one.getTopic().equals(address.topic()))
+        .filter(one -> one.getPartition() == address.partition() && one.hasCommittedOffset())
+        .findFirst()
+        .map(one -> groupPosition(group, one.getCommittedOffset()));
   }
 
-  private static Cell headerValue(FoundHeader header) {
-    FieldText.Line line = FieldText.line(header.hasValue(), header.getValue());
-    return switch (line.style()) {
-      case "absent" -> Cell.badge(line.text(), Tone.NEUTRAL);
-      case "hex" -> Cell.code("0x " + line.text()).toned(Tone.MUTED);
-      default -> Cell.code(line.text());
-    };
+  private Alert groupPosition(String group, long committed) {
+    if (committed > address.offset()) {
+      return new Alert(
+          Tone.NEUTRAL,
+          "Group %s is past this record, at offset %d.".formatted(group, committed),
+          Link.to("Open the group", Urls.group(group, "lag")));
+    }
+    return new Alert(
+        Tone.NEUTRAL,
+        "Group %s is at offset %d and has not finished this record.".formatted(group, committed),
+        SkipActions.link(request, group, address.topic(), address.partition(), address.offset())
+            .orElse(null));
   }
 
-  private static Content content(
-      String title, boolean present, RecordField field, RecordAddress address) {
-    boolean decoded = !field.getDecoded().isEmpty();
-    if (field.getSizeBytes() == 0 && !decoded) {
-      String summary = present ? "empty" : title.equals("Value") ? "null (tombstone)" : "null";
-      return new Content(title, summary, "", List.of(), List.of(), null);
+  /** A shared link also works for a visitor who cannot see the group. */
+  private List<PartitionLag> partitions(String group) {
+    try {
+      return GroupServiceGrpc.newBlockingStub(request.admin())
+          .describe(GroupServiceDescribeRequest.newBuilder().setGroup(group).build())
+          .getPartitionsList();
+    } catch (StatusRuntimeException e) {
+      Status.Code code = e.getStatus().getCode();
+      if (code == Status.Code.NOT_FOUND || code == Status.Code.PERMISSION_DENIED) {
+        return List.of();
+      }
+      throw e;
     }
-    ByteString shown = decoded ? field.getDecodedBytes() : FoundRecords.bytes(field);
-    long wholeBytes = decoded ? field.getDecodedSizeBytes() : field.getSizeBytes();
-    String format;
-    List<Span> spans;
-    if (decoded || FieldText.isText(field)) {
-      String text = shown.toStringUtf8();
-      Optional<List<Span>> json = JsonLayout.format(text, shown.size() < wholeBytes);
-      format = decoded ? field.getSchema() : json.isPresent() ? "JSON" : "Text";
-      spans = json.orElse(List.of(new Span("", text)));
-    } else {
-      shown = shown.substring(0, Math.min(shown.size(), DUMP_BYTES));
-      format = "Hex";
-      spans = List.of(new Span("", FieldText.dump(shown)));
-    }
-    List<String> notes = new ArrayList<>();
-    if (!field.getDecodeError().isEmpty()) {
-      notes.add("Not decoded: " + field.getDecodeError() + ".");
-    }
-    if (shown.size() < wholeBytes) {
-      notes.add(
-          "Showing the first %s of %s. Download it for the rest."
-              .formatted(Cell.bytes(shown.size()).label(), Cell.bytes(wholeBytes).label()));
-    }
-    return new Content(
-        title,
-        format + " · " + Cell.bytes(field.getSizeBytes()).label(),
-        format.equals("Hex") ? "dump" : "wrapped",
-        spans,
-        notes,
-        address.url("/bytes").with("part", title.toLowerCase(Locale.ROOT)));
   }
 }

@@ -1,7 +1,6 @@
 package io.minikafka.console.records;
 
 import io.minikafka.Counted;
-import io.minikafka.Names;
 import io.minikafka.admin.v1.RecordServiceGrpc;
 import io.minikafka.admin.v1.RecordServiceSearchResponse;
 import io.minikafka.admin.v1.SearchEnd;
@@ -10,15 +9,12 @@ import io.minikafka.admin.v1.SearchProgress;
 import io.minikafka.admin.v1.SearchRange;
 import io.minikafka.cli.recordjson.RangeList;
 import io.minikafka.console.http.Request;
-import io.minikafka.console.ui.Alert;
 import io.minikafka.console.ui.Block;
 import io.minikafka.console.ui.Cell;
 import io.minikafka.console.ui.EmptyState;
-import io.minikafka.console.ui.Field;
 import io.minikafka.console.ui.Link;
 import io.minikafka.console.ui.Page;
 import io.minikafka.console.ui.Response;
-import io.minikafka.console.ui.Tone;
 import io.minikafka.console.ui.Url;
 import io.minikafka.console.view.TopicViews;
 import io.minikafka.console.view.Urls;
@@ -26,7 +22,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
-import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The page that browses and searches a topic. It loads at once, and its rows follow as a stream.
@@ -36,17 +32,22 @@ final class RecordList {
 
   private RecordList() {}
 
-  record Form(Url action, String text, List<Field> conditions, List<Field> scope) implements Block {
-    @Override
-    public String template() {
-      return "record-search";
-    }
-  }
-
-  record Results(Url stream, boolean live, List<Link> actions) implements Block {
+  record Results(
+      Url stream, boolean live, int maxLiveRows, List<String> columns, List<Link> actions)
+      implements Block {
     @Override
     public String template() {
       return "record-list";
+    }
+  }
+
+  /**
+   * @param ranges what the next page searches
+   */
+  record More(String ranges) implements Block {
+    @Override
+    public String template() {
+      return "record-more";
     }
   }
 
@@ -59,54 +60,28 @@ final class RecordList {
           Link.button(
               query.isFiltered() ? "Download matches" : "Download all", query.at("/download")));
     }
-    if (!Names.isInternal(topic)) {
+    if (RecordDetail.mayProduce(request)) {
       actions.add(Link.action("Produce", Urls.topic(topic, "/records/produce")));
     }
-    return TopicViews.page(topic)
-        .add(form(query))
-        .add(new Results(query.at(""), query.isLive(), actions));
-  }
-
-  private static Form form(RecordQuery query) {
-    List<Field> conditions =
-        List.of(
-            Field.select("in", "In")
-                .option("", "Anywhere")
-                .option("key", "Key")
-                .option("value", "Value")
-                .option("header", "Header name=value"),
-            Field.select("match", "Match")
-                .option("", "Contains")
-                .option("exact", "Equals")
-                .option("regex", "Regex")
-                .option("hex", "Hex bytes"));
-    List<Field> scope =
-        List.of(
-            Field.select("start", "Start")
-                .option("", "Newest first")
-                .option("oldest", "Oldest first")
-                .option("offset", "From an offset")
-                .option("time", "From a time"),
-            Field.text("offset", "Offset").onlyIf("start", "offset"),
-            Field.time("time", "Time").onlyIf("start", "time"),
-            Field.time("until", "Before"),
-            Field.text("partition", "Partition").suggesting("All"),
-            Field.checkbox("case", "Match case"));
-    Stream.concat(conditions.stream(), scope.stream())
-        .forEach(field -> field.filledWith(query.url().get(field.name())));
-    return new Form(Urls.topic(query.topic(), "/records"), query.url().get("q"), conditions, scope);
+    return TopicViews.page(request)
+        .add(SearchForm.of(query))
+        .add(
+            new Results(query.at(""), query.isLive(), LiveTail.MAX_ROWS, query.columns(), actions));
   }
 
   static Response stream(Request request) {
     RecordQuery query = RecordQuery.of(request);
     var search =
-        query.request().setIncludeAborted(true).setMaxPayloadBytes(RecordRow.PAYLOAD_BYTES);
-    var records = RecordServiceGrpc.newBlockingStub(request.admin());
+        query
+            .request()
+            .addAllColumns(query.columns())
+            .setIncludeAborted(true)
+            .setMaxPayloadBytes(RecordRow.PAYLOAD_BYTES);
     if (query.isLive()) {
       // It waits for the outcome of transactions, or nearly all their records would be "pending".
-      return new Response.Updates(
-          page -> new LiveTail(query, page).run(records.search(search.build())));
+      return LiveTail.poll(request, query, search);
     }
+    var records = RecordServiceGrpc.newBlockingStub(request.admin());
     search
         .setIncludePending(true)
         .setMaxRecords(PAGE_ROWS)
@@ -136,25 +111,19 @@ final class RecordList {
       Iterator<RecordServiceSearchResponse> responses,
       Response.Sink page)
       throws IOException {
-    List<Alert> alerts = new ArrayList<>();
+    var alerts = new ListAlerts();
     String swap = continues ? "beforeend" : "innerHTML";
     while (responses.hasNext()) {
       RecordServiceSearchResponse response = responses.next();
-      ListUpdate.addAlerts(response, alerts);
-      SearchProgress progress = response.getProgress();
-      if (response.getEnd() != SearchEnd.SEARCH_END_UNSPECIFIED
-          && progress.getUndecodedCount() > 0) {
-        alerts.add(
-            new Alert(
-                Tone.WARNING,
-                "%s could not be decoded, so the stored bytes were searched: %s."
-                    .formatted(
-                        Counted.grouped(progress.getUndecodedCount(), "field"),
-                        progress.getDecodeError())));
-      }
-      List<RecordRow> rows =
-          response.getRecordsList().stream().map(found -> RecordRow.of(query, found)).toList();
-      page.send(new ListUpdate(swap, rows, List.of(), status(query, continues, response), alerts));
+      alerts.add(response);
+      page.send(
+          new ListUpdate(
+              swap,
+              RecordRow.all(query, response.getRecordsList()),
+              status(query, continues, response),
+              alerts.takeSkipped(),
+              alerts.notes(),
+              end(query, continues, response)));
       swap = "beforeend";
     }
   }
@@ -163,10 +132,9 @@ final class RecordList {
       RecordQuery query, boolean continues, RecordServiceSearchResponse response) {
     SearchProgress progress = response.getProgress();
     long matched = progress.getMatchedRecords();
-    boolean searches = !query.url().get("q").isEmpty() || !query.url().get("until").isEmpty();
     String more = continues ? "more " : "";
     String totals =
-        searches
+        query.hasConditions()
             ? "%s %smatch%s in %s (%s)"
                 .formatted(
                     Cell.count(matched).label(),
@@ -180,20 +148,27 @@ final class RecordList {
           (double) progress.getRemainingOffsets() / Math.max(1, progress.getTotalOffsets());
       long percent = (long) (100 * (1 - left));
       return new ListUpdate.Status(
-          "Searching: " + totals, "Stopped at " + percent + "%: " + totals, percent, "", null);
+          "Searching: " + totals, "Stopped at " + percent + "%: " + totals, percent);
     }
     String done = totals + (query.isNewestFirst() ? ", newest first" : ", oldest first");
-    String remaining = RangeList.format(response.getRemainingList());
-    return new ListUpdate.Status(
-        done, done, -1, remaining, matched > 0 || continues ? null : nothingFound(query));
+    return new ListUpdate.Status(done, done, -1);
   }
 
-  private static Block nothingFound(RecordQuery query) {
+  private static @Nullable Block end(
+      RecordQuery query, boolean continues, RecordServiceSearchResponse response) {
+    if (response.getRemainingCount() > 0) {
+      return new More(RangeList.format(response.getRemainingList()));
+    }
+    if (continues
+        || response.getEnd() == SearchEnd.SEARCH_END_UNSPECIFIED
+        || response.getProgress().getMatchedRecords() > 0) {
+      return null;
+    }
     return query.isFiltered()
         ? new EmptyState(
             "No matching records",
-            "Shorten the text or widen the range. JSON is searched as it is stored, often without"
-                + " spaces: \"state\":\"PAID\".")
+            "Shorten the text or widen the range. To find a field of JSON whatever its spacing, use"
+                + " the field filter: value.state == \"PAID\".")
         : new EmptyState("No records", "Produce one, or start a live tail to wait for them.");
   }
 }

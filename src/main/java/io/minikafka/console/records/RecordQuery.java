@@ -9,11 +9,18 @@ import io.minikafka.cli.output.Formats;
 import io.minikafka.console.http.Request;
 import io.minikafka.console.ui.Url;
 import io.minikafka.console.view.Urls;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
+import java.util.OptionalInt;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** The search that the parameters of a URL describe. */
 record RecordQuery(String topic, Url url) {
+  /** A quoted string, a bracket or a comma. */
+  private static final Pattern COLUMN_TOKEN =
+      Pattern.compile("\"(?:[^\"\\\\]++|\\\\.)*+\"|'(?:[^'\\\\]++|\\\\.)*+'|[()\\[\\]{},]");
+
   static RecordQuery of(Request request) {
     return new RecordQuery(request.name(), request.url());
   }
@@ -29,7 +36,46 @@ record RecordQuery(String topic, Url url) {
   /** Whether it can leave out records. */
   boolean isFiltered() {
     return List.of("offset", "time").contains(url.get("start"))
-        || Stream.of("q", "partition", "until").anyMatch(name -> !url.get(name).isEmpty());
+        || partition().isPresent()
+        || hasConditions();
+  }
+
+  /** Whether it scans records that it does not show. */
+  boolean hasConditions() {
+    return !url.get("q").isEmpty() || !url.get("filter").isBlank() || !url.get("until").isBlank();
+  }
+
+  OptionalInt partition() {
+    return url.get("partition").isBlank()
+        ? OptionalInt.empty()
+        : OptionalInt.of(Request.smallNumber("The partition", url.get("partition")));
+  }
+
+  FieldFormats formats() {
+    return FieldFormats.of(url);
+  }
+
+  /** The expressions of the columns. A comma within brackets or quotes belongs to one of them. */
+  List<String> columns() {
+    String text = url.get("columns");
+    List<String> columns = new ArrayList<>();
+    int start = 0;
+    int depth = 0;
+    for (Matcher token = COLUMN_TOKEN.matcher(text); token.find(); ) {
+      switch (token.group()) {
+        case "(", "[", "{" -> depth++;
+        case ")", "]", "}" -> depth--;
+        case "," -> {
+          if (depth == 0) {
+            columns.add(text.substring(start, token.start()));
+            start = token.end();
+          }
+        }
+        default -> {}
+      }
+    }
+    columns.add(text.substring(start));
+    return columns.stream().map(String::strip).filter(column -> !column.isEmpty()).toList();
   }
 
   /** The plain text that it looks for in the key or the value; may be empty. */
@@ -45,13 +91,14 @@ record RecordQuery(String topic, Url url) {
 
   /** The conditions and the start, without order and limits. */
   RecordServiceSearchRequest.Builder request() {
-    var request = RecordServiceSearchRequest.newBuilder().setTopic(topic);
+    var request =
+        RecordServiceSearchRequest.newBuilder()
+            .setTopic(topic)
+            .setFilter(url.get("filter").strip())
+            .setKeyFormat(formats().key())
+            .setValueFormat(formats().value());
     addText(request, url.get("q"));
-    if (!url.get("partition").isBlank()) {
-      request
-          .addRangesBuilder()
-          .setPartition(Request.smallNumber("The partition", url.get("partition")));
-    }
+    partition().ifPresent(number -> request.addRangesBuilder().setPartition(number));
     if (isLive()) {
       return request.setFollow(true).setLastOffsets(0);
     }

@@ -1,20 +1,28 @@
 package io.minikafka.console.records;
 
+import io.minikafka.admin.v1.FoundColumn;
 import io.minikafka.admin.v1.FoundRecord;
 import io.minikafka.console.ui.Block;
 import io.minikafka.console.ui.Cell;
 import io.minikafka.console.ui.Tone;
 import io.minikafka.console.ui.Url;
+import java.util.Collection;
 import java.util.List;
+import java.util.stream.IntStream;
 
-/** One record in a list. */
+/**
+ * One record in a list.
+ *
+ * @param panel the content that the row expands to
+ */
 record RecordRow(
-    String id,
     Url url,
+    Url panel,
     int partition,
     long offset,
     Cell time,
     FieldText.Line key,
+    List<Column> columns,
     FieldText.Line value,
     List<Cell> badges,
     Cell size)
@@ -23,17 +31,44 @@ record RecordRow(
   /** More than fits on a line, so that the line can start at a match. */
   static final int PAYLOAD_BYTES = 1_500;
 
-  static RecordRow of(RecordQuery query, FoundRecord found) {
+  /**
+   * @param title the whole text, or the error
+   */
+  record Column(String name, FieldText.Line line, String title) {}
+
+  static List<RecordRow> all(RecordQuery query, Collection<FoundRecord> records) {
+    FieldFormats formats = query.formats();
+    List<String> columns = query.columns();
+    return records.stream().map(found -> of(query, formats, columns, found)).toList();
+  }
+
+  private static RecordRow of(
+      RecordQuery query, FieldFormats formats, List<String> columns, FoundRecord found) {
+    var address = new RecordAddress(query.topic(), found.getPartition(), found.getOffset());
     return new RecordRow(
-        "record-" + found.getPartition() + "-" + found.getOffset(),
-        new RecordAddress(query.topic(), found.getPartition(), found.getOffset()).url("/detail"),
+        formats.addTo(address.url("/detail")),
+        formats.addTo(address.url("/panel")),
         found.getPartition(),
         found.getOffset(),
         time(found),
-        FieldText.line(found.hasKey(), found.getKey()).showing(query.textIn("key")),
-        FieldText.line(found.hasValue(), found.getValue()).showing(query.textIn("value")),
+        FieldText.line(found.hasKey(), found.getKey(), formats.key()).showing(query.textIn("key")),
+        IntStream.range(0, found.getColumnsCount())
+            .mapToObj(i -> column(columns.get(i), found.getColumns(i)))
+            .toList(),
+        FieldText.line(found.hasValue(), found.getValue(), formats.value())
+            .showing(query.textIn("value")),
         badges(found),
         Cell.bytes(found.getValue().getSizeBytes()).when(found.hasValue()));
+  }
+
+  private static Column column(String name, FoundColumn found) {
+    if (found.hasText()) {
+      FieldText.Line line = FieldText.line(found.getText(), found.getTruncated());
+      return new Column(name, line, line.text());
+    }
+    return found.hasError()
+        ? new Column(name, new FieldText.Line("absent", "error"), found.getError())
+        : new Column(name, new FieldText.Line("absent", "–"), "The record lacks this field.");
   }
 
   /** Kafka writes -1 for a record without a timestamp. */

@@ -1,7 +1,10 @@
-// Times, dialogs, refreshing, streams and charts. Templates ask for them with data attributes.
+// Times, dialogs, refreshing, streams, lists and charts. Templates ask for them with data attributes.
 'use strict';
 
 const REFRESH_MS = 5000;
+const POLL_MS = 400;
+const MAX_SAVED_LISTS = 20;
+const TOO_MANY_REQUESTS = 429;
 const dialog = document.getElementById('dialog');
 const problem = document.getElementById('problem');
 
@@ -37,7 +40,10 @@ function showIfChosen(field) {
   field.hidden = !values.includes(field.closest('form').elements[name].value);
 }
 
-document.addEventListener('change', () => all(document, '[data-only-if]').forEach(showIfChosen));
+document.addEventListener('change', event => {
+  all(document, '[data-only-if]').forEach(showIfChosen);
+  event.target.closest('[data-submit-on-change]')?.requestSubmit();
+});
 
 function showProblem(text) {
   const alert = document.createElement('div');
@@ -46,9 +52,11 @@ function showProblem(text) {
   problem.replaceChildren(alert);
 }
 
+const UNREACHABLE = 'The broker cannot be reached. Check that it is running, then try again.';
+
 document.addEventListener('htmx:sendError', () => {
   dialog.close();
-  showProblem('The broker cannot be reached. Check that it is running, then try again.');
+  showProblem(UNREACHABLE);
 });
 
 // Times
@@ -127,16 +135,29 @@ document.addEventListener('click', event => {
     event.preventDefault();
     dialog.close();
   } else if (target?.matches('[data-copy]')) {
-    // Browsers offer no clipboard over plain HTTP, so the selection is the fallback.
-    const text = target.previousElementSibling;
-    getSelection().selectAllChildren(text);
-    navigator.clipboard?.writeText(text.textContent).then(() => (target.textContent = 'Copied'));
+    copy(target);
   } else if (target?.matches('[data-pick]')) {
     pickTime(target);
   } else if (target?.matches('[data-stop]')) {
     streams.get(target.closest('form'))?.abort();
   }
 });
+
+/** Copies the button's data-copy, or else the text beside it. */
+function copy(button) {
+  const source = button.closest('[data-copyable]').querySelector('pre');
+  const put = event => {
+    event.preventDefault();
+    event.clipboardData.setData('text/plain', button.dataset.copy || source.textContent);
+    button.textContent = 'Copied';
+    setTimeout(() => (button.textContent = 'Copy'), 2000);
+  };
+  // Unlike navigator.clipboard, this also works over plain HTTP. Safari needs the selection.
+  getSelection().selectAllChildren(source);
+  document.addEventListener('copy', put);
+  if (document.execCommand('copy')) getSelection().removeAllRanges();
+  document.removeEventListener('copy', put);
+}
 
 document.addEventListener('keydown', event => {
   const filter = document.querySelector('main input[type=search]');
@@ -149,20 +170,24 @@ document.addEventListener('keydown', event => {
 
 // Refreshing and streams
 
-/** Returns the response if it succeeded. Otherwise shows its error and returns nothing. */
+/** Shows the error of a response that is not ok. */
 async function request(url, options) {
   const response = await fetch(url, {...options, headers: {'HX-Request': 'true'}});
   if (response.ok) {
     problem.replaceChildren();
-    return response;
-  }
-  if (response.headers.has('HX-Refresh')) {
+  } else if (response.headers.has('HX-Refresh')) {
     location.reload();
   } else if (response.headers.has('HX-Reswap')) {
     update(await response.text());
   } else {
     throw new Error(response.statusText);
   }
+  return response;
+}
+
+async function load(url) {
+  const response = await request(url);
+  return response.ok ? response.text() : undefined;
 }
 
 function update(html) {
@@ -180,7 +205,7 @@ function isInUse(part) {
 async function refresh() {
   try {
     const url = location.href;
-    const html = document.hidden || dialog.open ? undefined : await (await request(url))?.text();
+    const html = document.hidden || dialog.open ? undefined : await load(url);
     if (html && url === location.href && !dialog.open) {
       const page = new DOMParser().parseFromString(html, 'text/html');
       for (const part of all(document, 'main [data-live]:not([data-live] *)')) {
@@ -207,26 +232,45 @@ if ('refresh' in document.body.dataset) setTimeout(refresh, REFRESH_MS);
 
 const streams = new WeakMap();
 
-/** Posts a form and applies each update of the response. A NUL ends an update. */
+/** Posts a form, and with data-poll again and again, until it fails or is stopped. */
 async function stream(form, submitter) {
   streams.get(form)?.abort();
   const control = new AbortController();
   streams.set(form, control);
   form.setAttribute('aria-busy', 'true');
   try {
-    const body = new URLSearchParams(new FormData(form, submitter));
-    const response = await request(form.getAttribute('action'), {method: 'POST', body, signal: control.signal});
-    const reader = response?.body.pipeThrough(new TextDecoderStream()).getReader();
-    let rest = '';
-    for (let part; reader && !(part = await reader.read()).done && !control.signal.aborted;) {
-      const updates = (rest + part.value).split('\0');
-      rest = updates.pop();
-      updates.forEach(update);
+    while (true) {
+      const {ok, status} = await post(form, submitter, control.signal);
+      if (!('poll' in form.dataset) || !(ok || status === TOO_MANY_REQUESTS)) break;
+      await pause(ok && form.querySelector('[data-behind]') ? 0 : POLL_MS, control.signal);
     }
   } catch {
-    if (!control.signal.aborted) showProblem('The connection to the broker was lost. Start again.');
+    if (!control.signal.aborted) showProblem('The connection to the broker was lost. Try again.');
   }
   if (streams.get(form) === control) form.removeAttribute('aria-busy');
+}
+
+/** Applies each update of the response. A NUL ends an update. */
+async function post(form, submitter, signal) {
+  const body = new URLSearchParams(new FormData(form, submitter));
+  const response = await request(form.getAttribute('action'), {method: 'POST', body, signal});
+  const reader = response.ok && response.body.pipeThrough(new TextDecoderStream()).getReader();
+  let rest = '';
+  for (let part; reader && !(part = await reader.read()).done && !signal.aborted;) {
+    const updates = (rest + part.value).split('\0');
+    rest = updates.pop();
+    updates.forEach(update);
+    all(form, '[data-max-rows]').forEach(dropOldRows);
+  }
+  return response;
+}
+
+/** Ends early when the signal aborts. */
+function pause(ms, signal) {
+  return new Promise(resolve => {
+    signal.onabort = resolve;
+    setTimeout(resolve, ms);
+  });
 }
 
 document.addEventListener('submit', event => {
@@ -235,6 +279,68 @@ document.addEventListener('submit', event => {
     stream(event.target, event.submitter);
   }
 });
+
+// Lists of records
+
+/** An expanded row stays, because the visitor is reading it. */
+function dropOldRows(rows) {
+  [...rows.children].slice(rows.dataset.maxRows).filter(row => !row.querySelector('[aria-expanded=true]'))
+    .forEach(row => row.remove());
+}
+
+async function toggleRow(row) {
+  const button = row.querySelector('[data-expand]');
+  const panel = row.querySelector('[data-panel]');
+  panel.hidden = !panel.hidden;
+  button.setAttribute('aria-expanded', !panel.hidden);
+  panel.replaceChildren();
+  if (panel.hidden) return;
+  try {
+    htmx.swap(panel, await load(button.dataset.expand) ?? problem.innerHTML, {swapStyle: 'innerHTML'});
+  } catch {
+    panel.textContent = UNREACHABLE;
+  }
+}
+
+// A drag that selects text is not a click on the row.
+document.addEventListener('click', event => {
+  const row = event.target.closest('[data-row]');
+  const onText = !event.target.closest('a, button, [data-panel]') && getSelection().isCollapsed;
+  if (row && (onText || event.target.matches('[data-expand]'))) toggleRow(row);
+});
+
+// Pages are never cached, so Back would repeat the search and lose the pages that were loaded.
+// The tab's storage keeps each list instead, until the tab closes or shows the login page.
+
+function saveList(list) {
+  const busy = list.hasAttribute('aria-busy');
+  const resume = busy && ('poll' in list.dataset || !list.querySelector('[data-row]'));
+  try {
+    if (sessionStorage.length >= MAX_SAVED_LISTS) sessionStorage.clear();
+    sessionStorage.setItem(location.href, JSON.stringify({html: list.innerHTML, resume}));
+  } catch {
+    sessionStorage.removeItem(location.href);
+  }
+}
+
+function restoreList(list) {
+  const wentBack = performance.getEntriesByType('navigation')[0]?.type === 'back_forward';
+  const saved = wentBack && JSON.parse(sessionStorage.getItem(location.href));
+  if (saved) {
+    list.innerHTML = saved.html;
+    if (!saved.resume) delete list.dataset.start;
+  }
+}
+
+try {
+  if (document.body.matches('.bare')) sessionStorage.clear();
+  for (const list of all(document, '[data-restore]')) {
+    restoreList(list);
+    addEventListener('pagehide', () => saveList(list));
+  }
+} catch {
+  // The browser forbids storage, so Back searches again.
+}
 
 // Charts
 

@@ -2,9 +2,7 @@ package io.minikafka.it.smallpod;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -13,6 +11,8 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** The console's visitors in {@link SmallPodIT}. They send the requests that a browser would. */
 record ConsoleClients(Workload load, int httpPort) {
@@ -20,6 +20,9 @@ record ConsoleClients(Workload load, int httpPort) {
 
   /** Marks an error in a stream, whose status has already been sent. */
   private static final String ERROR_BANNER = "id=\"problem\"";
+
+  private static final Pattern HIDDEN_FIELD =
+      Pattern.compile("type=\"hidden\" name=\"([^\"]*)\" value=\"([^\"]*)\"");
 
   private static final List<String> PAGES =
       List.of(
@@ -63,23 +66,28 @@ record ConsoleClients(Workload load, int httpPort) {
     }
   }
 
-  /** Follows a topic, and starts again after a while, as a visitor who reloads the page. */
+  /** Polls a live tail, each time with the hidden fields of the last update. */
   void liveTail() throws Exception {
     try (HttpClient http = client()) {
-      while (load.pause(1_000)) {
-        var response =
-            http.send(post("topics/steady/records?live=1"), BodyHandlers.ofInputStream());
-        try (InputStream updates = response.body()) {
-          if (isRejected(response)) {
-            continue;
-          }
-          for (int i = 0; i < 100 && load.pause(0); i++) {
-            String update = nextUpdate(updates);
-            assertFalse(update.contains(ERROR_BANNER), update);
-            if (update.contains("/records/detail")) {
-              load.count("console tail updates", 1);
-            }
-          }
+      String position = "";
+      while (load.pause(400)) {
+        String update =
+            fetch(
+                http,
+                request("topics/steady/records?live=1")
+                    .POST(BodyPublishers.ofString(position))
+                    .build());
+        assertFalse(update.contains(ERROR_BANNER), update);
+        if (update.contains("/records/detail")) {
+          load.count("console tail updates", 1);
+        }
+        if (!update.isEmpty()) {
+          position =
+              HIDDEN_FIELD
+                  .matcher(update)
+                  .results()
+                  .map(field -> field.group(1) + "=" + field.group(2))
+                  .collect(Collectors.joining("&"));
         }
       }
     }
@@ -99,16 +107,6 @@ record ConsoleClients(Workload load, int httpPort) {
         }
       }
     }
-  }
-
-  /** A NUL ends each update. */
-  private static String nextUpdate(InputStream updates) throws IOException {
-    var update = new StringBuilder();
-    for (int next = updates.read(); next != 0; next = updates.read()) {
-      assertTrue(next > 0, () -> "the tail ended: " + update);
-      update.append((char) next);
-    }
-    return update.toString();
   }
 
   /** The body, or nothing if the broker asks to try again later. */
