@@ -44,6 +44,7 @@
     <bookkeeper.version>4.17.3</bookkeeper.version>
     <zookeeper.version>3.9.5</zookeeper.version>
     <aws.version>2.59.7</aws.version>
+    <cel.version>0.15.0</cel.version>
     <htmx.version>2.0.8</htmx.version>
     <uplot.version>1.6.30</uplot.version>
     <selenium.version>4.53.0</selenium.version>
@@ -165,6 +166,28 @@
           <artifactId>commons-compress</artifactId>
         </exclusion>
       </exclusions>
+    </dependency>
+    <!-- Filters and columns of searches; loaded at the first one. Of the compiler, only the Pratt parser is used. Its type
+         checker needs dev.cel:protobuf, which is generated for a newer Protobuf than that of Quarkus. -->
+    <dependency>
+      <groupId>dev.cel</groupId>
+      <artifactId>compiler</artifactId>
+      <version>${cel.version}</version>
+      <exclusions>
+        <exclusion>
+          <groupId>dev.cel</groupId>
+          <artifactId>protobuf</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>org.antlr</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>dev.cel</groupId>
+      <artifactId>runtime</artifactId>
+      <version>${cel.version}</version>
     </dependency>
     <!-- Regex subscriptions: the syntax that Kafka specifies, matched in linear time. -->
     <dependency>

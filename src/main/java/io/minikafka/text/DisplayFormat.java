@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.minikafka.Counted;
 import java.nio.ByteBuffer;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
@@ -73,5 +74,11 @@ public enum DisplayFormat {
       case INT64 -> size + ", but a 64-bit integer has 8";
       default -> size + ", but a UUID has 16, or 32 hexadecimal digits and 4 hyphens";
     };
+  }
+
+  /** As the command line spells it. */
+  @Override
+  public String toString() {
+    return name().toLowerCase(Locale.ROOT);
   }
 }

@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.micrometer.core.instrument.Gauge;
+import io.minikafka.Caller;
 import io.minikafka.broker.ControlPlane;
 import io.minikafka.broker.logs.NewRecord;
 import io.minikafka.broker.logs.Tail;
@@ -177,7 +178,7 @@ class OfflinePartitionTest {
   @Test
   void tailFails() throws Exception {
     Tail tail = new Tail(new TailStart.At(50), false, 1, 1);
-    var feed = value(admin().logs().tail("t", UNREADABLE, tail));
+    var feed = value(admin().logs().tail(Caller.BROKER, "t", UNREADABLE, tail));
     assertNamesCause(feed.next().get());
     feed.close();
   }

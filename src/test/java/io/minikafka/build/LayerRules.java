@@ -48,7 +48,7 @@ final class LayerRules {
           entry("monitoring app", CDI + " io.micrometer.core"),
           entry("app", "io.smallrye.config io.vertx.core org.jboss.logmanager com.sun.management"),
           entry("bench", "org.HdrHistogram com.fasterxml.jackson com.sun.management"),
-          entry("broker.records", "com.google.re2j"),
+          entry("broker.match", "com.google.re2j com.google.common com.fasterxml.jackson dev.cel"),
           entry(
               "broker.schema",
               "org.apache.avro com.google.protobuf com.google.type com.fasterxml.jackson"),

@@ -39,6 +39,15 @@ class SearchCommandIT {
           "594000", rig.ok("search", "t", "--key", "LARGE", "--ignore-case", "--format", "%s"));
       assertEquals("null", rig.ok("search", "t", "ff", "--hex", "--format", "%v"));
 
+      String[] fields = {
+        "search", "t", "--filter", "headers.via == 'web'", "--column", "offset", "--column", "value"
+      };
+      Launcher.Result columns = rig.run(fields);
+      assertEquals("0\thello\n1\thello\n", columns.out());
+      assertTrue(columns.err().contains("left out 2 records with a missing field"), columns.err());
+      assertEquals(
+          "00ff", rig.ok("search", "t", "--key", "00 ff", "--key-format", "hex", "--format", "%k"));
+
       Launcher.Result first = rig.run("search", "t", "--header", "via=web", "--max", "1");
       String ranges = first.err().strip().replaceFirst(".* --resume ", "");
       assertEquals("hello\n", first.out());

@@ -250,7 +250,10 @@ class StoredKafkaBatchesTest {
     List<String> records = new ArrayList<>();
     for (TailItem item :
         drain(
-            broker.controls().logs().tail(topic, 0, new Tail(start, false, 100, Tail.MAX_RATE)))) {
+            broker
+                .controls()
+                .logs()
+                .tail(Caller.BROKER, topic, 0, new Tail(start, false, 100, Tail.MAX_RATE)))) {
       if (item instanceof TailItem.Record record) {
         records.add(
             NativeReader.describe(

@@ -4,6 +4,7 @@ import io.minikafka.Caller;
 import io.minikafka.Counted;
 import io.minikafka.StoredCopies;
 import io.minikafka.Timers;
+import io.minikafka.broker.api.FairLimit;
 import io.minikafka.broker.api.Feed;
 import io.minikafka.broker.api.Paging;
 import io.minikafka.broker.data.Locator;
@@ -66,7 +67,7 @@ public final class LogAdministration {
   private final Surroundings around;
   private final LogRepairs repairs;
   private final Semaphore verifications = new Semaphore(MAX_VERIFICATIONS);
-  private final Semaphore tails = new Semaphore(MAX_TAILS);
+  private final FairLimit tails = new FairLimit("tails", "", () -> MAX_TAILS);
   private final Semaphore backups = new Semaphore(1);
 
   /**
@@ -127,17 +128,22 @@ public final class LogAdministration {
    *
    * @param tail its numbers in their bounds
    */
-  public Result<Feed<TailItem>> tail(String topic, int partition, Tail tail) {
-    return acquire(targets.locate(topic, partition), tails, MAX_TAILS + " tails")
-        .map(
+  public Result<Feed<TailItem>> tail(Caller caller, String topic, int partition, Tail tail) {
+    return targets
+        .locate(topic, partition)
+        .flatMap(
             target ->
-                new TailFeed(
-                    target,
-                    tail,
-                    reader,
-                    around.timers,
-                    () -> topics.partition(target.partition().id()).isPresent(),
-                    tails::release));
+                tails
+                    .acquire(caller, 1)
+                    .map(
+                        release ->
+                            new TailFeed(
+                                target,
+                                tail,
+                                reader,
+                                around.timers,
+                                () -> topics.partition(target.partition().id()).isPresent(),
+                                release)));
   }
 
   /** Streams an archive of all logs and metadata. */

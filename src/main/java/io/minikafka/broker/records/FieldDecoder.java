@@ -1,5 +1,6 @@
 package io.minikafka.broker.records;
 
+import io.minikafka.broker.match.FieldMatcher;
 import io.minikafka.broker.schema.Decoded;
 import io.minikafka.broker.schema.RecordDecoder;
 import java.nio.ByteBuffer;
@@ -7,8 +8,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Finds the schema id of a key or value, in its prefix or a header. One thread at a time. */
 final class FieldDecoder {
-  private static final FieldMatcher KEY_ID = FieldMatcher.text("__key_schema_id", true, false);
-  private static final FieldMatcher VALUE_ID = FieldMatcher.text("__value_schema_id", true, false);
+  private static final FieldMatcher KEY_ID = FieldMatcher.exactly("__key_schema_id");
+  private static final FieldMatcher VALUE_ID = FieldMatcher.exactly("__value_schema_id");
 
   private final @Nullable RecordDecoder decoder;
 

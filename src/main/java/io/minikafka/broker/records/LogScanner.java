@@ -37,6 +37,7 @@ final class LogScanner {
 
   private final RecordFields fields = new RecordFields();
   private final Search.Visibility visibility;
+  private final StepTimer timer;
   private long position;
   private long readEnd;
   private long bytes;
@@ -55,7 +56,12 @@ final class LogScanner {
   }
 
   LogScanner(Search.Visibility visibility) {
+    this(visibility, StepTimer.unlimited());
+  }
+
+  LogScanner(Search.Visibility visibility, StepTimer timer) {
     this.visibility = visibility;
+    this.timer = timer;
   }
 
   /** The offset at which the last scan stopped, also if it threw. */
@@ -79,6 +85,7 @@ final class LogScanner {
   /** Advances by at least one offset, and at most to {@code to}, which must have been visible. */
   void scan(Target target, long from, long to, int maxBytes, Visitor visitor) {
     position = from;
+    timer.start();
     try {
       try {
         readUnlessDown(target, to, maxBytes, visitor);
@@ -267,7 +274,8 @@ final class LogScanner {
   }
 
   private boolean visit(Visitor visitor) {
-    boolean more = visitor.visit(fields);
+    timer.beforeRecord();
+    boolean more = visitor.visit(fields) && !timer.isOverAfter(fields);
     position = fields.offset + 1;
     records++;
     return more;

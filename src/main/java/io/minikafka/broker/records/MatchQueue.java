@@ -20,6 +20,7 @@ final class MatchQueue implements LogScanner.Visitor {
   private final boolean backward;
   private final int capacity;
   private final LogScanner scanner;
+  private final ShownRecord shown;
   private final RecordFilter filter;
 
   /** In offset order. */
@@ -27,6 +28,9 @@ final class MatchQueue implements LogScanner.Visitor {
 
   /** The rank of the record nearest to the unscanned offsets. */
   private long unscannedRank = Long.MIN_VALUE;
+
+  /** A backward search has tested the offsets from here on, and may have to test some again. */
+  private long testedFrom = Long.MAX_VALUE;
 
   private long windowOffsets = FIRST_WINDOW_OFFSETS;
   private @Nullable Window window;
@@ -49,11 +53,17 @@ final class MatchQueue implements LogScanner.Visitor {
   }
 
   MatchQueue(
-      ScanRange range, boolean backward, int capacity, LogScanner scanner, RecordFilter filter) {
+      ScanRange range,
+      boolean backward,
+      int capacity,
+      LogScanner scanner,
+      ShownRecord shown,
+      RecordFilter filter) {
     this.range = range;
     this.backward = backward;
     this.capacity = capacity;
     this.scanner = scanner;
+    this.shown = shown;
     this.filter = filter;
     this.hits = new ArrayDeque<>(1);
   }
@@ -124,6 +134,7 @@ final class MatchQueue implements LogScanner.Visitor {
       return;
     }
     window = null;
+    testedFrom = Math.min(testedFrom, open.from);
     range.to = open.overflowed ? hits.getFirst().from : open.from;
     unscannedRank = open.overflowed ? hits.getFirst().rank : open.firstRank;
     if (open.overflowed || open.bytes > 2 * WINDOW_BYTES) {
@@ -137,7 +148,8 @@ final class MatchQueue implements LogScanner.Visitor {
   @Override
   public boolean visit(RecordFields record) {
     long rank = backward ? ~record.timestamp : record.timestamp;
-    boolean matches = filter.matches(record);
+    boolean matches =
+        filter.matches(shown.moveTo(range.target.number(), record), record.offset < testedFrom);
     if (window == null) {
       unscannedRank = rank;
     } else if (window.firstRank == Long.MIN_VALUE) {

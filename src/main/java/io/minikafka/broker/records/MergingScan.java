@@ -22,21 +22,25 @@ final class MergingScan implements ScanOrder {
           Comparator.comparingLong(MatchQueue::rank)
               .thenComparingInt(partition -> partition.range.target.number()));
   private final LogScanner loader = new LogScanner(Search.Visibility.ALL);
+  private final ShownRecord shown;
   private final SearchResults results;
 
   MergingScan(
       Search search,
       List<ScanRange> ranges,
       LogScanner scanner,
+      ShownRecord shown,
       RecordFilter filter,
       SearchResults results) {
+    this.shown = shown;
     this.results = results;
     boolean backward = search.order() == Search.Order.NEWEST_FIRST;
     int capacity = Math.clamp(MAX_HITS / ranges.size(), 1, MAX_PARTITION_HITS);
     ranges.stream()
         .filter(range -> range.size() > 0)
         .forEach(
-            range -> partitions.add(new MatchQueue(range, backward, capacity, scanner, filter)));
+            range ->
+                partitions.add(new MatchQueue(range, backward, capacity, scanner, shown, filter)));
   }
 
   @Override
@@ -70,7 +74,7 @@ final class MergingScan implements ScanOrder {
         new LogScanner.Visitor() {
           @Override
           public boolean visit(RecordFields record) {
-            results.add(target, record);
+            results.add(shown.moveTo(target.number(), record));
             return false;
           }
 

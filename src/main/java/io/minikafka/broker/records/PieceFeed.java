@@ -26,26 +26,32 @@ final class PieceFeed extends SteppedFeed<List<Piece>> {
 
   private final Target target;
   private final long offset;
-  private final FieldDecoder decoder;
+  private final ShownRecord shown;
 
   // What has been sent: whole fields, and bytes of the next one.
   private int sentFields;
   private int sentBytes;
   private boolean ended;
 
-  PieceFeed(Target target, long offset, FieldDecoder decoder, Executor executor, Runnable onClose) {
+  PieceFeed(
+      Target target, long offset, ShownRecord shown, Executor executor, Runnable onClose) {
     super(executor, onClose);
     this.target = target;
     this.offset = offset;
-    this.decoder = decoder;
+    this.shown = shown;
   }
 
   @Override
   void step(CompletableFuture<Result<Optional<List<Piece>>>> response) {
-    response.complete(
-        ended
+    Result<Optional<List<Piece>>> next;
+    try {
+      next = ended
             ? Result.done(Optional.empty())
-            : LogScanner.readRecord(target, offset, in -> Optional.of(new Response().fill(in))));
+            : LogScanner.readRecord(target, offset, in -> Optional.of(new Response().fill(in)));
+    } finally {
+      shown.dropDecoded();
+    }
+    response.complete(next);
   }
 
   /** Changes the feed's position only when it is complete, because decoding can interrupt it. */
@@ -65,10 +71,11 @@ final class PieceFeed extends SteppedFeed<List<Piece>> {
             add(Part.HEADER_KEY, in.slice(in.nameAt, in.nameLength))
                 && add(Part.HEADER_VALUE, in.slice(in.headerValueAt, in.headerValueLength));
       }
+      ShownRecord record = shown.moveTo(target.number(), in);
       ended =
           fits
-              && add(Part.DECODED_KEY, json(decoder.key(in)))
-              && add(Part.DECODED_VALUE, json(decoder.value(in)));
+              && add(Part.DECODED_KEY, json(record.decodedKey()))
+              && add(Part.DECODED_VALUE, json(record.decodedValue()));
       sentFields = field;
       sentBytes = position;
       return pieces;

@@ -2,6 +2,7 @@ package io.minikafka.broker.records;
 
 import io.minikafka.Caller;
 import io.minikafka.Timers;
+import io.minikafka.broker.api.FairLimit;
 import io.minikafka.broker.api.Feed;
 import io.minikafka.broker.data.Locator;
 import io.minikafka.broker.data.Locator.Target;
@@ -32,14 +33,14 @@ public final class RecordAccess {
   /** The position of a search in one partition. */
   private static final int PARTITION_BYTES = 250;
 
+  private static final String REMEDY = ", or raise the heap size (-Xmx)";
+
   private final Topics topics;
   private final Locator locator;
   private final Surroundings around;
   private final RecordResender resender;
-
-  // Guarded by this.
-  private long usedBytes;
-  private int calls;
+  private final FairLimit searches = new FairLimit("searches", REMEDY, this::searchCapacity);
+  private final FairLimit tails = new FairLimit("live tails", REMEDY, this::tailCapacity);
 
   /**
    * @param executor not the one that appends need
@@ -62,7 +63,7 @@ public final class RecordAccess {
     this.resender = new RecordResender(around);
   }
 
-  public Result<Feed<SearchPage>> search(Search search) {
+  public Result<Feed<SearchPage>> search(Caller caller, Search search) {
     return locator
         .topic(search.topic())
         .flatMap(topic -> ranges(topic, search))
@@ -71,12 +72,15 @@ public final class RecordAccess {
               long bytes =
                   (long) PARTITION_BYTES * ranges.size()
                       + SearchResults.PAGE_BYTES
-                      + RecordPreview.maxHeapBytes(search.limits().payloadBytes());
-              FieldDecoder decoder = decoder(search.decode());
+                      + RecordPreview.maxHeapBytes(
+                          search.limits().payloadBytes(), search.columns().size())
+                      + search.expressionBytes();
+              ShownRecord shown = shown(search.display());
               return admit(
+                  search.follow() ? tails : searches,
+                  caller,
                   bytes,
-                  search.follow(),
-                  release -> new SearchFeed(search, ranges, decoder, topics, around, release));
+                  release -> new SearchFeed(search, ranges, shown, topics, around, release));
             });
   }
 
@@ -100,17 +104,18 @@ public final class RecordAccess {
   }
 
   /** Streams one whole record. */
-  public Result<Feed<List<Piece>>> read(Location at, boolean decode) {
+  public Result<Feed<List<Piece>>> read(Caller caller, Location at, Display display) {
     return locator
         .locate(at.topic, at.partition)
         .flatMap(
             target ->
                 admit(
+                    searches,
+                    caller,
                     PieceFeed.RESPONSE_BYTES,
-                    false,
                     release ->
                         new PieceFeed(
-                            target, at.offset, decoder(decode), around.executor, release)));
+                            target, at.offset, shown(display), around.executor, release)));
   }
 
   /**
@@ -148,32 +153,32 @@ public final class RecordAccess {
         .compose(resender::resend);
   }
 
+  private ShownRecord shown(Display display) {
+    return new ShownRecord(display, decoder(display.useRegistry()));
+  }
+
   private FieldDecoder decoder(boolean wanted) {
     return new FieldDecoder(
         wanted && around.registry.isPresent() ? around.registry.get().newDecoder() : null);
   }
 
-  /** Searches that follow never end, so they get only half of the limits. One call always fits. */
-  private synchronized <T> Result<Feed<T>> admit(
-      long bytes, boolean follows, Function<Runnable, Feed<T>> start) {
-    int divisor = follows ? 2 : 1;
-    if (calls > 0
-        && (calls >= MAX_CALLS / divisor
-            || usedBytes + bytes > around.memoryBytes.getAsLong() / divisor)) {
-      return Result.refused(
-          BrokerError.LIMIT_REACHED,
-          "too many searches and live tails are running (%d); retry when one ends%s"
-              .formatted(
-                  calls, calls >= MAX_CALLS / divisor ? "" : ", or raise the heap size (-Xmx)"));
-    }
-    Feed<T> feed = start.apply(() -> release(bytes));
-    calls++;
-    usedBytes += bytes;
-    return Result.done(feed);
+  /** Every call counts as at least its part of {@link #MAX_CALLS}. */
+  private <T> Result<Feed<T>> admit(
+      FairLimit limit, Caller caller, long bytes, Function<Runnable, Feed<T>> start) {
+    return limit.acquire(caller, Math.max(bytes, memoryBytes() / MAX_CALLS)).map(start);
   }
 
-  private synchronized void release(long bytes) {
-    calls--;
-    usedBytes -= bytes;
+  /** Live tails never end, so they get only half of the memory. */
+  private long tailCapacity() {
+    return Math.min(memoryBytes() / 2, memoryBytes() - searches.used());
+  }
+
+  /** The first tail is admitted whatever its size, but it must not keep searches out. */
+  private long searchCapacity() {
+    return memoryBytes() - Math.min(tails.used(), memoryBytes() / 2);
+  }
+
+  private long memoryBytes() {
+    return around.memoryBytes.getAsLong();
   }
 }

@@ -1,11 +1,20 @@
 package io.minikafka.broker.records;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.minikafka.broker.match.ColumnText;
+import io.minikafka.broker.match.JsonReader;
+import io.minikafka.broker.match.NoResultException;
+import io.minikafka.broker.match.RecordSource;
 import io.minikafka.broker.schema.Decoded;
 import io.minikafka.codec.Bytes;
+import io.minikafka.record.Utf8;
+import io.minikafka.text.DisplayFormat;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,7 +30,8 @@ public record RecordPreview(
     Optional<Field> key,
     Optional<Field> value,
     int headerCount,
-    List<HeaderPreview> headers) {
+    List<HeaderPreview> headers,
+    List<Column> columns) {
 
   /** Stands for the objects around the bytes of a record or header. */
   private static final int OVERHEAD_BYTES = 100;
@@ -54,17 +64,45 @@ public record RecordPreview(
     }
   }
 
-  /** The most that {@link #heapBytes} can be. */
-  static int maxHeapBytes(int maxBytes) {
-    return 5 * maxBytes + (MAX_HEADERS + 1) * OVERHEAD_BYTES;
+  /** The result of a column's expression. Without text and error, the record lacks the field. */
+  public record Column(Optional<Prefix> text, boolean json, String error) {
+    private static Column of(
+        ShownRecord record, Function<RecordSource, ColumnText> expression, int maxBytes) {
+      try {
+        ColumnText result = expression.apply(record);
+        ByteBuffer text = ByteBuffer.wrap(result.text().getBytes(UTF_8));
+        Prefix prefix = Prefix.copy(text, 0, text.limit(), maxBytes);
+        return new Column(Optional.of(prefix), result.json() && !prefix.isTruncated(), "");
+      } catch (NoResultException e) {
+        boolean missing = e.reason() == NoResultException.Reason.MISSING_FIELD;
+        return new Column(Optional.empty(), false, missing ? "" : e.detail());
+      }
+    }
+
+    private int heapBytes() {
+      return OVERHEAD_BYTES + error.length() + (text.isPresent() ? text.get().bytes.length() : 0);
+    }
+  }
+
+  /** About the most that {@link #heapBytes} can be. */
+  static int maxHeapBytes(int maxBytes, int columns) {
+    return (columns == 0 ? 5 : 6) * maxBytes + (MAX_HEADERS + 1 + columns) * OVERHEAD_BYTES;
   }
 
   /**
-   * @param maxBytes for the key, the value, the JSON of each, and all headers together
+   * @param maxBytes for the key, the value, the JSON of each, all headers together, and all columns
+   *     together
    */
-  static RecordPreview copy(int partition, RecordFields in, FieldDecoder decoder, int maxBytes) {
-    Optional<Field> key = field(in, in.keyAt, in.keyLength, decoder.key(in), maxBytes);
-    Optional<Field> value = field(in, in.valueAt, in.valueLength, decoder.value(in), maxBytes);
+  static RecordPreview copy(
+      ShownRecord record, List<Function<RecordSource, ColumnText>> columns, int maxBytes) {
+    RecordFields in = record.fields;
+    Decoded decodedKey =
+        orMismatch(record.decodedKey(), record.display.key(), in.slice(in.keyAt, in.keyLength));
+    Decoded decodedValue =
+        orMismatch(
+            record.decodedValue(), record.display.value(), in.slice(in.valueAt, in.valueLength));
+    Optional<Field> key = field(in, in.keyAt, in.keyLength, decodedKey, maxBytes);
+    Optional<Field> value = field(in, in.valueAt, in.valueLength, decodedValue, maxBytes);
     List<HeaderPreview> headers = new ArrayList<>();
     in.rewindHeaders();
     for (int left = maxBytes; left > 0 && headers.size() < MAX_HEADERS && in.nextHeader(); ) {
@@ -75,7 +113,33 @@ public record RecordPreview(
       left -= Math.max(in.headerValueLength, 0);
     }
     return new RecordPreview(
-        partition, in.offset, in.timestamp, in.transaction, key, value, in.headerCount, headers);
+        record.partition(),
+        in.offset,
+        in.timestamp,
+        in.transaction,
+        key,
+        value,
+        in.headerCount,
+        headers,
+        columns.stream()
+            .map(column -> Column.of(record, column, maxBytes / columns.size()))
+            .toList());
+  }
+
+  /** Text and JSON need no decoding, so they are validated only for results. */
+  private static @Nullable Decoded orMismatch(
+      @Nullable Decoded decoded, DisplayFormat format, @Nullable ByteBuffer stored) {
+    boolean fits =
+        stored == null
+            || switch (format) {
+              case TEXT -> Utf8.isWellFormed(stored, 0, stored.limit());
+              case JSON -> JsonReader.isJson(stored);
+              default -> true;
+            };
+    return fits
+        ? decoded
+        : new Decoded.Failed(
+            format == DisplayFormat.JSON ? "it is not JSON" : "it is not UTF-8 text");
   }
 
   private static Optional<Field> field(
@@ -99,6 +163,7 @@ public record RecordPreview(
     return OVERHEAD_BYTES
         + key.map(Field::heapBytes).orElse(0)
         + value.map(Field::heapBytes).orElse(0)
-        + headers.stream().mapToInt(HeaderPreview::heapBytes).sum();
+        + headers.stream().mapToInt(HeaderPreview::heapBytes).sum()
+        + columns.stream().mapToInt(Column::heapBytes).sum();
   }
 }

@@ -1,5 +1,7 @@
 package io.minikafka.broker.records;
 
+import io.minikafka.broker.match.Expression;
+import io.minikafka.broker.match.FieldPattern;
 import io.minikafka.partition.Partition;
 import java.util.List;
 import java.util.Optional;
@@ -9,7 +11,6 @@ import java.util.OptionalLong;
  * A search, as {@code RecordServiceSearchRequest} describes it. Its numbers are valid.
  *
  * @param ranges empty for all partitions
- * @param decode whether to use the schema registry, if there is one
  */
 public record Search(
     String topic,
@@ -21,7 +22,17 @@ public record Search(
     boolean follow,
     Visibility visibility,
     Limits limits,
-    boolean decode) {
+    Display display,
+    List<Expression> columns) {
+
+  /** The heap for the filter and the columns; 0 without any. */
+  long expressionBytes() {
+    long bytes = conditions.filter.isPresent() ? conditions.filter.get().heapBytes() : 0;
+    for (Expression column : columns) {
+      bytes += column.heapBytes();
+    }
+    return bytes;
+  }
 
   /** Offsets {@code [from, to)} of a partition. */
   public record Range(int partition, OptionalLong from, OptionalLong to) {}
@@ -30,12 +41,13 @@ public record Search(
   public record Conditions(
       OptionalLong fromMs,
       OptionalLong toMs,
-      Optional<FieldMatcher> key,
-      Optional<FieldMatcher> value,
+      Optional<FieldPattern> key,
+      Optional<FieldPattern> value,
       List<HeaderCondition> headers,
-      Optional<FieldMatcher> anywhere) {}
+      Optional<FieldPattern> anywhere,
+      Optional<Expression> filter) {}
 
-  public record HeaderCondition(FieldMatcher name, Optional<FieldMatcher> value) {}
+  public record HeaderCondition(String name, Optional<FieldPattern> value) {}
 
   public enum Order {
     ANY,

@@ -2,6 +2,7 @@ package io.minikafka.broker.records;
 
 import io.minikafka.Timers;
 import io.minikafka.broker.data.Locator.Target;
+import io.minikafka.broker.match.TimeLimit;
 import io.minikafka.broker.records.SearchPage.End;
 import io.minikafka.partition.Partition;
 import io.minikafka.result.BrokerError;
@@ -32,6 +33,7 @@ final class SearchFeed extends SteppedFeed<SearchPage> {
   private final Timers timers;
   private final List<ScanRange> ranges;
   private final LogScanner scanner;
+  private final ShownRecord shown;
   private final RecordFilter filter;
   private final SearchResults results;
   private final ScanOrder order;
@@ -44,7 +46,7 @@ final class SearchFeed extends SteppedFeed<SearchPage> {
   SearchFeed(
       Search search,
       List<ScanRange> ranges,
-      FieldDecoder decoder,
+      ShownRecord shown,
       Topics topics,
       RecordAccess.Surroundings around,
       Runnable onClose) {
@@ -52,15 +54,18 @@ final class SearchFeed extends SteppedFeed<SearchPage> {
     this.search = search;
     this.topicId = ranges.getFirst().target.topic().id();
     this.topics = topics;
+    this.shown = shown;
     this.timers = around.timers();
     this.ranges = new ArrayList<>(ranges);
-    this.scanner = new LogScanner(search.visibility());
-    this.filter = new RecordFilter(search.conditions(), decoder);
-    this.results = new SearchResults(search.limits(), decoder);
+    var stepTimer = new StepTimer(timers::nanoTime, search.expressionBytes() > 0);
+    this.scanner = new LogScanner(search.visibility(), stepTimer);
+    var limit = new TimeLimit(timers::nanoTime);
+    this.filter = new RecordFilter(search.conditions(), search.display(), limit);
+    this.results = new SearchResults(search, limit);
     this.order =
         search.order() == Search.Order.ANY
-            ? new SequentialScan(search, this.ranges, scanner, filter, results)
-            : new MergingScan(search, this.ranges, scanner, filter, results);
+            ? new SequentialScan(search, this.ranges, scanner, shown, filter, results)
+            : new MergingScan(search, this.ranges, scanner, shown, filter, results);
     this.totalOffsets = ranges.stream().mapToLong(ScanRange::size).sum();
     this.startNanos = timers.nanoTime();
     this.sentNanos = startNanos;
@@ -97,14 +102,29 @@ final class SearchFeed extends SteppedFeed<SearchPage> {
       return;
     }
     addNewPartitions(topic.get());
-    boolean idle = !order.step();
-    Optional<End> end = idle && !search.follow() ? Optional.of(End.COMPLETE) : reachedLimit();
-    if (end.isPresent() || isDue(idle)) {
-      response.complete(Result.done(Optional.of(page(end))));
-    } else if (idle) {
-      timers.after(LINGER_NANOS, () -> resume(response));
-    } else {
-      resume(response);
+    // Searches share the threads by time. With one read per turn, a list of a thousand partitions
+    // would wait a thousand times for each slow search.
+    long turnStartNanos = timers.nanoTime();
+    do {
+      boolean idle = !read();
+      Optional<End> end = idle && !search.follow() ? Optional.of(End.COMPLETE) : reachedLimit();
+      if (end.isPresent() || isDue(idle)) {
+        response.complete(Result.done(Optional.of(page(end))));
+        return;
+      }
+      if (idle) {
+        timers.after(LINGER_NANOS, () -> resume(response));
+        return;
+      }
+    } while (timers.nanoTime() - turnStartNanos < StepTimer.STEP_NANOS);
+    resume(response);
+  }
+
+  private boolean read() {
+    try {
+      return order.step();
+    } finally {
+      shown.dropDecoded();
     }
   }
 
@@ -157,7 +177,8 @@ final class SearchFeed extends SteppedFeed<SearchPage> {
             totalOffsets,
             remainingOffsets(),
             filter.undecoded(),
-            filter.decodeError());
+            filter.decodeError(),
+            filter.unevaluated());
     List<Search.Range> remaining = ended ? remaining() : List.of();
     return results.take(
         progress, ended && remaining.isEmpty() ? Optional.of(End.COMPLETE) : end, remaining);

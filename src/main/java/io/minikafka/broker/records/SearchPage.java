@@ -23,7 +23,8 @@ public record SearchPage(
       long totalOffsets,
       long remainingOffsets,
       long undecoded,
-      String decodeError) {}
+      String decodeError,
+      List<Unevaluated> unevaluated) {}
 
   public enum End {
     COMPLETE,

@@ -1,9 +1,12 @@
 package io.minikafka.broker.records;
 
-import io.minikafka.broker.data.Locator.Target;
+import io.minikafka.broker.match.ColumnText;
+import io.minikafka.broker.match.RecordSource;
+import io.minikafka.broker.match.TimeLimit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 
 /** Collects the next response of a search. One thread at a time. */
 final class SearchResults {
@@ -13,20 +16,22 @@ final class SearchResults {
   private static final int SKIPPED_BYTES = 300;
 
   private final Search.Limits limits;
-  private final FieldDecoder decoder;
+  private final TimeLimit timeLimit;
+  private final List<Function<RecordSource, ColumnText>> columns;
   private final List<RecordPreview> records = new ArrayList<>();
   private final List<Skipped> skipped = new ArrayList<>();
   private int bytes;
   private long matched;
 
-  SearchResults(Search.Limits limits, FieldDecoder decoder) {
-    this.limits = limits;
-    this.decoder = decoder;
+  SearchResults(Search search, TimeLimit timeLimit) {
+    this.limits = search.limits();
+    this.timeLimit = timeLimit;
+    this.columns = search.columns().stream().map(column -> column.asColumn(timeLimit)).toList();
   }
 
-  void add(Target target, RecordFields record) {
-    RecordPreview copy =
-        RecordPreview.copy(target.number(), record, decoder, limits.payloadBytes());
+  void add(ShownRecord record) {
+    timeLimit.reset();
+    RecordPreview copy = RecordPreview.copy(record, columns, limits.payloadBytes());
     records.add(copy);
     bytes += copy.heapBytes();
     matched++;

@@ -10,6 +10,7 @@ import java.util.stream.Stream;
 final class SequentialScan implements ScanOrder {
   private final Search search;
   private final LogScanner scanner;
+  private final ShownRecord shown;
   private final RecordFilter filter;
   private final SearchResults results;
   private final List<ScanRange> ranges;
@@ -22,11 +23,13 @@ final class SequentialScan implements ScanOrder {
       Search search,
       List<ScanRange> ranges,
       LogScanner scanner,
+      ShownRecord shown,
       RecordFilter filter,
       SearchResults results) {
     this.search = search;
     this.ranges = ranges;
     this.scanner = scanner;
+    this.shown = shown;
     this.filter = filter;
     this.results = results;
   }
@@ -67,11 +70,12 @@ final class SequentialScan implements ScanOrder {
     var visitor =
         new LogScanner.Visitor() {
           @Override
-          public boolean visit(RecordFields record) {
-            if (!filter.matches(record)) {
+          public boolean visit(RecordFields fields) {
+            ShownRecord record = shown.moveTo(range.target.number(), fields);
+            if (!filter.matches(record, true)) {
               return true;
             }
-            results.add(range.target, record);
+            results.add(record);
             return !results.isFull();
           }
 

@@ -14,6 +14,7 @@ import io.minikafka.client.GroupSettings;
 import io.minikafka.client.OffsetOutOfRangeException;
 import io.minikafka.client.ResetPolicy;
 import io.minikafka.client.TopicDescription;
+import io.minikafka.text.DisplayFormat;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -60,6 +61,7 @@ import picocli.CommandLine.Spec;
       "  minikafka consume access --from 1h30m --follow",
       "  minikafka consume access --from -10 --output json",
       "  minikafka consume users --format '%%p/%%o %%k=%%v\\n'",
+      "  minikafka consume counts --key-format int64 --format '%%k %%v\\n'",
       "  minikafka consume blobs --raw > any.bin",
       "  minikafka consume orders returns --group billing",
       "  minikafka consume --pattern 'log-.*' --group archive --follow"
@@ -116,7 +118,9 @@ public final class ConsumeCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     RecordOutput out = new RecordOutput(new FileOutputStream(FileDescriptor.out));
-    RecordPrinter printer = new RecordPrinter(format.layout(output, spec), out, max);
+    RecordPrinter printer =
+        new RecordPrinter(
+            format.layout(format.formats(DisplayFormat.TEXT), output, spec), out, max);
     Optional<GroupSettings> member = group.settings(spec);
     checkWhatToRead(member.isPresent());
     ClientSettings client = follow ? broker.patientSettings() : broker.settings();

@@ -34,7 +34,7 @@ record PrintedRecord(
         record.headers());
   }
 
-  /** A decoded key or value takes the place of the stored one. */
+  /** A key or value that its schema has decoded takes the place of the stored one. */
   static PrintedRecord of(String topic, FoundRecord found, FieldSource fields) throws IOException {
     Optional<Bytes> key = next(fields);
     Optional<Bytes> value = next(fields);
@@ -48,8 +48,8 @@ record PrintedRecord(
         found.getPartition(),
         found.getOffset(),
         found.getTimestampMs(),
-        next(fields).or(() -> key),
-        next(fields).or(() -> value),
+        next(fields).filter(_ -> !found.getKey().getSchema().isEmpty()).or(() -> key),
+        next(fields).filter(_ -> !found.getValue().getSchema().isEmpty()).or(() -> value),
         headers);
   }
 

@@ -4,6 +4,7 @@ import io.minikafka.cli.recordjson.FieldSource;
 import io.minikafka.cli.recordjson.RecordJson;
 import io.minikafka.codec.Bytes;
 import io.minikafka.record.Header;
+import io.minikafka.text.DisplayFormat;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -12,10 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * How {@code consume} prints a record: a template compiled once. Keys and values are written as the
- * bytes they are. Immutable.
- */
+/** How {@code consume} prints a record: a template compiled once. Immutable. */
 final class RecordFormat {
   /** For help texts. */
   static final String LEGEND =
@@ -43,14 +41,14 @@ final class RecordFormat {
   }
 
   /** One JSON document a line. */
-  static RecordFormat json() {
-    return new RecordFormat(List.of(RecordFormat::writeJson));
+  static RecordFormat json(ShownFormats formats) {
+    return new RecordFormat(List.of((record, out) -> writeJson(record, formats, out)));
   }
 
   /**
    * @throws IllegalArgumentException naming the place of a letter that means nothing
    */
-  static RecordFormat of(String template) {
+  static RecordFormat of(String template, ShownFormats formats) {
     List<Piece> pieces = new ArrayList<>();
     StringBuilder literal = new StringBuilder();
     for (int i = 0; i < template.length(); i++) {
@@ -69,7 +67,7 @@ final class RecordFormat {
         literal.append('%');
       } else {
         addLiteral(literal, pieces);
-        pieces.add(field(letter, i));
+        pieces.add(field(letter, i, formats));
       }
     }
     addLiteral(literal, pieces);
@@ -104,7 +102,7 @@ final class RecordFormat {
     };
   }
 
-  private static Piece field(char letter, int index) {
+  private static Piece field(char letter, int index, ShownFormats formats) {
     return switch (letter) {
       case 't' -> (record, out) -> out.write(utf8(record.topic()));
       case 'p' -> (record, out) -> out.write(utf8(Integer.toString(record.partition())));
@@ -112,8 +110,8 @@ final class RecordFormat {
       case 'T' -> (record, out) -> out.write(utf8(Long.toString(record.timestamp())));
       case 'D' ->
           (record, out) -> out.write(utf8(Instant.ofEpochMilli(record.timestamp()).toString()));
-      case 'k' -> (record, out) -> writeNullable(record.key(), out);
-      case 'v' -> (record, out) -> writeNullable(record.value(), out);
+      case 'k' -> (record, out) -> writeNullable(record.key(), formats.key(), out);
+      case 'v' -> (record, out) -> writeNullable(record.value(), formats.value(), out);
       case 's' ->
           (record, out) ->
               out.write(utf8(Integer.toString(record.value().map(Bytes::length).orElse(0))));
@@ -125,8 +123,9 @@ final class RecordFormat {
     };
   }
 
-  private static void writeNullable(Optional<Bytes> bytes, OutputStream out) throws IOException {
-    out.write(bytes.map(Bytes::toArray).orElse(NULL));
+  private static void writeNullable(Optional<Bytes> bytes, DisplayFormat format, OutputStream out)
+      throws IOException {
+    out.write(bytes.map(field -> ShownFormats.text(format, field)).orElse(NULL));
   }
 
   private static void writeHeaders(List<Header> headers, OutputStream out) throws IOException {
@@ -136,11 +135,12 @@ final class RecordFormat {
       }
       out.write(utf8(headers.get(i).key()));
       out.write('=');
-      writeNullable(headers.get(i).value(), out);
+      writeNullable(headers.get(i).value(), DisplayFormat.TEXT, out);
     }
   }
 
-  private static void writeJson(PrintedRecord record, OutputStream out) throws IOException {
+  private static void writeJson(PrintedRecord record, ShownFormats formats, OutputStream out)
+      throws IOException {
     var metadata =
         new RecordJson.Metadata(
             record.topic(),
@@ -149,7 +149,15 @@ final class RecordFormat {
             record.timestamp(),
             record.headers().size(),
             "");
-    RecordJson.write(out, metadata, FieldSource.of(record.key(), record.value(), record.headers()));
+    RecordJson.write(
+        out,
+        metadata,
+        FieldSource.of(
+            record.key(),
+            record.value(),
+            record.headers(),
+            ShownFormats.decoded(formats.key(), record.key()),
+            ShownFormats.decoded(formats.value(), record.value())));
   }
 
   private static byte[] utf8(String text) {

@@ -1,5 +1,6 @@
 package io.minikafka.cli.consume;
 
+import io.minikafka.admin.v1.FieldFormat;
 import io.minikafka.admin.v1.FoundRecord;
 import io.minikafka.admin.v1.RecordServiceGrpc;
 import io.minikafka.admin.v1.RecordServiceGrpc.RecordServiceBlockingStub;
@@ -16,6 +17,7 @@ import io.minikafka.cli.recordjson.FieldSource;
 import io.minikafka.cli.recordjson.FoundRecords;
 import io.minikafka.cli.recordjson.RangeList;
 import io.minikafka.cli.recordjson.RecordJson;
+import io.minikafka.text.DisplayFormat;
 import io.minikafka.text.Units;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -37,19 +39,22 @@ import picocli.CommandLine.Parameters;
 /** Runs a search in the broker and prints the results as {@code consume} does. */
 @Command(
     name = "search",
-    description = "Find records by key, value, header or time. The broker does the scan.",
+    description = "Find records by key, value, field, header or time. The broker does the scan.",
     footer = {
       "",
       "A record must meet all conditions. If the broker has a schema registry, records are searched"
           + " and printed as compact JSON; --raw and --output json keep the stored bytes.",
       "",
-      "Corrupt records are reported and skipped, and the command then exits with 1.",
+      "Records for which --filter has no result are counted on standard error. The command exits"
+          + " with 1 if it left out records that are corrupt, undecodable or too costly to match.",
       "",
       "Examples:",
       "  minikafka search orders A-1042",
       "  minikafka search orders --key ada --exact --newest-first --max 1",
       "  minikafka search access --value ' 5[0-9]{2} ' --regex --from 2h",
       "  minikafka search orders --header source=web --format '%%p/%%o %%v\\n'",
+      "  minikafka search orders --filter 'value.customer.id == 273'",
+      "  minikafka search orders --column offset --column value.total",
       "  minikafka search orders-dlq timeout --output json > retry.jsonl"
     })
 public final class SearchCommand extends AdminCommand {
@@ -124,14 +129,21 @@ public final class SearchCommand extends AdminCommand {
       description = "Continue a search that stopped at a limit, with the ranges that it printed.")
   @Nullable String resume;
 
+  @Option(
+      names = "--column",
+      paramLabel = "EXPR",
+      description = "Print this field or expression instead of the record. Repeatable.")
+  List<String> columns = new ArrayList<>();
+
   @Mixin FormatOption format;
 
   @Override
   public Integer call() throws IOException {
+    ShownFormats formats = format.formats(DisplayFormat.AUTO);
     var run =
         new Run(
-            request(),
-            format.layout(output, spec),
+            request(formats),
+            format.layout(formats, output, spec),
             new RecordOutput(new FileOutputStream(FileDescriptor.out)),
             new SearchReport(err()));
     try {
@@ -149,9 +161,12 @@ public final class SearchCommand extends AdminCommand {
     return 0;
   }
 
-  private RecordServiceSearchRequest request() {
+  private RecordServiceSearchRequest request(ShownFormats formats) {
     if (follow && newestFirst) {
       throw usageError("--follow cannot be combined with --newest-first");
+    }
+    if (!columns.isEmpty() && (format.raw || format.format != null)) {
+      throw usageError("--column cannot be combined with --raw or --format");
     }
     RecordServiceSearchRequest.Builder request =
         RecordServiceSearchRequest.newBuilder()
@@ -164,6 +179,9 @@ public final class SearchCommand extends AdminCommand {
             .setIncludeAborted(uncommitted)
             .setIncludePending(uncommitted)
             .setSkipDecoding(noDecode)
+            .setKeyFormat(toProto(formats.key()))
+            .setValueFormat(toProto(formats.value()))
+            .addAllColumns(columns)
             .setMaxRecords(max)
             .setMaxScannedBytes(maxScan == null ? 0 : size(maxScan))
             .setMaxPayloadBytes(PAYLOAD_BYTES);
@@ -186,6 +204,12 @@ public final class SearchCommand extends AdminCommand {
     } catch (IllegalArgumentException e) {
       throw usageError("--resume: " + e.getMessage());
     }
+  }
+
+  private static FieldFormat toProto(DisplayFormat format) {
+    return format == DisplayFormat.AUTO
+        ? FieldFormat.FIELD_FORMAT_UNSPECIFIED
+        : FieldFormat.valueOf("FIELD_FORMAT_" + format.name());
   }
 
   private long size(String given) {
@@ -224,7 +248,11 @@ public final class SearchCommand extends AdminCommand {
       report.eraseProgress();
       try {
         for (FoundRecord found : response.getRecordsList()) {
-          print(found);
+          if (columns.isEmpty()) {
+            print(found);
+          } else {
+            printColumns(found);
+          }
         }
         out.flush();
       } catch (IOException e) {
@@ -234,7 +262,22 @@ public final class SearchCommand extends AdminCommand {
       return true;
     }
 
+    private void printColumns(FoundRecord found) throws IOException {
+      if (found.getColumnsCount() != columns.size()) {
+        throw new IOException("the broker is too old for --column");
+      }
+      report.checkColumns(found);
+      if (output.isJson()) {
+        ColumnOutput.writeJson(topic, columns, found, out);
+      } else {
+        ColumnOutput.writeText(found, out);
+      }
+    }
+
     private void print(FoundRecord found) throws IOException {
+      if (!format.raw) {
+        report.checkDecoding(found);
+      }
       FieldSource fields =
           FoundRecords.whole(request, found, !format.raw, Objects.requireNonNull(stub)::read);
       if (output.isJson()) {

@@ -43,6 +43,14 @@ final class SearchConditions {
   boolean hex;
 
   @Option(
+      names = "--filter",
+      paramLabel = "EXPR",
+      description =
+          "This CEL expression must be true. It can read key, value, headers, partition, offset and"
+              + " timestamp.")
+  @Nullable String filter;
+
+  @Option(
       names = "--until",
       paramLabel = "TIME",
       converter = TimeConverter.class,
@@ -58,6 +66,10 @@ final class SearchConditions {
     Optional.ofNullable(anywhere).ifPresent(text -> request.setAnywhere(match(text, spec)));
     Optional.ofNullable(key).ifPresent(text -> request.setKey(match(text, spec)));
     Optional.ofNullable(value).ifPresent(text -> request.setValue(match(text, spec)));
+    if (filter != null && filter.isBlank()) {
+      throw new ParameterException(spec.commandLine(), "--filter is empty");
+    }
+    Optional.ofNullable(filter).ifPresent(request::setFilter);
     Optional.ofNullable(until).map(Formats::toProto).ifPresent(request::setToTime);
     for (String header : headers) {
       String[] parts = header.split("=", 2);

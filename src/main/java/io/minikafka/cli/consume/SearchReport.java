@@ -1,25 +1,42 @@
 package io.minikafka.cli.consume;
 
 import io.minikafka.Counted;
+import io.minikafka.admin.v1.FoundColumn;
+import io.minikafka.admin.v1.FoundRecord;
+import io.minikafka.admin.v1.RecordField;
 import io.minikafka.admin.v1.RecordServiceSearchResponse;
 import io.minikafka.admin.v1.SearchProgress;
 import io.minikafka.admin.v1.SkipReason;
 import io.minikafka.admin.v1.SkippedRange;
+import io.minikafka.admin.v1.UnevaluatedReason;
+import io.minikafka.admin.v1.UnevaluatedRecords;
 import io.minikafka.cli.output.Formats;
 import io.minikafka.cli.output.StandardOutput;
 import io.minikafka.cli.recordjson.RangeList;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 
 /** Tells on standard error how far a search is and what it left out. One thread. */
 final class SearchReport {
+  /** For the other reasons, the content of the record explains why it does not match. */
+  private static final Set<UnevaluatedReason> MAY_MATCH =
+      Set.of(
+          UnevaluatedReason.UNEVALUATED_REASON_UNDECODED,
+          UnevaluatedReason.UNEVALUATED_REASON_TOO_COSTLY);
+
   private final PrintWriter err;
   private final boolean terminal = StandardOutput.isTerminal();
   private final long startNanos = System.nanoTime();
   private RecordServiceSearchResponse last = RecordServiceSearchResponse.getDefaultInstance();
   private boolean showing;
   private int unreadable;
+  private long undecodedResults;
+  private String decodeError = "";
+  private long incompleteColumns;
+  private String columnError = "";
 
   SearchReport(PrintWriter err) {
     this.err = err;
@@ -54,6 +71,25 @@ final class SearchReport {
     }
   }
 
+  /** Notes the fields of a printed record that are not shown as requested. */
+  void checkDecoding(FoundRecord found) {
+    for (RecordField field : List.of(found.getKey(), found.getValue())) {
+      if (!field.getDecodeError().isEmpty()) {
+        undecodedResults++;
+        decodeError = field.getDecodeError();
+      }
+    }
+  }
+
+  void checkColumns(FoundRecord found) {
+    for (FoundColumn column : found.getColumnsList()) {
+      if (column.hasError() || column.getTruncated()) {
+        incompleteColumns++;
+        columnError = column.hasError() ? column.getError() : "it is too long";
+      }
+    }
+  }
+
   /**
    * @throws IOException if the results may be incomplete because of corruption or a failure
    */
@@ -68,7 +104,17 @@ final class SearchReport {
               .formatted(
                   Counted.grouped(progress.getUndecodedCount(), "field"),
                   progress.getDecodeError()));
+    } else if (undecodedResults > 0) {
+      err.println(
+          "%s of the results could not be decoded: %s"
+              .formatted(Counted.grouped(undecodedResults, "field"), decodeError));
     }
+    if (incompleteColumns > 0) {
+      err.println(
+          "%s could not be printed in full: %s"
+              .formatted(Counted.grouped(incompleteColumns, "column value"), columnError));
+    }
+    progress.getUnevaluatedList().forEach(records -> err.println(records.getMessage()));
     if (last.getRemainingCount() > 0) {
       err.println(
           "stopped at a limit; to continue, add --resume "
@@ -78,6 +124,16 @@ final class SearchReport {
       throw new IOException(
           "the results may be incomplete: %s could not be read"
               .formatted(Counted.of(unreadable, "range")));
+    }
+    long untested =
+        progress.getUnevaluatedList().stream()
+            .filter(records -> MAY_MATCH.contains(records.getReason()))
+            .mapToLong(UnevaluatedRecords::getCount)
+            .sum();
+    if (untested > 0) {
+      throw new IOException(
+          "the results may be incomplete: %s could not be tested"
+              .formatted(Counted.grouped(untested, "record")));
     }
   }
 

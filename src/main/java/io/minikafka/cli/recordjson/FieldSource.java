@@ -18,12 +18,18 @@ public interface FieldSource {
   /** Empty for null, and for what was not decoded. */
   Optional<Content> next() throws IOException;
 
-  static FieldSource of(Optional<Bytes> key, Optional<Bytes> value, List<Header> headers) {
+  static FieldSource of(
+      Optional<Bytes> key,
+      Optional<Bytes> value,
+      List<Header> headers,
+      Optional<Bytes> decodedKey,
+      Optional<Bytes> decodedValue) {
     Deque<Optional<Bytes>> fields = new ArrayDeque<>(List.of(key, value));
     for (Header header : headers) {
       fields.add(Optional.of(Bytes.of(header.key().getBytes(UTF_8))));
       fields.add(header.value());
     }
-    return () -> fields.isEmpty() ? Optional.empty() : fields.remove().map(Content.InMemory::new);
+    fields.addAll(List.of(decodedKey, decodedValue));
+    return () -> fields.remove().map(Content.InMemory::new);
   }
 }

@@ -1,6 +1,7 @@
 package io.minikafka.cli.recordjson;
 
 import com.google.protobuf.ByteString;
+import io.minikafka.admin.v1.FieldFormat;
 import io.minikafka.admin.v1.FoundHeader;
 import io.minikafka.admin.v1.FoundRecord;
 import io.minikafka.admin.v1.RecordField;
@@ -36,6 +37,10 @@ public final class FoundRecords {
                   .setPartition(found.getPartition())
                   .setOffset(found.getOffset())
                   .setSkipDecoding(request.getSkipDecoding() || !decode)
+                  .setKeyFormat(
+                      decode ? request.getKeyFormat() : FieldFormat.FIELD_FORMAT_UNSPECIFIED)
+                  .setValueFormat(
+                      decode ? request.getValueFormat() : FieldFormat.FIELD_FORMAT_UNSPECIFIED)
                   .build()),
           2 * found.getHeaderCount() + 4);
     }

@@ -212,7 +212,10 @@ public class LogGrpcService implements LogService {
         (controls, caller) ->
             TailMessages.tail(request)
                 .flatMap(
-                    tail -> controls.logs().tail(request.getTopic(), request.getPartition(), tail))
+                    tail ->
+                        controls
+                            .logs()
+                            .tail(caller, request.getTopic(), request.getPartition(), tail))
                 .<Feed<LogServiceTailResponse>>map(
                     feed ->
                         new ThrottledFeed<>(

@@ -26,6 +26,7 @@ import io.smallrye.mutiny.Uni;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /** Implements {@code minikafka.admin.v1.RecordService}. */
@@ -42,7 +43,9 @@ public class RecordGrpcService implements RecordService {
   @Blocking
   public Multi<RecordServiceSearchResponse> search(RecordServiceSearchRequest request) {
     return stream(
-        controls -> SearchRequests.parse(request).flatMap(controls.records()::search),
+        (controls, caller) ->
+            SearchRequests.parse(request)
+                .flatMap(search -> controls.records().search(caller, search)),
         RecordMessages::page);
   }
 
@@ -50,16 +53,18 @@ public class RecordGrpcService implements RecordService {
   public Multi<RecordServiceReadResponse> read(RecordServiceReadRequest request) {
     var at = new Location(request.getTopic(), request.getPartition(), request.getOffset());
     return stream(
-        controls -> controls.records().read(at, !request.getSkipDecoding()),
+        (controls, caller) ->
+            SearchRequests.parse(request)
+                .flatMap(display -> controls.records().read(caller, at, display)),
         RecordMessages::pieces);
   }
 
   private <T, M extends Message> Multi<M> stream(
-      Function<ControlPlane, Result<Feed<T>>> start, Function<T, M> encode) {
+      BiFunction<ControlPlane, Caller, Result<Feed<T>>> start, Function<T, M> encode) {
     return calls.stream(
         (controls, caller) ->
             start
-                .apply(controls)
+                .apply(controls, caller)
                 .<Feed<M>>map(
                     feed ->
                         new ThrottledFeed<>(

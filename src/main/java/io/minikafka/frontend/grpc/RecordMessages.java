@@ -2,6 +2,7 @@ package io.minikafka.frontend.grpc;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+import io.minikafka.admin.v1.FoundColumn;
 import io.minikafka.admin.v1.FoundHeader;
 import io.minikafka.admin.v1.FoundRecord;
 import io.minikafka.admin.v1.RecordField;
@@ -15,6 +16,8 @@ import io.minikafka.admin.v1.SearchProgress;
 import io.minikafka.admin.v1.SearchRange;
 import io.minikafka.admin.v1.SkipReason;
 import io.minikafka.admin.v1.SkippedRange;
+import io.minikafka.admin.v1.UnevaluatedReason;
+import io.minikafka.admin.v1.UnevaluatedRecords;
 import io.minikafka.broker.records.Piece;
 import io.minikafka.broker.records.RecordPreview;
 import io.minikafka.broker.records.RecordPreview.Field;
@@ -22,6 +25,7 @@ import io.minikafka.broker.records.RecordPreview.Prefix;
 import io.minikafka.broker.records.Search;
 import io.minikafka.broker.records.SearchPage;
 import io.minikafka.broker.records.Skipped;
+import io.minikafka.broker.records.Unevaluated;
 import io.minikafka.codec.Bytes;
 import java.util.List;
 
@@ -41,12 +45,24 @@ final class RecordMessages {
                     .setTotalOffsets(progress.totalOffsets())
                     .setRemainingOffsets(progress.remainingOffsets())
                     .setUndecodedCount(progress.undecoded())
-                    .setDecodeError(progress.decodeError()));
+                    .setDecodeError(progress.decodeError())
+                    .addAllUnevaluated(
+                        progress.unevaluated().stream().map(RecordMessages::unevaluated).toList()));
     page.records().forEach(record -> message.addRecords(record(record)));
     page.skipped().forEach(range -> message.addSkipped(skipped(range)));
     page.remaining().forEach(range -> message.addRemaining(range(range)));
     page.end().ifPresent(end -> message.setEnd(SearchEnd.valueOf("SEARCH_END_" + end)));
     return message.build();
+  }
+
+  private static UnevaluatedRecords unevaluated(Unevaluated records) {
+    return UnevaluatedRecords.newBuilder()
+        .setReason(UnevaluatedReason.valueOf("UNEVALUATED_REASON_" + records.reason()))
+        .setCount(records.count())
+        .setPartition(records.partition())
+        .setOffset(records.offset())
+        .setMessage(records.message())
+        .build();
   }
 
   private static SearchRange range(Search.Range range) {
@@ -90,7 +106,17 @@ final class RecordMessages {
       header.value().ifPresent(value -> copy.setValue(field(value, message)));
       message.addHeaders(copy);
     }
+    record.columns().forEach(column -> message.addColumns(column(column)));
     return message.build();
+  }
+
+  private static FoundColumn column(RecordPreview.Column column) {
+    FoundColumn.Builder message = FoundColumn.newBuilder().setJson(column.json());
+    column
+        .text()
+        .ifPresent(
+            text -> message.setText(text(text).toStringUtf8()).setTruncated(text.isTruncated()));
+    return (column.error().isEmpty() ? message : message.setError(column.error())).build();
   }
 
   private static RecordField field(Field field, FoundRecord.Builder of) {
@@ -115,13 +141,16 @@ final class RecordMessages {
     return message.build();
   }
 
-  /** If the bytes are truncated, notes that in the record and drops an incomplete character. */
+  /** If the bytes are truncated, notes that in the record. */
   private static ByteString text(Prefix prefix, FoundRecord.Builder of) {
-    if (!prefix.isTruncated()) {
-      return wrap(prefix.bytes());
-    }
-    of.setTruncated(true);
-    return TailMessages.withoutCutCharacter(wrap(prefix.bytes()));
+    of.setTruncated(of.getTruncated() || prefix.isTruncated());
+    return text(prefix);
+  }
+
+  /** Drops a character that the truncation left incomplete. */
+  private static ByteString text(Prefix prefix) {
+    ByteString bytes = wrap(prefix.bytes());
+    return prefix.isTruncated() ? TailMessages.withoutCutCharacter(bytes) : bytes;
   }
 
   static RecordServiceReadResponse pieces(List<Piece> pieces) {

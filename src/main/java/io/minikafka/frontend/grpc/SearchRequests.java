@@ -1,29 +1,39 @@
 package io.minikafka.frontend.grpc;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.google.protobuf.Timestamp;
 import com.google.protobuf.util.Durations;
 import com.google.protobuf.util.Timestamps;
+import io.minikafka.admin.v1.FieldFormat;
 import io.minikafka.admin.v1.HeaderMatch;
 import io.minikafka.admin.v1.Match;
+import io.minikafka.admin.v1.RecordServiceReadRequest;
 import io.minikafka.admin.v1.RecordServiceSearchRequest;
 import io.minikafka.admin.v1.SearchRange;
-import io.minikafka.broker.records.FieldMatcher;
+import io.minikafka.broker.match.Expression;
+import io.minikafka.broker.match.FieldPattern;
+import io.minikafka.broker.records.Display;
 import io.minikafka.broker.records.Search;
+import io.minikafka.codec.Bytes;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Refusal.FieldError;
 import io.minikafka.result.Result;
+import io.minikafka.text.DisplayFormat;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 
-/** Validates a search request and converts it, collecting all errors. Used once. */
+/** Validates a search or read request and converts it, collecting all errors. Used once. */
 final class SearchRequests {
   private static final int DEFAULT_PAYLOAD_BYTES = 4 << 10;
   private static final int MAX_PAYLOAD_BYTES = 64 << 10;
   private static final int MAX_PATTERN_BYTES = 4 << 10;
   private static final int MAX_HEADERS = 10;
+  private static final int MAX_COLUMNS = 10;
+  private static final int MAX_COLUMN_BYTES = 512;
 
   private final List<FieldError> errors = new ArrayList<>();
 
@@ -31,10 +41,18 @@ final class SearchRequests {
 
   static Result<Search> parse(RecordServiceSearchRequest request) {
     SearchRequests parser = new SearchRequests();
-    Search search = parser.search(request);
-    return parser.errors.isEmpty()
-        ? Result.done(search)
-        : Result.refused(Refusal.invalid(parser.errors));
+    return parser.unlessInvalid(parser.search(request));
+  }
+
+  static Result<Display> parse(RecordServiceReadRequest request) {
+    SearchRequests parser = new SearchRequests();
+    return parser.unlessInvalid(
+        parser.display(
+            request.getKeyFormat(), request.getValueFormat(), request.getSkipDecoding()));
+  }
+
+  private <T> Result<T> unlessInvalid(T parsed) {
+    return errors.isEmpty() ? Result.done(parsed) : Result.refused(Refusal.invalid(errors));
   }
 
   private Search search(RecordServiceSearchRequest request) {
@@ -46,15 +64,48 @@ final class SearchRequests {
         new Search.Conditions(
             time("from_time", request.hasFromTime(), request.getFromTime()),
             time("to_time", request.hasToTime(), request.getToTime()),
-            matcher("key", request.hasKey(), request.getKey()),
-            matcher("value", request.hasValue(), request.getValue()),
+            pattern("key", request.hasKey(), request.getKey()),
+            pattern("value", request.hasValue(), request.getValue()),
             headers(request.getHeadersList()),
-            matcher("anywhere", request.hasAnywhere(), request.getAnywhere())),
+            pattern("anywhere", request.hasAnywhere(), request.getAnywhere()),
+            filter(request.getFilter())),
         order(request),
         request.getFollow(),
         new Search.Visibility(request.getIncludeAborted(), request.getIncludePending()),
         limits(request),
-        !request.getSkipDecoding());
+        display(request.getKeyFormat(), request.getValueFormat(), request.getSkipDecoding()),
+        columns(request.getColumnsList()));
+  }
+
+  private Display display(FieldFormat key, FieldFormat value, boolean skipDecoding) {
+    return new Display(format("key_format", key), format("value_format", value), !skipDecoding);
+  }
+
+  private DisplayFormat format(String field, FieldFormat format) {
+    return format != FieldFormat.FIELD_FORMAT_UNSPECIFIED
+            && check(format != FieldFormat.UNRECOGNIZED, field, "is not a known format")
+        ? DisplayFormat.valueOf(format.name().replace("FIELD_FORMAT_", ""))
+        : DisplayFormat.AUTO;
+  }
+
+  private Optional<Expression> filter(String text) {
+    return !text.isBlank() && checkSize("filter", text.getBytes(UTF_8).length, MAX_PATTERN_BYTES)
+        ? collect(Expression.compile("filter", "the filter", text))
+        : Optional.empty();
+  }
+
+  private List<Expression> columns(List<String> texts) {
+    check(texts.size() <= MAX_COLUMNS, "columns", "must not have more than " + MAX_COLUMNS);
+    return texts.stream()
+        .limit(MAX_COLUMNS)
+        .filter(text -> checkSize("columns", text.getBytes(UTF_8).length, MAX_COLUMN_BYTES))
+        .flatMap(
+            text -> collect(Expression.compile("columns", "column '" + text + "'", text)).stream())
+        .toList();
+  }
+
+  private boolean checkSize(String field, int bytes, int maxBytes) {
+    return check(bytes <= maxBytes, field, "exceeds " + maxBytes + " bytes");
   }
 
   private boolean check(boolean valid, String field, String requirement) {
@@ -97,30 +148,35 @@ final class SearchRequests {
         .map(
             header ->
                 new Search.HeaderCondition(
-                    FieldMatcher.text(header.getKey(), true, false),
-                    matcher("headers.value", header.hasValue(), header.getValue())))
+                    header.getKey(),
+                    pattern("headers.value", header.hasValue(), header.getValue())))
         .toList();
   }
 
-  private Optional<FieldMatcher> matcher(String field, boolean present, Match match) {
+  private Optional<FieldPattern> pattern(String field, boolean present, Match match) {
     int bytes = match.getTextBytes().size() + match.getData().size() + match.getRegexBytes().size();
-    if (!present
-        || !check(bytes <= MAX_PATTERN_BYTES, field, "exceeds " + MAX_PATTERN_BYTES + " bytes")) {
+    if (!present || !checkSize(field, bytes, MAX_PATTERN_BYTES)) {
       return Optional.empty();
     }
     boolean whole = match.getWhole();
-    Result<FieldMatcher> matcher =
+    return collect(
         switch (match.getPatternCase()) {
           case TEXT ->
-              Result.done(FieldMatcher.text(match.getText(), whole, match.getIgnoreCase()));
-          case DATA -> Result.done(FieldMatcher.bytes(match.getData().toByteArray(), whole));
-          case REGEX -> FieldMatcher.regex(field, match.getRegex(), whole, match.getIgnoreCase());
+              Result.done(new FieldPattern.Text(match.getText(), whole, match.getIgnoreCase()));
+          case DATA ->
+              Result.done(new FieldPattern.Data(Bytes.of(match.getData().toByteArray()), whole));
+          case REGEX ->
+              FieldPattern.Regex.compile(field, match.getRegex(), whole, match.getIgnoreCase())
+                  .map(regex -> regex);
           case PATTERN_NOT_SET ->
               Result.refused(Refusal.invalid(field, field + " needs text, data or regex"));
-        };
-    return switch (matcher) {
-      case Result.Done<FieldMatcher>(FieldMatcher valid) -> Optional.of(valid);
-      case Result.Refused<FieldMatcher>(Refusal refusal) -> {
+        });
+  }
+
+  private <T> Optional<T> collect(Result<T> result) {
+    return switch (result) {
+      case Result.Done<T>(T valid) -> Optional.of(valid);
+      case Result.Refused<T>(Refusal refusal) -> {
         errors.addAll(refusal.fields());
         yield Optional.empty();
       }

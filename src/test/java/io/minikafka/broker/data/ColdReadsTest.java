@@ -15,6 +15,7 @@ import io.minikafka.broker.logs.TailStart;
 import io.minikafka.broker.offsets.OffsetPlan;
 import io.minikafka.broker.offsets.PartitionSelection;
 import io.minikafka.broker.offsets.ResetTarget;
+import io.minikafka.broker.records.Display;
 import io.minikafka.broker.records.RecordAccess;
 import io.minikafka.broker.records.Search;
 import io.minikafka.broker.records.SearchPage;
@@ -36,6 +37,7 @@ import io.minikafka.log.backup.Restore;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Result;
 import io.minikafka.security.Access;
+import io.minikafka.text.DisplayFormat;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.nio.file.Path;
@@ -73,6 +75,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** Every kind of reader, on records that are only in the bucket. */
 @Timeout(120)
 class ColdReadsTest {
+  private static final Display AS_STORED =
+      new Display(DisplayFormat.AUTO, DisplayFormat.AUTO, false);
   private static final int RECORDS = 60;
   private static final long HOUR_MS = 3_600_000;
   private static final long FIRST_MS = 1_700_000_000_000L;
@@ -279,6 +283,7 @@ class ColdReadsTest {
             .controls()
             .records()
             .search(
+                Caller.BROKER,
                 new Search(
                     "native",
                     List.of(),
@@ -290,12 +295,14 @@ class ColdReadsTest {
                         Optional.empty(),
                         Optional.empty(),
                         List.of(),
+                        Optional.empty(),
                         Optional.empty()),
                     Search.Order.ANY,
                     false,
                     new Search.Visibility(false, false),
                     new Search.Limits(1000, Long.MAX_VALUE, Duration.ofMinutes(1).toNanos(), 100),
-                    false)));
+                    AS_STORED,
+                    List.of())));
   }
 
   @Test
@@ -435,9 +442,16 @@ class ColdReadsTest {
       var controls = broker.controls();
       assertEquals(BrokerError.BUCKET_UNAVAILABLE, error(reset.get()));
       var tail =
-          done(controls.logs().tail("native", 0, new Tail(new TailStart.At(0), false, 1, 1)));
+          done(
+              controls
+                  .logs()
+                  .tail(Caller.BROKER, "native", 0, new Tail(new TailStart.At(0), false, 1, 1)));
       assertEquals(BrokerError.BUCKET_UNAVAILABLE, error(tail.next().join()));
-      var read = done(controls.records().read(new RecordAccess.Location("native", 0, 1), false));
+      var read =
+          done(
+              controls
+                  .records()
+                  .read(Caller.BROKER, new RecordAccess.Location("native", 0, 1), AS_STORED));
       assertEquals(BrokerError.BUCKET_UNAVAILABLE, error(read.next().join()));
       long localStart = offset(NATIVE, OffsetSpec.earliestLocal());
       List<SearchPage> pages = search();

@@ -1,15 +1,50 @@
 package io.minikafka.cli.consume;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.minikafka.codec.Bytes;
+import io.minikafka.text.DisplayFormat;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class RecordFormatTest {
+  private static RecordFormat template(String text) {
+    return RecordFormat.of(text, new ShownFormats(DisplayFormat.TEXT, DisplayFormat.TEXT));
+  }
+
+  @Test
+  void fieldsArePrintedInTheirFormatOrSayWhyNot() throws IOException {
+    byte[] json = "[\"M\\u00fcller\"]".getBytes(UTF_8);
+    byte[] number = HexFormat.of().parseHex("00000111");
+
+    assertEquals("[\"M\\u00fcller\"]", print(DisplayFormat.TEXT, json));
+    assertEquals("[\"Müller\"]", print(DisplayFormat.JSON, json));
+    assertEquals("00000111", print(DisplayFormat.HEX, number));
+    assertEquals("273", print(DisplayFormat.INT32, number));
+    assertEquals(
+        "0x00000111 (it has 4 bytes, but a 64-bit integer has 8)",
+        print(DisplayFormat.INT64, number));
+    assertEquals("00000000-0000-0000-0000-000000000000", print(DisplayFormat.UUID, new byte[16]));
+  }
+
+  private static String print(DisplayFormat format, byte[] value) throws IOException {
+    var record =
+        new PrintedRecord("t", 0, 0, 0, Optional.empty(), Optional.of(Bytes.of(value)), List.of());
+    var out = new ByteArrayOutputStream();
+    RecordFormat.of("%v", new ShownFormats(DisplayFormat.TEXT, format)).write(record, out);
+    return out.toString(UTF_8);
+  }
+
   @Test
   void aLetterThatMeansNothingIsNamedWithItsPlace() {
     IllegalArgumentException e =
-        assertThrows(IllegalArgumentException.class, () -> RecordFormat.of("%o %x"));
+        assertThrows(IllegalArgumentException.class, () -> template("%o %x"));
     assertEquals(
         "'%x' at index 4 of the format is unknown",
         String.valueOf(e.getMessage()).split(";", 2)[0]);
@@ -17,12 +52,12 @@ class RecordFormatTest {
 
   @Test
   void aLoneSignAtTheEndIsRefused() {
-    assertThrows(IllegalArgumentException.class, () -> RecordFormat.of("%v%"));
-    assertThrows(IllegalArgumentException.class, () -> RecordFormat.of("%v\\"));
+    assertThrows(IllegalArgumentException.class, () -> template("%v%"));
+    assertThrows(IllegalArgumentException.class, () -> template("%v\\"));
   }
 
   @Test
   void anEscapeThatMeansNothingIsRefused() {
-    assertThrows(IllegalArgumentException.class, () -> RecordFormat.of("\\q"));
+    assertThrows(IllegalArgumentException.class, () -> template("\\q"));
   }
 }

@@ -13,6 +13,7 @@ import io.minikafka.admin.v1.RecordServiceSearchResponse;
 import io.minikafka.app.EmbeddedBroker;
 import io.minikafka.broker.api.Feed;
 import io.minikafka.broker.logs.NewRecord;
+import io.minikafka.broker.records.RecordAccess;
 import io.minikafka.broker.records.RecordAccess.Location;
 import io.minikafka.cli.recordjson.FoundRecords;
 import io.minikafka.cli.recordjson.RecordJson;
@@ -71,21 +72,32 @@ record LocalRecords(EmbeddedBroker broker) {
 
   /** All responses of a search, merged. */
   RecordServiceSearchResponse search(RecordServiceSearchRequest.Builder request) {
+    return merge(start(request));
+  }
+
+  static RecordServiceSearchResponse merge(Iterator<RecordServiceSearchResponse> responses) {
     var all = RecordServiceSearchResponse.newBuilder();
-    start(request).forEachRemaining(response -> all.clearProgress().mergeFrom(response));
+    responses.forEachRemaining(response -> all.clearProgress().mergeFrom(response));
     return all.build();
   }
 
   Responses<?, RecordServiceSearchResponse> start(RecordServiceSearchRequest.Builder request) {
+    return start(broker.controls().records(), Caller.BROKER, request);
+  }
+
+  static Responses<?, RecordServiceSearchResponse> start(
+      RecordAccess access, Caller caller, RecordServiceSearchRequest.Builder request) {
     return new Responses<>(
-        SearchRequests.parse(request.build()).flatMap(broker.controls().records()::search),
+        SearchRequests.parse(request.build()).flatMap(search -> access.search(caller, search)),
         RecordMessages::page);
   }
 
   Iterator<RecordServiceReadResponse> read(RecordServiceReadRequest request) {
     var at = new Location(request.getTopic(), request.getPartition(), request.getOffset());
     return new Responses<>(
-        broker.controls().records().read(at, !request.getSkipDecoding()), RecordMessages::pieces);
+        SearchRequests.parse(request)
+            .flatMap(display -> broker.controls().records().read(Caller.BROKER, at, display)),
+        RecordMessages::pieces);
   }
 
   /** The whole results as JSON lines. */

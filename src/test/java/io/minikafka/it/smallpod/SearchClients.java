@@ -2,6 +2,7 @@ package io.minikafka.it.smallpod;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.minikafka.admin.v1.Match;
 import io.grpc.Context;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
@@ -22,15 +23,17 @@ record SearchClients(Workload load, ManagedChannel admin) {
     repeat("large", request.build());
   }
 
-  /** Applies a regular expression to the newest records of every partition. */
+  /** Applies a regular expression and a filter in turn to the newest records of every partition. */
   void wideSearcher() throws Exception {
     var request = RecordServiceSearchRequest.newBuilder().setTopic("wide").setLastOffsets(2);
-    request.getValueBuilder().setRegex("order-[0-9]+");
-    repeat("wide", request.build());
+    var byRegex = request.clone().setValue(Match.newBuilder().setRegex("order-[0-9]+"));
+    var byField = request.setFilter("value.customer.id == 273 || size(value) > 2000").addColumns("key");
+    repeat("wide", byField.build(), byRegex.build());
   }
 
-  private void repeat(String name, RecordServiceSearchRequest request) throws Exception {
-    while (load.pause(5_000)) {
+  private void repeat(String name, RecordServiceSearchRequest... requests) throws Exception {
+    for (int i = 0; load.pause(5_000); i++) {
+      RecordServiceSearchRequest request = requests[i % requests.length];
       var all = RecordServiceSearchResponse.newBuilder();
       try {
         RecordServiceGrpc.newBlockingStub(admin).search(request).forEachRemaining(all::mergeFrom);

@@ -3,6 +3,7 @@ package io.minikafka.it.smallpod;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.minikafka.admin.v1.Match;
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
 import io.minikafka.TopicPartition;
@@ -41,21 +42,22 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Prints the rates of searching and of consuming the same records in a 256 MiB cgroup, and the
- * latency of a producer meanwhile. {@code -Dsearch.client=kafka} writes and consumes with
+ * Prints the rates of consuming records and of searching them by text and by field in a 256 MiB
+ * cgroup, and the latency of a producer meanwhile. A field search should reach a quarter of the consume rate. {@code -Dsearch.client=kafka} writes and consumes with
  * kafka-clients instead of the native client.
  */
 @EnabledIfSystemProperty(
     named = "search.gigabytes",
-    matches = "\\d+",
+    matches = "\\d+(\\.\\d)?",
     disabledReason = "a measurement that needs root; enable with -Dsearch.gigabytes=5")
 @Timeout(value = 30, unit = TimeUnit.MINUTES)
 class SearchRateIT {
   private static final int VALUE_BYTES = 1_000;
   private static final int PARTITIONS = 4;
   private static final int NEEDLE_EVERY = 100_000;
+  private static final int NEEDLE_ID = 273;
 
-  private final long records = Long.getLong("search.gigabytes", 0) * 1_000_000_000 / VALUE_BYTES;
+  private final long records = Math.round(Double.parseDouble(System.getProperty("search.gigabytes", "0")) * 1e9 / VALUE_BYTES);
   private final boolean kafka = "kafka".equals(System.getProperty("search.client"));
   private ServerAddress server;
 
@@ -72,8 +74,13 @@ class SearchRateIT {
           ManagedChannelBuilder.forAddress("127.0.0.1", broker.httpPort()).usePlaintext().build();
       try {
         run("fill", this::fill);
-        run("consume", kafka ? this::consumeWithKafka : this::consume);
-        run("search", () -> search(channel));
+        double consumeS = run("consume", kafka ? this::consumeWithKafka : this::consume);
+        run("search", () -> search(channel, forText("user-lost", false)));
+        run("search ignoring case", () -> search(channel, forText("USER-LOST", true)));
+        run("search beyond ASCII", () -> search(channel, forText("GÜNTHER", true)));
+        var byField = RecordServiceSearchRequest.newBuilder().setFilter("value.customer.id == " + NEEDLE_ID);
+        double fieldS = run("field search", () -> search(channel, byField));
+        System.out.printf("field search: %.0f%% of the consume rate%n", 100 * consumeS / fieldS);
       } finally {
         channel.shutdownNow();
       }
@@ -82,8 +89,8 @@ class SearchRateIT {
     }
   }
 
-  /** Runs beside a producer that sends a record 2 ms after each acknowledgement. */
-  private void run(String name, Runnable work) {
+  /** Runs beside a producer that sends a record 2 ms after each acknowledgement. Returns the seconds. */
+  private double run(String name, Runnable work) {
     List<Long> latencies = new ArrayList<>();
     try (Producer steady = Producer.open(ProducerSettings.of(server))) {
       steady.send(ProducerRecord.of("steady", new byte[100])).join();
@@ -108,23 +115,28 @@ class SearchRateIT {
           latencies.get(latencies.size() / 2) / 1e6,
           latencies.get(latencies.size() * 99 / 100) / 1e6,
           latencies.getLast() / 1e6);
+      return seconds;
     }
   }
 
-  private static byte[] order(Random random, String first) {
-    StringBuilder json = new StringBuilder("[\"" + first + "\"");
-    while (json.length() < VALUE_BYTES) {
-      json.append(
-          ",{\"customer\":\"user-%d\",\"state\":\"PAID\",\"total\":%d}"
-              .formatted(random.nextInt(100_000), random.nextInt(10_000)));
+  /** The customer comes last, after many small fields. */
+  private static byte[] order(Random random, int customerId, String name) {
+    String customer = "{}],\"customer\":{\"id\":%d,\"name\":\"%s\"}}".formatted(customerId, name);
+    StringBuilder json = new StringBuilder("{\"items\":[");
+    while (true) {
+      String item = "{\"seller\":\"user-%d\",\"state\":\"PAID\",\"total\":%d},".formatted(random.nextInt(100_000), random.nextInt(10_000));
+      int free = VALUE_BYTES - json.length() - customer.length();
+      if (item.length() > free) {
+        return json.repeat(' ', free).append(customer).toString().getBytes(UTF_8);
+      }
+      json.append(item);
     }
-    return Arrays.copyOf(json.toString().getBytes(UTF_8), VALUE_BYTES);
   }
 
   private void fill() {
     Random random = new Random(1);
-    List<byte[]> values = Stream.generate(() -> order(random, "")).limit(1_000).toList();
-    byte[] needle = order(random, "user-lost");
+    List<byte[]> values = Stream.generate(() -> order(random, 1_000 + random.nextInt(100_000), "user-known")).limit(1_000).toList();
+    byte[] needle = order(random, NEEDLE_ID, "user-lost G\\u00fcnther");
     Map<String, Object> config =
         Map.of("bootstrap.servers", server.toString(), "batch.size", 256 << 10);
     try (Producer own = Producer.open(ProducerSettings.of(server));
@@ -169,14 +181,17 @@ class SearchRateIT {
     }
   }
 
-  private void search(ManagedChannel channel) {
-    var request = RecordServiceSearchRequest.newBuilder().setTopic("orders");
-    request.getAnywhereBuilder().setText("user-lost");
+  private static RecordServiceSearchRequest.Builder forText(String text, boolean ignoreCase) {
+    return RecordServiceSearchRequest.newBuilder().setAnywhere(Match.newBuilder().setText(text).setIgnoreCase(ignoreCase));
+  }
+
+  private void search(ManagedChannel channel, RecordServiceSearchRequest.Builder request) {
     var all = RecordServiceSearchResponse.newBuilder();
     RecordServiceGrpc.newBlockingStub(channel)
-        .search(request.build())
+        .search(request.setTopic("orders").build())
         .forEachRemaining(all::mergeFrom);
     assertEquals(records / NEEDLE_EVERY, all.getRecordsCount());
     assertEquals(records, all.getProgress().getScannedRecords());
+    assertEquals(List.of(), all.getProgress().getUnevaluatedList());
   }
 }

@@ -233,7 +233,11 @@ class CommittedReadsTest {
   }
 
   private List<Long> tail(TailStart start) {
-    return drain(broker.controls().logs().tail("t", 0, new Tail(start, false, 100, Tail.MAX_RATE)))
+    return drain(
+            broker
+                .controls()
+                .logs()
+                .tail(Caller.BROKER, "t", 0, new Tail(start, false, 100, Tail.MAX_RATE)))
         .stream()
         .map(item -> ((TailItem.Record) item).offset())
         .toList();

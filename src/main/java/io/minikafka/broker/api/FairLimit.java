@@ -1,0 +1,69 @@
+package io.minikafka.broker.api;
+
+import io.minikafka.Caller;
+import io.minikafka.result.BrokerError;
+import io.minikafka.result.Result;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.LongSupplier;
+
+/**
+ * Admits long calls up to a capacity, so that no user can take all of it. A user may start a call
+ * only while more is free than that user holds, which gives each about half of what the others
+ * leave. Without security there are no users to tell apart, so only the capacity applies. One call
+ * always fits. Thread-safe.
+ */
+public final class FairLimit {
+  private final String what;
+  private final String remedy;
+  private final LongSupplier capacity;
+
+  // Written while holding this.
+  private final Map<String, Long> usedByPrincipal = new HashMap<>();
+  private volatile long used;
+  private int calls;
+
+  /**
+   * @param what the calls in the plural, for errors
+   * @param remedy follows "retry when one ends" in errors; may be empty
+   */
+  public FairLimit(String what, String remedy, LongSupplier capacity) {
+    this.what = what;
+    this.remedy = remedy;
+    this.capacity = capacity;
+  }
+
+  /** Takes no lock, so that the capacities of two limits can depend on each other. */
+  public long used() {
+    return used;
+  }
+
+  /** The result releases the amount, and must run once. */
+  public synchronized Result<Runnable> acquire(Caller caller, long amount) {
+    String principal = caller.principal();
+    long free = capacity.getAsLong() - used;
+    if (calls > 0 && amount > free) {
+      return refuse("too many %s are running (%d)".formatted(what, calls));
+    }
+    long own = usedByPrincipal.getOrDefault(principal, 0L);
+    if (own > 0 && own >= free && !principal.equals(Caller.ANONYMOUS)) {
+      return refuse(
+          "you are running too many %s; the remaining capacity is kept for other users"
+              .formatted(what));
+    }
+    usedByPrincipal.put(principal, own + amount);
+    used = used + amount;
+    calls++;
+    return Result.done(() -> release(principal, amount));
+  }
+
+  private Result<Runnable> refuse(String reason) {
+    return Result.refused(BrokerError.LIMIT_REACHED, reason + "; retry when one ends" + remedy);
+  }
+
+  private synchronized void release(String principal, long amount) {
+    usedByPrincipal.computeIfPresent(principal, (_, own) -> own == amount ? null : own - amount);
+    used = used - amount;
+    calls--;
+  }
+}
