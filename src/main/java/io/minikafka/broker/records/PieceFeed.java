@@ -33,8 +33,7 @@ final class PieceFeed extends SteppedFeed<List<Piece>> {
   private int sentBytes;
   private boolean ended;
 
-  PieceFeed(
-      Target target, long offset, ShownRecord shown, Executor executor, Runnable onClose) {
+  PieceFeed(Target target, long offset, ShownRecord shown, Executor executor, Runnable onClose) {
     super(executor, onClose);
     this.target = target;
     this.offset = offset;
@@ -45,9 +44,10 @@ final class PieceFeed extends SteppedFeed<List<Piece>> {
   void step(CompletableFuture<Result<Optional<List<Piece>>>> response) {
     Result<Optional<List<Piece>>> next;
     try {
-      next = ended
-            ? Result.done(Optional.empty())
-            : LogScanner.readRecord(target, offset, in -> Optional.of(new Response().fill(in)));
+      next =
+          ended
+              ? Result.done(Optional.empty())
+              : LogScanner.readRecord(target, offset, in -> Optional.of(new Response().fill(in)));
     } finally {
       shown.dropDecoded();
     }

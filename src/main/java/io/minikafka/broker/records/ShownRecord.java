@@ -38,7 +38,10 @@ final class ShownRecord implements RecordSource {
     return this;
   }
 
-  /** Call it at the end of a step: decoded fields can be large, and a waiting call has no share for them. */
+  /**
+   * Call it at the end of a step: decoded fields can be large, and a waiting call has no share for
+   * them.
+   */
   void dropDecoded() {
     key = null;
     value = null;

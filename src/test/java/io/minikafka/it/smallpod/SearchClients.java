@@ -2,11 +2,11 @@ package io.minikafka.it.smallpod;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.minikafka.admin.v1.Match;
 import io.grpc.Context;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.minikafka.admin.v1.Match;
 import io.minikafka.admin.v1.RecordServiceGrpc;
 import io.minikafka.admin.v1.RecordServiceSearchRequest;
 import io.minikafka.admin.v1.RecordServiceSearchResponse;
@@ -27,7 +27,8 @@ record SearchClients(Workload load, ManagedChannel admin) {
   void wideSearcher() throws Exception {
     var request = RecordServiceSearchRequest.newBuilder().setTopic("wide").setLastOffsets(2);
     var byRegex = request.clone().setValue(Match.newBuilder().setRegex("order-[0-9]+"));
-    var byField = request.setFilter("value.customer.id == 273 || size(value) > 2000").addColumns("key");
+    var byField =
+        request.setFilter("value.customer.id == 273 || size(value) > 2000").addColumns("key");
     repeat("wide", byField.build(), byRegex.build());
   }
 

@@ -3,10 +3,10 @@ package io.minikafka.it.smallpod;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.minikafka.admin.v1.Match;
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
 import io.minikafka.TopicPartition;
+import io.minikafka.admin.v1.Match;
 import io.minikafka.admin.v1.RecordServiceGrpc;
 import io.minikafka.admin.v1.RecordServiceSearchRequest;
 import io.minikafka.admin.v1.RecordServiceSearchResponse;
@@ -22,7 +22,6 @@ import io.minikafka.it.BrokerProcess;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -43,8 +42,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Prints the rates of consuming records and of searching them by text and by field in a 256 MiB
- * cgroup, and the latency of a producer meanwhile. A field search should reach a quarter of the consume rate. {@code -Dsearch.client=kafka} writes and consumes with
- * kafka-clients instead of the native client.
+ * cgroup, and the latency of a producer meanwhile. A field search should reach a quarter of the
+ * consume rate. {@code -Dsearch.client=kafka} writes and consumes with kafka-clients instead of the
+ * native client.
  */
 @EnabledIfSystemProperty(
     named = "search.gigabytes",
@@ -57,7 +57,9 @@ class SearchRateIT {
   private static final int NEEDLE_EVERY = 100_000;
   private static final int NEEDLE_ID = 273;
 
-  private final long records = Math.round(Double.parseDouble(System.getProperty("search.gigabytes", "0")) * 1e9 / VALUE_BYTES);
+  private final long records =
+      Math.round(
+          Double.parseDouble(System.getProperty("search.gigabytes", "0")) * 1e9 / VALUE_BYTES);
   private final boolean kafka = "kafka".equals(System.getProperty("search.client"));
   private ServerAddress server;
 
@@ -78,7 +80,8 @@ class SearchRateIT {
         run("search", () -> search(channel, forText("user-lost", false)));
         run("search ignoring case", () -> search(channel, forText("USER-LOST", true)));
         run("search beyond ASCII", () -> search(channel, forText("GÜNTHER", true)));
-        var byField = RecordServiceSearchRequest.newBuilder().setFilter("value.customer.id == " + NEEDLE_ID);
+        var byField =
+            RecordServiceSearchRequest.newBuilder().setFilter("value.customer.id == " + NEEDLE_ID);
         double fieldS = run("field search", () -> search(channel, byField));
         System.out.printf("field search: %.0f%% of the consume rate%n", 100 * consumeS / fieldS);
       } finally {
@@ -89,7 +92,10 @@ class SearchRateIT {
     }
   }
 
-  /** Runs beside a producer that sends a record 2 ms after each acknowledgement. Returns the seconds. */
+  /**
+   * Runs beside a producer that sends a record 2 ms after each acknowledgement. Returns the
+   * seconds.
+   */
   private double run(String name, Runnable work) {
     List<Long> latencies = new ArrayList<>();
     try (Producer steady = Producer.open(ProducerSettings.of(server))) {
@@ -124,7 +130,9 @@ class SearchRateIT {
     String customer = "{}],\"customer\":{\"id\":%d,\"name\":\"%s\"}}".formatted(customerId, name);
     StringBuilder json = new StringBuilder("{\"items\":[");
     while (true) {
-      String item = "{\"seller\":\"user-%d\",\"state\":\"PAID\",\"total\":%d},".formatted(random.nextInt(100_000), random.nextInt(10_000));
+      String item =
+          "{\"seller\":\"user-%d\",\"state\":\"PAID\",\"total\":%d},"
+              .formatted(random.nextInt(100_000), random.nextInt(10_000));
       int free = VALUE_BYTES - json.length() - customer.length();
       if (item.length() > free) {
         return json.repeat(' ', free).append(customer).toString().getBytes(UTF_8);
@@ -135,7 +143,10 @@ class SearchRateIT {
 
   private void fill() {
     Random random = new Random(1);
-    List<byte[]> values = Stream.generate(() -> order(random, 1_000 + random.nextInt(100_000), "user-known")).limit(1_000).toList();
+    List<byte[]> values =
+        Stream.generate(() -> order(random, 1_000 + random.nextInt(100_000), "user-known"))
+            .limit(1_000)
+            .toList();
     byte[] needle = order(random, NEEDLE_ID, "user-lost G\\u00fcnther");
     Map<String, Object> config =
         Map.of("bootstrap.servers", server.toString(), "batch.size", 256 << 10);
@@ -182,7 +193,8 @@ class SearchRateIT {
   }
 
   private static RecordServiceSearchRequest.Builder forText(String text, boolean ignoreCase) {
-    return RecordServiceSearchRequest.newBuilder().setAnywhere(Match.newBuilder().setText(text).setIgnoreCase(ignoreCase));
+    return RecordServiceSearchRequest.newBuilder()
+        .setAnywhere(Match.newBuilder().setText(text).setIgnoreCase(ignoreCase));
   }
 
   private void search(ManagedChannel channel, RecordServiceSearchRequest.Builder request) {
