@@ -30,6 +30,9 @@ final class BookieSpace {
   /** The same once three quarters are used, when deletions should show soon. */
   private static final int TIGHT_SCAN_REUSE_FACTOR = 10;
 
+  /** Unless space is tight. Otherwise an idle cluster would mostly scan. */
+  private static final long MIN_SCAN_REUSE_NANOS = SECONDS.toNanos(10);
+
   private static final long MAX_SCAN_REUSE_NANOS = SECONDS.toNanos(60);
   private static final long REUSE_NANOS = MILLISECONDS.toNanos(500);
 
@@ -106,10 +109,11 @@ final class BookieSpace {
     if (recentBytes() > Math.max(space.freeBytes() / 2, space.totalBytes() / 100)) {
       return true;
     }
-    int factor =
-        space.freeBytes() < space.totalBytes() / 4 ? TIGHT_SCAN_REUSE_FACTOR : SCAN_REUSE_FACTOR;
-    return System.nanoTime() - scannedNanos
-        > Math.min(scanDurationNanos * factor, MAX_SCAN_REUSE_NANOS);
+    long reuseNanos =
+        space.freeBytes() < space.totalBytes() / 4
+            ? scanDurationNanos * TIGHT_SCAN_REUSE_FACTOR
+            : Math.max(scanDurationNanos * SCAN_REUSE_FACTOR, MIN_SCAN_REUSE_NANOS);
+    return System.nanoTime() - scannedNanos > Math.min(reuseNanos, MAX_SCAN_REUSE_NANOS);
   }
 
   private synchronized void scan() throws IOException {

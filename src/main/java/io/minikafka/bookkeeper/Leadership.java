@@ -8,13 +8,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.Semaphore;
 import java.util.function.LongSupplier;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.Op;
+import org.apache.zookeeper.Watcher;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.data.Stat;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The election among a cluster's brokers, and the leader's read lease. Writes need neither: fencing
@@ -43,6 +46,9 @@ public final class Leadership {
   private final String token = UUID.randomUUID().toString();
   private final LongSupplier nanoClock;
 
+  private final Semaphore changes = new Semaphore(0);
+  private final Watcher watcher = _ -> changes.release();
+
   // Guarded by this.
   private int seenVersion = -1;
   private long seenNanos;
@@ -65,7 +71,20 @@ public final class Leadership {
 
   /** Becomes the leader unless there is one. The winner must call {@link #renew} from then on. */
   public synchronized boolean tryAcquire() throws IOException {
+    changes.drainPermits();
     return claim(true);
+  }
+
+  /**
+   * Waits until the leader that {@link #tryAcquire} found renews its lease, resigns or loses its
+   * session, or for the timeout. Call it only if {@link #leader} is present.
+   */
+  public void awaitChange(long timeoutMs) throws IOException {
+    try {
+      var _ = changes.tryAcquire(timeoutMs, MILLISECONDS);
+    } catch (InterruptedException e) {
+      throw Calls.failure(e);
+    }
   }
 
   /**
@@ -80,11 +99,12 @@ public final class Leadership {
 
   private boolean claim(boolean mayReplace) throws IOException {
     try {
-      Term term = readTerm();
+      Watcher watching = mayReplace ? watcher : null;
+      Term term = readTerm(watching);
       // A lower version means that ZooKeeper was restored, and the log may have lost its end.
       boolean own = term.winner.equals(token) && term.version >= seenVersion;
       boolean mayBeLeased = mayBeLeased(term);
-      Optional<String> holder = readLeader();
+      Optional<String> holder = readLeader(watching);
       leader = own ? Optional.empty() : holder;
       if (!own && (holder.isPresent() || mayBeLeased || !mayReplace)) {
         elected = false;
@@ -115,9 +135,9 @@ public final class Leadership {
     }
   }
 
-  private Term readTerm() throws KeeperException, InterruptedException {
+  private Term readTerm(@Nullable Watcher watching) throws KeeperException, InterruptedException {
     Stat stat = new Stat();
-    String[] fields = new String(zk.getData(termPath, false, stat), UTF_8).split(" ", 2);
+    String[] fields = new String(zk.getData(termPath, watching, stat), UTF_8).split(" ", 2);
     return fields.length < 2
         ? new Term("", 0, stat.getVersion())
         : new Term(fields[1], Long.parseLong(fields[0]), stat.getVersion());
@@ -133,9 +153,10 @@ public final class Leadership {
     return now - seenNanos < MILLISECONDS.toNanos(term.leaseMs + term.leaseMs / 10);
   }
 
-  private Optional<String> readLeader() throws KeeperException, InterruptedException {
+  private Optional<String> readLeader(@Nullable Watcher watching)
+      throws KeeperException, InterruptedException {
     try {
-      return Optional.of(new String(zk.getData(leaderPath, false, null), UTF_8));
+      return Optional.of(new String(zk.getData(leaderPath, watching, null), UTF_8));
     } catch (KeeperException.NoNodeException e) {
       return Optional.empty();
     }
@@ -145,7 +166,7 @@ public final class Leadership {
   public synchronized void resign() throws IOException {
     elected = false;
     try {
-      Term term = readTerm();
+      Term term = readTerm(null);
       if (term.winner.equals(token)) {
         zk.multi(
             List.of(Op.setData(termPath, new byte[0], term.version), Op.delete(leaderPath, -1)));

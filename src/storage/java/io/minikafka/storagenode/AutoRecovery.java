@@ -6,6 +6,7 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 
 import io.minikafka.bookkeeper.peer.ZooKeeperSession;
 import java.lang.System.Logger.Level;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -15,6 +16,7 @@ import org.apache.bookkeeper.conf.ClientConfiguration;
 import org.apache.bookkeeper.conf.ServerConfiguration;
 import org.apache.bookkeeper.net.BookieId;
 import org.apache.bookkeeper.replication.AutoRecoveryMain;
+import org.apache.bookkeeper.util.ZkUtils;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.ZooDefs;
@@ -37,6 +39,11 @@ final class AutoRecovery {
   private static final String DELAY =
       ClusterMetadata.LEDGERS + "/underreplication/lostBookieRecoveryDelay";
 
+  private static final String QUEUE = ClusterMetadata.LEDGERS + "/underreplication/ledgers";
+
+  /** The placement policy refuses a node until the client has measured its volume. */
+  private static final Duration FIRST_MEASUREMENT = Duration.ofSeconds(2);
+
   private static final int MAX_REPEAT_S = 60;
 
   private final ServerConfiguration conf;
@@ -57,13 +64,21 @@ final class AutoRecovery {
   /** Call every few seconds. Blocks while ZooKeeper is unavailable. */
   void poll() throws InterruptedException {
     try {
-      ensureWorker();
       auditIfDue();
+      // Only when needed, because a worker measures every volume once a second.
+      if (hasQueuedLedgers()) {
+        ensureWorker();
+      }
     } catch (InterruptedException e) {
       throw e;
     } catch (Exception e) {
       LOG.log(Level.WARNING, "Auto-recovery will be retried: " + NodeLog.rootCause(e));
     }
+  }
+
+  private boolean hasQueuedLedgers() throws KeeperException, InterruptedException {
+    Stat queue = zk.exists(QUEUE, false);
+    return queue != null && queue.getNumChildren() > 0;
   }
 
   /** The worker ends when its session expires. */
@@ -81,6 +96,7 @@ final class AutoRecovery {
     own.setProperty("getBookieInfoRetryIntervalSeconds", 1);
     AutoRecoveryMain next = new AutoRecoveryMain(own);
     worker = next;
+    Thread.sleep(FIRST_MEASUREMENT);
     next.getReplicationWorker().start();
   }
 
@@ -112,7 +128,8 @@ final class AutoRecovery {
     if (zk.exists(DELAY, false) == null) {
       byte[] configured = Integer.toString(conf.getLostBookieRecoveryDelay()).getBytes(UTF_8);
       try {
-        zk.create(DELAY, configured, ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
+        ZkUtils.createFullPathOptimistic(
+            zk, DELAY, configured, ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
       } catch (KeeperException.NodeExistsException _) {
         // Another node was faster.
       }

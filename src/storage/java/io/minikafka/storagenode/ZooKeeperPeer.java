@@ -108,6 +108,9 @@ final class ZooKeeperPeer extends QuorumPeerMain {
     settings.put("maxSessionTimeout", "120000");
     settings.put("maxClientCnxns", "200");
     settings.put("preAllocSize", "8192");
+    // Requests are few and small, so passing each to two pools would cost more than the work.
+    settings.put("nio.numWorkerThreads", "0");
+    settings.put("commitProcessor.numWorkerThreads", "0");
     settings.put("admin.enableServer", "false");
     settings.put("4lw.commands.whitelist", "ruok,srvr,mntr");
     if (config.tls().isPresent()) {

@@ -23,6 +23,7 @@ import org.apache.zookeeper.server.ZooKeeperServer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Two brokers on a ZooKeeper server in this JVM. Sessions expire only when a test says so. */
@@ -134,6 +135,23 @@ class LeadershipTest {
     first.resign();
     assertFalse(first.tryAcquire());
     assertTrue(second.renew());
+  }
+
+  @Test
+  @Timeout(30)
+  void aWaitingStandbyIsWokenByARenewalAResignationAndALostSession() throws Exception {
+    assertFalse(second.tryAcquire());
+    assertTrue(first.renew());
+    second.awaitChange(Long.MAX_VALUE);
+
+    assertFalse(second.tryAcquire());
+    first.resign();
+    second.awaitChange(Long.MAX_VALUE);
+
+    assertTrue(first.tryAcquire());
+    assertFalse(second.tryAcquire());
+    endTheFirstSession();
+    second.awaitChange(Long.MAX_VALUE);
   }
 
   @Test

@@ -50,6 +50,10 @@ import org.jspecify.annotations.Nullable;
 public final class ClusterMember {
   private static final System.Logger LOG = System.getLogger(ClusterMember.class.getName());
   private static final long POLL_MS = 50;
+
+  /** Longer than between two renewals of the default lease, each of which wakes a standby. */
+  private static final long IDLE_POLL_MS = 750;
+
   private static final long RETRY_MS = 500;
   private static final int RENEWALS_PER_SESSION = 6;
   private static final int STALL_SESSIONS = 3;
@@ -81,6 +85,7 @@ public final class ClusterMember {
 
   // Touched only by the standby thread.
   private boolean caughtUp;
+  private long polledPosition;
   private String lastProblem = "";
   private long checkAtNanos = System.nanoTime();
 
@@ -209,13 +214,24 @@ public final class ClusterMember {
           announced = true;
           standsBy.accept(election.leader().get());
         }
-        pause(POLL_MS);
+        awaitWork(opened, election);
       } catch (IOException e) {
         caughtUp = false;
         resign(election);
         retryAfter("cannot follow or take over the log", e);
       }
     }
+  }
+
+  /** Polls often only while the log grows or nobody leads. */
+  private void awaitWork(Replica opened, Leadership election) throws IOException {
+    long position = opened.status().position();
+    if (position == polledPosition && election.leader().isPresent()) {
+      election.awaitChange(IDLE_POLL_MS);
+    } else {
+      pause(POLL_MS);
+    }
+    polledPosition = position;
   }
 
   private boolean canLead(Replica opened, TakeoverCheck check) throws IOException {
