@@ -8,6 +8,7 @@ import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.apache.bookkeeper.bookie.BookieImpl;
@@ -116,17 +117,19 @@ final class Bookie {
     new DataIntegrityCookieValidation(conf, registration, new NoCheck()).checkCookies(directories);
     // From here on, a snapshot of the disk shows an unclean stop, and an earlier one a low counter.
     shutdown.registerStartUp();
-    node.directory.fsyncDirectories();
+    node.directory.fsyncStartupFiles();
     znodes.setCounter(node.counter.raise(knownCounter));
 
     BookieServiceInfo info = BookieServiceInfoUtils.buildLegacyBookieServiceInfo(id.toString());
+    Optional<JournalBypass> bypass = ((NodeStorage) storage).entryStore().map(JournalBypass::new);
+    bypass.ifPresent(writer -> writer.start(failed));
     service =
         new BookieService(
             new BookieConfiguration(conf),
             new GuardedBookie(
                 conf,
                 registration,
-                new GuardedBookie.Parts(storage, disks, dirs, indexDirs, allocator),
+                new GuardedBookie.Parts(storage, disks, dirs, indexDirs, allocator, bypass),
                 info,
                 refill::isUnchecked,
                 node.writes),

@@ -8,7 +8,6 @@ import io.minikafka.bookkeeper.peer.PeerTls;
 import io.minikafka.bookkeeper.peer.PeerTlsHandlers;
 import java.net.InetAddress;
 import java.util.Optional;
-import org.apache.bookkeeper.bookie.storage.ldb.DbLedgerStorage;
 import org.apache.bookkeeper.conf.ServerConfiguration;
 
 /** The bookie's configuration, for entries of about 256 KiB and a process of 1 GiB. */
@@ -50,8 +49,8 @@ final class BookieSettings {
   private static void durability(ServerConfiguration conf) {
     conf.setJournalSyncData(true);
     conf.setJournalFlushWhenQueueEmpty(true);
-    // Only this storage can record that a refill is unfinished.
-    conf.setLedgerStorageClass(DbLedgerStorage.class.getName());
+    // Only DbLedgerStorage, which this extends, can record that a refill is unfinished.
+    conf.setLedgerStorageClass(NodeStorage.class.getName());
     conf.setDataIntegrityCheckingEnabled(true);
     conf.setDataIntegrityStampMissingCookiesEnabled(true);
     // Seconds after which the other nodes replace the copies of a missing one.
@@ -66,11 +65,15 @@ final class BookieSettings {
     conf.setProperty("dbStorage_readAheadCacheBatchSize", 0);
     // By default, an entry is read from its file 512 bytes at a time.
     conf.setReadBufferBytes(64 << 10);
+    // The kernel takes large writes at a lower cost per byte.
+    conf.setWriteBufferBytes(MIB);
     conf.setProperty("dbStorage_rocksDB_blockCacheSize", 16 * MIB);
     conf.setProperty("dbStorage_rocksDB_writeBufferSizeMB", 8);
     // Its setter writes another property.
     conf.setProperty("allocatorPoolingConcurrency", 2);
     conf.setServerNumIOThreads(2);
+    // An append only queues its entry, so another thread would cost more than the work.
+    conf.setNumAddWorkerThreads(0);
     conf.setNumReadWorkerThreads(4);
     conf.setNumHighPriorityWorkerThreads(2);
     // Without it, responses to a slow reader, such as a refilling node, pile up without a limit.

@@ -3,6 +3,8 @@ package io.minikafka.storagenode;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import java.io.IOException;
+import java.util.Optional;
+import java.util.function.IntConsumer;
 import java.util.function.LongPredicate;
 import org.apache.bookkeeper.bookie.BookieException;
 import org.apache.bookkeeper.bookie.BookieImpl;
@@ -11,12 +13,15 @@ import org.apache.bookkeeper.bookie.LedgerStorage;
 import org.apache.bookkeeper.conf.ServerConfiguration;
 import org.apache.bookkeeper.discover.BookieServiceInfo;
 import org.apache.bookkeeper.discover.RegistrationManager;
+import org.apache.bookkeeper.proto.BookieProtocol;
+import org.apache.bookkeeper.proto.BookieRequestHandler;
 import org.apache.bookkeeper.proto.BookkeeperInternalCallbacks.WriteCallback;
 import org.apache.bookkeeper.stats.NullStatsLogger;
 import org.apache.bookkeeper.util.DiskChecker;
 
 /**
- * A bookie that denies an entry only if it is sure that it never had it, and counts its writes.
+ * A bookie that denies an entry only if it is sure that it never had it. It also counts its writes,
+ * and offers them to the {@link JournalBypass}.
  *
  * <p>One "no such entry" ends the recovery of a ledger. For a ledger that {@link Refill} has yet to
  * check, the response is "unknown" instead. BookKeeper's limbo state does the same, but also
@@ -29,10 +34,12 @@ final class GuardedBookie extends BookieImpl {
       DiskChecker disks,
       LedgerDirsManager dirs,
       LedgerDirsManager indexDirs,
-      ByteBufAllocator allocator) {}
+      ByteBufAllocator allocator,
+      Optional<JournalBypass> bypass) {}
 
   private final LongPredicate unchecked;
   private final WriteStats writes;
+  private final Optional<JournalBypass> bypass;
 
   GuardedBookie(
       ServerConfiguration conf,
@@ -54,6 +61,7 @@ final class GuardedBookie extends BookieImpl {
         () -> info);
     this.unchecked = unchecked;
     this.writes = writes;
+    this.bypass = parts.bypass;
   }
 
   @Override
@@ -74,7 +82,33 @@ final class GuardedBookie extends BookieImpl {
   public void addEntry(
       ByteBuf entry, boolean ackBeforeSync, WriteCallback done, Object context, byte[] masterKey)
       throws IOException, BookieException, InterruptedException {
-    super.addEntry(entry, ackBeforeSync, counted(entry, done), context, masterKey);
+    WriteCallback counted = counted(entry, done);
+    if (bypass.isEmpty() || ackBeforeSync) {
+      super.addEntry(entry, ackBeforeSync, counted, context, masterKey);
+    } else if (!bypass.get().offer(entry, masterKey, responder(entry, counted, context))) {
+      super.addEntry(entry, false, notifying(bypass.get(), counted), context, masterKey);
+    }
+  }
+
+  /** Responds as the journal does. */
+  private static IntConsumer responder(ByteBuf entry, WriteCallback done, Object context) {
+    long ledger = EntryStore.ledgerId(entry);
+    long id = EntryStore.entryId(entry);
+    return code -> {
+      done.writeComplete(code, ledger, id, null, context);
+      // Version 2 of the protocol collects its responses.
+      if (context instanceof BookieRequestHandler connection) {
+        connection.flushPendingResponse();
+      }
+    };
+  }
+
+  /** The journal calls back only after a successful fsync. */
+  private static WriteCallback notifying(JournalBypass bypass, WriteCallback done) {
+    return (code, ledger, id, bookie, context) -> {
+      bypass.journaled(ledger);
+      done.writeComplete(code, ledger, id, bookie, context);
+    };
   }
 
   @Override
@@ -87,7 +121,9 @@ final class GuardedBookie extends BookieImpl {
     int bytes = entry.readableBytes();
     long began = System.nanoTime();
     return (code, ledger, id, bookie, context) -> {
-      writes.add(bytes, System.nanoTime() - began);
+      if (code == BookieProtocol.EOK) {
+        writes.add(bytes, System.nanoTime() - began);
+      }
       done.writeComplete(code, ledger, id, bookie, context);
     };
   }

@@ -3,14 +3,17 @@ package io.minikafka.storagenode;
 import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.WRITE;
+import static org.apache.bookkeeper.util.BookKeeperConstants.VERSION_FILENAME;
 
 import io.minikafka.bookkeeper.peer.Peer;
 import java.io.IOException;
 import java.io.Reader;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
@@ -119,14 +122,34 @@ final class NodeDirectory {
     fsync(root);
   }
 
-  /** Neither engine fsyncs the parents of the directories that it creates. */
-  void fsyncDirectories() throws IOException {
-    for (Path directory :
-        List.of(zooKeeper(), journal(), ledgers().resolve("current"), ledgers(), root)) {
-      if (Files.isDirectory(directory)) {
-        fsync(directory);
+  /**
+   * Fsyncs what the engines create at a start and cannot start without, but do not fsync:
+   * ZooKeeper's first snapshot, the bookie's cookies and the directories.
+   */
+  void fsyncStartupFiles() throws IOException {
+    List<Path> paths = new ArrayList<>(zooKeeperSnapshots());
+    for (Path parent : List.of(journal(), ledgers())) {
+      Path current = parent.resolve("current");
+      paths.addAll(List.of(current.resolve(VERSION_FILENAME), current, parent));
+    }
+    paths.addAll(List.of(zooKeeper().resolve("version-2"), zooKeeper(), root));
+    for (Path path : paths) {
+      try {
+        fsync(path);
+      } catch (NoSuchFileException _) {
+        // Only voters have a ZooKeeper directory, and old snapshots are purged at any time.
       }
     }
+  }
+
+  private List<Path> zooKeeperSnapshots() throws IOException {
+    Path data = zooKeeper().resolve("version-2");
+    return Files.isDirectory(data)
+        ? names(data).stream()
+            .filter(name -> name.startsWith("snapshot."))
+            .map(data::resolve)
+            .toList()
+        : List.of();
   }
 
   private static void fsync(Path path) throws IOException {
@@ -143,14 +166,12 @@ final class NodeDirectory {
 
   /** Whether ZooKeeper has a database, and with it a vote. */
   boolean hasZooKeeperData() throws IOException {
-    Path data = zooKeeper().resolve("version-2");
-    return Files.isDirectory(data)
-        && names(data).stream().anyMatch(name -> name.startsWith("snapshot."));
+    return !zooKeeperSnapshots().isEmpty();
   }
 
   /** Whether the bookie has stored its cookie, which it does after storing it in ZooKeeper. */
   boolean hasBookieData() {
-    return Files.exists(ledgers().resolve("current").resolve("VERSION"));
+    return Files.exists(ledgers().resolve("current").resolve(VERSION_FILENAME));
   }
 
   /** The inode change time of the identity file, in seconds. */

@@ -73,7 +73,7 @@ final class StorageNode {
         new Bookie(
             settings, new Bookie.Node(directory, counter, consent, peerWait, writes), failed);
     bookie = started;
-    directory.fsyncDirectories();
+    directory.fsyncStartupFiles();
     ready.run();
     if (tls.isEmpty() && !listen.isLoopbackAddress()) {
       LOG.log(

@@ -18,19 +18,19 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** A new 64 MiB ext4 file system on a loop device. Skips the test if it cannot be mounted. */
-final class LoopVolume implements AutoCloseable {
+/** A new ext4 file system on a loop device. Skips the test if it cannot be mounted. */
+public final class LoopVolume implements AutoCloseable {
   private static final long FS_IOC_SHUTDOWN = 0x8004587DL;
   private static final int NO_LOG_FLUSH = 2;
 
-  final Path root;
+  public final Path root;
   private final Path image;
 
-  LoopVolume(Path directory) throws IOException {
+  public LoopVolume(Path directory, long mebibytes) throws IOException {
     root = Files.createDirectory(directory.resolve("mount"));
     image = directory.resolve("ext4.img");
     try (RandomAccessFile file = new RandomAccessFile(image.toFile(), "rw")) {
-      file.setLength(64 << 20);
+      file.setLength(mebibytes << 20);
     }
     assumeTrue(
         run("mkfs.ext4", "-q", "-b", "4096", image.toString()) && mount(),
@@ -39,7 +39,7 @@ final class LoopVolume implements AutoCloseable {
 
   /** Stops all I/O and discards whatever has not reached the device. */
   @SuppressWarnings("restricted") // Java has no ioctl.
-  void cutPower(Runnable justBefore) throws Throwable {
+  public void cutPower(Runnable justBefore) throws Throwable {
     assertNotEquals(Files.getAttribute(image, "unix:dev"), Files.getAttribute(root, "unix:dev"));
     assertTrue(Files.getFileStore(root).name().startsWith("/dev/loop"), "not the test's volume");
     Linker linker = Linker.nativeLinker();
@@ -66,7 +66,7 @@ final class LoopVolume implements AutoCloseable {
     }
   }
 
-  void remount() throws IOException {
+  public void remount() throws IOException {
     assertTrue(run("umount", root.toString()) && mount(), "remount");
   }
 

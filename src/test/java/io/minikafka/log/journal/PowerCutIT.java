@@ -54,7 +54,7 @@ class PowerCutIT {
   /** Stops at the first cut that loses records. */
   private long lostRecords(Disk disk, int cuts) throws Throwable {
     Random random = new Random(1);
-    try (LoopVolume volume = new LoopVolume(directory);
+    try (LoopVolume volume = new LoopVolume(directory, 64);
         LogBench batches = new LogBench(directory.resolve("batches"))) {
       for (int cut = 0; ; cut++) {
         try (Engine engine = new Engine(disk, volume.root.resolve("data"))) {
