@@ -7,18 +7,25 @@ import io.minikafka.cluster.ledger.NoSuchLedgerException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import org.apache.bookkeeper.client.BookKeeper;
 import org.apache.bookkeeper.client.api.BKException;
 import org.apache.bookkeeper.client.api.Handle;
 import org.apache.bookkeeper.client.api.LedgerEntries;
 import org.apache.bookkeeper.client.api.LedgerMetadata;
 import org.apache.bookkeeper.client.api.ReadHandle;
+import org.jspecify.annotations.Nullable;
 
 /** Reads a ledger through a handle that follows changes of the ledger's metadata. */
 final class BookKeeperReader implements LedgerReader {
   private final ReadHandle handle;
   private final BookKeeper client;
   private final long timeoutMs;
+
+  private final AtomicReference<@Nullable Read> ahead = new AtomicReference<>();
+
+  private record Read(long first, int count, CompletableFuture<LedgerEntries> entries) {}
 
   BookKeeperReader(ReadHandle handle, BookKeeper client, long timeoutMs) {
     this.handle = handle;
@@ -47,12 +54,12 @@ final class BookKeeperReader implements LedgerReader {
     if (count == 0) {
       return read;
     }
-    // The confirmed read has its own limit, which does not rise when the ledger is closed.
-    try (LedgerEntries entries =
-        Calls.await(
-            handle.readUnconfirmedAsync(first, first + count - 1),
-            timeoutMs,
-            LedgerEntries::close)) {
+    Read started = ahead.getAndSet(null);
+    if (started == null || started.first != first || started.count != count) {
+      discard(started);
+      started = start(first, count);
+    }
+    try (LedgerEntries entries = Calls.await(started.entries, timeoutMs, LedgerEntries::close)) {
       entries.forEach(entry -> read.add(entry.getEntryBytes()));
       return read;
     } catch (IOException e) {
@@ -62,6 +69,22 @@ final class BookKeeperReader implements LedgerReader {
               && (cause.getCode() == BKException.Code.UnexpectedConditionException
                   || EntryCopy.failure(cause.getCode()) != EntryCopy.State.UNKNOWN);
       throw explained(badCopy ? new CorruptEntryException(String.valueOf(e.getMessage())) : e);
+    }
+  }
+
+  @Override
+  public void readAhead(long first, int count) {
+    discard(ahead.getAndSet(start(first, count)));
+  }
+
+  /** The confirmed read has its own limit, which does not rise when the ledger is closed. */
+  private Read start(long first, int count) {
+    return new Read(first, count, handle.readUnconfirmedAsync(first, first + count - 1));
+  }
+
+  private static void discard(@Nullable Read read) {
+    if (read != null) {
+      var _ = read.entries.thenAccept(LedgerEntries::close);
     }
   }
 
@@ -83,6 +106,7 @@ final class BookKeeperReader implements LedgerReader {
 
   @Override
   public void close() {
+    discard(ahead.getAndSet(null));
     release(handle);
   }
 

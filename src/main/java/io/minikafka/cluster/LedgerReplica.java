@@ -98,11 +98,17 @@ public final class LedgerReplica implements Replica {
   @Override
   public synchronized boolean catchUp() throws IOException {
     requireStandby();
+    boolean continues = false;
     try {
       salvage.requireLatest();
-      return follower.poll();
+      continues = !follower.poll();
+      return !continues;
     } finally {
-      replayer.closeFiles();
+      if (continues) {
+        replayer.closeDeletedFiles();
+      } else {
+        replayer.closeFiles();
+      }
       store.evict();
     }
   }
@@ -231,6 +237,7 @@ public final class LedgerReplica implements Replica {
     } finally {
       lifecycle.close();
       follower.close();
+      replayer.closeFiles();
       store.close();
     }
   }

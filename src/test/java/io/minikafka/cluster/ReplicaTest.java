@@ -337,6 +337,19 @@ class ReplicaTest {
   }
 
   @Test
+  void aStandbyKeepsFilesOpenOnlyWhileItReplaysAndCopesWithFewDescriptors() throws IOException {
+    leadWithSegments(100);
+    SimBroker standby = new SimBroker(storage);
+    int idleFiles = standby.local.openFiles();
+    assertFalse(standby.replica.catchUp());
+    assertTrue(standby.local.openFiles() > idleFiles);
+    standby.local.limitOpenFiles(standby.local.openFiles() + 5);
+    standby.catchUp();
+    assertEquals(idleFiles, standby.local.openFiles());
+    assertEquals(contents(disk, DATA), contents(standby.replica.takeOver(), DATA));
+  }
+
+  @Test
   void aSnapshotThatKeepsFailingLeavesNoCopiesBehind() throws IOException {
     leadWithSegments(1);
     leader.client.observe(

@@ -5,6 +5,7 @@ import io.minikafka.disk.DiskFile;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.nio.file.Path;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 final class CacheFile {
   private static final System.Logger LOG = System.getLogger(CacheFile.class.getName());
   private static final int MAX_NAME_CHARS = 40;
+  private static final Pattern UNSAFE = Pattern.compile("[^\\w.-]");
 
   private final Disk disk;
   private final Path directory;
@@ -91,6 +93,6 @@ final class CacheFile {
   /** Begins like the file's own name, from which the local disk derives its permissions. */
   private Path path() {
     String start = name.substring(0, Math.min(name.length(), MAX_NAME_CHARS));
-    return directory.resolve(start.replaceAll("[^\\w.-]", "_") + "." + number);
+    return directory.resolve(UNSAFE.matcher(start).replaceAll("_") + "." + number);
   }
 }

@@ -29,6 +29,12 @@ public interface LedgerReader extends AutoCloseable {
   List<byte[]> read(long first, int count) throws IOException;
 
   /**
+   * Announces the next {@link #read}, which may then start at once. Any other read discards it.
+   * Never blocks.
+   */
+  default void readAhead(long first, int count) {}
+
+  /**
    * Reads every copy of {@code count} confirmed entries. A bad copy or a node that is down is part
    * of the result. The default is for storage with a single copy.
    */

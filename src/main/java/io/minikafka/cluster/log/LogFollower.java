@@ -181,7 +181,11 @@ public final class LogFollower {
     if (lagEntries > 0) {
       long from = position;
       int count = entriesToRead(in);
-      for (byte[] entry : read(in, nextEntry, count)) {
+      List<byte[]> entries = read(in, nextEntry, count);
+      if (!entriesWereSmall && lagEntries >= count + ENTRIES_PER_READ) {
+        in.readAhead(nextEntry + count, ENTRIES_PER_READ);
+      }
+      for (byte[] entry : entries) {
         accept(LogEntry.decode(entry));
         lagEntries = end.entries() - nextEntry;
       }

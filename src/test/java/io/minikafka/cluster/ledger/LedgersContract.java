@@ -48,6 +48,25 @@ public abstract class LedgersContract {
   }
 
   @Test
+  void readingAheadChangesNoResult() throws Exception {
+    LedgerWriter writer = ledgers(cluster).create();
+    List<byte[]> entries = List.of(entry(1), entry(2), entry(3));
+    entries.stream().map(writer::append).toList().getLast().get();
+    writer.close();
+    try (LedgerReader reader = ledgers(cluster).open(writer.id())) {
+      assertEquals(3, reader.end().entries());
+      for (int first = 0; first < 2; first++) {
+        for (int count = 1; count < 3; count++) {
+          reader.readAhead(1, 2);
+          assertArrayEquals(
+              entries.subList(first, first + count).toArray(), reader.read(first, count).toArray());
+        }
+      }
+      reader.readAhead(0, 1);
+    }
+  }
+
+  @Test
   void anEmptyLedgerCanBeClosedOrFenced() throws Exception {
     Ledgers ledgers = ledgers(cluster);
     LedgerWriter closed = ledgers.create();
