@@ -22,6 +22,8 @@ import picocli.CommandLine.Command;
       ClusterCosts.class,
       CompareImport.class,
       RetainedData.class,
+      ClusterRestart.class,
+      CompareClusterIds.class,
       BucketCost.class
     })
 final class KafkaBench {
