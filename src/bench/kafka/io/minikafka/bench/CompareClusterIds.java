@@ -96,7 +96,8 @@ final class CompareClusterIds implements Callable<Integer> {
     List<Load> loads = new ArrayList<>();
     for (Leader leader : leaders) {
       var socket =
-          new KafkaSocket(leader.dataAddress(), Optional.empty(), EncodedProduce.MAX_RESPONSE_BYTES);
+          new KafkaSocket(
+              leader.dataAddress(), Optional.empty(), EncodedProduce.MAX_RESPONSE_BYTES);
       loads.add(new EncodedProduce(socket, requests, 0));
     }
     try (Crew producers = new Crew(loads)) {

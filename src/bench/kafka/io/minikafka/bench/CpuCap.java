@@ -20,7 +20,8 @@ final class CpuCap implements AutoCloseable {
     if (!Files.isWritable(parent)) {
       throw new IOException("cannot create a cgroup in %s; run as root".formatted(parent));
     }
-    directory = parent.resolve("minikafka-bench-%d-%s".formatted(ProcessHandle.current().pid(), name));
+    directory =
+        parent.resolve("minikafka-bench-%d-%s".formatted(ProcessHandle.current().pid(), name));
     Files.createDirectory(directory);
     int quotaUs = PERIOD_US / 100 * percent;
     try {

@@ -63,6 +63,7 @@ public final class LogFollower {
 
   private final ArrayDeque<Operation> unapplied = new ArrayDeque<>();
   private @Nullable LedgerReader reader;
+  private LedgerReader.@Nullable End knownEnd;
   private long nextEntry;
   private int polls;
   private boolean entriesWereSmall;
@@ -140,6 +141,7 @@ public final class LogFollower {
 
   /** Releases the open reader. A later call opens another. */
   public void close() {
+    knownEnd = null;
     if (reader != null) {
       reader.close();
       reader = null;
@@ -173,7 +175,11 @@ public final class LogFollower {
       in = ledgers.open(chain.getFirst().ledger);
       reader = in;
     }
-    LedgerReader.End end = in.end();
+    // Asking an open ledger transfers its last entry from every node, so not for each read.
+    LedgerReader.End known = knownEnd;
+    boolean farBehind = known != null && known.entries() - nextEntry > ENTRIES_PER_READ;
+    LedgerReader.End end = known != null && farBehind ? known : in.end();
+    knownEnd = end;
     if (end.closed() && end.entries() < nextEntry) {
       throw new MalformedException("the ledger was closed with fewer entries than it once had");
     }
@@ -191,7 +197,7 @@ public final class LogFollower {
       }
       entriesWereSmall = areSmall(count, position - from);
     }
-    if (nextEntry < end.entries()) {
+    if (farBehind || nextEntry < end.entries()) {
       return null;
     }
     if (chain.size() == 1) {
