@@ -138,6 +138,58 @@ class ConsoleIT {
   }
 
   @Test
+  void compactedRecordsAreNotCounted() {
+    visitor.change(
+        "/ui/topics/~create",
+        "name", "compacted",
+        "partitions", "1",
+        "settings", "cleanup.policy=compact\nsegment.bytes=1KiB\nmin.cleanable.dirty.ratio=0");
+    for (int batch = 0; batch < 4; batch++) {
+      append("compacted", 0, 10);
+    }
+
+    // Each batch fills a segment, and the active one is not compacted.
+    browser.open("/ui/topics/compacted").seesIn("#tiles", "Records 20");
+    browser.press("Delete topic").sees("This deletes 20 records");
+    String review = visitor.post("/ui/topics/compacted/delete-records", "before", "25").body();
+    assertTrue(review.contains("Delete 5 records of compacted?"), review);
+    browser.open("/ui/topics?q=compacted").sees("Offsets Size compacted online 1");
+  }
+
+  @Test
+  void markersAndAbortedRecordsAreNotCounted() {
+    create("ledger", 1);
+    writeTransactions("ledger", "one", "aborted", "two");
+
+    browser.open("/ui/topics/ledger").seesIn("tbody", "0 online 0 6 2");
+    browser.press("Delete records").fill("before", "4").press("Review");
+    browser.sees("Delete 1 record of ledger?").press("Delete records");
+    browser.sees("Deleted 1 record.").seesIn("#tiles", "Records 1");
+  }
+
+  @Test
+  void aLargePartitionGetsAnUpperBoundAndADividedBatchIsCounted() {
+    create("large", 2);
+    var settings =
+        Map.<String, Object>of(
+            "bootstrap.servers", "127.0.0.1:" + broker.port(), "linger.ms", 60_000);
+    try (var producer =
+        new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
+      for (int i = 0; i < 18; i++) {
+        var _ = producer.send(new ProducerRecord<>("large", 0, null, "x".repeat(1_000_000)));
+        var _ = producer.send(new ProducerRecord<>("large", 1, null, "in one batch"));
+      }
+    }
+
+    assertTrue(visitor.get("/ui/topics/large").body().contains("≤ 36"));
+    assertTrue(visitor.get("/ui/topics/large/delete").body().contains("deletes up to 36 records"));
+    String review =
+        visitor.post("/ui/topics/large/delete-records", "partition", "1", "before", "4").body();
+    assertTrue(review.contains("Delete 4 records"), review);
+    visitor.change("/ui/topics/large/delete");
+  }
+
+  @Test
   void aListIsFilteredSortedAndPagedInItsUrl() {
     create("wide", 120);
     append("wide", 77, 3);
@@ -167,7 +219,7 @@ class ConsoleIT {
         .fill("shift", "-4")
         .press("Preview");
     browser.sees(
-        "read 4 records again",
+        "read up to 4 records again",
         "orders 1 6 2 4 0",
         "minikafka group reset '../<img src=x> \"a\" '\\''b'\\'' &amp; {c} 50%+?#' --shift-by=-4 --topic orders:1");
     assertEquals(List.of(6L, 6L), committed(HOSTILE));
@@ -331,7 +383,7 @@ class ConsoleIT {
         .pressIn("rotten", "Repair")
         .press("Review")
         .sees("minikafka log repair --skip 5 rotten 0");
-    browser.press("Repair").sees("Repaired. Removed 5 records (offsets 5 to 9).");
+    browser.press("Repair").sees("Repaired. Removed up to 5 records (offsets 5 to 9).");
     browser.press("Close").sees("No known corruption");
   }
 
@@ -366,7 +418,7 @@ class ConsoleIT {
     browser.seesIn("#lagging-groups-table", "slow 7");
     assertEquals(3, browser.count("canvas"));
 
-    browser.open(Url.of("groups/lag").with("group", "slow")).sees("Lag in records", "Lag 7");
+    browser.open(Url.of("groups/lag").with("group", "slow")).sees("Lag in offsets", "Lag 7");
     assertTrue(
         browser.text("#tiles").matches(".*Unread deleted in \\d+d.*"), browser.text("#tiles"));
   }
@@ -384,7 +436,7 @@ class ConsoleIT {
     var request = LogServiceAppendRequest.newBuilder().setTopic(topic).setPartition(partition);
     for (int i = 0; i < count; i++) {
       request.addRecords(
-          AppendRecord.newBuilder().setValue(ByteString.copyFromUtf8("x".repeat(200))));
+          AppendRecord.newBuilder().setKey(ByteString.copyFromUtf8("key" + i)).setValue(ByteString.copyFromUtf8("x".repeat(200))));
     }
     var _ = LogServiceGrpc.newBlockingStub(admin).append(request.build());
   }

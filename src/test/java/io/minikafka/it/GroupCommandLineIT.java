@@ -97,7 +97,7 @@ class GroupCommandLineIT {
     assertEquals(lines(7, 20), rig.ok("consume", "t", "--group", "g", "--max", "13"));
 
     assertEquals(
-        "PARTITION  START  HIGH-WATERMARK  RECORDS  COMMITTED  LAG  DELETED\n"
+        "PARTITION  START  HIGH-WATERMARK  OFFSETS  COMMITTED  LAG  DELETED\n"
             + "        0      0             100      100         20   80        0\n",
         rig.ok("offsets", "t", "--group", "g"));
     assertEquals(

@@ -129,7 +129,7 @@ class LagCommandLineIT {
     rig.ok("topic", "delete-records", "t", "0", "--before", "95");
 
     assertEquals(
-        "PARTITION  START  HIGH-WATERMARK  RECORDS  COMMITTED  LAG  DELETED\n"
+        "PARTITION  START  HIGH-WATERMARK  OFFSETS  COMMITTED  LAG  DELETED\n"
             + "        0     95             100        5          5    5       90\n",
         rig.ok("offsets", "t", "--group", "g"));
     JsonObject offsets = object(rig.ok("offsets", "t", "--group", "g", "--output", "json"));
@@ -187,7 +187,7 @@ class LagCommandLineIT {
     assertEquals(2, table.lines().count(), table);
     assertTrue(table.lines().toList().getLast().startsWith("b "), table);
     String all = rig.ok("lag");
-    assertTrue(all.matches("(?s).*\ntotal: 3 partitions, lag 90 records, \\d+\\.\\d{3} s\n"), all);
+    assertTrue(all.matches("(?s).*\ntotal: 3 partitions, lag 90 offsets, \\d+\\.\\d{3} s\n"), all);
   }
 
   @Test

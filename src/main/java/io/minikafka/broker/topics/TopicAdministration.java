@@ -1,5 +1,6 @@
 package io.minikafka.broker.topics;
 
+import java.util.OptionalLong;
 import io.minikafka.Caller;
 import io.minikafka.Counted;
 import io.minikafka.broker.api.Paging;
@@ -101,6 +102,18 @@ public final class TopicAdministration {
 
   public Result<TopicDescription> describe(String name) {
     return new Locator(topics).topic(name).map(this::describe);
+  }
+
+  /**
+   * Counts the committed records below an offset, where that is cheap. Blocks.
+   *
+   * @return one count per partition; none if the topic has been deleted
+   */
+  public List<OptionalLong> countRecords(UUID id, long before) {
+    var counter = new RecordCounter();
+    return topics.topic(id).map(Topic::partitions).orElse(List.of()).stream()
+        .map(partition -> counter.count(partition, before))
+        .toList();
   }
 
   /**

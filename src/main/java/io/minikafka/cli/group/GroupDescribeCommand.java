@@ -27,8 +27,8 @@ import picocli.CommandLine.Mixin;
     description = "Show the members, offsets, lag and recent rebalances of groups.",
     footer = {
       "",
-      "LAG counts unread records and LAG-SECONDS is the age of the oldest one. DELETED"
-          + " counts records deleted before they were read. DELETES-IN is the time, or the"
+      "LAG counts unread offsets and LAG-SECONDS is the age of the oldest record. DELETED"
+          + " counts offsets deleted before they were read. DELETES-IN is the time, or the"
           + " appended bytes, until retention may delete the oldest unread record. A dash"
           + " means unknown.",
       "",

@@ -28,8 +28,8 @@ import picocli.CommandLine.Option;
     description = "Show or watch consumer group lag.",
     footer = {
       "",
-      "LAG counts unread records and LAG-SECONDS is the age of the oldest one. DELETED"
-          + " counts records deleted before they were read. A dash means no committed offset"
+      "LAG counts unread offsets and LAG-SECONDS is the age of the oldest record. DELETED"
+          + " counts offsets deleted before they were read. A dash means no committed offset"
           + " or an offline partition. Without GROUP, all groups are shown.",
       "",
       "Examples:",

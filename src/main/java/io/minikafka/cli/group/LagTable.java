@@ -72,7 +72,7 @@ final class LagTable {
           "total: %s, lag %s, %s s%s"
               .formatted(
                   Counted.of(partitions, "partition"),
-                  Counted.grouped(records, "record"),
+                  Counted.grouped(records, "offset"),
                   seconds,
                   unknown == 0 ? "" : "; unknown for " + Counted.of(unknown, "partition")));
     }

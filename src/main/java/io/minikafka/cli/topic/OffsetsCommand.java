@@ -31,9 +31,10 @@ import picocli.CommandLine.Parameters;
     footer = {
       "",
       "START is the first readable offset and HIGH-WATERMARK follows the last."
-          + " COMMITTED is the next offset the group reads, or a dash if it has none. LAG"
-          + " counts the records left to read. DELETED counts records deleted before they were"
-          + " read.",
+          + " OFFSETS is their difference. COMMITTED is the next offset the group reads, or a dash"
+          + " if it has none. LAG counts the offsets left to read, and DELETED those deleted unread."
+          + " With compaction or transactions there are fewer records than offsets; 'topic"
+          + " describe' counts them.",
       "",
       "Examples:",
       "  minikafka offsets access",
@@ -72,7 +73,7 @@ public final class OffsetsCommand extends BaseCommand {
   private record Row(
       int partition, long start, long highWatermark, OptionalLong atTime, OptionalLong committed) {
 
-    long records() {
+    long offsets() {
       return highWatermark - start;
     }
 
@@ -152,7 +153,7 @@ public final class OffsetsCommand extends BaseCommand {
 
   private void print(List<Row> rows) {
     List<String> headings =
-        new ArrayList<>(List.of("PARTITION", "START", "HIGH-WATERMARK", "RECORDS"));
+        new ArrayList<>(List.of("PARTITION", "START", "HIGH-WATERMARK", "OFFSETS"));
     if (time != null) {
       headings.add("AT-TIME");
     }
@@ -162,7 +163,7 @@ public final class OffsetsCommand extends BaseCommand {
     Table table = new Table(headings.toArray(String[]::new));
     for (Row row : rows) {
       List<Object> cells =
-          new ArrayList<>(List.of(row.partition, row.start, row.highWatermark, row.records()));
+          new ArrayList<>(List.of(row.partition, row.start, row.highWatermark, row.offsets()));
       if (time != null) {
         cells.add(text(row.atTime));
       }
@@ -185,7 +186,7 @@ public final class OffsetsCommand extends BaseCommand {
         JsonObject.of(topic, row.partition)
             .put("logStartOffset", row.start)
             .put("highWatermark", row.highWatermark)
-            .put("recordCount", row.records());
+            .put("recordCount", row.offsets());
     row.atTime.ifPresent(offset -> json.put("offsetAtTime", offset));
     row.committed.ifPresent(offset -> json.put("committedOffset", offset));
     row.lag().ifPresent(lag -> json.put("lagRecords", lag));

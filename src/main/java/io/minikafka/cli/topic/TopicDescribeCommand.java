@@ -1,5 +1,6 @@
 package io.minikafka.cli.topic;
 
+import io.minikafka.admin.v1.TopicServiceDescribeRequest;
 import io.minikafka.admin.v1.Partition;
 import io.minikafka.admin.v1.Setting;
 import io.minikafka.admin.v1.TopicServiceDescribeResponse;
@@ -14,14 +15,15 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "describe",
     description = "Show a topic's configs and partition offsets.",
-    footer = {"", "Examples:", "  minikafka topic describe access"})
+    footer = {"", "RECORDS counts the committed records. It is a dash beyond the first 16 MiB of a topic, and for a partition that is partly in the bucket.", "", "Examples:", "  minikafka topic describe access"})
 final class TopicDescribeCommand extends AdminCommand {
   @Parameters(paramLabel = "TOPIC", description = "Topic name.")
   String topic = "";
 
   @Override
   public Integer call() throws IOException {
-    TopicServiceDescribeResponse answer = admin.describeTopic(topic);
+    var request = TopicServiceDescribeRequest.newBuilder().setName(topic).setCountRecords(true).build();
+    TopicServiceDescribeResponse answer = admin.call(stub -> stub.describe(request));
     if (output.isJson()) {
       TopicJson.topic(answer.getTopic())
           .put("settings", TopicJson.settings(answer.getSettingsList()))
@@ -54,11 +56,11 @@ final class TopicDescribeCommand extends AdminCommand {
     out.println();
     Table partitions =
         new Table(
-            "PARTITION", "START", "DURABLE", "HIGH-WATERMARK", "END", "SIZE", "SEGMENTS", "EPOCH");
+            "PARTITION", "START", "DURABLE", "HIGH-WATERMARK", "END", "SIZE", "SEGMENTS", "EPOCH", "RECORDS");
     for (Partition partition : answer.getPartitionsList()) {
       if (!partition.getOfflineReason().isEmpty() && !partition.hasSizeBytes()) {
         // The log is unreadable, so its offsets are unknown.
-        partitions.row(partition.getPartition(), "-", "-", "-", "-", "-", "-", "-");
+        partitions.row(partition.getPartition(), "-", "-", "-", "-", "-", "-", "-", "-");
         continue;
       }
       partitions.row(
@@ -69,7 +71,8 @@ final class TopicDescribeCommand extends AdminCommand {
           partition.getLogEndOffset(),
           partition.hasSizeBytes() ? Formats.size(partition.getSizeBytes()) : "-",
           partition.hasSegmentCount() ? partition.getSegmentCount() : "-",
-          partition.getEpoch());
+          partition.getEpoch(),
+ Formats.orDash(partition.hasExactRecordCount(), partition.getExactRecordCount()));
     }
     partitions.print(out);
     for (Partition partition : answer.getPartitionsList()) {

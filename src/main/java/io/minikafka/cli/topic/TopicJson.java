@@ -48,6 +48,7 @@ final class TopicJson {
         .put("logEndOffset", partition.getLogEndOffset())
         .putIf(partition.hasSizeBytes(), "sizeBytes", partition.getSizeBytes())
         .putIf(partition.hasSegmentCount(), "segmentCount", partition.getSegmentCount())
+        .putIf(partition.hasExactRecordCount(), "exactRecordCount", partition.getExactRecordCount())
         .putNonEmpty("offlineReason", partition.getOfflineReason())
         .putIf(
             partition.getDamagedRangeCount() > 0,

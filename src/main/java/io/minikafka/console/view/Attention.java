@@ -127,7 +127,7 @@ final class Attention {
                 Tone.WARNING,
                 lag.deletedUnread() > 0
                     ? "Group %s missed %s, deleted before it read them."
-                        .formatted(lag.name(), Counted.grouped(lag.deletedUnread(), "record"))
+                        .formatted(lag.name(), RecordCount.upTo(lag.deletedUnread()))
                     : "Group %s has unread records that retention may delete in %s."
                         .formatted(lag.name(), lag.untilDeletion().label()),
                 Link.to("Lag", Urls.group(lag.name(), "lag"))));

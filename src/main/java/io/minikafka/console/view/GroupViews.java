@@ -140,7 +140,7 @@ public final class GroupViews {
     return page(request, described)
         .add(
             Facts.tiles()
-                .add("Lag", total.records(), "unread records")
+                .add("Lag", total.records(), "unread offsets")
                 .add("Behind", total.time(), "age of the oldest unread record")
                 .add(
                     "Unread deleted in",
@@ -164,7 +164,7 @@ public final class GroupViews {
           new Alert(
               Tone.WARNING,
               "This group missed %s, deleted before it read them. Reset it to the earliest offset to read the rest."
-                  .formatted(Counted.grouped(total.deletedUnread(), "record"))));
+                  .formatted(RecordCount.upTo(total.deletedUnread()))));
     }
     long now = System.currentTimeMillis() / 1000;
     partitions.stream()
@@ -231,7 +231,7 @@ public final class GroupViews {
   private static Block charts(List<LagSample> history) {
     return Region.row(
         "charts",
-        Chart.of("Lag in records", "count", history, LagSample::getAt)
+        Chart.of("Lag in offsets", "count", history, LagSample::getAt)
             .line("Unread", LagSample::getLagRecords),
         Chart.of("Lag in time", "seconds", history, LagSample::getAt)
             .line("Behind", sample -> sample.getLagTime().getSeconds()));

@@ -151,7 +151,7 @@ public final class OverviewView {
     return new Table<>("topics", largest)
         .title("Largest topics")
         .text("Topic", topic -> Urls.topicLink(topic.getName()))
-        .number("Records", topic -> Cell.count(topic.getUsage().getRecordCount()))
+        .number("Offsets", topic -> Cell.count(topic.getUsage().getRecordCount()))
         .number("Size", topic -> Cell.bytes(topic.getUsage().getSizeBytes()))
         .ifEmpty("Create one on the Topics page, or produce to one with a Kafka client.")
         .first(ROWS);

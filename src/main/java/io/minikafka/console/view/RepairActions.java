@@ -87,7 +87,7 @@ public final class RepairActions {
   private static String lost(LogServiceRepairPartitionResponse effect) {
     OffsetRange lost = effect.getLost();
     long count = lost.getToOffset() - lost.getFromOffset();
-    return Counted.grouped(count, "record")
+    return RecordCount.upTo(count)
         + (count == 0
             ? ""
             : " (offsets %d to %d)".formatted(lost.getFromOffset(), lost.getToOffset() - 1));

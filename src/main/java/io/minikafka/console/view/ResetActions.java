@@ -180,10 +180,8 @@ public final class ResetActions {
     return "In %s, the group will read %s again and skip %s."
         .formatted(
             Counted.grouped(partitions.size(), "partition"),
-            Counted.grouped(
-                partitions.stream().mapToLong(PartitionReset::getReplayedRecords).sum(), "record"),
-            Cell.count(partitions.stream().mapToLong(PartitionReset::getSkippedRecords).sum())
-                .label());
+            RecordCount.upTo(partitions.stream().mapToLong(PartitionReset::getReplayedRecords).sum()),
+            RecordCount.upTo(partitions.stream().mapToLong(PartitionReset::getSkippedRecords).sum()));
   }
 
   private static Block table(List<PartitionReset> partitions) {
@@ -193,9 +191,9 @@ public final class ResetActions {
             .number("Partition", one -> Cell.id(one.getPartition()))
             .number("Old offset", one -> Cell.id(one.getOldOffset()).when(one.hasOldOffset()))
             .number("New offset", one -> Cell.id(one.getNewOffset()).when(one.hasNewOffset()))
-            .number("Replayed", one -> Cell.count(one.getReplayedRecords()))
+            .number("Offsets replayed", one -> Cell.count(one.getReplayedRecords()))
             .minor()
-            .number("Skipped", one -> Cell.count(one.getSkippedRecords()))
+            .number("Offsets skipped", one -> Cell.count(one.getSkippedRecords()))
             .minor();
     if (partitions.stream().anyMatch(ResetActions::isClamped)) {
       table.text(

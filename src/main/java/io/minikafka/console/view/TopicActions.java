@@ -169,8 +169,9 @@ public final class TopicActions {
         request.field("before").isBlank()
             ? -1
             : Request.number("The offset", request.field("before"));
-    List<Partition> partitions =
-        chosen(request, TopicViews.describe(request, name).getPartitionsList());
+    long end = before < 0 ? Long.MAX_VALUE : before;
+    List<Partition> all = TopicViews.count(request, end).getPartitionsList();
+    List<Partition> partitions = chosen(request, all);
     var delete =
         TopicServiceDeleteRecordsRequest.newBuilder()
             .setName(name)
@@ -178,11 +179,10 @@ public final class TopicActions {
     partitions.forEach(
         one -> delete.addTargetsBuilder().setPartition(one.getPartition()).setBeforeOffset(before));
     var results = topics(request).deleteRecords(delete.build()).getResultsList();
-    long count = 0;
-    for (int i = 0; i < results.size(); i++) {
-      count += results.get(i).getLogStartOffset() - partitions.get(i).getLogStartOffset();
+    if (results.stream().allMatch(one -> one.getLogStartOffset() == all.get(one.getPartition()).getLogStartOffset())) {
+      throw Request.invalid("There are no records to delete%s.".formatted(before < 0 ? "" : " before offset " + before));
     }
-    String records = Counted.grouped(count, "record");
+    RecordCount records = RecordCount.before(end, partitions);
     if (request.isConfirmed()) {
       return new Response.Redirect(Urls.topic(name, ""), "Deleted " + records + ".");
     }
@@ -216,12 +216,12 @@ public final class TopicActions {
   public static Dialog askDelete(Request request) {
     String name = request.name();
     delete(request, true);
-    List<Partition> partitions = TopicViews.describe(request, name).getPartitionsList();
+    List<Partition> partitions = TopicViews.count(request, Long.MAX_VALUE).getPartitionsList();
     return new Dialog("Delete topic " + name + "?", Urls.topic(name, ""))
         .text(
             "This deletes %s (%s) and the offsets that groups have committed for it. It cannot be undone."
                 .formatted(
-                    Counted.grouped(TopicViews.records(partitions), "record"),
+                    RecordCount.of(partitions),
                     Cell.bytes(TopicViews.bytes(partitions)).label()))
         .command(new ShellCommand("topic delete", name))
         .destroy("Delete topic");

@@ -65,6 +65,13 @@ public final class TopicViews {
         .describe(TopicServiceDescribeRequest.newBuilder().setName(name).build());
   }
 
+  /** Describes the topic of the request, and counts its records below an offset if that is cheap. */
+  static TopicServiceDescribeResponse count(Request request, long before) {
+    var describe = TopicServiceDescribeRequest.newBuilder().setName(request.name());
+    return TopicServiceGrpc.newBlockingStub(request.admin())
+        .describe(describe.setCountRecords(true).setCountBeforeOffset(before).build());
+  }
+
   public static Page list(Request request) {
     var page = new Page("Topics");
     if (request.access().allowsCluster(CREATE) || request.access().allowsAny(CREATE, TOPIC)) {
@@ -79,7 +86,7 @@ public final class TopicViews {
                 .number("Partitions", topic -> Cell.count(topic.getPartitionCount()))
                 .number("Segments", topic -> Cell.count(topic.getUsage().getSegmentCount()))
                 .minor()
-                .number("Records", topic -> Cell.count(topic.getUsage().getRecordCount()))
+                .number("Offsets", topic -> Cell.count(topic.getUsage().getRecordCount()))
                 .minor()
                 .number("Size", topic -> Cell.bytes(topic.getUsage().getSizeBytes()))
                 .ifEmpty("Create one, or produce to one with a Kafka client.")
@@ -136,15 +143,16 @@ public final class TopicViews {
 
   public static Page partitions(Request request) {
     String name = request.name();
-    TopicServiceDescribeResponse topic = describe(request, name);
+    TopicServiceDescribeResponse topic = count(request, Long.MAX_VALUE);
     List<Partition> partitions = topic.getPartitionsList();
+    RecordCount records = RecordCount.of(partitions);
     Url segments = Urls.topic(name, "/segments");
     return page(request)
         .refreshing()
         .add(
             Facts.tiles()
                 .add("Partitions", Cell.count(partitions.size()))
-                .add("Records", Cell.count(records(partitions)))
+                .add("Records", records.cell(), records.exact() ? "" : "estimated from offsets")
                 .add("Size", Cell.bytes(bytes(partitions)))
                 .add("Retention", setting(topic, "retention.ms"))
                 .add("Cleanup", setting(topic, "cleanup.policy")))
@@ -163,7 +171,7 @@ public final class TopicViews {
                 .minor()
                 .number("High watermark", one -> Cell.id(one.getHighWatermark()))
                 .minor()
-                .number("Records", one -> Cell.count(records(List.of(one))))
+                .number("Records", one -> RecordCount.of(List.of(one)).cell())
                 .number(
                     "Segments",
                     one ->
@@ -189,12 +197,6 @@ public final class TopicViews {
                                 : "is offline: " + one.getOfflineReason()),
                     mayRepair ? Link.to("Verify and repair", Url.of("verify")) : null))
         .toList();
-  }
-
-  static long records(List<Partition> partitions) {
-    return partitions.stream()
-        .mapToLong(one -> one.getHighWatermark() - one.getLogStartOffset())
-        .sum();
   }
 
   static long bytes(List<Partition> partitions) {

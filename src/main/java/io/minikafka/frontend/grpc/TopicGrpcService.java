@@ -1,5 +1,6 @@
 package io.minikafka.frontend.grpc;
 
+import java.util.OptionalLong;
 import static io.minikafka.security.Operation.DESCRIBE_CONFIGS;
 import static io.minikafka.security.ResourceType.TOPIC;
 
@@ -121,14 +122,34 @@ public class TopicGrpcService implements TopicService {
   private Uni<TopicServiceDescribeResponse> describe(
       TopicServiceDescribeRequest request, Access access) {
     return ask(
-        (topics, caller) -> CompletableFuture.completedFuture(topics.describe(request.getName())),
+        (topics, caller) ->
+            CompletableFuture.completedFuture(
+                topics
+                    .describe(request.getName())
+                    .map(topic -> described(topic, counts(request, topics, topic), access))),
         field -> field,
-        topic ->
-            TopicServiceDescribeResponse.newBuilder()
-                .setTopic(TopicMessages.topic(topic.entry()))
-                .addAllSettings(visibleSettings(topic, access))
-                .addAllPartitions(TopicMessages.partitions(topic))
-                .build());
+        TopicServiceDescribeResponse.Builder::build);
+  }
+
+  private static List<OptionalLong> counts(
+      TopicServiceDescribeRequest request, TopicAdministration topics, TopicDescription topic) {
+    long before = request.hasCountBeforeOffset() ? request.getCountBeforeOffset() : Long.MAX_VALUE;
+    return request.getCountRecords() ? topics.countRecords(topic.entry().id(), before) : List.of();
+  }
+
+  private static TopicServiceDescribeResponse.Builder described(
+      TopicDescription topic, List<OptionalLong> counts, Access access) {
+    var response =
+        TopicServiceDescribeResponse.newBuilder()
+            .setTopic(TopicMessages.topic(topic.entry()))
+            .addAllSettings(visibleSettings(topic, access))
+            .addAllPartitions(TopicMessages.partitions(topic));
+    for (int i = 0; i < Math.min(counts.size(), response.getPartitionsCount()); i++) {
+      if (counts.get(i).isPresent()) {
+        response.getPartitionsBuilder(i).setExactRecordCount(counts.get(i).getAsLong());
+      }
+    }
+    return response;
   }
 
   @Override

@@ -33,7 +33,7 @@ class LagTableTest {
     row(0, 0);
     assertEquals(
         "TOPIC   LAG\nt      1200\nt         3\nt         0\n"
-            + "total: 3 partitions, lag 1,203 records, 0.900 s\n",
+            + "total: 3 partitions, lag 1,203 offsets, 0.900 s\n",
         printed());
   }
 
@@ -42,7 +42,7 @@ class LagTableTest {
     row(5, 10);
     table.row(PartitionLag.getDefaultInstance(), "u", "-");
     assertEquals(
-        "total: 2 partitions, lag 5 records, 0.010 s; unknown for 1 partition",
+        "total: 2 partitions, lag 5 offsets, 0.010 s; unknown for 1 partition",
         printed().lines().toList().getLast());
   }
 
@@ -51,7 +51,7 @@ class LagTableTest {
     row(0, 0);
     row(0, 0);
     assertEquals(
-        "total: 2 partitions, lag 0 records, 0.000 s", printed().lines().toList().getLast());
+        "total: 2 partitions, lag 0 offsets, 0.000 s", printed().lines().toList().getLast());
   }
 
   @Test
