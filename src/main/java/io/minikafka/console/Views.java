@@ -2,7 +2,10 @@ package io.minikafka.console;
 
 import io.minikafka.console.http.Routes;
 import io.minikafka.console.records.RecordRoutes;
-import io.minikafka.console.view.AclViews;
+import io.minikafka.console.security.AclForms;
+import io.minikafka.console.security.AclViews;
+import io.minikafka.console.security.QuotaViews;
+import io.minikafka.console.security.UserViews;
 import io.minikafka.console.view.BackupViews;
 import io.minikafka.console.view.BrokerView;
 import io.minikafka.console.view.BucketView;
@@ -10,14 +13,12 @@ import io.minikafka.console.view.ConnectionViews;
 import io.minikafka.console.view.GroupConfigViews;
 import io.minikafka.console.view.GroupViews;
 import io.minikafka.console.view.OverviewView;
-import io.minikafka.console.view.QuotaViews;
 import io.minikafka.console.view.RepairActions;
 import io.minikafka.console.view.ResetActions;
 import io.minikafka.console.view.SkipActions;
 import io.minikafka.console.view.TopicActions;
 import io.minikafka.console.view.TopicViews;
 import io.minikafka.console.view.TransactionViews;
-import io.minikafka.console.view.UserViews;
 import io.minikafka.console.view.VerifyViews;
 
 /** The addresses of the console, by their first segment. */
@@ -49,7 +50,8 @@ final class Views {
       case "acls" ->
           routes
               .get("acls", AclViews::list)
-              .action("acls/create", AclViews::askCreate, AclViews::create)
+              .action("acls/create", AclForms::askCreate, AclForms::create)
+              .action("acls/allow", AclForms::askAllow, AclForms::allow)
               .action("acls/delete", AclViews::askDelete, AclViews::delete);
       case "quotas" ->
           routes

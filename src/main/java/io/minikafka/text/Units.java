@@ -20,7 +20,26 @@ public final class Units {
   private static final long[] UNIT_MS = {86_400_000, 3_600_000, 60_000, 1_000, 1};
   private static final Pattern SIZE = Pattern.compile(NUMBER + "(?:b|([kmgtpe])(b|ib?))");
 
+  private static final Pattern GROUPED = Pattern.compile("[-+]?[1-9]\\d{0,2}(?:,\\d{3}){1,6}");
+
   private Units() {}
+
+  /**
+   * Turns {@code 5,011} into {@code 5011}, and leaves any other text unchanged. A number with a
+   * unit may not be grouped, because {@code 1,500 GiB} could mean one and a half.
+   */
+  public static String ungroup(String text) {
+    return GROUPED.matcher(text).matches() ? text.replace(",", "") : text;
+  }
+
+  /**
+   * Parses a positive number of bytes per second: {@code 1,000}, {@code 10MiB}, {@code 1.5 MiB/s}.
+   */
+  public static OptionalLong rate(String text) {
+    String size = ungroup(text.strip().replaceFirst("/s$", ""));
+    long rate = size.matches("\\d{1,18}") ? Long.parseLong(size) : bytes(size).orElse(0);
+    return rate > 0 ? OptionalLong.of(rate) : OptionalLong.empty();
+  }
 
   /**
    * Parses {@code 90s}, {@code 1h30m}, {@code 7 days} or {@code PT1H}, rounded down to

@@ -28,12 +28,16 @@ public record SettingChange(String key, Optional<String> value, Operation operat
   public SettingChange {
     String name = key.strip().toLowerCase(Locale.ROOT);
     key = name;
-    value =
-        value.map(
-            text ->
-                name.endsWith(".policy")
-                    ? text.strip().toLowerCase(Locale.ROOT)
-                    : Units.normalize(name, text));
+    value = value.map(text -> normalize(name, text.strip()));
+  }
+
+  private static String normalize(String name, String text) {
+    if (name.endsWith(".policy")) {
+      return text.toLowerCase(Locale.ROOT);
+    }
+    return text.equalsIgnoreCase("unlimited")
+        ? SettingKey.of(name).flatMap(SettingKey::unlimited).orElse(text)
+        : Units.ungroup(Units.normalize(name, text));
   }
 
   public static SettingChange set(String key, String value) {

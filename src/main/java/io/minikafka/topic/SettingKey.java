@@ -441,6 +441,13 @@ public enum SettingKey {
         : OptionalLong.empty();
   }
 
+  /** The value that sets no limit, if there is one. */
+  Optional<String> unlimited() {
+    return max == Long.MAX_VALUE
+        ? Optional.of(String.valueOf(isInRange(-1) ? -1 : max))
+        : Optional.empty();
+  }
+
   /** What it does, in sentences. */
   public String doc() {
     return doc;

@@ -46,6 +46,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.openqa.selenium.Keys;
 
 /** The views of a broker without security, in a browser. */
@@ -141,9 +143,12 @@ class ConsoleIT {
   void compactedRecordsAreNotCounted() {
     visitor.change(
         "/ui/topics/~create",
-        "name", "compacted",
-        "partitions", "1",
-        "settings", "cleanup.policy=compact\nsegment.bytes=1KiB\nmin.cleanable.dirty.ratio=0");
+        "name",
+        "compacted",
+        "partitions",
+        "1",
+        "settings",
+        "cleanup.policy=compact\nsegment.bytes=1KiB\nmin.cleanable.dirty.ratio=0");
     for (int batch = 0; batch < 4; batch++) {
       append("compacted", 0, 10);
     }
@@ -187,6 +192,52 @@ class ConsoleIT {
         visitor.post("/ui/topics/large/delete-records", "partition", "1", "before", "4").body();
     assertTrue(review.contains("Delete 4 records"), review);
     visitor.change("/ui/topics/large/delete");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "retention.ms | unlimited | unlimited",
+        "max.compaction.lag.ms | unlimited | unlimited",
+        "local.retention.bytes | unlimited | unlimited",
+        "retention.bytes | 1.5 GiB | 1.5 GiB",
+        "retention.ms | 7 d | 7d",
+        "segment.ms | 1d 12h | 1d 12h",
+        "flush.messages | 5,011 | 5011"
+      })
+  void aSettingIsAcceptedAsPagesPrintIt(String key, String typed, String shown) {
+    visitor.post(
+        "/ui/topics/~create",
+        "name",
+        "printed",
+        "partitions",
+        "1",
+        "settings",
+        "local.retention.bytes=1\nflush.messages=1");
+    String review = visitor.post("/ui/topics/printed/configure?key=" + key, "value", typed).body();
+    assertTrue(review.matches("(?s).*Afterwards</dt><dd><[^>]*>" + shown + "<.*"), review);
+  }
+
+  @Test
+  void aCountIsAcceptedAsPagesPrintItAndAChangeWithoutEffectIsRefused() {
+    create("counted", 2);
+    for (int batch = 0; batch < 11; batch++) {
+      append("counted", 0, 100);
+    }
+    commit("counter", "counted", 0);
+
+    String reset = "/ui/groups/reset?group=counter";
+    String plan =
+        visitor
+            .post(reset, "to", "shift", "shift", "1,011", "topic", "counted", "partitions", "0-1")
+            .body();
+    assertTrue(plan.contains("skip up to 1,011 records"), plan);
+    String grow = visitor.post("/ui/topics/counted/add-partitions", "partitions", "2").body();
+    assertTrue(grow.contains("already has 2 partitions"), grow);
+    String delete = visitor.post("/ui/topics/counted/delete-records", "before", "0").body();
+    assertTrue(delete.contains("no records to delete before offset 0"), delete);
+    visitor.change("/ui/topics/counted/delete");
   }
 
   @Test
@@ -436,7 +487,9 @@ class ConsoleIT {
     var request = LogServiceAppendRequest.newBuilder().setTopic(topic).setPartition(partition);
     for (int i = 0; i < count; i++) {
       request.addRecords(
-          AppendRecord.newBuilder().setKey(ByteString.copyFromUtf8("key" + i)).setValue(ByteString.copyFromUtf8("x".repeat(200))));
+          AppendRecord.newBuilder()
+              .setKey(ByteString.copyFromUtf8("key" + i))
+              .setValue(ByteString.copyFromUtf8("x".repeat(200))));
     }
     var _ = LogServiceGrpc.newBlockingStub(admin).append(request.build());
   }

@@ -13,11 +13,23 @@ import java.net.http.HttpClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.acl.AccessControlEntry;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.quota.ClientQuotaAlteration;
+import org.apache.kafka.common.quota.ClientQuotaEntity;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.resource.ResourceType;
+import org.apache.kafka.common.security.plain.PlainLoginModule;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -27,6 +39,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Logins, denials and the security views, in a browser. */
 @Timeout(180)
@@ -225,6 +239,145 @@ class ConsoleLoginIT {
             String.join(", ", Sets.difference(after, before)),
             step);
         before = after;
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "fay | 'fay ' | a1",
+        "gus | user:gus | a2",
+        "hal | hal | 'a3\u00a0'",
+        "ivy | ' User:ivy' | a5, a4"
+      })
+  void aDenyAppliesAsItWasMeant(String user, String typedUser, String typedTopics) {
+    String topic = typedTopics.replaceAll(".*(a\\d).*", "$1");
+    createUser(user);
+    allow(user, "DESCRIBE TOPIC " + topic);
+    admin.change("/ui/topics/~create", "name", topic, "partitions", "1");
+    try (Visitor visitor = visitor(user)) {
+      assertEquals(200, visitor.get("/ui/topics/" + topic).statusCode());
+      assertEquals("", deny(typedUser, "ALL", "TOPIC", typedTopics, "*"));
+      assertEquals(403, visitor.get("/ui/topics/" + topic).statusCode());
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "jo, READ, TOPIC, two words, *, no topic can match",
+    "jo, READ, TOPIC, orders, gateway, must be an IP address",
+    "jo, READ, TOPIC, orders, 0.0.0.0, no client has the address",
+    "jo, WRITE, GROUP, billing, *, no request needs WRITE on a group",
+    "admin, READ, TOPIC, orders, *, is a superuser",
+    "jo, READ, GROUP, app-*, *, Create anyway"
+  })
+  void aDenyThatWouldNotMatchIsNotCreated(
+      String user, String operation, String type, String name, String host, String message) {
+    String dialog = deny(user, operation, type, name, host);
+    assertTrue(dialog.contains(message), dialog);
+    assertFalse(admin.get("/ui/acls").body().contains("User:" + user));
+  }
+
+  /** Returns the dialog that appears instead; empty on success. */
+  private static String deny(String user, String operation, String type, String name, String host) {
+    return admin
+        .post(
+            "/ui/acls/create",
+            "permission",
+            "deny",
+            "principal",
+            user,
+            "operation",
+            operation,
+            "type",
+            type,
+            "name",
+            name,
+            "host",
+            host)
+        .body();
+  }
+
+  @Test
+  void whatKafkasApiStoredIsMarkedAndDeleted() throws Exception {
+    var settings =
+        Map.<String, Object>of(
+            "bootstrap.servers",
+            "127.0.0.1:" + broker.port(),
+            "security.protocol",
+            "SASL_PLAINTEXT",
+            "sasl.mechanism",
+            "PLAIN",
+            "sasl.jaas.config",
+            "%s required username=admin password=\"%s\";"
+                .formatted(PlainLoginModule.class.getName(), PASSWORD));
+    try (Admin kafka = Admin.create(settings)) {
+      var topic = new ResourcePattern(ResourceType.TOPIC, "payments", PatternType.LITERAL);
+      var deny =
+          new AccessControlEntry("User:kim ", "*", AclOperation.READ, AclPermissionType.DENY);
+      kafka.createAcls(List.of(new AclBinding(topic, deny))).all().get();
+      var rate = List.of(new ClientQuotaAlteration.Op("producer_byte_rate", 2048.0));
+      var prefixed = new ClientQuotaEntity(Map.of("user", "User:kim"));
+      kafka.alterClientQuotas(List.of(new ClientQuotaAlteration(prefixed, rate))).all().get();
+    }
+    admin.change("/ui/quotas/set", "user", "kim ", "produce", "1,024", "fetch", "1.5 MiB/s");
+
+    logIn("admin", "/ui/acls?q=kim");
+    browser.sees("the user 'kim ' starts or ends with a space", "deny, never matches");
+    browser.pressIn("kim", "Delete").press("Delete ACL").sees("Deleted the ACL.");
+    assertFalse(browser.text("main").contains("kim"));
+    browser.press("Quotas").sees("the prefix in 'User:kim'").pressIn("User:kim", "Delete");
+    browser
+        .press("Delete quota")
+        .sees("Deleted the quota")
+        .seesIn("tbody", "kim 1.0 KiB/s 1.5 MiB/s");
+    assertFalse(browser.text("tbody").contains("User:kim"));
+    admin.change("/ui/quotas/delete?user=kim");
+  }
+
+  @Test
+  void aProducerAndConsumerIsAllowedInOneDialog() {
+    logIn("admin", "/ui/acls");
+    browser.press("Allow producer or consumer").fill("principal", "lee").choose("role", "both");
+    browser
+        .fill("topics", "in, out")
+        .press("Create ACLs")
+        .seesIn("dialog .alert", "Enter the group");
+    browser.fill("group", "a,b").fill("transactional-id", "tx").press("Create ACLs");
+    browser.sees("taken as the name of one group").press("Back").sees("The consumer's group.id");
+    browser.fill("group", "lee").press("Create ACLs").sees("Created 8 ACLs for User:lee.");
+    browser.open("/ui/acls?q=User:lee");
+    browser.seesIn(
+        "tbody",
+        "read topic in",
+        "write topic in",
+        "create topic out",
+        "read group lee",
+        "write transactional-id tx");
+  }
+
+  @Test
+  void aRecordOffersOnlyWhatItsReaderMayWrite() {
+    createUser("rita");
+    admin.change("/ui/topics/~create", "name", "read", "partitions", "1");
+    admin.change("/ui/topics/read/records/produce", "value", "x");
+    try (Visitor rita = visitor("rita")) {
+      for (String step :
+          List.of(
+              "READ TOPIC read: ",
+              "WRITE TOPIC other: Resend",
+              "WRITE TOPIC read: Produce, Resend, Edit and send")) {
+        allow("rita", step.substring(0, step.indexOf(':')));
+        String pages =
+            rita.get("/ui/topics/read/records").body()
+                + rita.get(records("read", "/detail") + "&offset=0").body();
+        List<String> offered =
+            Stream.of("Produce", "Resend", "Edit and send")
+                .filter(label -> pages.contains(">" + label + "</a>"))
+                .toList();
+        assertEquals(step.substring(step.indexOf(':') + 2), String.join(", ", offered), step);
       }
     }
   }

@@ -1,6 +1,7 @@
 package io.minikafka.it;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -49,6 +50,25 @@ class CommandMessagesIT {
       assertEquals(0, result.exitCode(), result::err);
       assertEquals(warns, result.err().contains("matches no certificate"), result::err);
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "acl,create,bob ,--deny,--consumer,--topic=t | 1 | the user 'bob ' starts or ends",
+        "acl,create,user:alice,--consumer,--topic=t | 1 | the prefix in 'user:alice'",
+        "acl,create,bob,--consumer,--topic=payments ,--deny | 1 | no topic can match 'payments '",
+        "acl,create,bob,--operation=write,--group=g,--deny | 0 | warning: no request needs WRITE",
+        "quota,set,bob ,--fetch=1MiB | 1 | The quota would never apply"
+      })
+  void aNameThatCannotMatchIsReported(String command, int exitCode, String message)
+      throws Exception {
+    List<String> words = new ArrayList<>(List.of(command.split(",", -1)));
+    words.addAll(List.of("--user=admin", "--password-file=" + dir.resolve("password")));
+    Launcher.Result result = WarmCommands.run(words.toArray(String[]::new));
+    assertEquals(exitCode, result.exitCode(), result::err);
+    assertTrue(result.err().contains(message), result::err);
   }
 
   @Test

@@ -2,6 +2,8 @@ package io.minikafka.text;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -45,5 +47,14 @@ class UnitsTest {
   void leavesPlainAmbiguousAndInvalidValuesUnchanged(String text) {
     assertEquals(text, Units.normalize("retention.ms", text));
     assertEquals(text, Units.normalize("retention.bytes", text));
+  }
+
+  @Test
+  void onlyWholeGroupsOfThreeDigitsAreUngrouped() {
+    assertEquals("5011", Units.ungroup("5,011"));
+    assertEquals("-1234567", Units.ungroup("-1,234,567"));
+    for (String other : List.of("1,5", "0,003", "1,0000", "1,500 GiB", "compact,delete")) {
+      assertEquals(other, Units.ungroup(other));
+    }
   }
 }

@@ -109,7 +109,7 @@ public final class GroupConfiguration {
       Map<String, String> set, List<FieldError> errors) {
     Map<GroupConfigKey, String> values = new EnumMap<>(GroupConfigKey.class);
     for (var entry : new TreeMap<>(set).entrySet()) {
-      String value = Units.normalize(entry.getKey(), entry.getValue());
+      String value = Units.ungroup(Units.normalize(entry.getKey(), entry.getValue()));
       key("set", entry.getKey(), errors).ifPresent(key -> values.put(key, value));
     }
     values.forEach(

@@ -2,7 +2,6 @@ package io.minikafka.broker.topics;
 
 import io.minikafka.broker.data.EntryVerifier;
 import io.minikafka.codec.Blob;
-import io.minikafka.kafkabatch.InvalidBatchException;
 import io.minikafka.kafkabatch.KafkaRecords;
 import io.minikafka.kafkabatch.OutputBuffer;
 import io.minikafka.kafkabatch.TransactionFlags;
@@ -47,7 +46,7 @@ final class RecordCounter {
     bytesLeft -= stats.bytes();
     try {
       return read(partition, from, to);
-    } catch (IOException | CorruptEntryException | InvalidBatchException _) {
+    } catch (IOException | CorruptEntryException _) {
       return OptionalLong.empty();
     }
   }

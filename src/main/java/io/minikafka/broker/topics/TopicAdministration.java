@@ -1,6 +1,5 @@
 package io.minikafka.broker.topics;
 
-import java.util.OptionalLong;
 import io.minikafka.Caller;
 import io.minikafka.Counted;
 import io.minikafka.broker.api.Paging;
@@ -16,6 +15,7 @@ import io.minikafka.topic.TopicEntry;
 import io.minikafka.topic.Topics;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;

@@ -22,8 +22,9 @@ public final class WholeNumber {
   static long read(String text, long least, long most) {
     try {
       // Long reads a plus sign and the digits of all scripts, too.
-      if (TEXT.matcher(text).matches()) {
-        long number = Long.parseLong(text);
+      String digits = Units.ungroup(text);
+      if (TEXT.matcher(digits).matches()) {
+        long number = Long.parseLong(digits);
         if (number >= least && number <= most) {
           return number;
         }

@@ -81,19 +81,16 @@ abstract class AclChangeCommand extends ChangeCommand {
       throw usageError("--host is empty, must be an IP address or *");
     }
     List<Acl> acls = new ArrayList<>();
-    add(acls, "topic", topics, List.of("write", "create"), List.of("read"));
-    add(acls, "group", groups, List.of(), List.of("read"));
-    add(acls, "transactional-id", transactionalIds, List.of("write"), List.of());
-    add(acls, "cluster", cluster ? List.of("kafka-cluster") : List.of(), List.of(), List.of());
+    add(acls, "topic", topics);
+    add(acls, "group", groups);
+    add(acls, "transactional-id", transactionalIds);
+    add(acls, "cluster", cluster ? List.of("kafka-cluster") : List.of());
     return acls;
   }
 
-  private void add(
-      List<Acl> acls,
-      String type,
-      List<String> names,
-      List<String> ofProducer,
-      List<String> ofConsumer) {
+  private void add(List<Acl> acls, String type, List<String> names) {
+    List<String> ofProducer = AclRole.PRODUCER.operations(type);
+    List<String> ofConsumer = AclRole.CONSUMER.operations(type);
     List<String> wanted = new ArrayList<>(operations);
     wanted.addAll(producer ? ofProducer : List.of());
     wanted.addAll(consumer ? ofConsumer : List.of());

@@ -1,7 +1,9 @@
 package io.minikafka.cli.security;
 
+import io.minikafka.admin.v1.Acl;
 import io.minikafka.admin.v1.AclServiceCreateRequest;
 import java.io.IOException;
+import java.util.List;
 import picocli.CommandLine.Command;
 
 @Command(
@@ -19,10 +21,9 @@ final class AclCreateCommand extends AclChangeCommand {
   public Integer call() throws IOException {
     var request =
         AclServiceCreateRequest.newBuilder().addAllAcls(acls()).setValidateOnly(dryRun).build();
-    print(
-        admin.acls(stub -> stub.create(request)).getAclsList(),
-        dryRun ? "would create" : "created");
-    Subjects.warning(principal).ifPresent(err()::println);
+    List<Acl> created = admin.acls(stub -> stub.create(request)).getAclsList();
+    print(created, dryRun ? "would create" : "created");
+    AclText.warnings(created).forEach(err()::println);
     return 0;
   }
 }

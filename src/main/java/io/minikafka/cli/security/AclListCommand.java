@@ -23,7 +23,9 @@ final class AclListCommand extends AdminCommand {
 
   @Override
   public Integer call() throws IOException {
-    printList(list(admin, principal), AclText::json, AclText::table, "no ACLs found");
+    List<Acl> acls = list(admin, principal);
+    printList(acls, AclText::json, AclText::table, "no ACLs found");
+    AclText.warnings(acls).forEach(err()::println);
     return 0;
   }
 

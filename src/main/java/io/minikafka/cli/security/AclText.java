@@ -3,11 +3,12 @@ package io.minikafka.cli.security;
 import io.minikafka.admin.v1.Acl;
 import io.minikafka.cli.output.JsonObject;
 import io.minikafka.cli.output.Table;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 
 /** ACLs as the command line reads and prints them. */
-final class AclText {
+public final class AclText {
   private AclText() {}
 
   static String principal(String user) {
@@ -22,21 +23,46 @@ final class AclText {
         .put("resourceType", word(acl.getResourceType()))
         .put("resourceName", acl.getResourceName())
         .put("pattern", pattern(acl))
-        .put("host", acl.getHost());
+        .put("host", acl.getHost())
+        .putNonEmpty("warning", acl.getWarning())
+        .putIf(acl.getNeverMatches(), "neverMatches", true);
+  }
+
+  /** Empty for an ACL without a warning. */
+  public static String status(Acl acl) {
+    if (acl.getWarning().isEmpty()) {
+      return "";
+    }
+    return acl.getNeverMatches() ? "never matches" : "may be a mistake";
+  }
+
+  static List<String> warnings(List<Acl> acls) {
+    return acls.stream()
+        .map(Acl::getWarning)
+        .filter(text -> !text.isEmpty())
+        .distinct()
+        .map(text -> "warning: " + text)
+        .toList();
   }
 
   static Table table(List<Acl> acls) {
-    Table table =
-        new Table("PRINCIPAL", "PERMISSION", "OPERATION", "RESOURCE", "NAME", "PATTERN", "HOST");
+    String[] headings = {
+      "PRINCIPAL", "PERMISSION", "OPERATION", "RESOURCE", "NAME", "PATTERN", "HOST", "WARNING"
+    };
+    int columns = headings.length - (warnings(acls).isEmpty() ? 1 : 0);
+    Table table = new Table(Arrays.copyOf(headings, columns));
     for (Acl acl : acls) {
-      table.row(
-          acl.getPrincipal(),
-          permission(acl),
-          word(acl.getOperation()),
-          word(acl.getResourceType()),
-          acl.getResourceName(),
-          pattern(acl),
-          acl.getHost());
+      Object[] cells = {
+        acl.getPrincipal(),
+        permission(acl),
+        word(acl.getOperation()),
+        word(acl.getResourceType()),
+        acl.getResourceName(),
+        pattern(acl),
+        acl.getHost(),
+        status(acl)
+      };
+      table.row(Arrays.copyOf(cells, columns));
     }
     return table;
   }
@@ -49,7 +75,8 @@ final class AclText {
     return acl.getPrefixed() ? "prefixed" : "literal";
   }
 
-  private static String word(String constant) {
+  /** An operation or a resource type as the command line spells it. */
+  public static String word(String constant) {
     return constant.toLowerCase(Locale.ROOT).replace('_', '-');
   }
 }

@@ -25,6 +25,10 @@ abstract class QuotaChangeCommand extends ChangeCommand {
 
   @Override
   public Integer call() throws IOException {
+    if (user.equals(QuotaListCommand.DEFAULT)) {
+      user = "";
+      isDefault = true;
+    }
     if (isDefault != user.isEmpty()) {
       throw new ParameterException(spec.commandLine(), "give either USER or --default");
     }
@@ -38,7 +42,7 @@ abstract class QuotaChangeCommand extends ChangeCommand {
                 dryRun ? "would be" : "is now",
                 QuotaListCommand.rate(quota.getProduceBytesPerSecond()),
                 QuotaListCommand.rate(quota.getFetchBytesPerSecond())));
-    Subjects.warning(user).ifPresent(err()::println);
+    QuotaListCommand.warning(quota).ifPresent(err()::println);
     return 0;
   }
 }

@@ -8,6 +8,7 @@ import io.minikafka.cli.output.JsonObject;
 import io.minikafka.cli.output.Table;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 
 @Command(
@@ -15,6 +16,9 @@ import picocli.CommandLine.Command;
     description = "List quotas.",
     footer = {"", "Examples:", "  minikafka quota list", "  minikafka quota list --output json"})
 final class QuotaListCommand extends AdminCommand {
+  /** Stands for the user of the default quota, in output and input. */
+  static final String DEFAULT = "(default)";
+
   @Override
   public Integer call() throws IOException {
     List<Quota> quotas =
@@ -22,7 +26,16 @@ final class QuotaListCommand extends AdminCommand {
             .quotas(stub -> stub.list(QuotaServiceListRequest.getDefaultInstance()))
             .getQuotasList();
     printList(quotas, QuotaListCommand::json, QuotaListCommand::table, "there are no quotas");
+    quotas.stream().flatMap(quota -> warning(quota).stream()).distinct().forEach(err()::println);
     return 0;
+  }
+
+  /** Empty for a quota that has just been removed. */
+  static Optional<String> warning(Quota quota) {
+    boolean set = quota.getProduceBytesPerSecond() > 0 || quota.getFetchBytesPerSecond() > 0;
+    return set && !quota.getWarning().isEmpty()
+        ? Optional.of("warning: " + quota.getWarning())
+        : Optional.empty();
   }
 
   static JsonObject json(Quota quota) {
@@ -44,7 +57,7 @@ final class QuotaListCommand extends AdminCommand {
     quotas.forEach(
         quota ->
             table.row(
-                quota.getIsDefault() ? "(default)" : quota.getUser(),
+                quota.getIsDefault() ? DEFAULT : quota.getUser(),
                 rate(quota.getProduceBytesPerSecond()),
                 rate(quota.getFetchBytesPerSecond())));
     return table;

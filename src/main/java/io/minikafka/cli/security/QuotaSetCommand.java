@@ -49,9 +49,8 @@ final class QuotaSetCommand extends QuotaChangeCommand {
   static final class Rate implements ITypeConverter<Long> {
     @Override
     public Long convert(String text) {
-      String size = text.strip().replaceFirst("/s$", "");
-      long rate = size.matches("[0-9]{1,18}") ? Long.parseLong(size) : Units.bytes(size).orElse(0);
-      if (rate <= 0 && !text.equalsIgnoreCase("unset")) {
+      long rate = Units.rate(text).orElse(0);
+      if (rate == 0 && !text.equalsIgnoreCase("unset")) {
         throw new TypeConversionException(
             "'%s' is not a positive size, such as 10MiB, or unset".formatted(text));
       }

@@ -1,8 +1,8 @@
 package io.minikafka.cli.topic;
 
-import io.minikafka.admin.v1.TopicServiceDescribeRequest;
 import io.minikafka.admin.v1.Partition;
 import io.minikafka.admin.v1.Setting;
+import io.minikafka.admin.v1.TopicServiceDescribeRequest;
 import io.minikafka.admin.v1.TopicServiceDescribeResponse;
 import io.minikafka.cli.command.AdminCommand;
 import io.minikafka.cli.output.Formats;
@@ -15,14 +15,21 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "describe",
     description = "Show a topic's configs and partition offsets.",
-    footer = {"", "RECORDS counts the committed records. It is a dash beyond the first 16 MiB of a topic, and for a partition that is partly in the bucket.", "", "Examples:", "  minikafka topic describe access"})
+    footer = {
+      "",
+      "RECORDS counts the committed records. It is a dash beyond the first 16 MiB of a topic, and for a partition that is partly in the bucket.",
+      "",
+      "Examples:",
+      "  minikafka topic describe access"
+    })
 final class TopicDescribeCommand extends AdminCommand {
   @Parameters(paramLabel = "TOPIC", description = "Topic name.")
   String topic = "";
 
   @Override
   public Integer call() throws IOException {
-    var request = TopicServiceDescribeRequest.newBuilder().setName(topic).setCountRecords(true).build();
+    var request =
+        TopicServiceDescribeRequest.newBuilder().setName(topic).setCountRecords(true).build();
     TopicServiceDescribeResponse answer = admin.call(stub -> stub.describe(request));
     if (output.isJson()) {
       TopicJson.topic(answer.getTopic())
@@ -56,7 +63,15 @@ final class TopicDescribeCommand extends AdminCommand {
     out.println();
     Table partitions =
         new Table(
-            "PARTITION", "START", "DURABLE", "HIGH-WATERMARK", "END", "SIZE", "SEGMENTS", "EPOCH", "RECORDS");
+            "PARTITION",
+            "START",
+            "DURABLE",
+            "HIGH-WATERMARK",
+            "END",
+            "SIZE",
+            "SEGMENTS",
+            "EPOCH",
+            "RECORDS");
     for (Partition partition : answer.getPartitionsList()) {
       if (!partition.getOfflineReason().isEmpty() && !partition.hasSizeBytes()) {
         // The log is unreadable, so its offsets are unknown.
@@ -72,7 +87,7 @@ final class TopicDescribeCommand extends AdminCommand {
           partition.hasSizeBytes() ? Formats.size(partition.getSizeBytes()) : "-",
           partition.hasSegmentCount() ? partition.getSegmentCount() : "-",
           partition.getEpoch(),
- Formats.orDash(partition.hasExactRecordCount(), partition.getExactRecordCount()));
+          Formats.orDash(partition.hasExactRecordCount(), partition.getExactRecordCount()));
     }
     partitions.print(out);
     for (Partition partition : answer.getPartitionsList()) {

@@ -11,6 +11,7 @@ import io.minikafka.console.ui.Url;
 import io.minikafka.security.Access;
 import io.minikafka.security.Operation;
 import io.minikafka.security.ResourceType;
+import io.minikafka.text.Units;
 import java.net.URLDecoder;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -51,10 +52,10 @@ public record Request(
     return Deadline.after(CallPolicy.DEADLINE_S, TimeUnit.SECONDS);
   }
 
-  /** Parses a whole number from the visitor. */
+  /** Parses a whole number from the visitor, also as pages print it. */
   public static long number(String label, String text) {
     try {
-      return Long.parseLong(text.strip());
+      return Long.parseLong(Units.ungroup(text.strip()));
     } catch (NumberFormatException e) {
       throw invalid("%s is '%s', must be a whole number.".formatted(label, text));
     }

@@ -190,7 +190,7 @@ public final class GroupViews {
   }
 
   /** Points to the partition with unread records in which the group has waited longest. */
-  private static Optional<Alert> stalled(Request request, GroupServiceDescribeResponse described) {
+  static Optional<Alert> stalled(Request request, GroupServiceDescribeResponse described) {
     Group group = described.getGroup();
     long now = System.currentTimeMillis() / 1000;
     ToLongFunction<PartitionLag> waited =

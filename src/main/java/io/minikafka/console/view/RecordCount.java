@@ -36,7 +36,9 @@ record RecordCount(long count, boolean exact) {
 
   Cell cell() {
     Cell number = Cell.count(count);
-    return exact ? number : new Cell(Cell.Kind.TEXT, "≤ " + number.label(), count, Tone.NEUTRAL, null, List.of());
+    return exact
+        ? number
+        : new Cell(Cell.Kind.TEXT, "≤ " + number.label(), count, Tone.NEUTRAL, null, List.of());
   }
 
   @Override

@@ -1,7 +1,6 @@
 package io.minikafka.console.view;
 
 import io.grpc.StatusRuntimeException;
-import io.minikafka.Counted;
 import io.minikafka.admin.v1.LogServiceGrpc;
 import io.minikafka.admin.v1.LogServiceRepairPartitionRequest;
 import io.minikafka.admin.v1.LogServiceRepairPartitionResponse;

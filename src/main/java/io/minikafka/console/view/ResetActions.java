@@ -180,8 +180,10 @@ public final class ResetActions {
     return "In %s, the group will read %s again and skip %s."
         .formatted(
             Counted.grouped(partitions.size(), "partition"),
-            RecordCount.upTo(partitions.stream().mapToLong(PartitionReset::getReplayedRecords).sum()),
-            RecordCount.upTo(partitions.stream().mapToLong(PartitionReset::getSkippedRecords).sum()));
+            RecordCount.upTo(
+                partitions.stream().mapToLong(PartitionReset::getReplayedRecords).sum()),
+            RecordCount.upTo(
+                partitions.stream().mapToLong(PartitionReset::getSkippedRecords).sum()));
   }
 
   private static Block table(List<PartitionReset> partitions) {

@@ -32,7 +32,7 @@ import java.util.Optional;
  * that has moved since then skips nothing.
  */
 public final class SkipActions {
-  private static final int PREVIEW_BYTES = 200;
+  private static final int PREVIEW_BYTES = 120;
 
   private SkipActions() {}
 

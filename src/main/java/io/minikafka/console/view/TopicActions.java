@@ -17,6 +17,7 @@ import io.minikafka.console.ui.Facts;
 import io.minikafka.console.ui.Field;
 import io.minikafka.console.ui.Response;
 import io.minikafka.console.ui.Url;
+import io.minikafka.text.Pasted;
 import java.util.List;
 
 /** Creates, changes and deletes topics. */
@@ -46,7 +47,7 @@ public final class TopicActions {
   }
 
   public static Response create(Request request) {
-    String name = request.field("name").strip();
+    String name = Pasted.trim(request.field("name"));
     var create =
         TopicServiceCreateRequest.newBuilder()
             .setName(name)
@@ -137,6 +138,10 @@ public final class TopicActions {
   public static Response addPartitions(Request request) {
     String name = request.name();
     int total = Request.smallNumber("The total", request.field("partitions"));
+    if (total == TopicViews.describe(request, name).getPartitionsCount()) {
+      throw Request.invalid(
+          "It already has %s. Enter the new total.".formatted(Counted.grouped(total, "partition")));
+    }
     var _ =
         topics(request)
             .addPartitions(
@@ -179,8 +184,12 @@ public final class TopicActions {
     partitions.forEach(
         one -> delete.addTargetsBuilder().setPartition(one.getPartition()).setBeforeOffset(before));
     var results = topics(request).deleteRecords(delete.build()).getResultsList();
-    if (results.stream().allMatch(one -> one.getLogStartOffset() == all.get(one.getPartition()).getLogStartOffset())) {
-      throw Request.invalid("There are no records to delete%s.".formatted(before < 0 ? "" : " before offset " + before));
+    if (results.stream()
+        .allMatch(
+            one -> one.getLogStartOffset() == all.get(one.getPartition()).getLogStartOffset())) {
+      throw Request.invalid(
+          "There are no records to delete%s."
+              .formatted(before < 0 ? "" : " before offset " + before));
     }
     RecordCount records = RecordCount.before(end, partitions);
     if (request.isConfirmed()) {
@@ -221,8 +230,7 @@ public final class TopicActions {
         .text(
             "This deletes %s (%s) and the offsets that groups have committed for it. It cannot be undone."
                 .formatted(
-                    RecordCount.of(partitions),
-                    Cell.bytes(TopicViews.bytes(partitions)).label()))
+                    RecordCount.of(partitions), Cell.bytes(TopicViews.bytes(partitions)).label()))
         .command(new ShellCommand("topic delete", name))
         .destroy("Delete topic");
   }

@@ -33,7 +33,6 @@ import io.minikafka.console.ui.Region;
 import io.minikafka.console.ui.Table;
 import io.minikafka.console.ui.Tone;
 import io.minikafka.console.ui.Url;
-import io.minikafka.security.Access;
 import java.util.Comparator;
 import java.util.List;
 
@@ -65,7 +64,9 @@ public final class TopicViews {
         .describe(TopicServiceDescribeRequest.newBuilder().setName(name).build());
   }
 
-  /** Describes the topic of the request, and counts its records below an offset if that is cheap. */
+  /**
+   * Describes the topic of the request, and counts its records below an offset if that is cheap.
+   */
   static TopicServiceDescribeResponse count(Request request, long before) {
     var describe = TopicServiceDescribeRequest.newBuilder().setName(request.name());
     return TopicServiceGrpc.newBlockingStub(request.admin())
@@ -109,33 +110,25 @@ public final class TopicViews {
 
   /** The heading, actions and tabs that all views of a topic share. */
   public static Page page(Request request) {
-    return page(request.name(), request.access());
-  }
-
-  /** Offers every action, whatever the visitor's ACLs. */
-  public static Page page(String name) {
-    return page(name, Access.UNRESTRICTED);
-  }
-
-  private static Page page(String name, Access access) {
+    String name = request.name();
     Page page = new Page(name).under("Topics", TOPICS).tab("Partitions", Urls.topic(name, ""));
-    if (access.allows(READ, TOPIC, name)) {
+    if (request.may(READ, TOPIC, name)) {
       page.tab("Records", Urls.topic(name, "/records"));
     }
     page.tab("Groups", Urls.topic(name, "/groups"));
-    if (access.allows(DESCRIBE_CONFIGS, TOPIC, name)) {
+    if (request.may(DESCRIBE_CONFIGS, TOPIC, name)) {
       page.tab("Settings", Urls.topic(name, "/settings"));
     }
     if (Names.isInternal(name)) {
       return page.badge(Cell.badge("internal", Tone.NEUTRAL));
     }
-    if (access.allows(ALTER, TOPIC, name)) {
+    if (request.may(ALTER, TOPIC, name)) {
       page.action(Link.action("Add partitions", Urls.topic(name, "/add-partitions")));
     }
-    if (access.allows(DELETE, TOPIC, name)) {
+    if (request.may(DELETE, TOPIC, name)) {
       page.action(Link.action("Delete records", Urls.topic(name, "/delete-records")).dangerous());
     }
-    if (access.allows(DELETE, TOPIC, name) || access.allowsCluster(DELETE)) {
+    if (request.may(DELETE, TOPIC, name) || request.access().allowsCluster(DELETE)) {
       page.action(Link.action("Delete topic", Urls.topic(name, "/delete")).dangerous());
     }
     return page;

@@ -12,13 +12,16 @@ import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
 import io.minikafka.security.Acl;
 import io.minikafka.security.Authorizer;
+import io.minikafka.security.Mistake;
+import io.minikafka.security.Mistakes;
 import io.quarkus.grpc.GrpcService;
+import io.smallrye.common.annotation.Blocking;
 import io.smallrye.mutiny.Uni;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /** Manages ACLs over gRPC. */
@@ -33,8 +36,9 @@ public class AclGrpcService implements AclService {
   @Override
   public Uni<AclServiceCreateResponse> create(AclServiceCreateRequest request) {
     return ask(
-        (authorizer, caller) ->
+        (authorizer, mistakes, caller) ->
             parse(request.getAclsList())
+                .flatMap(acls -> rejectInvalid(acls, mistakes))
                 .compose(acls -> authorizer.create(caller, acls, request.getValidateOnly())),
         acls -> AclServiceCreateResponse.newBuilder().addAllAcls(acls).build());
   }
@@ -42,7 +46,7 @@ public class AclGrpcService implements AclService {
   @Override
   public Uni<AclServiceDeleteResponse> delete(AclServiceDeleteRequest request) {
     return ask(
-        (authorizer, caller) ->
+        (authorizer, _, caller) ->
             parse(request.getAclsList())
                 .compose(
                     acls ->
@@ -52,22 +56,41 @@ public class AclGrpcService implements AclService {
   }
 
   @Override
+  @Blocking
   public Uni<AclServiceListResponse> list(AclServiceListRequest request) {
     return ask(
-        (authorizer, _) -> CompletableFuture.completedFuture(Result.done(authorizer.list())),
+        (authorizer, _, _) -> CompletableFuture.completedFuture(Result.done(authorizer.list())),
         acls -> AclServiceListResponse.newBuilder().addAllAcls(acls).build());
   }
 
-  private <R> Uni<R> ask(
-      BiFunction<Authorizer, Caller, CompletableFuture<Result<List<Acl>>>> action,
-      Function<List<io.minikafka.admin.v1.Acl>, R> response) {
+  private interface Action {
+    CompletableFuture<Result<List<Acl>>> run(
+        Authorizer authorizer, Mistakes mistakes, Caller caller);
+  }
+
+  private <R> Uni<R> ask(Action action, Function<List<io.minikafka.admin.v1.Acl>, R> response) {
     return calls.ask(
-        (controls, caller) ->
-            controls
-                .security()
-                .authorizer()
-                .compose(authorizer -> action.apply(authorizer, caller)),
-        acls -> response.apply(acls.stream().map(AclGrpcService::message).toList()));
+        (controls, caller) -> {
+          var mistakes = new Mistakes(controls.security());
+          return controls
+              .security()
+              .authorizer()
+              .compose(authorizer -> action.run(authorizer, mistakes, caller))
+              .thenApply(result -> result.map(acls -> messages(acls, mistakes)));
+        },
+        response);
+  }
+
+  private static Result<List<Acl>> rejectInvalid(List<Acl> acls, Mistakes mistakes) {
+    return acls.stream()
+        .flatMap(acl -> mistakes.in(acl).stream())
+        .filter(mistake -> mistake.severity() == Mistake.Severity.INVALID)
+        .findFirst()
+        .map(
+            mistake ->
+                Result.<List<Acl>>refused(
+                    Refusal.invalid("acls", "The ACL would never match: " + mistake.reason())))
+        .orElseGet(() -> Result.done(acls));
   }
 
   private static Result<List<Acl>> parse(List<io.minikafka.admin.v1.Acl> messages) {
@@ -92,7 +115,11 @@ public class AclGrpcService implements AclService {
     return Result.done(acls);
   }
 
-  private static io.minikafka.admin.v1.Acl message(Acl acl) {
+  private static List<io.minikafka.admin.v1.Acl> messages(List<Acl> acls, Mistakes mistakes) {
+    return acls.stream().map(acl -> message(acl, mistakes.in(acl))).toList();
+  }
+
+  private static io.minikafka.admin.v1.Acl message(Acl acl, Optional<Mistake> mistake) {
     return io.minikafka.admin.v1.Acl.newBuilder()
         .setPrincipal(acl.principal())
         .setHost(acl.host())
@@ -101,6 +128,8 @@ public class AclGrpcService implements AclService {
         .setResourceName(acl.name())
         .setPrefixed(acl.prefixed())
         .setDeny(acl.deny())
+        .setWarning(mistake.map(Mistake::reason).orElse(""))
+        .setNeverMatches(mistake.filter(Mistake::isCertain).isPresent())
         .build();
   }
 }

@@ -8,7 +8,10 @@ import io.minikafka.admin.v1.QuotaServiceSetRequest;
 import io.minikafka.admin.v1.QuotaServiceSetResponse;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
+import io.minikafka.security.Mistake;
+import io.minikafka.security.Mistakes;
 import io.minikafka.security.Quotas;
+import io.minikafka.security.Security;
 import io.quarkus.grpc.GrpcService;
 import io.smallrye.mutiny.Uni;
 import java.util.Optional;
@@ -27,26 +30,38 @@ public class QuotaGrpcService implements QuotaService {
   @Override
   public Uni<QuotaServiceSetResponse> set(QuotaServiceSetRequest request) {
     return calls.ask(
-        (controls, caller) ->
-            change(request)
-                .compose(
-                    change ->
-                        controls
-                            .security()
-                            .quotas()
-                            .alter(caller, change, request.getValidateOnly())),
-        quota -> QuotaServiceSetResponse.newBuilder().setQuota(message(quota)).build());
+        (controls, caller) -> {
+          Security security = controls.security();
+          return change(request, security)
+              .compose(change -> security.quotas().alter(caller, change, request.getValidateOnly()))
+              .thenApply(result -> result.map(quota -> message(quota, security)));
+        },
+        quota -> QuotaServiceSetResponse.newBuilder().setQuota(quota).build());
   }
 
-  private static Result<Quotas.Change> change(QuotaServiceSetRequest request) {
-    if (request.getIsDefault() != request.getUser().isEmpty()) {
+  private static Result<Quotas.Change> change(QuotaServiceSetRequest request, Security security) {
+    String given = request.getUser();
+    if (request.getIsDefault() != given.isEmpty()) {
       return Result.refused(Refusal.invalid("user", "Set either user or is_default"));
+    }
+    boolean removes =
+        request.getProduceBytesPerSecond() == 0 && request.getFetchBytesPerSecond() == 0;
+    // Kafka's API stores the prefix as part of the name, and such a quota must stay removable.
+    boolean verbatim =
+        removes
+            && security.quotas().list().stream().anyMatch(quota -> quota.principal().equals(given));
+    String user = verbatim ? given : given.replaceFirst("^User:", "");
+    Optional<Mistake> invalid =
+        new Mistakes(security)
+            .inQuota(user)
+            .filter(one -> one.severity() == Mistake.Severity.INVALID);
+    if (!removes && invalid.isPresent()) {
+      return Result.refused(
+          Refusal.invalid("user", "The quota would never apply: " + invalid.get().reason()));
     }
     return Result.done(
         new Quotas.Change(
-            request.getIsDefault()
-                ? Optional.empty()
-                : Optional.of(request.getUser().replaceFirst("^User:", "")),
+            request.getIsDefault() ? Optional.empty() : Optional.of(user),
             request.hasProduceBytesPerSecond()
                 ? OptionalLong.of(request.getProduceBytesPerSecond())
                 : OptionalLong.empty(),
@@ -58,20 +73,24 @@ public class QuotaGrpcService implements QuotaService {
   @Override
   public Uni<QuotaServiceListResponse> list(QuotaServiceListRequest request) {
     return calls.ask(
-        (controls, _) ->
-            CompletableFuture.completedFuture(Result.done(controls.security().quotas().list())),
-        quotas ->
+        (controls, _) -> CompletableFuture.completedFuture(Result.done(controls.security())),
+        security ->
             QuotaServiceListResponse.newBuilder()
-                .addAllQuotas(quotas.stream().map(QuotaGrpcService::message).toList())
+                .addAllQuotas(
+                    security.quotas().list().stream()
+                        .map(quota -> message(quota, security))
+                        .toList())
                 .build());
   }
 
-  private static Quota message(io.minikafka.security.Quota quota) {
+  private static Quota message(io.minikafka.security.Quota quota, Security security) {
     return Quota.newBuilder()
         .setUser(quota.principal())
         .setIsDefault(quota.isDefault())
         .setProduceBytesPerSecond(quota.produceRate())
         .setFetchBytesPerSecond(quota.fetchRate())
+        .setWarning(
+            new Mistakes(security).inQuota(quota.principal()).map(Mistake::reason).orElse(""))
         .build();
   }
 }

@@ -1,6 +1,5 @@
 package io.minikafka.frontend.grpc;
 
-import java.util.OptionalLong;
 import static io.minikafka.security.Operation.DESCRIBE_CONFIGS;
 import static io.minikafka.security.ResourceType.TOPIC;
 
@@ -33,6 +32,7 @@ import io.quarkus.grpc.GrpcService;
 import io.smallrye.common.annotation.Blocking;
 import io.smallrye.mutiny.Uni;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Function;

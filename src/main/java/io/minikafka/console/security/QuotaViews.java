@@ -1,4 +1,4 @@
-package io.minikafka.console.view;
+package io.minikafka.console.security;
 
 import static io.minikafka.security.Operation.ALTER_CONFIGS;
 
@@ -23,6 +23,7 @@ import io.minikafka.text.Units;
 public final class QuotaViews {
   private static final Url QUOTAS = Url.of("quotas");
   private static final Url SET = Url.of("quotas/set");
+  private static final String DEFAULT = "(default)";
 
   private QuotaViews() {}
 
@@ -37,11 +38,14 @@ public final class QuotaViews {
                 "User",
                 quota ->
                     quota.getIsDefault()
-                        ? Cell.badge("default", Tone.NEUTRAL)
+                        ? Cell.badge(DEFAULT, Tone.NEUTRAL)
                         : Cell.text(quota.getUser()))
             .number("Produce", quota -> rate(quota.getProduceBytesPerSecond()))
             .number("Fetch", quota -> rate(quota.getFetchBytesPerSecond()))
             .ifEmpty("Set one to limit how many bytes per second a user may produce or fetch.");
+    if (quotas.getQuotasList().stream().anyMatch(quota -> !quota.getWarning().isEmpty())) {
+      table.text("Warning", quota -> Cell.text(quota.getWarning()).toned(Tone.WARNING));
+    }
     if (request.access().allowsCluster(ALTER_CONFIGS)) {
       page.action(Link.action("Set quota", SET).primary());
       table.actions(QuotaViews::actions);
@@ -89,20 +93,22 @@ public final class QuotaViews {
     if (produce == 0 && fetch == 0) {
       throw Request.invalid("Give a produce rate, a fetch rate or both.");
     }
-    set(request, change(request.field("user"), produce, fetch));
-    return new Response.Redirect(QUOTAS, "Set " + name(request.field("user")) + ".");
+    String typed = UserNames.parse(request.field("user"));
+    String user = typed.equals(DEFAULT) ? "" : typed;
+    set(request, change(user, produce, fetch));
+    return new Response.Redirect(QUOTAS, "Set " + name(user) + ".");
   }
 
+  /** Rejects 0, which could be meant as either blocked or unlimited. */
   private static long bytes(String text) {
-    String size = text.strip().replaceFirst("/s$", "");
-    if (size.isEmpty() || size.matches("\\d+")) {
-      return size.isEmpty() ? 0 : Request.number("The rate", size);
-    }
-    return Units.bytes(size)
-        .orElseThrow(
-            () ->
-                Request.invalid(
-                    "'%s' is not a rate; use bytes or a unit, as in 10MiB.".formatted(text)));
+    return text.isBlank()
+        ? 0
+        : Units.rate(text)
+            .orElseThrow(
+                () ->
+                    Request.invalid(
+                        "'%s' is not a positive rate; use bytes or a unit, as in 10MiB."
+                            .formatted(text)));
   }
 
   public static Dialog askDelete(Request request) {

@@ -1,4 +1,4 @@
-package io.minikafka.console.view;
+package io.minikafka.console.security;
 
 import static io.minikafka.security.Operation.ALTER;
 
@@ -52,7 +52,7 @@ public final class UserViews {
   private static Cell access(User user) {
     return user.getSuperuser()
         ? Cell.badge("superuser", Tone.WARNING)
-        : Cell.text("ACLs").linkedTo(Url.of("acls").with("q", "User:" + user.getName()));
+        : Cell.text("ACLs").linkedTo(Url.of("acls").with("q", UserNames.PREFIX + user.getName()));
   }
 
   /** The password of the built-in user comes from a file. */
@@ -80,7 +80,7 @@ public final class UserViews {
   }
 
   public static Response create(Request request) {
-    String name = request.field("name");
+    String name = UserNames.parse(request.field("name"));
     var _ =
         users(request)
             .create(

@@ -1,0 +1,51 @@
+package io.minikafka.console.view;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.minikafka.admin.v1.GroupServiceDescribeResponse;
+import io.minikafka.admin.v1.PartitionLag;
+import io.minikafka.cli.output.Formats;
+import io.minikafka.console.http.Request;
+import io.minikafka.console.ui.Alert;
+import io.minikafka.console.ui.Url;
+import io.minikafka.security.Access;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+class GroupViewsTest {
+  @Test
+  void thePartitionThatHasWaitedLongestLinksToItsRecord() {
+    Alert alert = stalled(partition(0, 5, 5), partition(1, 30, 60)).orElseThrow();
+
+    assertTrue(alert.text().contains("offset 7 of orders partition 1 for 30m."), alert.text());
+    assertEquals("/ui/topics/orders/records/next?partition=1&from=7&group=g", alert.link().href());
+  }
+
+  @Test
+  void aGroupThatCommitsOrHasJustGotARecordIsNotStalled() {
+    assertEquals(Optional.empty(), stalled(partition(0, 60, 0), partition(1, 0, 60)));
+  }
+
+  private static PartitionLag partition(int number, int behindMinutes, int commitAgeMinutes) {
+    return PartitionLag.newBuilder()
+        .setTopic("orders")
+        .setPartition(number)
+        .setCommittedOffset(7)
+        .setLagRecords(3)
+        .setLagTime(Formats.toProto(Duration.ofMinutes(behindMinutes)))
+        .setCommittedAt(Formats.toProto(Instant.now().minus(Duration.ofMinutes(commitAgeMinutes))))
+        .build();
+  }
+
+  private static Optional<Alert> stalled(PartitionLag... partitions) {
+    var group = GroupServiceDescribeResponse.newBuilder().addAllPartitions(List.of(partitions));
+    group.getGroupBuilder().setName("g");
+    var request = new Request(Url.of(""), "", Map.of(), null, Access.UNRESTRICTED);
+    return GroupViews.stalled(request, group.build());
+  }
+}
