@@ -18,7 +18,9 @@ class LayerRulesTest {
   private static final String CONSOLE = "io.minikafka.console..";
   private static final String CONSOLE_MAY_USE =
       "io\\.minikafka\\.([^.]+|(console|admin|text|codec|record|cli|app\\.settings)\\..*"
-          + "|frontend\\.grpc\\.(LocalChannels|Identity))";
+          + "|frontend\\.grpc\\.(LocalChannels|Identity)"
+          // These only tell a page which actions to offer.
+          + "|security\\.(Access|Operation|ResourceType))";
 
   /** Without the code generated from proto/, which is larger than all the rest. */
   private static final JavaClasses PRODUCT =
