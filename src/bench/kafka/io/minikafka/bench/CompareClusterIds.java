@@ -55,6 +55,9 @@ final class CompareClusterIds implements Callable<Integer> {
   @Option(names = "--reps", description = "Repetitions of each setup, in rotating order.")
   int reps = 3;
 
+  @Option(names = "--broker-flag", description = "A flag for both leaders.")
+  List<String> brokerFlags = new ArrayList<>();
+
   @Option(names = "--out", description = "Directory for logs and temporary data.")
   Path out = Path.of("bench-results/cluster");
 
@@ -63,9 +66,10 @@ final class CompareClusterIds implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
+    var extras = new MinikafkaCluster.Extras(List.of(), List.of(), brokerFlags);
     try (var first = new CpuCap("first", capPercent);
         var second = new CpuCap("second", capPercent);
-        var cluster = new MinikafkaCluster(program, out, MinikafkaCluster.Extras.NONE)) {
+        var cluster = new MinikafkaCluster(program, out, extras)) {
       cluster.startStorage();
       List<Leader> leaders = List.of(cluster.startLeader("first"), cluster.startLeader("second"));
       for (Leader leader : leaders) {

@@ -16,7 +16,7 @@ final class SnapshotSchedule {
   /** A snapshot that frees little is postponed for at most so many intervals. */
   private static final int MAX_POSTPONED_INTERVALS = 24;
 
-  /** Reading so many small entries takes about as long as reading a log of the default size. */
+  /** Replay pays for each entry, so a log of small ones is long before its bytes say so. */
   private static final int MAX_LOG_ENTRIES = 100_000;
 
   /** A copy of at most this fraction of {@code snapshotBytes} is never put off. */
@@ -52,7 +52,7 @@ final class SnapshotSchedule {
   boolean isDue(boolean hasSparseArchives) {
     long ageMs = Math.abs(ageMs());
     return logBytes() >= settings.snapshotBytes()
-        || parts.log().confirmedEntries() - entriesAtCapture >= MAX_LOG_ENTRIES
+        || hasManyEntries()
         || (ageMs >= settings.snapshotIntervalMs()
             && (hasSparseArchives
                 || ageMs >= MAX_AGE_MS
@@ -83,6 +83,7 @@ final class SnapshotSchedule {
     return !isCheap(copyBytes)
         && copyBytes > replacedBytes / BUCKET_FRACTION
         && !isLate()
+        && !hasManyEntries()
         && Math.abs(wallClock.millis() - pending.timeMs()) < settings.snapshotIntervalMs();
   }
 
@@ -90,6 +91,10 @@ final class SnapshotSchedule {
   boolean isLate() {
     long allowanceBytes = settings.snapshotBytes() / (settings.hasBucket() ? 1 : 4);
     return logBytes() - settings.snapshotBytes() >= allowanceBytes;
+  }
+
+  private boolean hasManyEntries() {
+    return parts.log().confirmedEntries() - entriesAtCapture >= MAX_LOG_ENTRIES;
   }
 
   private boolean isCheap(long copyBytes) {
