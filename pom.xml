@@ -45,6 +45,10 @@
     <zookeeper.version>3.9.5</zookeeper.version>
     <aws.version>2.59.7</aws.version>
     <cel.version>0.15.0</cel.version>
+    <wire.version>6.4.7</wire.version>
+    <!-- 3.x needs Jackson 3. -->
+    <json-schema-validator.version>2.0.8</json-schema-validator.version>
+    <java-diff-utils.version>4.18</java-diff-utils.version>
     <htmx.version>2.0.8</htmx.version>
     <uplot.version>1.6.30</uplot.version>
     <selenium.version>4.53.0</selenium.version>
@@ -156,7 +160,7 @@
       <groupId>org.bitbucket.b_c</groupId>
       <artifactId>jose4j</artifactId>
     </dependency>
-    <!-- Decodes records for searches; loaded only with a schema registry. Its file formats are not used. -->
+    <!-- Decodes and encodes records; loaded only with a schema registry. Its file formats are not used. -->
     <dependency>
       <groupId>org.apache.avro</groupId>
       <artifactId>avro</artifactId>
@@ -188,6 +192,44 @@
       <groupId>dev.cel</groupId>
       <artifactId>runtime</artifactId>
       <version>${cel.version}</version>
+    </dependency>
+    <!-- Parses the Protobuf schemas of a registry; loaded at the first one. The exclusions generate code. -->
+    <dependency>
+      <groupId>com.squareup.wire</groupId>
+      <artifactId>wire-schema-jvm</artifactId>
+      <version>${wire.version}</version>
+      <exclusions>
+        <exclusion>
+          <groupId>com.palantir.javapoet</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>com.squareup</groupId>
+          <artifactId>kotlinpoet-jvm</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>org.jetbrains</groupId>
+          <artifactId>annotations</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <!-- Validates records before they are written with a JSON Schema; loaded at the first one. -->
+    <dependency>
+      <groupId>com.networknt</groupId>
+      <artifactId>json-schema-validator</artifactId>
+      <version>${json-schema-validator.version}</version>
+      <exclusions>
+        <exclusion>
+          <groupId>com.fasterxml.jackson.dataformat</groupId>
+          <artifactId>jackson-dataformat-yaml</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <!-- Compares the versions of a schema in the console. -->
+    <dependency>
+      <groupId>io.github.java-diff-utils</groupId>
+      <artifactId>java-diff-utils</artifactId>
+      <version>${java-diff-utils.version}</version>
     </dependency>
     <!-- Regex subscriptions: the syntax that Kafka specifies, matched in linear time. -->
     <dependency>

@@ -541,6 +541,7 @@ final class Assembly {
                     parkedFetches,
                     coordinator)),
             makeRecordAccess(topics),
+            schemaRegistry,
             broker,
             bucketAdministration,
             security.orElseThrow(),

@@ -7,6 +7,7 @@ import io.minikafka.broker.logs.LogAdministration;
 import io.minikafka.broker.offsets.GroupDeletion;
 import io.minikafka.broker.offsets.OffsetResets;
 import io.minikafka.broker.records.RecordAccess;
+import io.minikafka.broker.schema.SchemaRegistry;
 import io.minikafka.broker.topics.TopicAdministration;
 import io.minikafka.security.Security;
 import java.util.Optional;
@@ -20,6 +21,7 @@ import java.util.Optional;
  * @param resets of what they have committed
  * @param logs what is in the logs of partitions
  * @param records searches, and whole records
+ * @param schemas present if the broker has a schema registry
  * @param broker the broker itself, and who is connected to it
  * @param bucket present if the broker has one
  * @param stopping told when the broker begins to stop
@@ -32,6 +34,7 @@ public record ControlPlane(
     OffsetResets resets,
     LogAdministration logs,
     RecordAccess records,
+    Optional<SchemaRegistry> schemas,
     BrokerAdministration broker,
     Optional<BucketAdministration> bucket,
     Security security,

@@ -2,6 +2,7 @@ package io.minikafka.console;
 
 import io.minikafka.console.http.Routes;
 import io.minikafka.console.records.RecordRoutes;
+import io.minikafka.console.schemas.SchemaViews;
 import io.minikafka.console.security.AclForms;
 import io.minikafka.console.security.AclViews;
 import io.minikafka.console.security.QuotaViews;
@@ -31,6 +32,8 @@ final class Views {
     return switch (section) {
       case "" -> routes.get("", OverviewView::show);
       case "topics" -> RecordRoutes.addTo(topics(routes));
+      case "schemas" ->
+          routes.get("schemas", SchemaViews::list).get("schemas/subject", SchemaViews::subject);
       case "groups" -> groups(routes);
       case "transactions" ->
           routes

@@ -74,6 +74,12 @@ public enum BrokerError {
   CANCELLED,
   UNKNOWN_CONNECTION,
 
+  // The schema registry.
+  /** No such subject, version or schema id. */
+  UNKNOWN_SCHEMA,
+  NO_REGISTRY,
+  REGISTRY_UNAVAILABLE,
+
   // Security.
   UNAUTHENTICATED,
   FORBIDDEN,

@@ -51,7 +51,8 @@ final class LayerRules {
           entry("broker.match", "com.google.re2j com.google.common com.fasterxml.jackson dev.cel"),
           entry(
               "broker.schema",
-              "org.apache.avro com.google.protobuf com.google.type com.fasterxml.jackson"),
+              "org.apache.avro com.google.protobuf com.google.type com.fasterxml.jackson com.squareup.wire com.networknt.schema"),
+          entry("console.schemas", "com.github.difflib"),
           entry("console", GRPC + " jakarta io.vertx io.quarkus.qute com.fasterxml.jackson"),
           entry("bench.report", "org.knowm.xchart"),
           entry("cli.importer", "org.apache.kafka"),

@@ -17,7 +17,7 @@ class LayerRulesTest {
   private static final String EXAMPLES = "io.minikafka.build.example";
   private static final String CONSOLE = "io.minikafka.console..";
   private static final String CONSOLE_MAY_USE =
-      "io\\.minikafka\\.([^.]+|(console|admin|text|codec|record|cli|app\\.settings)\\..*"
+      "io\\.minikafka\\.([^.]+|(console|admin|text|codec|record|serde|cli|app\\.settings)\\..*"
           + "|frontend\\.grpc\\.(LocalChannels|Identity)"
           // These only tell a page which actions to offer.
           + "|security\\.(Access|Operation|ResourceType))";

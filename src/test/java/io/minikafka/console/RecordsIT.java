@@ -429,8 +429,10 @@ class RecordsIT {
 
     run("produce", "restored", "--input=json", "--file=" + file);
     assertEquals(3, Files.readAllLines(file).size());
+    String decoded = ",\"decodedValue\":{\"n\":42}";
+    assertTrue(Files.readString(file).contains(decoded));
     assertEquals(
-        Files.readString(file).replace("\"mixed\"", "\"restored\""),
+        Files.readString(file).replace("\"mixed\"", "\"restored\"").replace(decoded, ""),
         run("consume", "restored", "--output=json"));
   }
 

@@ -12,6 +12,7 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.ProtoUtils;
 import io.grpc.stub.ClientCalls;
 import io.minikafka.Caller;
+import io.minikafka.admin.v1.RecordServiceSearchRequest;
 import io.minikafka.admin.v1.TopicPartitions;
 import io.minikafka.codec.Bytes;
 import io.minikafka.frontend.kafka.KafkaBroker;
@@ -227,6 +228,9 @@ record ApiProbes(SecuredBroker broker, UUID topicId, String planToken) {
       switch (field.getName()) {
         case "name", "topic", "group", "transactional_id", "list_services" ->
             request.setField(field, NAME);
+        case "subject" -> request.setField(field, NAME + "-value");
+        case "search" ->
+            request.setField(field, RecordServiceSearchRequest.newBuilder().setTopic(NAME).build());
         case "groups" -> request.addRepeatedField(field, NAME);
         case "partitions" ->
             request.addRepeatedField(field, TopicPartitions.newBuilder().setTopic(NAME).build());

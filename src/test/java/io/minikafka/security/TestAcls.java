@@ -32,7 +32,7 @@ public final class TestAcls {
   }
 
   /** Replaces all ACLs. */
-  static void set(Security security, String... acls) {
+  public static void set(Security security, String... acls) {
     Authorizer authorizer = done(security.authorizer());
     done(authorizer.delete(Caller.BROKER, _ -> true, false).join());
     done(

@@ -3,9 +3,9 @@ package io.minikafka.app.settings;
 import io.smallrye.config.WithDefault;
 import java.util.Optional;
 
-/** The decoding of records in searches, {@code minikafka.schema-registry.*}. */
+/** The decoding and encoding of records, {@code minikafka.schema-registry.*}. */
 public interface SchemaRegistrySettings {
-  /** A Confluent-compatible registry, for [decoding](CLI.md#search). */
+  /** A Confluent-compatible registry, for [decoding and encoding](SCHEMAS.md). */
   @WithDefault("")
   Optional<String> url();
 

@@ -1,49 +1,80 @@
 package io.minikafka.broker.records;
 
-import io.minikafka.broker.match.FieldMatcher;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.minikafka.Names;
 import io.minikafka.broker.schema.Decoded;
 import io.minikafka.broker.schema.RecordDecoder;
+import io.minikafka.serde.DeadLetters;
+import io.minikafka.serde.Role;
 import java.nio.ByteBuffer;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the schema id of a key or value, in its prefix or a header. One thread at a time. */
 final class FieldDecoder {
-  private static final FieldMatcher KEY_ID = FieldMatcher.exactly("__key_schema_id");
-  private static final FieldMatcher VALUE_ID = FieldMatcher.exactly("__value_schema_id");
+  private static final List<ByteBuffer> TOPIC_HEADERS = names(DeadLetters.TOPIC_HEADERS);
 
   private final @Nullable RecordDecoder decoder;
+  private final Part key;
+  private final Part value;
+
+  private record Part(Role role, String subject, List<ByteBuffer> idHeader) {
+    Part(Role role, String topic) {
+      this(role, role.subject(topic), names(List.of(role.idHeader())));
+    }
+  }
 
   /**
    * @param decoder null to decode nothing
    */
-  FieldDecoder(@Nullable RecordDecoder decoder) {
+  FieldDecoder(@Nullable RecordDecoder decoder, String topic) {
     this.decoder = decoder;
+    this.key = new Part(Role.KEY, topic);
+    this.value = new Part(Role.VALUE, topic);
+  }
+
+  private static List<ByteBuffer> names(List<String> names) {
+    return names.stream().map(UTF_8::encode).toList();
   }
 
   /** Null if the key does not seem to name a schema. Moves the header cursor. */
   @Nullable Decoded key(RecordFields record) {
-    return decode(record, KEY_ID, record.keyAt, record.keyLength);
+    return decode(record, key, record.keyAt, record.keyLength);
   }
 
   @Nullable Decoded value(RecordFields record) {
-    return decode(record, VALUE_ID, record.valueAt, record.valueLength);
+    return decode(record, value, record.valueAt, record.valueLength);
   }
 
-  private @Nullable Decoded decode(RecordFields record, FieldMatcher header, int at, int length) {
+  private @Nullable Decoded decode(RecordFields record, Part part, int at, int length) {
     if (decoder == null || length < 0) {
       return null;
     }
-    ByteBuffer id = null;
-    record.rewindHeaders();
-    while (record.nextHeader()) {
-      if (header.matches(record.buffer, record.nameAt, record.nameLength)) {
-        id = record.slice(record.headerValueAt, record.headerValueLength);
-      }
-    }
+    ByteBuffer id = lastHeader(record, part.idHeader);
     if (id == null && (length == 0 || record.buffer.get(at) != 0)) {
       return null;
     }
+    ByteBuffer origin = lastHeader(record, TOPIC_HEADERS);
+    String subject =
+        origin == null || origin.remaining() > Names.MAX_TOPIC_NAME_LENGTH
+            ? part.subject
+            : part.role.subject(UTF_8.decode(origin).toString());
     ByteBuffer payload = record.buffer.slice(at, length);
-    return decoder.decode(id == null ? payload : id, payload);
+    return decoder.decode(subject, id == null ? payload : id, payload);
+  }
+
+  private static @Nullable ByteBuffer lastHeader(RecordFields record, List<ByteBuffer> names) {
+    ByteBuffer found = null;
+    record.rewindHeaders();
+    while (record.nextHeader()) {
+      for (ByteBuffer name : names) {
+        if (name.remaining() == record.nameLength
+            && name.equals(record.buffer.slice(record.nameAt, record.nameLength))) {
+          found = record.slice(record.headerValueAt, record.headerValueLength);
+        }
+      }
+    }
+    return found;
   }
 }

@@ -7,7 +7,6 @@ import io.minikafka.broker.api.Feed;
 import io.minikafka.broker.data.Locator;
 import io.minikafka.broker.data.Locator.Target;
 import io.minikafka.broker.schema.SchemaRegistry;
-import io.minikafka.result.BrokerError;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
 import io.minikafka.topic.Topic;
@@ -16,12 +15,10 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
-import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 
@@ -60,7 +57,7 @@ public final class RecordAccess {
     this.topics = topics;
     this.locator = new Locator(topics);
     this.around = around;
-    this.resender = new RecordResender(around);
+    this.resender = new RecordResender(locator, around);
   }
 
   public Result<Feed<SearchPage>> search(Caller caller, Search search) {
@@ -75,7 +72,7 @@ public final class RecordAccess {
                       + RecordPreview.maxHeapBytes(
                           search.limits().payloadBytes(), search.columns().size())
                       + search.expressionBytes();
-              ShownRecord shown = shown(search.display());
+              ShownRecord shown = shown(search.display(), search.topic());
               return admit(
                   search.follow() ? tails : searches,
                   caller,
@@ -115,51 +112,32 @@ public final class RecordAccess {
                     PieceFeed.RESPONSE_BYTES,
                     release ->
                         new PieceFeed(
-                            target, at.offset, shown(display), around.executor, release)));
+                            target,
+                            at.offset,
+                            shown(display, at.topic),
+                            around.executor,
+                            release)));
   }
 
-  /**
-   * Appends a copy of a record with the current time.
-   *
-   * @param charge receives the size of the copy
-   */
+  /** Appends a copy of a record with the current time. */
   public CompletableFuture<Result<AppendedRecord>> resend(
-      Caller caller,
-      Location from,
-      String topic,
-      OptionalInt partition,
-      boolean validateOnly,
-      LongConsumer charge) {
-    return locator
-        .locate(topic, partition.orElse(0))
-        .flatMap(
-            to ->
-                to.topic().isInternal()
-                    ? Result.<RecordResender.Request>refused(
-                        BrokerError.FORBIDDEN,
-                        "topic '%s' is internal and cannot be written".formatted(topic))
-                    : locator
-                        .locate(from.topic, from.partition)
-                        .map(
-                            source ->
-                                new RecordResender.Request(
-                                    caller,
-                                    source,
-                                    from.offset,
-                                    to.topic(),
-                                    partition,
-                                    validateOnly,
-                                    charge)))
-        .compose(resender::resend);
+      Caller caller, Location from, Destination to) {
+    return resender.resend(caller, from, to);
   }
 
-  private ShownRecord shown(Display display) {
-    return new ShownRecord(display, decoder(display.useRegistry()));
+  /** The same for the results of a search, which must be few and in the order of their offsets. */
+  public CompletableFuture<Result<ResentMatches>> resendMatches(
+      Caller caller, Search search, Destination to) {
+    return resender.resendMatches(caller, search.topic(), () -> search(caller, search), to);
   }
 
-  private FieldDecoder decoder(boolean wanted) {
+  private ShownRecord shown(Display display, String topic) {
+    return new ShownRecord(display, decoder(display.useRegistry(), topic));
+  }
+
+  private FieldDecoder decoder(boolean wanted, String topic) {
     return new FieldDecoder(
-        wanted && around.registry.isPresent() ? around.registry.get().newDecoder() : null);
+        wanted && around.registry.isPresent() ? around.registry.get().newDecoder() : null, topic);
   }
 
   /** Every call counts as at least its part of {@link #MAX_CALLS}. */

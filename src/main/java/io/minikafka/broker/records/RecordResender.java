@@ -1,7 +1,11 @@
 package io.minikafka.broker.records;
 
 import io.minikafka.Caller;
+import io.minikafka.Counted;
+import io.minikafka.broker.api.Feed;
+import io.minikafka.broker.data.Locator;
 import io.minikafka.broker.data.Locator.Target;
+import io.minikafka.broker.records.RecordAccess.Location;
 import io.minikafka.partition.AppendResult;
 import io.minikafka.partition.AppendResult.Appended;
 import io.minikafka.partition.Durability;
@@ -12,15 +16,16 @@ import io.minikafka.result.BrokerError;
 import io.minikafka.result.Result;
 import io.minikafka.topic.Topic;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.LongConsumer;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /** Appends copies of stored records. One is in flight at a time, as it can be large. Any thread. */
 final class RecordResender {
   private static final System.Logger LOG = System.getLogger(RecordResender.class.getName());
 
+  private final Locator locator;
   private final RecordAccess.Surroundings around;
   private final AtomicInteger turn = new AtomicInteger();
 
@@ -28,24 +33,75 @@ final class RecordResender {
   private CompletableFuture<?> last = CompletableFuture.completedFuture(null);
 
   /**
-   * @param partition exists in the destination
-   * @param charge receives the size of the copy
+   * @param onSent runs if the copy was appended, even after a cancellation
    */
-  record Request(
-      Caller caller,
-      Target source,
-      long offset,
-      Topic destination,
-      OptionalInt partition,
-      boolean validateOnly,
-      LongConsumer charge) {}
+  private record Request(
+      Caller caller, Target source, long offset, Topic topic, Destination to, Runnable onSent) {}
 
-  RecordResender(RecordAccess.Surroundings around) {
+  RecordResender(Locator locator, RecordAccess.Surroundings around) {
+    this.locator = locator;
     this.around = around;
   }
 
   /** Cancelling the result withdraws a request that has not started. */
-  synchronized CompletableFuture<Result<AppendedRecord>> resend(Request request) {
+  CompletableFuture<Result<AppendedRecord>> resend(Caller caller, Location from, Destination to) {
+    String what =
+        "offset %d of partition %d of topic '%s'"
+            .formatted(from.offset(), from.partition(), from.topic());
+    return resend(caller, from, to, () -> log(what, to, caller));
+  }
+
+  /** Logs one line for all matches. */
+  CompletableFuture<Result<ResentMatches>> resendMatches(
+      Caller caller, String topic, Supplier<Result<Feed<SearchPage>>> search, Destination to) {
+    AtomicInteger sent = new AtomicInteger();
+    MatchResender.Sender sender =
+        (partition, offset) ->
+            resend(caller, new Location(topic, partition, offset), to, sent::incrementAndGet);
+    BooleanSupplier withinQuota = () -> to.quota().delayMs(caller.principal()) == 0;
+    Runnable onEnd =
+        () -> {
+          if (sent.get() > 0) {
+            log("%s of topic '%s'".formatted(Counted.of(sent.get(), "record"), topic), to, caller);
+          }
+        };
+    return writable(to)
+        .flatMap(_ -> search.get())
+        .compose(
+            feed -> new MatchResender(feed, sender, withinQuota, onEnd, around.executor()).start());
+  }
+
+  private static void log(String what, Destination to, Caller caller) {
+    LOG.log(
+        System.Logger.Level.INFO,
+        "%s resent to topic '%s', by %s at %s"
+            .formatted(what, to.topic(), caller.principal(), caller.host()));
+  }
+
+  private Result<Topic> writable(Destination to) {
+    return locator
+        .locate(to.topic(), to.partition().orElse(0))
+        .flatMap(
+            target ->
+                target.topic().isInternal()
+                    ? Result.refused(
+                        BrokerError.FORBIDDEN,
+                        "topic '%s' is internal and cannot be written".formatted(to.topic()))
+                    : Result.done(target.topic()));
+  }
+
+  private CompletableFuture<Result<AppendedRecord>> resend(
+      Caller caller, Location from, Destination to, Runnable onSent) {
+    return writable(to)
+        .flatMap(
+            topic ->
+                locator
+                    .locate(from.topic(), from.partition())
+                    .map(source -> new Request(caller, source, from.offset(), topic, to, onSent)))
+        .compose(this::enqueue);
+  }
+
+  private synchronized CompletableFuture<Result<AppendedRecord>> enqueue(Request request) {
     CompletableFuture<Result<AppendedRecord>> result = new CompletableFuture<>();
     last =
         last.thenComposeAsync(_ -> result.isDone() ? result : run(request), around.executor())
@@ -76,29 +132,33 @@ final class RecordResender {
     CheckedBatch batch = (CheckedBatch) copy.batch();
     Target to = destination(request, copy);
     Optional<AppendResult.Refused> objection = to.partition().objection(batch);
-    if (objection.isPresent() || request.validateOnly) {
+    if (objection.isPresent() || request.to.validateOnly()) {
       return CompletableFuture.completedFuture(
           objection.isPresent()
               ? report(request, to, objection.get())
               : Result.done(new AppendedRecord.Checked(to.number())));
     }
-    request.charge.accept(batch.bytes());
+    request.to.quota().charge(request.caller.principal(), batch.bytes());
     CompletableFuture<AppendResult> appended = new CompletableFuture<>();
     to.partition().append(batch, Durability.TOPIC, appended::complete);
     return appended.thenApply(result -> report(request, to, result));
   }
 
   private Target destination(Request request, RecordCopy copy) {
-    Topic topic = request.destination;
+    Topic topic = request.topic;
     int count = topic.partitions().size();
     int number =
-        request.partition.orElseGet(
-            () ->
-                topic.id().equals(request.source.topic().id())
-                    ? request.source.number()
-                    : copy.key()
-                        .map(key -> Partitioner.MURMUR2.partition(key, count))
-                        .orElseGet(() -> Integer.remainderUnsigned(turn.getAndIncrement(), count)));
+        request
+            .to
+            .partition()
+            .orElseGet(
+                () ->
+                    topic.id().equals(request.source.topic().id())
+                        ? request.source.number()
+                        : copy.key()
+                            .map(key -> Partitioner.MURMUR2.partition(key, count))
+                            .orElseGet(
+                                () -> Integer.remainderUnsigned(turn.getAndIncrement(), count)));
     return new Target(topic, topic.partitions().get(number));
   }
 
@@ -107,15 +167,7 @@ final class RecordResender {
       case AppendResult.Refused refused ->
           Result.refused(refused.error(), to.text() + ": " + refused.message());
       case Appended done -> {
-        LOG.log(
-            System.Logger.Level.INFO,
-            "offset %d of %s resent to topic '%s', by %s at %s"
-                .formatted(
-                    request.offset,
-                    request.source.text(),
-                    to.topic().name(),
-                    request.caller.principal(),
-                    request.caller.host()));
+        request.onSent.run();
         yield Result.done(
             new AppendedRecord.Done(
                 to.number(), done.baseOffset(), done.appendTime(), done.reached()));

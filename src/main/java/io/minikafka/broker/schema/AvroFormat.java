@@ -7,14 +7,6 @@ import java.io.IOException;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
-import java.time.DateTimeException;
-import java.time.Duration;
-import java.time.Instant;
-import java.time.LocalDate;
-import java.time.LocalDateTime;
-import java.time.LocalTime;
-import java.time.ZoneOffset;
-import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.UUID;
 import org.apache.avro.LogicalType;
@@ -23,11 +15,11 @@ import org.apache.avro.NameValidator;
 import org.apache.avro.Schema;
 import org.apache.avro.io.BinaryDecoder;
 import org.apache.avro.io.DecoderFactory;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Decodes Avro straight to JSON. Avro's datum readers allocate whatever size the input declares, so
- * they are not used. A union appears as its value, bytes as base64, and times in ISO 8601.
+ * they are not used. Bytes appear as base64, times in ISO 8601, and unions as {@link AvroUnions}
+ * says.
  */
 final class AvroFormat implements PayloadFormat {
   /** Holds 1,200 digits. Printing takes more than linear time. */
@@ -45,6 +37,10 @@ final class AvroFormat implements PayloadFormat {
     schema = parser.parse(texts.getLast().text());
   }
 
+  Schema schema() {
+    return schema;
+  }
+
   @Override
   public String decode(ByteBuffer id, ByteBuffer payload, JsonOutput out) throws IOException {
     byte[] bytes = PayloadFormat.remainingBytes(payload);
@@ -54,7 +50,7 @@ final class AvroFormat implements PayloadFormat {
         writeBytes(schema, bytes, json);
       } else {
         BinaryDecoder in = DecoderFactory.get().binaryDecoder(bytes, null);
-        write(schema, in, json);
+        write(schema, in, json, out.maxBytes());
         if (!in.isEnd()) {
           throw new IOException("it has data after its end");
         }
@@ -63,7 +59,8 @@ final class AvroFormat implements PayloadFormat {
     return "Avro " + schema.getFullName();
   }
 
-  private static void write(Schema type, BinaryDecoder in, JsonGenerator json) throws IOException {
+  private static void write(Schema type, BinaryDecoder in, JsonGenerator json, int maxBytes)
+      throws IOException {
     switch (type.getType()) {
       case NULL -> json.writeNull();
       case BOOLEAN -> json.writeBoolean(in.readBoolean());
@@ -75,12 +72,12 @@ final class AvroFormat implements PayloadFormat {
       case BYTES -> writeBytes(type, read(in, in.readLong()), json);
       case FIXED -> writeBytes(type, read(in, type.getFixedSize()), json);
       case ENUM -> json.writeString(choose(type.getEnumSymbols(), in.readEnum()));
-      case UNION -> write(choose(type.getTypes(), in.readIndex()), in, json);
+      case UNION -> writeUnion(type, in, json, maxBytes);
       case RECORD -> {
         json.writeStartObject();
         for (Schema.Field field : type.getFields()) {
           json.writeFieldName(field.name());
-          write(field.schema(), in, json);
+          write(field.schema(), in, json, maxBytes);
         }
         json.writeEndObject();
       }
@@ -88,7 +85,7 @@ final class AvroFormat implements PayloadFormat {
         json.writeStartArray();
         for (long block = in.readArrayStart(); block > 0; block = in.arrayNext()) {
           for (long i = 0; i < block; i++) {
-            write(type.getElementType(), in, json);
+            write(type.getElementType(), in, json, maxBytes);
           }
         }
         json.writeEndArray();
@@ -98,11 +95,40 @@ final class AvroFormat implements PayloadFormat {
         for (long block = in.readMapStart(); block > 0; block = in.mapNext()) {
           for (long i = 0; i < block; i++) {
             json.writeFieldName(readString(in));
-            write(type.getValueType(), in, json);
+            write(type.getValueType(), in, json, maxBytes);
           }
         }
         json.writeEndObject();
       }
+    }
+  }
+
+  private static void writeUnion(Schema union, BinaryDecoder in, JsonGenerator json, int maxBytes)
+      throws IOException {
+    Schema branch = choose(union.getTypes(), in.readIndex());
+    String scalar = null;
+    if (AvroUnions.followsScalar(union, branch)) {
+      JsonOutput buffer = new JsonOutput(maxBytes);
+      try (JsonGenerator one = buffer.generator()) {
+        write(branch, in, one, maxBytes);
+      }
+      scalar = new String(buffer.toByteArray(), UTF_8);
+    }
+    boolean named =
+        scalar == null
+            ? AvroUnions.needsName(union, branch)
+            : AvroUnions.needsName(union, branch, JsonInput.parse(scalar, 1));
+    if (named) {
+      json.writeStartObject();
+      json.writeFieldName(branch.getFullName());
+    }
+    if (scalar == null) {
+      write(branch, in, json, maxBytes);
+    } else {
+      json.writeRawValue(scalar);
+    }
+    if (named) {
+      json.writeEndObject();
     }
   }
 
@@ -142,33 +168,11 @@ final class AvroFormat implements PayloadFormat {
 
   private static void writeInteger(Schema type, long value, JsonGenerator json) throws IOException {
     LogicalType logical = type.getLogicalType();
-    Object time = logical == null ? null : time(logical.getName(), value);
+    String time = logical == null ? null : AvroTimes.format(logical.getName(), value);
     if (time == null) {
       json.writeNumber(value);
     } else {
-      json.writeString(time.toString());
-    }
-  }
-
-  /** Null for other logical types and for values out of range. */
-  private static @Nullable Object time(String logicalType, long value) {
-    ChronoUnit unit =
-        logicalType.endsWith("-millis")
-            ? ChronoUnit.MILLIS
-            : logicalType.endsWith("-micros") ? ChronoUnit.MICROS : ChronoUnit.NANOS;
-    try {
-      return switch (logicalType) {
-        case "date" -> LocalDate.ofEpochDay(value);
-        case "time-millis", "time-micros" ->
-            LocalTime.ofNanoOfDay(Duration.of(value, unit).toNanos());
-        case "timestamp-millis", "timestamp-micros", "timestamp-nanos" ->
-            Instant.EPOCH.plus(value, unit);
-        case "local-timestamp-millis", "local-timestamp-micros", "local-timestamp-nanos" ->
-            LocalDateTime.ofInstant(Instant.EPOCH.plus(value, unit), ZoneOffset.UTC);
-        default -> null;
-      };
-    } catch (DateTimeException | ArithmeticException e) {
-      return null;
+      json.writeString(time);
     }
   }
 }

@@ -16,7 +16,7 @@ import java.io.OutputStream;
  * this limit is what ends the decoding of a corrupt record. One thread.
  */
 final class JsonOutput extends OutputStream {
-  private static final int MAX_DEPTH = 200;
+  static final int MAX_DEPTH = 200;
 
   /** Characters are not escaped without need, so that a search finds them. */
   private static final JsonFactory FACTORY =

@@ -43,11 +43,12 @@ public final class RecordDecoder {
   /**
    * Consumes the buffers, which must be big-endian.
    *
+   * @param subject that of the key or value in its topic
    * @param id the schema id header, or {@code payload} itself if the id is its prefix
    * @throws SchemaPendingException if the schema must be fetched first
    */
-  public Decoded decode(ByteBuffer id, ByteBuffer payload) {
-    SchemaId schema = SchemaId.read(id);
+  public Decoded decode(String subject, ByteBuffer id, ByteBuffer payload) {
+    SchemaId schema = SchemaId.read(id, subject);
     if (schema == null) {
       return NO_SCHEMA_ID;
     }

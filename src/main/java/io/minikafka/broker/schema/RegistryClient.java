@@ -1,5 +1,7 @@
 package io.minikafka.broker.schema;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -10,6 +12,7 @@ import java.io.InputStream;
 import java.net.HttpURLConnection;
 import java.net.SocketTimeoutException;
 import java.net.URI;
+import java.net.URLEncoder;
 import java.net.UnknownHostException;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -33,6 +36,22 @@ final class RegistryClient {
   RegistryClient(SchemaRegistry.Options options, Timers timers) {
     this.options = options;
     this.timers = timers;
+  }
+
+  static UnavailableException notARegistry() {
+    return new UnavailableException("did not respond as a registry does; check its URL");
+  }
+
+  /** For a segment of a path, or the value of a parameter. */
+  static String escape(String text) {
+    return URLEncoder.encode(text, UTF_8).replace("+", "%20");
+  }
+
+  /**
+   * @param version 0 for the latest
+   */
+  static String versionPath(String subject, int version) {
+    return "/subjects/" + escape(subject) + "/versions/" + (version > 0 ? version : "latest");
   }
 
   /**
@@ -70,7 +89,8 @@ final class RegistryClient {
       case 200 -> Optional.of(parse(body, maxBytes));
       case 404 -> Optional.empty();
       case 401 -> throw new UnavailableException("rejected the broker's credentials (HTTP 401)");
-      case 400, 403, 422, 500 ->
+      // These concern one request, such as one with an absurd subject.
+      case 400, 403, 414, 422, 431, 500 ->
           throw new IOException("the registry responded with HTTP " + status);
       default -> throw new UnavailableException("responded with HTTP " + status);
     };
@@ -97,12 +117,12 @@ final class RegistryClient {
     }
     try {
       JsonNode response = JSON.readTree(body);
-      if (response.path("schema").isTextual()) {
+      if (response.isContainerNode()) {
         return response;
       }
     } catch (JsonProcessingException _) {
       // Reported below, without quoting the response.
     }
-    throw new UnavailableException("did not respond with a schema; check its URL");
+    throw notARegistry();
   }
 }

@@ -1,6 +1,8 @@
 package io.minikafka.broker.schema;
 
 import io.minikafka.Timers;
+import io.minikafka.result.BrokerError;
+import io.minikafka.result.Result;
 import java.io.IOException;
 import java.net.URI;
 import java.util.Iterator;
@@ -20,16 +22,17 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SchemaRegistry {
   private static final System.Logger LOG = System.getLogger(SchemaRegistry.class.getName());
-  private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(10);
+  static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   // The estimated heap of a cache entry.
-  private static final int ENTRY_BYTES = 500;
+  private static final int ENTRY_BYTES = 800;
   private static final int BYTES_PER_CHARACTER = 6;
 
   private final Options options;
   private final RegistryClient client;
   private final Executor fetcher;
   private final Timers timers;
+  private final Subjects subjects;
 
   // Guarded by this.
   private final Map<SchemaId, Lookup> cache = new LinkedHashMap<>(16, 0.75f, true);
@@ -50,6 +53,11 @@ public final class SchemaRegistry {
   /** A schema, or why it is missing. */
   record Lookup(@Nullable PayloadFormat format, String error, long bytes, long atNanos) {}
 
+  /** Work that makes requests, and so blocks. */
+  interface Task<T> {
+    Result<T> run(SchemaLoader loader) throws IOException;
+  }
+
   /**
    * @param fetcher runs the requests, which block
    */
@@ -58,6 +66,15 @@ public final class SchemaRegistry {
     this.client = new RegistryClient(options, timers);
     this.fetcher = fetcher;
     this.timers = timers;
+    this.subjects = new Subjects(this, timers);
+  }
+
+  public Subjects subjects() {
+    return subjects;
+  }
+
+  public RecordEncoder encoder() {
+    return new RecordEncoder(this, timers, options.maxDecodedBytes);
   }
 
   /** A decoder for one search. */
@@ -68,7 +85,11 @@ public final class SchemaRegistry {
   /** Null if it must be fetched. */
   synchronized @Nullable Lookup cached(SchemaId id) {
     Lookup found = cache.get(id);
-    return isValid(found) ? found : isValid(outage) ? outage : null;
+    return isValid(found) ? found : outage();
+  }
+
+  private synchronized @Nullable Lookup outage() {
+    return isValid(outage) ? outage : null;
   }
 
   boolean isValid(@Nullable Lookup lookup) {
@@ -82,17 +103,42 @@ public final class SchemaRegistry {
         () -> Objects.requireNonNullElseGet(cached(id), () -> load(id)), fetcher);
   }
 
-  private Lookup load(SchemaId id) {
-    var loader = new SchemaLoader(client, options.maxDecodedBytes / 4);
+  /** Runs a task on the registry's thread, past the cache. It is refused during an outage. */
+  <T> CompletableFuture<Result<T>> submit(Task<T> task) {
+    return CompletableFuture.supplyAsync(() -> run(task), fetcher);
+  }
+
+  private <T> Result<T> run(Task<T> task) {
+    Lookup down = outage();
+    if (down != null) {
+      return Result.refused(BrokerError.REGISTRY_UNAVAILABLE, down.error);
+    }
     try {
-      PayloadFormat format = loader.load(id).orElse(null);
-      if (format == null) {
+      return task.run(newLoader());
+    } catch (RegistryClient.UnavailableException e) {
+      return Result.refused(BrokerError.REGISTRY_UNAVAILABLE, storeOutage(e).error);
+    } catch (IOException | RuntimeException | StackOverflowError e) {
+      return Result.refused(
+          BrokerError.NOT_POSSIBLE, "cannot load from the registry: " + RecordDecoder.describe(e));
+    }
+  }
+
+  private SchemaLoader newLoader() {
+    return new SchemaLoader(client, options.maxDecodedBytes);
+  }
+
+  private Lookup load(SchemaId id) {
+    SchemaLoader loader = newLoader();
+    try {
+      Optional<RegisteredSchema> schema = loader.find(id);
+      if (schema.isEmpty()) {
         return store(id, failure("the schema registry has no schema with " + id));
       }
+      PayloadFormat format = loader.format(schema.get());
       long bytes = ENTRY_BYTES + (long) BYTES_PER_CHARACTER * loader.textBytes();
       return store(id, new Lookup(format, "", bytes, 0));
     } catch (RegistryClient.UnavailableException e) {
-      return storeOutage(failure(RecordDecoder.describe(e)));
+      return storeOutage(e);
     } catch (IOException | RuntimeException | StackOverflowError e) {
       return store(
           id, failure("cannot load the schema with " + id + ": " + RecordDecoder.describe(e)));
@@ -103,9 +149,10 @@ public final class SchemaRegistry {
     return new Lookup(null, error, ENTRY_BYTES, timers.nanoTime());
   }
 
-  private synchronized Lookup storeOutage(Lookup failure) {
+  private synchronized Lookup storeOutage(RegistryClient.UnavailableException cause) {
+    Lookup failure = failure(RecordDecoder.describe(cause));
     if (outage == null) {
-      LOG.log(System.Logger.Level.WARNING, "Records are not decoded: " + failure.error);
+      LOG.log(System.Logger.Level.WARNING, "Records are not decoded or encoded: " + failure.error);
     }
     outage = failure;
     return failure;

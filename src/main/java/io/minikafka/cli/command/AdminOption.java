@@ -18,6 +18,8 @@ import io.minikafka.admin.v1.ClusterServiceGrpc;
 import io.minikafka.admin.v1.GroupServiceGrpc;
 import io.minikafka.admin.v1.LogServiceGrpc;
 import io.minikafka.admin.v1.QuotaServiceGrpc;
+import io.minikafka.admin.v1.RecordServiceGrpc;
+import io.minikafka.admin.v1.SchemaServiceGrpc;
 import io.minikafka.admin.v1.TopicServiceDescribeRequest;
 import io.minikafka.admin.v1.TopicServiceDescribeResponse;
 import io.minikafka.admin.v1.TopicServiceGrpc;
@@ -86,6 +88,16 @@ public final class AdminOption {
   @Mixin public CredentialsOption credentials = new CredentialsOption();
   @Mixin public TlsOption tls = new TlsOption();
 
+  /** For a command that uses the data port too, with the same timeout, credentials and TLS. */
+  public static AdminOption beside(BrokerOption broker, ServerAddress address) {
+    AdminOption admin = new AdminOption();
+    admin.address = address;
+    admin.timeoutSeconds = broker.timeoutSeconds;
+    admin.credentials = broker.credentials;
+    admin.tls = broker.tls;
+    return admin;
+  }
+
   /**
    * Makes one call.
    *
@@ -126,6 +138,16 @@ public final class AdminOption {
   public <T> T cluster(Function<ClusterServiceGrpc.ClusterServiceBlockingStub, T> request)
       throws IOException {
     return call(ClusterServiceGrpc::newBlockingStub, request);
+  }
+
+  public <T> T records(Function<RecordServiceGrpc.RecordServiceBlockingStub, T> request)
+      throws IOException {
+    return call(RecordServiceGrpc::newBlockingStub, request);
+  }
+
+  public <T> T schemas(Function<SchemaServiceGrpc.SchemaServiceBlockingStub, T> request)
+      throws IOException {
+    return call(SchemaServiceGrpc::newBlockingStub, request);
   }
 
   public <T> T quotas(Function<QuotaServiceGrpc.QuotaServiceBlockingStub, T> request)

@@ -76,8 +76,13 @@ public final class CallFailedException extends IOException {
         : this;
   }
 
+  /** The same, after words that say where it happened. */
+  public CallFailedException withPrefix(String where) {
+    return new CallFailedException(where + getMessage(), reason, code);
+  }
+
   /** What the broker calls the error; empty if the words are not the broker's. */
-  static String brokersReason(StatusRuntimeException refusal) {
+  public static String brokersReason(StatusRuntimeException refusal) {
     return errorInfo(refusal).getReason();
   }
 

@@ -55,7 +55,8 @@ import picocli.CommandLine.Parameters;
       "  minikafka search orders --header source=web --format '%%p/%%o %%v\\n'",
       "  minikafka search orders --filter 'value.customer.id == 273'",
       "  minikafka search orders --column offset --column value.total",
-      "  minikafka search orders-dlq timeout --output json > retry.jsonl"
+      "  minikafka search orders-dlq timeout --output json > retry.jsonl",
+      "  minikafka search orders-dlq timeout --resend-to orders"
     })
 public final class SearchCommand extends AdminCommand {
   /** Larger records take a second call each. */
@@ -135,11 +136,17 @@ public final class SearchCommand extends AdminCommand {
       description = "Print this field or expression instead of the record. Repeatable.")
   List<String> columns = new ArrayList<>();
 
+  @Mixin ResendOption resend;
+
   @Mixin FormatOption format;
 
   @Override
   public Integer call() throws IOException {
     ShownFormats formats = format.formats(DisplayFormat.AUTO);
+    if (resend.isSet()) {
+      resend.run(request(formats), admin, spec.commandLine(), output.isJson());
+      return 0;
+    }
     var run =
         new Run(
             request(formats),

@@ -26,10 +26,10 @@ public final class BrokerOption {
       defaultValue = "10",
       converter = WholeNumber.Seconds.class,
       description = "Connect and request timeout, in seconds or with a unit (2m). Default: 10.")
-  int timeoutSeconds = 10;
+  public int timeoutSeconds = 10;
 
-  @Mixin CredentialsOption credentials = new CredentialsOption();
-  @Mixin TlsOption tls = new TlsOption();
+  @Mixin public CredentialsOption credentials = new CredentialsOption();
+  @Mixin public TlsOption tls = new TlsOption();
 
   public ClientSettings settings() {
     return settings(timeoutMs());

@@ -3,6 +3,7 @@ package io.minikafka.cli.produce;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
@@ -17,6 +18,7 @@ import io.minikafka.record.Header;
 import io.minikafka.text.TextInput;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.StringWriter;
 import java.math.BigInteger;
 import java.time.DateTimeException;
 import java.util.ArrayList;
@@ -182,8 +184,12 @@ final class JsonRecords {
       data.putIfAbsent(name, null);
       return;
     }
-    expect(JsonToken.VALUE_STRING, field + " must be a string or null");
-    String text = json.getText();
+    boolean nested = name.equals(field) && json.currentToken().isStructStart();
+    if (!nested) {
+      String others = name.equals(field) ? ", an object, an array" : "";
+      expect(JsonToken.VALUE_STRING, field + " must be a string" + others + " or null");
+    }
+    String text = nested ? readNested(field) : json.getText();
     if (text.codePoints().anyMatch(c -> Character.getType(c) == Character.SURROGATE)) {
       throw invalid(field + " is not valid Unicode");
     }
@@ -195,6 +201,24 @@ final class JsonRecords {
     } catch (IllegalArgumentException e) {
       throw invalid(field + " is not valid base64");
     }
+  }
+
+  /** Copies an object or array without its white space. Numbers keep their digits. */
+  private String readNested(String field) throws IOException {
+    var text = new StringWriter();
+    try (JsonGenerator out = FACTORY.createGenerator(text)) {
+      do {
+        if (json.currentToken().isNumeric()) {
+          out.writeNumber(json.getText());
+        } else {
+          out.copyCurrentEvent(json);
+        }
+        if (text.getBuffer().length() > Entry.MAX_PAYLOAD_BYTES) {
+          throw invalid(field + " exceeds 16 MiB");
+        }
+      } while (!out.getOutputContext().inRoot() && json.nextToken() != null);
+    }
+    return text.toString();
   }
 
   private void expect(JsonToken token, String problem) throws IOException {

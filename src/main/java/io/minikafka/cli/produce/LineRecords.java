@@ -88,7 +88,6 @@ final class LineRecords {
   }
 
   /** Builds a record; the headers given as options follow its own. */
-  @SuppressWarnings("NullAway") // A log may hold a record with neither key nor value: copy it too.
   ProducerRecord of(byte @Nullable [] key, byte @Nullable [] value, List<Header> own, long number)
       throws IOException {
     List<Header> all =
@@ -99,16 +98,19 @@ final class LineRecords {
           "line %d: the record is %d bytes including key, headers and overhead; the limit is %d (16 MiB)"
               .formatted(number, bytes, Entry.MAX_PAYLOAD_BYTES));
     }
-    ProducerRecord record;
-    if (value == null) {
-      record = ProducerRecord.tombstone(topic, key);
-    } else {
-      record = key == null ? ProducerRecord.of(topic, value) : ProducerRecord.of(topic, key, value);
-    }
+    ProducerRecord record = of(topic, key, value);
     if (!all.isEmpty()) {
       record = record.withHeaders(all);
     }
     return partition == null ? record : record.inPartition(partition);
+  }
+
+  @SuppressWarnings("NullAway") // A log may hold a record with neither key nor value: copy it too.
+  static ProducerRecord of(String topic, byte @Nullable [] key, byte @Nullable [] value) {
+    if (value == null) {
+      return ProducerRecord.tombstone(topic, key);
+    }
+    return key == null ? ProducerRecord.of(topic, value) : ProducerRecord.of(topic, key, value);
   }
 
   private static int indexOf(byte[] in, byte[] what) {

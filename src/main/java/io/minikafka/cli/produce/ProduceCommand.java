@@ -1,5 +1,6 @@
 package io.minikafka.cli.produce;
 
+import io.minikafka.cli.command.AdminOption;
 import io.minikafka.cli.command.BaseCommand;
 import io.minikafka.cli.command.Change;
 import io.minikafka.cli.command.Failures;
@@ -16,11 +17,13 @@ import io.minikafka.client.ProducerRecord;
 import io.minikafka.client.ProducerSettings;
 import io.minikafka.record.Header;
 import io.minikafka.text.TextInput;
+import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -45,6 +48,7 @@ import picocli.CommandLine.Parameters;
       "  minikafka produce access --file access.log --batch 1000",
       "  printf 'ada:1\\nbob:2\\n' | minikafka produce users --key-separator :",
       "  minikafka consume users --output json | minikafka produce copy --input json",
+      "  minikafka produce orders --file orders.jsonl --value-schema latest",
       "  minikafka produce blobs --raw --file any.bin --partition 0",
       "  minikafka produce access --file access.log --output json"
     })
@@ -64,7 +68,7 @@ public final class ProduceCommand extends BaseCommand implements Change {
       names = "--input",
       paramLabel = "text|json",
       description =
-          "Input format: text (one record per line) or json (as printed by consume --output json; keeps key, value, headers, timestamp and partition). Default: text.")
+          "Input format: text (one record per line) or json (as printed by consume --output json; keeps key, value, headers, timestamp and partition; a key or value may be an object). Default: text.")
   OutputOption.Kind input = OutputOption.Kind.TEXT;
 
   @Option(
@@ -140,6 +144,8 @@ public final class ProduceCommand extends BaseCommand implements Change {
       description = "Fail instead of resending batches that got no response.")
   boolean noIdempotence;
 
+  @Mixin SchemaOptions schemas;
+
   @Mixin PartitionerOption partitioner;
 
   @Mixin BrokerOption broker;
@@ -153,6 +159,7 @@ public final class ProduceCommand extends BaseCommand implements Change {
       throw usageError(
           "--input json cannot be combined with --raw, --key, --key-separator or --null-value");
     }
+    checkSchemaOptions();
     ProducerSettings settings = settings();
     LineRecords records =
         new LineRecords(
@@ -171,7 +178,8 @@ public final class ProduceCommand extends BaseCommand implements Change {
       checkPartition(partitionCount);
       try (ProduceEnd end = new ProduceEnd(producer, () -> interrupted(progress))) {
         try {
-          send(source(in, records, partitionCount), producer, progress);
+          RecordSink sink = sink(producer, progress);
+          send(source(schemas.encodes() ? flushing(in, sink) : in, records, partitionCount), sink);
         } finally {
           producer.flush();
           end.take();
@@ -207,12 +215,68 @@ public final class ProduceCommand extends BaseCommand implements Change {
     };
   }
 
-  private void send(Source source, Producer producer, Progress progress) throws IOException {
-    ProducerRecord record = source.next();
-    while (record != null && outcome.failure() == null) {
-      producer.send(record, outcome.of(record.value().map(value -> value.length).orElse(0)));
-      outcome.show(progress);
-      record = source.next();
+  private void checkSchemaOptions() {
+    if (schemas.hasMessageWithoutSchema()) {
+      throw usageError("--value-message needs --value-schema, and --key-message --key-schema");
+    }
+    if (schemas.encodes() && raw) {
+      throw usageError("--raw cannot be combined with --value-schema or --key-schema");
+    }
+    if (schemas.encodes() && admin().isEmpty()) {
+      throw usageError("with --broker, schemas need --admin: the same broker's HTTP port");
+    }
+  }
+
+  private Optional<AdminOption> admin() {
+    return schemas.admin(broker).map(address -> AdminOption.beside(broker, address));
+  }
+
+  private RecordSink sink(Producer producer, Progress progress) {
+    RecordSink sink =
+        record -> {
+          if (outcome.failure() == null) {
+            producer.send(record, outcome.of(record.value().map(value -> value.length).orElse(0)));
+            outcome.show(progress);
+          }
+        };
+    return schemas.encodes() ? new EncodingSink(topic, schemas, admin().orElseThrow(), sink) : sink;
+  }
+
+  /** Records that are typed, or come slowly, must not wait for a full batch. */
+  private static InputStream flushing(InputStream source, RecordSink sink) {
+    return new FilterInputStream(source) {
+      @Override
+      public int read(byte[] into, int at, int length) throws IOException {
+        if (source.available() == 0) {
+          sink.flush();
+        }
+        return source.read(into, at, length);
+      }
+    };
+  }
+
+  private void send(Source source, RecordSink sink) throws IOException {
+    try {
+      ProducerRecord record = source.next();
+      if (record != null) {
+        warnIfPlainJson(record);
+      }
+      while (record != null && outcome.failure() == null) {
+        sink.accept(record);
+        record = source.next();
+      }
+    } finally {
+      sink.flush();
+    }
+  }
+
+  /** A password is not sent to an HTTP port that nobody named. Other input never loads gRPC. */
+  private void warnIfPlainJson(ProducerRecord first) {
+    boolean json = first.value().filter(bytes -> bytes.length > 0 && bytes[0] == '{').isPresent();
+    if (json
+        && !schemas.encodes()
+        && (schemas.admin != null || broker.credentials.get().isEmpty())) {
+      admin().ifPresent(admin -> SchemaWarning.print(first, admin, err()));
     }
   }
 

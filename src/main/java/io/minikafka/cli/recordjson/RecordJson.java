@@ -71,8 +71,8 @@ public final class RecordJson {
         json.writeEndObject();
       }
       json.writeEndArray();
-      writeDecoded(json, "decodedKey", fields.next());
-      writeDecoded(json, "decodedValue", fields.next());
+      writeDecoded(json, out, "decodedKey", fields.next());
+      writeDecoded(json, out, "decodedValue", fields.next());
       if (!record.transaction.isEmpty()) {
         json.writeStringField("transaction", record.transaction);
       }
@@ -105,11 +105,18 @@ public final class RecordJson {
     }
   }
 
-  private static void writeDecoded(JsonGenerator json, String name, Optional<Content> field)
+  private static void writeDecoded(
+      JsonGenerator json, OutputStream out, String name, Optional<Content> field)
       throws IOException {
     if (field.isPresent()) {
       json.writeFieldName(name);
-      json.writeRawValue(new String(field.get().toBytes().toArray(), UTF_8));
+      // The value is JSON already, and bypasses the generator.
+      json.writeRawValue("");
+      json.flush();
+      switch (field.get()) {
+        case Content.InMemory(Bytes bytes) -> out.write(bytes.toArray());
+        case Content.Streamed streamed -> streamed.in().transferTo(out);
+      }
     }
   }
 }

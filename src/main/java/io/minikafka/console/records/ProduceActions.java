@@ -1,20 +1,23 @@
 package io.minikafka.console.records;
 
-import com.google.protobuf.ByteString;
-import io.minikafka.admin.v1.AppendRecord;
 import io.minikafka.admin.v1.AppendedRecord;
 import io.minikafka.admin.v1.FoundRecord;
-import io.minikafka.admin.v1.RecordField;
 import io.minikafka.admin.v1.RecordServiceGrpc;
 import io.minikafka.admin.v1.RecordServiceProduceRequest;
-import io.minikafka.cli.recordjson.FoundRecords;
+import io.minikafka.admin.v1.RecordServiceProduceResponse;
 import io.minikafka.console.http.Request;
+import io.minikafka.console.ui.Alert;
 import io.minikafka.console.ui.Dialog;
 import io.minikafka.console.ui.Field;
 import io.minikafka.console.ui.Response;
+import io.minikafka.console.ui.Tone;
+import io.minikafka.console.ui.Url;
 import io.minikafka.console.view.Urls;
-import java.util.Map;
-import java.util.stream.Collectors;
+import io.minikafka.serde.DeadLetters;
+import io.minikafka.serde.Role;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Produces a new or edited record, and resends a stored one. */
 final class ProduceActions {
@@ -22,106 +25,119 @@ final class ProduceActions {
 
   /** With the address of a record, the form starts as a copy of it. */
   static Dialog askProduce(Request request) {
+    Optional<FoundRecord> original = original(request);
+    Optional<String> origin = original.flatMap(ProduceActions::origin);
+    String topic = origin.orElse(request.name());
+    var key = new FieldInput(Role.KEY, original);
+    var value = new FieldInput(Role.VALUE, original);
+    FieldInput.Registered keySchema = key.lookUp(request, topic);
+    FieldInput.Registered valueSchema = value.lookUp(request, topic);
+
     Dialog dialog =
-        new Dialog("Produce to " + request.name(), Urls.topic(request.name(), "/records"))
-            .add(Field.text("key", "Key").suggesting("No key"))
-            .add(Field.lines("value", "Value"))
-            .add(Field.lines("headers", "Headers").suggesting("One per line: name=value"))
-            .add(
-                Field.select("key-as", "Key format")
-                    .option("", "Text")
-                    .option("hex", "Hex")
-                    .option("empty", "Empty key"))
-            .add(
-                Field.select("value-as", "Value format")
-                    .option("", "Text")
-                    .option("hex", "Hex")
-                    .option("null", "Null (tombstone)"))
-            .add(Field.text("to-partition", "Partition").suggesting("By key"))
-            .submit("Produce");
-    if (request.query("offset").isEmpty() || !request.form().isEmpty()) {
-      return dialog;
+        new Dialog(
+            original.map(it -> "Edit offset " + it.getOffset()).orElse("Produce to " + topic),
+            back(request));
+    if (valueSchema.problem().isEmpty()) {
+      value.decodeError().ifPresent(text -> dialog.add(new Alert(Tone.WARNING, text)));
+    } else {
+      dialog.add(new Alert(Tone.WARNING, "Schemas are not available. " + valueSchema.problem()));
     }
-    FoundRecord original = RecordAddress.of(request).load(request);
-    if (!isEditable(original)) {
+    original.ifPresent(_ -> dialog.add(topicField(request, origin)));
+    dialog
+        .add(key.text())
+        .add(value.text())
+        .add(
+            Field.lines("headers", "Headers")
+                .suggesting("One per line: name=value")
+                .filledWith(original.map(it -> HeaderLines.format(it.getHeadersList())).orElse("")))
+        .add(key.format(keySchema))
+        .add(value.format(valueSchema))
+        .add(
+            Field.text("to-partition", "Partition")
+                .suggesting("By key")
+                .filledWith(
+                    original.isPresent() && origin.isEmpty() ? original.get().getPartition() : ""));
+    if (valueSchema.hasRegistry()) {
+      Stream.of(key, value).flatMap(input -> input.subjectFields().stream()).forEach(dialog::add);
+    }
+    return dialog.submit("Produce");
+  }
+
+  private static Optional<FoundRecord> original(Request request) {
+    if (request.query("offset").isEmpty()) {
+      return Optional.empty();
+    }
+    FoundRecord record = RecordAddress.of(request).load(request);
+    if (!isEditable(record)) {
       throw Request.invalid("The form cannot hold this record. Resend it, or download it.");
     }
-    return dialog.refill(form(original));
+    return Optional.of(record);
   }
 
   /** Whether the form can hold the record without changing it. */
   static boolean isEditable(FoundRecord record) {
     // As a form, a byte takes up to four characters, and the form is limited to 256 KiB.
-    return !record.getTruncated()
-        && record.getSerializedSize() < 48 << 10
-        && record.getHeadersList().stream()
-            .allMatch(
-                header ->
-                    header.getKey().matches("[^=\\p{Cntrl}]*") && isOneLine(header.getValue()));
+    return !record.getTruncated() && record.getSerializedSize() < 48 << 10;
   }
 
-  private static boolean isOneLine(RecordField field) {
-    return FieldText.isText(field) && !field.getText().matches("(?s).*[\r\n].*");
+  /** The topic that a dead-letter record came from. */
+  private static Optional<String> origin(FoundRecord record) {
+    return record.getHeadersList().reversed().stream()
+        .filter(header -> DeadLetters.TOPIC_HEADERS.contains(header.getKey()))
+        .map(header -> header.getValue().getText())
+        .filter(topic -> !topic.isEmpty())
+        .findFirst();
   }
 
-  private static Map<String, String> form(FoundRecord record) {
-    RecordField key = record.getKey();
-    RecordField value = record.getValue();
-    boolean keyIsText = !record.hasKey() || isOneLine(key);
-    // Browsers change the line endings in a text area.
-    boolean valueIsText = FieldText.isText(value) && !value.getText().contains("\r");
-    return Map.of(
-        "key", keyIsText ? key.getText() : FieldText.hex(FoundRecords.bytes(key)),
-        "key-as", record.hasKey() && key.getSizeBytes() == 0 ? "empty" : keyIsText ? "" : "hex",
-        "value", valueIsText ? value.getText() : FieldText.hex(FoundRecords.bytes(value)),
-        "value-as", !record.hasValue() ? "null" : valueIsText ? "" : "hex",
-        "headers",
-            record.getHeadersList().stream()
-                .map(header -> header.getKey() + "=" + header.getValue().getText())
-                .collect(Collectors.joining("\n")),
-        "to-partition", Integer.toString(record.getPartition()));
+  private static Field topicField(Request request, Optional<String> origin) {
+    return Field.text("to-topic", "Topic")
+        .mandatory()
+        .filledWith(origin.orElse(request.name()))
+        .explained(origin.isPresent() ? "The record's headers say that it came from there." : "");
+  }
+
+  /** Someone who came from a stuck group returns to the record, to skip it. */
+  private static Url back(Request request) {
+    return request.query("group").isEmpty()
+        ? Urls.topic(request.name(), "/records")
+        : RecordAddress.of(request).url("/detail", request);
   }
 
   static Response produce(Request request) {
-    AppendRecord.Builder record = AppendRecord.newBuilder();
-    if (!request.field("key").isEmpty() || request.field("key-as").equals("empty")) {
-      record.setKey(bytes(request, "key"));
+    Optional<FoundRecord> original = original(request);
+    var produce = to(request);
+    produce.getRecordBuilder().addAllHeaders(HeaderLines.parse(request.field("headers")));
+    new FieldInput(Role.KEY, original).addTo(produce, request);
+    new FieldInput(Role.VALUE, original).addTo(produce, request);
+    List<String> warnings =
+        request.isConfirmed()
+            ? List.of()
+            : call(request, produce.clone().setValidateOnly(true)).getWarningsList();
+    if (warnings.isEmpty()) {
+      return send(request, produce);
     }
-    ByteString value = bytes(request, "value");
-    if (!request.field("value-as").equals("null")) {
-      record.setValue(value);
-    }
-    for (String line : request.field("headers").lines().filter(one -> !one.isBlank()).toList()) {
-      String[] parts = line.split("=", 2);
-      if (parts.length < 2) {
-        throw Request.invalid("Write each header as name=value: '%.60s'".formatted(line));
-      }
-      record.addHeadersBuilder().setKey(parts[0]).setValue(ByteString.copyFromUtf8(parts[1]));
-    }
-    return send(
-        request, request.name(), RecordServiceProduceRequest.newBuilder().setRecord(record));
+    Dialog review = new Dialog("Produce without a schema?", back(request));
+    warnings.forEach(text -> review.add(warning(text)));
+    return review
+        .text("To encode it, go back and choose the schema as its format.")
+        .review(request.form())
+        .destroy("Produce anyway");
   }
 
-  private static ByteString bytes(Request request, String field) {
-    String text = request.field(field);
-    String format = request.field(field + "-as");
-    if (format.equals("hex")) {
-      return FieldText.parseHex("The " + field, text);
-    }
-    if (!format.isEmpty() && !text.isEmpty()) {
-      throw Request.invalid("Clear the %s, or choose another format for it.".formatted(field));
-    }
-    return ByteString.copyFromUtf8(text.replace("\r\n", "\n"));
+  /** Shows a message of the broker as a sentence. */
+  static Alert warning(String text) {
+    return new Alert(Tone.WARNING, ListAlerts.sentence(text));
   }
 
   static Dialog askResend(Request request) {
     RecordAddress address = RecordAddress.of(request);
+    FoundRecord record = address.load(request);
     Dialog dialog =
-        new Dialog("Resend offset " + address.offset(), address.url("/detail"))
+        new Dialog("Resend offset " + address.offset(), address.url("/detail", request))
             .text("Appends an exact copy of its key, value and headers, with the current time.");
-    RecordDetail.uncommitted(address.load(request)).ifPresent(dialog::add);
+    RecordDetail.uncommitted(record).ifPresent(dialog::add);
     return dialog
-        .add(Field.text("to-topic", "Topic").mandatory().filledWith(address.topic()))
+        .add(topicField(request, origin(record)))
         .add(
             Field.text("to-partition", "Partition")
                 .explained("By default it keeps its partition; in another topic its key decides."))
@@ -130,28 +146,36 @@ final class ProduceActions {
 
   static Response resend(Request request) {
     RecordAddress from = RecordAddress.of(request);
-    var produce = RecordServiceProduceRequest.newBuilder();
+    var produce = to(request);
     produce
         .getResendBuilder()
         .setTopic(from.topic())
         .setPartition(from.partition())
         .setOffset(from.offset());
-    return send(request, request.field("to-topic").strip(), produce);
+    return send(request, produce);
   }
 
-  /** Returns to the topic that the visitor came from, who may be unable to read the other. */
-  private static Response send(
-      Request request, String topic, RecordServiceProduceRequest.Builder produce) {
+  private static RecordServiceProduceRequest.Builder to(Request request) {
+    var produce =
+        RecordServiceProduceRequest.newBuilder()
+            .setTopic(request.form().getOrDefault("to-topic", request.name()).strip());
     if (!request.field("to-partition").isBlank()) {
       produce.setPartition(Request.smallNumber("The partition", request.field("to-partition")));
     }
-    AppendedRecord done =
-        RecordServiceGrpc.newBlockingStub(request.admin())
-            .produce(produce.setTopic(topic).build())
-            .getRecord();
+    return produce;
+  }
+
+  private static RecordServiceProduceResponse call(
+      Request request, RecordServiceProduceRequest.Builder produce) {
+    return RecordServiceGrpc.newBlockingStub(request.admin()).produce(produce.build());
+  }
+
+  /** Returns to the topic that the visitor came from, who may be unable to read the other. */
+  private static Response send(Request request, RecordServiceProduceRequest.Builder produce) {
+    AppendedRecord done = call(request, produce).getRecord();
     return new Response.Redirect(
-        Urls.topic(request.name(), "/records"),
+        back(request),
         "Appended to %s, partition %d, at offset %d."
-            .formatted(topic, done.getPartition(), done.getOffset()));
+            .formatted(produce.getTopic(), done.getPartition(), done.getOffset()));
   }
 }

@@ -116,7 +116,7 @@ final class RecordDetail {
     if (mayResend(request)) {
       actions.add(Link.action("Resend", address.url("/resend", request)));
     }
-    if (mayProduce(request) && ProduceActions.isEditable(record)) {
+    if (mayResend(request) && ProduceActions.isEditable(record)) {
       actions.add(Link.action("Edit and send", address.url("/produce", request)));
     }
     return actions;

@@ -30,7 +30,7 @@ final class RecordDownloads {
   private RecordDownloads() {}
 
   /**
-   * The lines of {@code consume --output json}, for one record or all committed matches. At
+   * The lines of {@code search --output json}, for one record or all committed matches. At
    * corruption the download fails, because the file could not show that it is incomplete.
    */
   static Response lines(Request request) {
@@ -61,7 +61,7 @@ final class RecordDownloads {
         RecordJson.write(
             out,
             RecordJson.Metadata.of(search.getTopic(), found),
-            FoundRecords.whole(search, found, false, records::read));
+            FoundRecords.whole(search, found, true, records::read));
         started = true;
       }
       if (!started && System.nanoTime() - startNanos > START_NANOS) {

@@ -60,6 +60,11 @@ final class RecordList {
           Link.button(
               query.isFiltered() ? "Download matches" : "Download all", query.at("/download")));
     }
+    if (!query.isLive() && RecordDetail.mayResend(request)) {
+      actions.add(
+          Link.action(
+              query.isFiltered() ? "Resend matches" : "Resend all", query.at("/resend-matches")));
+    }
     if (RecordDetail.mayProduce(request)) {
       actions.add(Link.action("Produce", Urls.topic(topic, "/records/produce")));
     }

@@ -19,6 +19,8 @@ public final class RecordRoutes {
         .get(BASE + "/download", RecordDownloads::lines)
         .get(BASE + "/bytes", RecordDownloads::field)
         .action(BASE + "/produce", ProduceActions::askProduce, ProduceActions::produce)
-        .action(BASE + "/resend", ProduceActions::askResend, ProduceActions::resend);
+        .action(BASE + "/resend", ProduceActions::askResend, ProduceActions::resend)
+        .action(BASE + "/resend-matches", ResendActions::ask, ResendActions::review)
+        .post(BASE + "/resend-matches/run", ResendActions::run);
   }
 }

@@ -48,6 +48,7 @@ public record Layout(
             List.of(
                 new Item("Overview", Url.ROOT, "overview", path.equals(Url.ROOT)),
                 item("Topics", "topics"),
+                item("Schemas", "schemas"),
                 item("Groups", "groups"),
                 item("Transactions", "transactions"),
                 item("Connections", "connections"))),

@@ -43,7 +43,12 @@ import io.minikafka.admin.v1.QuotaServiceListRequest;
 import io.minikafka.admin.v1.QuotaServiceSetRequest;
 import io.minikafka.admin.v1.RecordServiceProduceRequest;
 import io.minikafka.admin.v1.RecordServiceReadRequest;
+import io.minikafka.admin.v1.RecordServiceResendRequest;
 import io.minikafka.admin.v1.RecordServiceSearchRequest;
+import io.minikafka.admin.v1.SchemaSelector;
+import io.minikafka.admin.v1.SchemaServiceDescribeRequest;
+import io.minikafka.admin.v1.SchemaServiceEncodeRequest;
+import io.minikafka.admin.v1.SchemaServiceListRequest;
 import io.minikafka.admin.v1.TopicPartitions;
 import io.minikafka.admin.v1.TopicServiceAddPartitionsRequest;
 import io.minikafka.admin.v1.TopicServiceCreateRequest;
@@ -60,11 +65,13 @@ import io.minikafka.admin.v1.UserServiceDeleteRequest;
 import io.minikafka.admin.v1.UserServiceListRequest;
 import io.minikafka.admin.v1.UserServiceSetPasswordRequest;
 import io.minikafka.broker.ControlPlane;
+import io.minikafka.broker.schema.Subjects;
 import io.minikafka.result.Refusal;
 import io.minikafka.security.Access;
 import io.minikafka.security.Operation;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The authorization rule of every gRPC method. A method without a rule is denied. */
 record GrpcRules(Access access, ControlPlane controls) {
@@ -77,7 +84,10 @@ record GrpcRules(Access access, ControlPlane controls) {
       return Optional.empty();
     }
     return switch (request) {
-      case TopicServiceListRequest _, GroupServiceListRequest _, TransactionServiceListRequest _ ->
+      case TopicServiceListRequest _,
+          GroupServiceListRequest _,
+          TransactionServiceListRequest _,
+          SchemaServiceListRequest _ ->
           FILTERED;
       case TransactionServiceDescribeRequest r ->
           access.check(DESCRIBE, TRANSACTIONAL_ID, r.getTransactionalId());
@@ -98,7 +108,14 @@ record GrpcRules(Access access, ControlPlane controls) {
           access
               .check(WRITE, TOPIC, r.getTopic())
               .or(() -> access.check(READ, TOPIC, r.getResend().getTopic()));
-      case RecordServiceProduceRequest r -> access.check(WRITE, TOPIC, r.getTopic());
+      case RecordServiceProduceRequest r ->
+          encode(r.getTopic(), r.getKeyJson().getSchema(), r.getValueJson().getSchema());
+      case RecordServiceResendRequest r ->
+          access
+              .check(WRITE, TOPIC, r.getTopic())
+              .or(() -> access.check(READ, TOPIC, r.getSearch().getTopic()));
+      case SchemaServiceDescribeRequest r -> subject(r.getSubject());
+      case SchemaServiceEncodeRequest r -> encode(r.getTopic(), r.getSchema());
       case LogServiceVerifyRequest r -> oneOrAllTopics(READ, r.getTopic());
       case LogServiceFlushRequest r -> oneOrAllTopics(WRITE, r.getTopic());
       case GroupServiceDescribeRequest r -> access.check(DESCRIBE, GROUP, r.getGroup());
@@ -144,6 +161,25 @@ record GrpcRules(Access access, ControlPlane controls) {
                   .getName()
                   .replaceFirst("Service(.*)Request", "Service/$1"));
     };
+  }
+
+  /** Errors of encoding quote the schema, so a subject that is named must be visible. */
+  private Optional<Refusal> encode(String topic, SchemaSelector... schemas) {
+    return access
+        .check(WRITE, TOPIC, topic)
+        .or(
+            () ->
+                Stream.of(schemas)
+                    .map(SchemaSelector::getSubject)
+                    .filter(name -> !name.isEmpty())
+                    .flatMap(name -> subject(name).stream())
+                    .findFirst());
+  }
+
+  private Optional<Refusal> subject(String name) {
+    return Subjects.topicOf(name)
+        .map(topic -> access.checkTopicOrCluster(DESCRIBE, topic))
+        .orElseGet(() -> access.checkCluster(DESCRIBE));
   }
 
   private Optional<Refusal> oneOrAllTopics(Operation operation, String topic) {

@@ -91,7 +91,10 @@ public class LogGrpcService implements LogService {
         throttle,
         caller,
         () -> {
-          throttle.charge(caller.principal(), request.getSerializedSize());
+          // A trial must not use up the quota that the append itself then needs.
+          if (!request.getValidateOnly()) {
+            throttle.charge(caller.principal(), request.getSerializedSize());
+          }
           return append(controls.logs(), caller, request);
         });
   }

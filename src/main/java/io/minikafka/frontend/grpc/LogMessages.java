@@ -83,7 +83,7 @@ final class LogMessages {
             : OptionalLong.empty());
   }
 
-  private static Header header(RecordHeader message) {
+  static Header header(RecordHeader message) {
     return new Header(
         message.getKey(),
         message.hasValue() ? Optional.of(bytes(message.getValue())) : Optional.empty());

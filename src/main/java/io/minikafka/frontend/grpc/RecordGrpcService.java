@@ -2,30 +2,23 @@ package io.minikafka.frontend.grpc;
 
 import com.google.protobuf.Message;
 import io.minikafka.Caller;
-import io.minikafka.admin.v1.LogServiceAppendRequest;
-import io.minikafka.admin.v1.Partitioner;
-import io.minikafka.admin.v1.RecordLocation;
 import io.minikafka.admin.v1.RecordService;
 import io.minikafka.admin.v1.RecordServiceProduceRequest;
 import io.minikafka.admin.v1.RecordServiceProduceResponse;
 import io.minikafka.admin.v1.RecordServiceReadRequest;
 import io.minikafka.admin.v1.RecordServiceReadResponse;
+import io.minikafka.admin.v1.RecordServiceResendRequest;
+import io.minikafka.admin.v1.RecordServiceResendResponse;
 import io.minikafka.admin.v1.RecordServiceSearchRequest;
 import io.minikafka.admin.v1.RecordServiceSearchResponse;
 import io.minikafka.broker.ControlPlane;
 import io.minikafka.broker.api.Feed;
-import io.minikafka.broker.records.AppendedRecord;
 import io.minikafka.broker.records.RecordAccess.Location;
-import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
-import io.minikafka.security.Throttle;
 import io.quarkus.grpc.GrpcService;
 import io.smallrye.common.annotation.Blocking;
 import io.smallrye.mutiny.Multi;
 import io.smallrye.mutiny.Uni;
-import java.util.List;
-import java.util.OptionalInt;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 
@@ -78,55 +71,17 @@ public class RecordGrpcService implements RecordService {
   @Override
   public Uni<RecordServiceProduceResponse> produce(RecordServiceProduceRequest request) {
     return calls.ask(
-        (controls, caller) ->
-            switch (request.getSourceCase()) {
-              case RECORD -> append(controls, caller, request);
-              case RESEND -> resend(controls, caller, request);
-              case SOURCE_NOT_SET ->
-                  CompletableFuture.completedFuture(
-                      Result.<AppendedRecord>refused(
-                          Refusal.invalid("source", "record or resend is missing")));
-            },
+        (controls, caller) -> new ProduceCalls(controls, caller).produce(request),
         field -> field.replaceFirst("^records", "record"),
-        (AppendedRecord done) ->
-            RecordServiceProduceResponse.newBuilder()
-                .setRecord(LogMessages.appended(done))
-                .build());
+        Function.identity());
   }
 
-  private static CompletableFuture<Result<AppendedRecord>> append(
-      ControlPlane controls, Caller caller, RecordServiceProduceRequest request) {
-    LogServiceAppendRequest.Builder append =
-        LogServiceAppendRequest.newBuilder()
-            .setTopic(request.getTopic())
-            .addRecords(request.getRecord())
-            .setPartitioner(Partitioner.PARTITIONER_MURMUR2)
-            .setValidateOnly(request.getValidateOnly());
-    if (request.hasPartition()) {
-      append.setPartition(request.getPartition());
-    }
-    return LogGrpcService.appendWithinQuota(controls, caller, append.build())
-        .thenApply(result -> result.map(List::getFirst));
-  }
-
-  private static CompletableFuture<Result<AppendedRecord>> resend(
-      ControlPlane controls, Caller caller, RecordServiceProduceRequest request) {
-    Throttle throttle = controls.security().quotas().produce();
-    RecordLocation from = request.getResend();
-    return LogGrpcService.withinQuota(
-        throttle,
-        caller,
-        () ->
-            controls
-                .records()
-                .resend(
-                    caller,
-                    new Location(from.getTopic(), from.getPartition(), from.getOffset()),
-                    request.getTopic(),
-                    request.hasPartition()
-                        ? OptionalInt.of(request.getPartition())
-                        : OptionalInt.empty(),
-                    request.getValidateOnly(),
-                    bytes -> throttle.charge(caller.principal(), bytes)));
+  /** Starts on a worker, as a search does. */
+  @Override
+  @Blocking
+  public Uni<RecordServiceResendResponse> resend(RecordServiceResendRequest request) {
+    return calls.ask(
+        (controls, caller) -> new ProduceCalls(controls, caller).resend(request),
+        Function.identity());
   }
 }

@@ -103,6 +103,7 @@ public final class Statuses {
           UNKNOWN_TRANSACTIONAL_ID,
           UNKNOWN_PLAN,
           UNKNOWN_CONNECTION,
+          UNKNOWN_SCHEMA,
           UNKNOWN_USER ->
           Status.Code.NOT_FOUND;
       case TOPIC_EXISTS, USER_EXISTS -> Status.Code.ALREADY_EXISTS;
@@ -125,6 +126,7 @@ public final class Statuses {
           NOTHING_TO_UNDO,
           NOT_DAMAGED,
           NOT_POSSIBLE,
+          NO_REGISTRY,
           SECURITY_DISABLED ->
           Status.Code.FAILED_PRECONDITION;
       case WITHDRAWN, CANCELLED, BACKUP_STALLED -> Status.Code.ABORTED;
@@ -132,7 +134,8 @@ public final class Statuses {
           NOT_LEADER,
           COORDINATOR_LOADING,
           COORDINATOR_UNAVAILABLE,
-          BUCKET_UNAVAILABLE ->
+          BUCKET_UNAVAILABLE,
+          REGISTRY_UNAVAILABLE ->
           Status.Code.UNAVAILABLE;
       case DAMAGED_RANGE -> Status.Code.DATA_LOSS;
       case INTERNAL_ERROR, STORAGE_FAILED -> Status.Code.INTERNAL;

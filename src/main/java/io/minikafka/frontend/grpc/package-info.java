@@ -8,7 +8,8 @@
  * <ol>
  *   <li>Declare and comment it in {@code proto/}, with its own request and response messages, named
  *       like {@code TopicServiceCreateRequest}. Unless its name starts with List, Describe, Watch,
- *       Verify, Tail, Search, Read or Plan, it counts as a change and needs {@code validate_only}.
+ *       Verify, Tail, Search, Read, Encode or Plan, it counts as a change and needs {@code
+ *       validate_only}.
  *   <li>Implement it in the service's class in {@code frontend.grpc}, through {@code Calls}, which
  *       reaches the broker's {@code ControlPlane}. {@code TransactionGrpcService} is a short
  *       example.

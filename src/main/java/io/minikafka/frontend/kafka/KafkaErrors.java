@@ -69,6 +69,9 @@ public final class KafkaErrors {
           BACKUP_STALLED,
           CANCELLED,
           UNKNOWN_CONNECTION,
+          UNKNOWN_SCHEMA,
+          NO_REGISTRY,
+          REGISTRY_UNAVAILABLE,
           USER_EXISTS ->
           Errors.INVALID_REQUEST;
     };

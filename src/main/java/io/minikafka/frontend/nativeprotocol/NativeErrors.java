@@ -49,6 +49,9 @@ public final class NativeErrors {
           BACKUP_STALLED,
           CANCELLED,
           UNKNOWN_CONNECTION,
+          UNKNOWN_SCHEMA,
+          NO_REGISTRY,
+          REGISTRY_UNAVAILABLE,
           UNKNOWN_USER,
           USER_EXISTS,
           SECURITY_DISABLED ->

@@ -36,6 +36,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 @Timeout(60)
 class RecordDecoderTest {
@@ -58,6 +60,7 @@ class RecordDecoderTest {
 
   private final HandTimers timers = new HandTimers();
   private final Random random = new Random(7);
+  private String subject = "orders-value";
   private FakeRegistry fake;
   private SchemaRegistry registry;
   private RecordDecoder decoder;
@@ -85,7 +88,7 @@ class RecordDecoderTest {
   private String decode(byte[] record) {
     ByteBuffer in = ByteBuffer.wrap(record);
     try {
-      return switch (decoder.decode(in, in)) {
+      return switch (decoder.decode(subject, in, in)) {
         case Decoded.Json json -> new String(json.json().toArray(), UTF_8);
         case Decoded.Failed failed -> "!" + failed.reason();
       };
@@ -242,6 +245,53 @@ class RecordDecoderTest {
     return text.getBytes(UTF_8);
   }
 
+  @ParameterizedTest
+  @EnumSource(names = {"CONFLUENT", "REDPANDA"})
+  void idsAndReferencesBelongToTheContextOfTheSubject(FakeRegistry.Product product) {
+    fake.product = product;
+    String one =
+        "{\"type\":\"record\",\"name\":\"%s\",\"fields\":[{\"name\":\"%s\",\"type\":\"%s\"}]}";
+    fake.register("part", "AVRO", one.formatted("Part", "city", "string"));
+    fake.register("orders-value", "AVRO", one.formatted("Order", "to", "Part"), "part");
+    fake.register(":.crm:part", "AVRO", one.formatted("Part", "email", "string"));
+    fake.register(":.crm:users-value", "AVRO", one.formatted("User", "at", "Part"), "part");
+    byte[] record = framed(2, hex("0278"));
+
+    assertEquals("{\"to\":{\"city\":\"x\"}}", decode(record));
+    subject = "users-value";
+    assertEquals("{\"at\":{\"email\":\"x\"}}", decode(record));
+    subject = "unregistered-value";
+    assertEquals("{\"to\":{\"city\":\"x\"}}", decode(record));
+  }
+
+  @Test
+  void protobufWithMapsAndReferencesNeedsNoDescriptors() {
+    fake.product = FakeRegistry.Product.KARAPACE;
+    fake.register(
+        "item.proto", "PROTOBUF", "syntax = 'proto3'; message Item { optional int32 n = 1; }");
+    fake.register(
+        "orders-value",
+        "PROTOBUF",
+        """
+        syntax = "proto3";
+        import "item.proto";
+        import "confluent/meta.proto";
+        message Cart {
+          option (confluent.message_meta) = { tags: ["PII"] };
+          map<string, Item> by_name = 1;
+          message Old {
+            message TagsEntry { option map_entry = true; string key = 1; bool value = 2; }
+            repeated TagsEntry tags = 1;
+          }
+        }
+        """,
+        "item.proto");
+
+    assertEquals(
+        "{\"by_name\":{\"a\":{\"n\":0}}}", decode(framed(2, hex("00" + "0a070a016112020800"))));
+    assertEquals("{\"tags\":{\"a\":true}}", decode(framed(2, hex("040000" + "0a050a01611001"))));
+  }
+
   @Test
   void jsonKeepsItsNumbers() {
     fake.put("schemas/ids/1", "JSON", "{}");
@@ -260,7 +310,8 @@ class RecordDecoderTest {
     assertFails("no schema with id 9", framed(9));
     IntStream.range(0, 500).forEach(id -> assertFails("", framed(1 + id)));
 
-    assertEquals(32, fake.requests.size());
+    // Each id is asked for with its subject, and then without.
+    assertEquals(2 * 32, fake.requests.size());
   }
 
   @Test

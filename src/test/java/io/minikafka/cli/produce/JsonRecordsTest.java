@@ -35,6 +35,18 @@ class JsonRecordsTest {
     assertEquals(List.of(5L, -1L), records.stream().map(r -> r.timestamp().orElse(-1)).toList());
   }
 
+  @Test
+  void anObjectOrArrayBecomesCompactJsonWithItsDigits() throws IOException {
+    ProducerRecord record =
+        read("{\"key\": [1, {}], \"value\": {\"n\": 12345678901234567890.10, \"s\": \"\\u00e9😀\"}, \"partition\": 1}")
+            .getFirst();
+    assertEquals("[1,{}]", new String(record.key().orElseThrow(), UTF_8));
+    assertEquals(
+        "{\"n\":12345678901234567890.10,\"s\":\"é😀\"}",
+        new String(record.value().orElseThrow(), UTF_8));
+    assertEquals(1, record.partition().orElseThrow());
+  }
+
   /** Kafka clients can write any timestamp, and a copy must keep it. */
   @ParameterizedTest
   @CsvSource({
@@ -61,7 +73,10 @@ class JsonRecordsTest {
           {"key":"k"}                           | missing field 'value'
           {"Key":"k","value":"v"}               | unknown field 'Key'
           {"value":"v","valueSizeBytes":9}      | unknown field 'valueSizeBytes'
-          {"value":{"a":1}}                     | value must be a string
+          {"value":5}                           | value must be a string
+          {"valueBase64":{"a":1}}               | valueBase64 must be a string
+          {"value":{"a":"\\ud800"}}             | value is not valid Unicode
+          {"value":{"a":[1                      | invalid JSON
           {"value":"\\ud800"}                   | value is not valid Unicode
           {"valueBase64":"!"}                   | valueBase64 is not valid base64
           {"value":"v","valueBase64":"AA=="}    | specify value or valueBase64

@@ -15,6 +15,8 @@ import io.minikafka.admin.v1.GroupServiceUpdateConfigRequest;
 import io.minikafka.admin.v1.LogServiceAppendRequest;
 import io.minikafka.admin.v1.RecordServiceGrpc;
 import io.minikafka.admin.v1.RecordServiceProduceRequest;
+import io.minikafka.admin.v1.RecordServiceResendRequest;
+import io.minikafka.admin.v1.RecordServiceSearchRequest;
 import io.minikafka.admin.v1.TopicServiceAddPartitionsRequest;
 import io.minikafka.admin.v1.TopicServiceCreateRequest;
 import io.minikafka.admin.v1.TopicServiceDeleteRequest;
@@ -43,7 +45,7 @@ import org.junit.jupiter.api.Test;
 @TestProfile(FakeBrokerProfile.class)
 class AuditTest extends GroupChangesBench {
   private static final List<String> LOOKING =
-      List.of("List", "Describe", "Watch", "Verify", "Tail", "Search", "Read", "Plan");
+      List.of("List", "Describe", "Watch", "Verify", "Tail", "Search", "Read", "Encode", "Plan");
 
   /** Calls that have no line here: why not. */
   private static final Map<String, String> WITHOUT =
@@ -173,6 +175,21 @@ class AuditTest extends GroupChangesBench {
                             .setValidateOnly(trial)
                             .build()),
             "'b'"));
+    all.put(
+        "RecordService/Resend",
+        new Change(
+            trial ->
+                RecordServiceGrpc.newBlockingStub(client.channel)
+                    .resend(
+                        RecordServiceResendRequest.newBuilder()
+                            .setTopic("b")
+                            .setSearch(
+                                RecordServiceSearchRequest.newBuilder()
+                                    .setTopic("b")
+                                    .setMaxRecords(2))
+                            .setValidateOnly(trial)
+                            .build()),
+            "2 records of topic 'b'"));
     all.put(
         "GroupService/ApplyOffsetReset",
         new Change(

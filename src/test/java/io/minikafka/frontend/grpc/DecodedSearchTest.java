@@ -84,7 +84,7 @@ class DecodedSearchTest {
               .jsonLines(in("t"))
               .get(1)
               .endsWith("\"decodedKey\":\"ada\",\"decodedValue\":{\"n\":42}}"));
-      assertEquals(4, registry.requests.size());
+      assertEquals(5, registry.requests.size());
     }
   }
 

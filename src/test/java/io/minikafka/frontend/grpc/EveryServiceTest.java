@@ -61,7 +61,7 @@ import org.junit.jupiter.api.Timeout;
 class EveryServiceTest extends TopicServiceBench {
   /** A call that begins like this only looks. */
   private static final Set<String> LOOKING =
-      Set.of("List", "Describe", "Watch", "Verify", "Tail", "Search", "Read", "Plan");
+      Set.of("List", "Describe", "Watch", "Verify", "Tail", "Search", "Read", "Encode", "Plan");
 
   /** Calls that change something and cannot be tried: why not. */
   private static final Map<String, String> CANNOT_BE_TRIED =
@@ -92,6 +92,9 @@ class EveryServiceTest extends TopicServiceBench {
           Map.entry("RecordService/Search", Set.of("topic")),
           Map.entry("RecordService/Read", Set.of("topic")),
           Map.entry("RecordService/Produce", Set.of("topic", "source")),
+          Map.entry("RecordService/Resend", Set.of("topic", "search")),
+          Map.entry("SchemaService/Describe", Set.of("subject")),
+          Map.entry("SchemaService/Encode", Set.of("topic")),
           Map.entry("TransactionService/Describe", Set.of("transactional_id")),
           Map.entry("TransactionService/Abort", Set.of("transactional_id")),
           Map.entry("QuotaService/Set", Set.of("user")),

@@ -227,6 +227,7 @@ public class FakeBroker implements BrokerAccess {
                     topics,
                     new RecordAccess.Surroundings(
                         worker, timers, logClock, () -> 1 << 20, Optional.empty())),
+                Optional.empty(),
                 new BrokerAdministration(
                     FACTS,
                     topics,

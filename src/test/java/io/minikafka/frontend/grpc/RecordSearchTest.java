@@ -33,6 +33,7 @@ import io.minikafka.admin.v1.SearchOrder;
 import io.minikafka.app.EmbeddedBroker;
 import io.minikafka.broker.logs.NewRecord;
 import io.minikafka.broker.records.AppendedRecord;
+import io.minikafka.broker.records.Destination;
 import io.minikafka.broker.records.RecordAccess.Location;
 import io.minikafka.codec.Bytes;
 import io.minikafka.partition.admin.RepairAction;
@@ -444,7 +445,8 @@ class RecordSearchTest {
   private static AppendedRecord resend(String topic) {
     var from = new Location("large", 0, 0);
     var access = broker.controls().records();
-    return value(
-        access.resend(Caller.BROKER, from, topic, OptionalInt.empty(), false, _ -> {}).join());
+    var quota = broker.controls().security().quotas().produce();
+    var to = new Destination(topic, OptionalInt.empty(), false, quota);
+    return value(access.resend(Caller.BROKER, from, to).join());
   }
 }

@@ -1,0 +1,145 @@
+package io.minikafka.broker.records;
+
+import io.minikafka.broker.api.Feed;
+import io.minikafka.result.Refusal;
+import io.minikafka.result.Result;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+
+/**
+ * Resends the matches of one short search, in order. Used once.
+ *
+ * <ol>
+ *   <li>The search runs to its end and is closed. It fixed the ends of its ranges when it started,
+ *       so copies in the same topic are never found.
+ *   <li>The matches are sent one after the other.
+ *   <li>If the first fails, the call is refused. If a later one fails, the call returns the exact
+ *       count and leaves that match in the remaining ranges, where the next call meets it first.
+ * </ol>
+ */
+final class MatchResender {
+  private final Feed<SearchPage> search;
+  private final Sender sender;
+  private final BooleanSupplier withinQuota;
+  private final Runnable onEnd;
+  private final Executor executor;
+  private final CompletableFuture<Result<ResentMatches>> result = new CompletableFuture<>();
+  private final Deque<Match> unsent = new ArrayDeque<>();
+  private final List<Skipped> skipped = new ArrayList<>();
+  private int sent;
+
+  private record Match(int partition, long offset) {}
+
+  interface Sender {
+    CompletableFuture<Result<AppendedRecord>> send(int partition, long offset);
+  }
+
+  /**
+   * @param search in the order of offsets, with a limit on its results
+   * @param onEnd runs after the last record that is sent, even after a cancellation
+   */
+  MatchResender(
+      Feed<SearchPage> search,
+      Sender sender,
+      BooleanSupplier withinQuota,
+      Runnable onEnd,
+      Executor executor) {
+    this.search = search;
+    this.sender = sender;
+    this.withinQuota = withinQuota;
+    this.onEnd = onEnd;
+    this.executor = executor;
+  }
+
+  /** Cancelling the result stops it after the record in flight. */
+  CompletableFuture<Result<ResentMatches>> start() {
+    var _ = result.whenComplete((_, _) -> search.close());
+    collect();
+    return result;
+  }
+
+  private void collect() {
+    then(
+        search.next(),
+        next -> {
+          switch (next) {
+            case Result.Done<Optional<SearchPage>>(var page) -> page.ifPresent(this::add);
+            case Result.Refused<Optional<SearchPage>>(Refusal why) ->
+                result.complete(Result.refused(why));
+          }
+        });
+  }
+
+  private void add(SearchPage page) {
+    page.records().forEach(record -> unsent.add(new Match(record.partition(), record.offset())));
+    skipped.addAll(page.skipped());
+    if (page.end().isPresent()) {
+      search.close();
+      sendNext(page);
+    } else {
+      collect();
+    }
+  }
+
+  private void sendNext(SearchPage last) {
+    Match match = unsent.peek();
+    if (match == null || result.isDone() || (sent > 0 && !withinQuota.getAsBoolean())) {
+      finish(last);
+      return;
+    }
+    then(
+        sender.send(match.partition, match.offset),
+        outcome -> {
+          if (!(outcome instanceof Result.Refused<AppendedRecord>(Refusal why))) {
+            unsent.remove();
+            sent++;
+            sendNext(last);
+          } else if (sent > 0) {
+            finish(last);
+          } else {
+            result.complete(
+                Result.refused(
+                    why.error(),
+                    "cannot resend offset %d of partition %d: %s"
+                        .formatted(match.offset, match.partition, why.message())));
+          }
+        });
+  }
+
+  private <T> void then(CompletableFuture<T> step, Consumer<T> next) {
+    var _ =
+        step.thenAcceptAsync(next, executor)
+            .exceptionally(
+                failure -> {
+                  onEnd.run();
+                  result.completeExceptionally(failure);
+                  return null;
+                });
+  }
+
+  private void finish(SearchPage last) {
+    onEnd.run();
+    Map<Integer, Search.Range> remaining = new TreeMap<>();
+    last.remaining().forEach(range -> remaining.put(range.partition(), range));
+    for (Match match : unsent.reversed()) {
+      Search.Range later = remaining.get(match.partition);
+      OptionalLong to = later == null ? OptionalLong.of(match.offset + 1) : later.to();
+      remaining.put(
+          match.partition, new Search.Range(match.partition, OptionalLong.of(match.offset), to));
+    }
+    var page =
+        new SearchPage(
+            List.of(), skipped, last.progress(), last.end(), List.copyOf(remaining.values()));
+    result.complete(Result.done(new ResentMatches(sent, page)));
+  }
+}

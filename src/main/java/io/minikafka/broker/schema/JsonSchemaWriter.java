@@ -1,0 +1,146 @@
+package io.minikafka.broker.schema;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.networknt.schema.AbsoluteIri;
+import com.networknt.schema.Schema;
+import com.networknt.schema.SchemaException;
+import com.networknt.schema.SchemaLocation;
+import com.networknt.schema.SchemaRegistry;
+import com.networknt.schema.SchemaRegistryConfig;
+import com.networknt.schema.SpecificationVersion;
+import com.networknt.schema.path.NodePath;
+import com.networknt.schema.regex.RegularExpression;
+import com.networknt.schema.resource.InputStreamSource;
+import com.networknt.schema.resource.ResourceLoader;
+import io.minikafka.result.Echo;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.regex.Pattern;
+
+/**
+ * Validates JSON against a JSON Schema, and writes it without white space. A {@code $ref} can reach
+ * only the schema's registered references and the built-in meta-schemas, never the network.
+ */
+final class JsonSchemaWriter implements PayloadWriter {
+  /** What relative references are resolved against if the schema has no {@code $id}. */
+  private static final String BASE = "registry://schema/";
+
+  private final Schema schema;
+
+  /**
+   * @param texts the last is the root
+   */
+  JsonSchemaWriter(List<SchemaText> texts) throws IOException {
+    var config =
+        SchemaRegistryConfig.builder()
+            .failFast(true)
+            .locale(Locale.ENGLISH)
+            .regularExpressionFactory(JsonSchemaWriter::regex)
+            .build();
+    List<SchemaText> references = List.copyOf(texts.subList(0, texts.size() - 1));
+    ResourceLoader onlyReferences = iri -> find(references, iri);
+    // Registries take a schema without $schema as draft 7.
+    schema =
+        SchemaRegistry.withDefaultDialect(
+                SpecificationVersion.DRAFT_7,
+                builder ->
+                    builder
+                        .schemaRegistryConfig(config)
+                        .schemaLoader(
+                            new com.networknt.schema.resource.SchemaLoader(onlyReferences)))
+            .getSchema(
+                SchemaLocation.of(BASE + "root"),
+                JsonInput.parse(texts.getLast().text(), Integer.MAX_VALUE));
+  }
+
+  /** A reference's name is the {@code $ref} as it is written, which may be relative. */
+  private static InputStreamSource find(List<SchemaText> references, AbsoluteIri iri) {
+    String wanted = "/" + iri;
+    SchemaText found =
+        references.stream()
+            .filter(one -> wanted.endsWith("/" + one.name().replaceAll("^[./]*/|#.*", "")))
+            .max(Comparator.comparingInt(one -> one.name().length()))
+            .orElseThrow(
+                () ->
+                    new SchemaException(
+                        "the schema refers to '%s', which is not one of its references in the registry"
+                            .formatted(iri.toString().replace(BASE, ""))));
+    return () -> new ByteArrayInputStream(found.text().getBytes(UTF_8));
+  }
+
+  /** Patterns may look ahead, which RE2 cannot, so backtracking needs a limit. */
+  private static RegularExpression regex(String source) {
+    Pattern pattern = Pattern.compile(source);
+    return value -> pattern.matcher(new LimitedText(value, source)).find();
+  }
+
+  private static final class LimitedText implements CharSequence {
+    private static final int READS_PER_CHARACTER = 1_000;
+
+    private final String text;
+    private final String pattern;
+    private long readsLeft;
+
+    LimitedText(String text, String pattern) {
+      this.text = text;
+      this.pattern = pattern;
+      this.readsLeft = READS_PER_CHARACTER * (text.length() + 1L);
+    }
+
+    @Override
+    public char charAt(int index) {
+      if (--readsLeft < 0) {
+        throw new SchemaException("the pattern " + Echo.of(pattern) + " takes too long to match");
+      }
+      return text.charAt(index);
+    }
+
+    @Override
+    public int length() {
+      return text.length();
+    }
+
+    @Override
+    public CharSequence subSequence(int start, int end) {
+      return text.subSequence(start, end);
+    }
+
+    @Override
+    public String toString() {
+      return text;
+    }
+  }
+
+  @Override
+  public String name() {
+    return "JSON Schema";
+  }
+
+  @Override
+  public void write(String text, JsonNode json, JsonOutput out) throws IOException {
+    // Among the errors of several alternatives, the deepest is closest to what was meant.
+    var error =
+        schema.validate(json).stream()
+            .max(Comparator.comparingInt(one -> one.getInstanceLocation().getNameCount()));
+    if (error.isPresent()) {
+      throw at(error.get().getInstanceLocation(), error.get().getMessage());
+    }
+    out.copy(text.getBytes(UTF_8));
+  }
+
+  private static MismatchException at(NodePath path, String problem) {
+    MismatchException failure = new MismatchException(problem);
+    for (int i = path.getNameCount() - 1; i >= 0; i--) {
+      failure =
+          path.getElement(i) instanceof Integer index
+              ? failure.inElement(index)
+              : failure.inField(path.getName(i));
+    }
+    return failure;
+  }
+}

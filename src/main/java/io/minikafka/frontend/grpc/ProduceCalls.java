@@ -1,0 +1,216 @@
+package io.minikafka.frontend.grpc;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.util.Durations;
+import io.minikafka.Caller;
+import io.minikafka.admin.v1.AppendRecord;
+import io.minikafka.admin.v1.JsonField;
+import io.minikafka.admin.v1.LogServiceAppendRequest;
+import io.minikafka.admin.v1.Partitioner;
+import io.minikafka.admin.v1.RecordLocation;
+import io.minikafka.admin.v1.RecordServiceProduceRequest;
+import io.minikafka.admin.v1.RecordServiceProduceResponse;
+import io.minikafka.admin.v1.RecordServiceResendRequest;
+import io.minikafka.admin.v1.RecordServiceResendResponse;
+import io.minikafka.admin.v1.RecordServiceSearchRequest;
+import io.minikafka.admin.v1.RecordServiceSearchResponse;
+import io.minikafka.broker.ControlPlane;
+import io.minikafka.broker.records.AppendedRecord;
+import io.minikafka.broker.records.Destination;
+import io.minikafka.broker.records.RecordAccess.Location;
+import io.minikafka.broker.records.ResentMatches;
+import io.minikafka.broker.schema.RecordEncoder;
+import io.minikafka.result.Refusal;
+import io.minikafka.result.Result;
+import io.minikafka.security.Throttle;
+import io.minikafka.serde.Role;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/** The calls of RecordService that append, for one caller. Never blocks. */
+record ProduceCalls(ControlPlane controls, Caller caller) {
+  // The limits of one Resend. A client that loses the response is unsure about this many records.
+  private static final int MAX_RESENT = 100;
+  private static final int MAX_SEARCH_MS = 1_000;
+
+  CompletableFuture<Result<RecordServiceProduceResponse>> produce(
+      RecordServiceProduceRequest request) {
+    AppendRecord record = request.getRecord();
+    if ((request.hasKeyJson() && (record.hasKey() || request.hasResend()))
+        || (request.hasValueJson() && (record.hasValue() || request.hasResend()))) {
+      return invalid("source", "key_json and value_json replace the key and value of a new record");
+    }
+    if (request.hasResend()) {
+      return resend(request);
+    }
+    if (!request.hasRecord() && !request.hasKeyJson() && !request.hasValueJson()) {
+      return invalid("source", "record or resend is missing");
+    }
+    return controls.schemas().isEmpty() && !request.hasKeyJson() && !request.hasValueJson()
+        ? append(request, record, List.of())
+        : encodeAndAppend(request);
+  }
+
+  /** Cancelling the result before the registry has responded prevents the append. */
+  private CompletableFuture<Result<RecordServiceProduceResponse>> encodeAndAppend(
+      RecordServiceProduceRequest request) {
+    var key = prepare(request, Role.KEY);
+    var value = prepare(request, Role.VALUE);
+    return key.thenCombine(value, (k, v) -> k.flatMap(one -> v.map(two -> List.of(one, two))))
+        .thenCompose(fields -> fields.compose(both -> append(request, both.get(0), both.get(1))));
+  }
+
+  /**
+   * @param encoded empty to keep the record's own
+   */
+  private record Prepared(Optional<ByteString> encoded, Optional<String> warning) {}
+
+  private CompletableFuture<Result<Prepared>> prepare(
+      RecordServiceProduceRequest request, Role role) {
+    boolean key = role == Role.KEY;
+    AppendRecord record = request.getRecord();
+    var target =
+        new RecordEncoder.Target(
+            request.getTopic(),
+            role,
+            record.getHeadersList().stream().map(LogMessages::header).toList());
+    if (key ? request.hasKeyJson() : request.hasValueJson()) {
+      JsonField json = key ? request.getKeyJson() : request.getValueJson();
+      return map(
+          SchemaGrpcService.encode(controls, target, json.getSchema(), List.of(json.getText())),
+          done ->
+              new Prepared(
+                  Optional.of(ByteString.copyFrom(done.results().getFirst())), Optional.empty()));
+    }
+    CompletableFuture<Optional<String>> warning = completedFuture(Optional.empty());
+    if ((key ? record.hasKey() : record.hasValue()) && controls.schemas().isPresent()) {
+      ByteString bytes = key ? record.getKey() : record.getValue();
+      warning =
+          controls
+              .schemas()
+              .get()
+              .encoder()
+              .check(target, bytes.asReadOnlyByteBuffer(), request.getValidateOnly());
+    }
+    return warning.thenApply(text -> Result.done(new Prepared(Optional.empty(), text)));
+  }
+
+  private CompletableFuture<Result<RecordServiceProduceResponse>> append(
+      RecordServiceProduceRequest request, Prepared key, Prepared value) {
+    AppendRecord.Builder record = request.getRecord().toBuilder();
+    key.encoded.ifPresent(record::setKey);
+    value.encoded.ifPresent(record::setValue);
+    return append(
+        request,
+        record.build(),
+        Stream.concat(key.warning.stream(), value.warning.stream()).toList());
+  }
+
+  private CompletableFuture<Result<RecordServiceProduceResponse>> append(
+      RecordServiceProduceRequest request, AppendRecord record, List<String> warnings) {
+    LogServiceAppendRequest.Builder append =
+        LogServiceAppendRequest.newBuilder()
+            .setTopic(request.getTopic())
+            .addRecords(record)
+            .setPartitioner(Partitioner.PARTITIONER_MURMUR2)
+            .setValidateOnly(request.getValidateOnly());
+    if (request.hasPartition()) {
+      append.setPartition(request.getPartition());
+    }
+    return map(
+        LogGrpcService.appendWithinQuota(controls, caller, append.build()),
+        done -> response(done.getFirst(), warnings));
+  }
+
+  private static RecordServiceProduceResponse response(AppendedRecord done, List<String> warnings) {
+    return RecordServiceProduceResponse.newBuilder()
+        .setRecord(LogMessages.appended(done))
+        .addAllWarnings(warnings)
+        .build();
+  }
+
+  private CompletableFuture<Result<RecordServiceProduceResponse>> resend(
+      RecordServiceProduceRequest request) {
+    RecordLocation at = request.getResend();
+    var from = new Location(at.getTopic(), at.getPartition(), at.getOffset());
+    var to =
+        destination(
+            request.getTopic(),
+            request.hasPartition(),
+            request.getPartition(),
+            request.getValidateOnly());
+    return map(
+        LogGrpcService.withinQuota(
+            quota(), caller, () -> controls.records().resend(caller, from, to)),
+        done -> response(done, List.of()));
+  }
+
+  CompletableFuture<Result<RecordServiceResendResponse>> resend(
+      RecordServiceResendRequest request) {
+    RecordServiceSearchRequest given = request.getSearch();
+    if (given.getTopic().isEmpty()) {
+      return invalid("search", "search.topic is missing");
+    }
+    if (given.getFollow() || given.getOrderValue() != 0) {
+      return invalid("search", "records are resent by offset; search must have no order or follow");
+    }
+    long wanted = given.getMaxRecords();
+    var search =
+        given.toBuilder()
+            .setMaxRecords(wanted == 0 ? MAX_RESENT : Math.min(wanted, MAX_RESENT))
+            .setMaxDuration(Durations.fromMillis(MAX_SEARCH_MS))
+            .setMaxPayloadBytes(1)
+            .clearColumns();
+    var to =
+        destination(
+            request.getTopic(),
+            request.hasPartition(),
+            request.getPartition(),
+            request.getValidateOnly());
+    return map(
+        LogGrpcService.withinQuota(
+            quota(),
+            caller,
+            () ->
+                SearchRequests.parse(search.build())
+                    .compose(parsed -> controls.records().resendMatches(caller, parsed, to))),
+        ProduceCalls::response);
+  }
+
+  private static RecordServiceResendResponse response(ResentMatches done) {
+    RecordServiceSearchResponse search = RecordMessages.page(done.search());
+    return RecordServiceResendResponse.newBuilder()
+        .setSentCount(done.count())
+        .addAllRemaining(search.getRemainingList())
+        .addAllSkipped(search.getSkippedList())
+        .setProgress(search.getProgress())
+        .build();
+  }
+
+  private Destination destination(String topic, boolean fixed, int partition, boolean trial) {
+    return new Destination(
+        topic, fixed ? OptionalInt.of(partition) : OptionalInt.empty(), trial, quota());
+  }
+
+  private Throttle quota() {
+    return controls.security().quotas().produce();
+  }
+
+  /** Passes a cancellation on to the operation. */
+  private static <T, U> CompletableFuture<Result<U>> map(
+      CompletableFuture<Result<T>> operation, Function<T, U> convert) {
+    CompletableFuture<Result<U>> converted = operation.thenApply(result -> result.map(convert));
+    var _ = converted.whenComplete((_, _) -> operation.cancel(false));
+    return converted;
+  }
+
+  private static <T> CompletableFuture<Result<T>> invalid(String field, String message) {
+    return completedFuture(Result.refused(Refusal.invalid(field, message)));
+  }
+}
