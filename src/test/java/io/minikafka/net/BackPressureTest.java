@@ -75,9 +75,11 @@ class BackPressureTest extends DataPortHarness {
     filled(20);
     List<WireClient> slow = new ArrayList<>();
     for (int i = 0; i < 40; i++) {
-      WireClient client = connect(4096);
+      slow.add(connect(4096));
+    }
+    // After all handshakes, which can take longer than the broker waits for a stalled reader.
+    for (WireClient client : slow) {
       client.send(Requests.fetch0(1, 0, "t", 0, 0, 1 << 20));
-      slow.add(client);
     }
     await("all are read for", () -> memory.usedBytes() > TOTAL_BYTES / 2);
     assertEquals(0, connect().ask(Requests.produce0(1, "t", 0, RECORD)).error());
