@@ -5,6 +5,7 @@ import io.minikafka.result.BrokerError;
 import io.minikafka.result.Result;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 
 /**
@@ -38,9 +39,23 @@ public final class FairLimit {
     return used;
   }
 
-  /** The result releases the amount, and must run once. */
-  public synchronized Result<Runnable> acquire(Caller caller, long amount) {
-    String principal = caller.principal();
+  /**
+   * @param start creates the call, which must run its argument once when it ends
+   */
+  public <T> Result<T> admit(Caller caller, long amount, Function<Runnable, T> start) {
+    return acquire(caller.principal(), amount)
+        .map(
+            release -> {
+              try {
+                return start.apply(release);
+              } catch (RuntimeException e) {
+                release.run();
+                throw e;
+              }
+            });
+  }
+
+  private synchronized Result<Runnable> acquire(String principal, long amount) {
     long free = capacity.getAsLong() - used;
     if (calls > 0 && amount > free) {
       return refuse("too many %s are running (%d)".formatted(what, calls));

@@ -133,17 +133,17 @@ public final class LogAdministration {
         .locate(topic, partition)
         .flatMap(
             target ->
-                tails
-                    .acquire(caller, 1)
-                    .map(
-                        release ->
-                            new TailFeed(
-                                target,
-                                tail,
-                                reader,
-                                around.timers,
-                                () -> topics.partition(target.partition().id()).isPresent(),
-                                release)));
+                tails.admit(
+                    caller,
+                    1,
+                    release ->
+                        new TailFeed(
+                            target,
+                            tail,
+                            reader,
+                            around.timers,
+                            () -> topics.partition(target.partition().id()).isPresent(),
+                            release)));
   }
 
   /** Streams an archive of all logs and metadata. */

@@ -20,7 +20,6 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -28,9 +27,6 @@ import org.jspecify.annotations.Nullable;
 final class Evaluation {
   private static final int NODES_PER_TIME_CHECK = 16;
   private static final Pattern ERROR_PREFIX = Pattern.compile("^evaluation error( at \\S+)?: ");
-
-  /** CEL's messages name a missing field in quotes, or consist of its name. */
-  private static final Pattern MISSING_NAME = Pattern.compile("'(.*)'");
 
   private final RecordSource record;
   private final Projection wanted;
@@ -66,16 +62,25 @@ final class Evaluation {
     }
     String message = ERROR_PREFIX.matcher(String.valueOf(error.getMessage())).replaceFirst("");
     return switch (error.getErrorCode()) {
-      case ATTRIBUTE_NOT_FOUND -> {
-        Matcher name = MISSING_NAME.matcher(message);
-        yield new NoResultException(
-            Reason.MISSING_FIELD,
-            "there is no field '" + (name.find() ? name.group(1) : message) + "'");
-      }
+      case ATTRIBUTE_NOT_FOUND ->
+          new NoResultException(
+              Reason.MISSING_FIELD, "there is no field '" + quotedName(message) + "'");
       case INDEX_OUT_OF_BOUNDS -> new NoResultException(Reason.MISSING_FIELD, message);
+      case OVERLOAD_NOT_FOUND ->
+          new NoResultException(
+              Reason.FAILED,
+              "'%s' does not accept these types; convert them with int(), double() or string()"
+                  .formatted(quotedName(message).replace("_", "")));
       case ITERATION_BUDGET_EXCEEDED -> new NoResultException(Reason.TOO_COSTLY, message);
       default -> new NoResultException(Reason.FAILED, message);
     };
+  }
+
+  /** CEL's messages have the name of a field or function in quotes, or consist of the name. */
+  private static String quotedName(String message) {
+    int start = message.indexOf('\'') + 1;
+    int end = message.lastIndexOf('\'');
+    return start <= end ? message.substring(start, end) : message;
   }
 
   private void afterNode(CelExpr node, Object result) {

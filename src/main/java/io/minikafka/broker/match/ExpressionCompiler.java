@@ -48,13 +48,31 @@ final class ExpressionCompiler {
 
   // A receiver counts as an argument.
   private static final Set<String> UNARY =
-      Set.of("size bool bytes double int uint string timestamp duration dyn type".split(" ", -1));
+      Set.of(
+          "size",
+          "bool",
+          "bytes",
+          "double",
+          "int",
+          "uint",
+          "string",
+          "timestamp",
+          "duration",
+          "dyn",
+          "type");
   private static final Set<String> BINARY = Set.of("contains", "startsWith", "endsWith", "matches");
   private static final Set<String> TIME_PARTS =
       Set.of(
-          ("getFullYear getMonth getDayOfYear getDayOfMonth getDate getDayOfWeek getHours"
-                  + " getMinutes getSeconds getMilliseconds")
-              .split(" ", -1));
+          "getFullYear",
+          "getMonth",
+          "getDayOfYear",
+          "getDayOfMonth",
+          "getDate",
+          "getDayOfWeek",
+          "getHours",
+          "getMinutes",
+          "getSeconds",
+          "getMilliseconds");
 
   private static final CelOptions OPTIONS =
       CelOptions.current()
@@ -127,7 +145,7 @@ final class ExpressionCompiler {
   }
 
   private static String describe(CelIssue issue) {
-    String problem = issue.getMessage();
+    String problem = issue.getMessage().replace("Syntax error: ", "");
     int column = issue.getSourceLocation().getColumn();
     return column < 0
         ? problem

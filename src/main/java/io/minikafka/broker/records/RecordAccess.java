@@ -143,7 +143,7 @@ public final class RecordAccess {
   /** Every call counts as at least its part of {@link #MAX_CALLS}. */
   private <T> Result<Feed<T>> admit(
       FairLimit limit, Caller caller, long bytes, Function<Runnable, Feed<T>> start) {
-    return limit.acquire(caller, Math.max(bytes, memoryBytes() / MAX_CALLS)).map(start);
+    return limit.admit(caller, Math.max(bytes, memoryBytes() / MAX_CALLS), start);
   }
 
   /** Live tails never end, so they get only half of the memory. */

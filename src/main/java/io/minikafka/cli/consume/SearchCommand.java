@@ -254,6 +254,7 @@ public final class SearchCommand extends AdminCommand {
     boolean print(RecordServiceSearchResponse response) {
       report.eraseProgress();
       try {
+        checkSupport(response);
         for (FoundRecord found : response.getRecordsList()) {
           if (columns.isEmpty()) {
             print(found);
@@ -269,10 +270,20 @@ public final class SearchCommand extends AdminCommand {
       return true;
     }
 
-    private void printColumns(FoundRecord found) throws IOException {
-      if (found.getColumnsCount() != columns.size()) {
-        throw new IOException("the broker is too old for --column");
+    /** An older broker ignores the fields that it does not know, and would return every record. */
+    private void checkSupport(RecordServiceSearchResponse response) throws IOException {
+      boolean needed =
+          !request.getFilter().isEmpty()
+              || request.getColumnsCount() > 0
+              || request.getKeyFormatValue() != 0
+              || request.getValueFormatValue() != 0;
+      if (needed && !response.getSupportsFilter()) {
+        throw new IOException(
+            "--filter, --column, --key-format and --value-format need a broker of version 0.4.0 or later");
       }
+    }
+
+    private void printColumns(FoundRecord found) throws IOException {
       report.checkColumns(found);
       if (output.isJson()) {
         ColumnOutput.writeJson(topic, columns, found, out);

@@ -37,6 +37,7 @@ final class RecordMessages {
     SearchPage.Progress progress = page.progress();
     var message =
         RecordServiceSearchResponse.newBuilder()
+            .setSupportsFilter(true)
             .setProgress(
                 SearchProgress.newBuilder()
                     .setScannedBytes(progress.scannedBytes())

@@ -31,13 +31,18 @@ import io.minikafka.admin.v1.RecordTransaction;
 import io.minikafka.admin.v1.SearchEnd;
 import io.minikafka.admin.v1.SearchOrder;
 import io.minikafka.app.EmbeddedBroker;
+import io.minikafka.broker.api.Feed;
 import io.minikafka.broker.logs.NewRecord;
+import io.minikafka.broker.logs.Tail;
+import io.minikafka.broker.logs.TailStart;
 import io.minikafka.broker.records.AppendedRecord;
 import io.minikafka.broker.records.Destination;
 import io.minikafka.broker.records.RecordAccess.Location;
+import io.minikafka.broker.records.TailItem;
 import io.minikafka.codec.Bytes;
 import io.minikafka.partition.admin.RepairAction;
 import io.minikafka.record.Header;
+import io.minikafka.result.Result;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.lang.management.ManagementFactory;
@@ -396,6 +401,22 @@ class RecordSearchTest {
     } finally {
       tails.forEach(LocalRecords.Responses::close);
     }
+  }
+
+  @Test
+  void oneUsersLogTailsLeaveSpaceForAnotherUser() {
+    broker.createTopic("tailed", 1);
+    var logs = broker.controls().logs();
+    var tail = new Tail(new TailStart.At(0), true, 1, 1);
+    var bob = new Caller(-1, "bob", "", "");
+    List<Feed<?>> open = new ArrayList<>();
+    while (logs.tail(bob, "tailed", 0, tail) instanceof Result.Done<Feed<TailItem>>(var feed)) {
+      open.add(feed);
+    }
+
+    assertEquals(10, open.size());
+    open.add(value(logs.tail(new Caller(-2, "alice", "", ""), "tailed", 0, tail)));
+    open.forEach(Feed::close);
   }
 
   @Test
