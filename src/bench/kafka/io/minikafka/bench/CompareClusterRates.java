@@ -25,7 +25,7 @@ import picocli.CommandLine.Option;
     description = "Compare a cluster's rates, CPU, disk writes and latency with three Kafka nodes.")
 final class CompareClusterRates implements Callable<Integer> {
   private static final List<Integer> WARM_UP_PARTITIONS = List.of(1, 16, 100);
-  private static final long WARM_UP_PRODUCE_MS = 2_000;
+  private static final long WARM_UP_PRODUCE_MS = 8_000;
   private static final long WARM_UP_REST_MS = 500;
 
   /** A suspended cluster must not take its members for dead. No data path depends on these. */
@@ -144,7 +144,7 @@ final class CompareClusterRates implements Callable<Integer> {
       run(
           side,
           count,
-          WARM_UP_PRODUCE_MS,
+          Math.min(WARM_UP_PRODUCE_MS, warmUpMs),
           Math.min(fetchMs, WARM_UP_REST_MS),
           Math.min(latencyMs, WARM_UP_REST_MS));
     }
