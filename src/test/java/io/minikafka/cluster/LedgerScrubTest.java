@@ -128,7 +128,7 @@ class LedgerScrubTest {
   void afterARepairOfAnyLedgerTheOtherNodeCanBeLost() throws IOException {
     long archive = archive(4);
     put(disk, DATA.resolve("recent"), bytes(9, 100));
-    leader.advance(200);
+    leader.advance(400);
     Map<String, ByteBuffer> written = contents(disk, DATA);
     assertEquals(List.of(), verify());
     List<Long> all = List.of(archive, root().snapshot().ledger(), root().logs().getLast());
@@ -264,7 +264,7 @@ class LedgerScrubTest {
   @Test
   void aStandbyThatReplayedACorruptEntryRestartsOnceTheLeaderHasReplacedIt() throws IOException {
     put(disk, DATA.resolve("file"), ByteBuffer.wrap(latin1("some contents")));
-    leader.advance(200);
+    leader.advance(400);
     loseTheEntryWith("some contents");
     SimBroker standby = broker(0);
     standby.catchUp();

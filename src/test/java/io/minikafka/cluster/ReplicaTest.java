@@ -82,7 +82,7 @@ class ReplicaTest {
     leadWithSegments(40);
     assertFalse(standby.replica.catchUp());
     assertTrue(standby.replica.status().lagEntries() > 0);
-    leader.clock.advance(200);
+    leader.clock.advance(400);
     standby.catchUp();
     assertEquals(leader.replica.status().position(), standby.replica.status().position());
     assertEquals(0, standby.replica.status().lagEntries());
@@ -222,7 +222,7 @@ class ReplicaTest {
     for (int i = 0; i < 30; i++) {
       putSegments(i, i + 1);
       leader.advance(1_000);
-      leader.clock.advance(200);
+      leader.clock.advance(400);
       standby.catchUp();
       assertTrue(leader.local.usedBytes() <= settings.cacheBytes(), "segment " + i);
       assertTrue(standby.local.usedBytes() <= settings.cacheBytes(), "segment " + i);

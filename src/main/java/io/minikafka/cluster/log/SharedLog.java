@@ -31,6 +31,9 @@ public final class SharedLog {
   /** An idle leader appends this often, to notice a fence or a failed storage node. */
   private static final int HEARTBEAT_TICKS = 5;
 
+  /** A burst has ended after one whole tick without an entry. Each empty one costs an fsync. */
+  private static final int BURST_TICKS = 2;
+
   /** With more in flight, waiting for a confirmation gathers a larger entry at little cost. */
   private static final int MAX_IN_FLIGHT_FOR_PARTIAL = 2;
 
@@ -228,7 +231,9 @@ public final class SharedLog {
     }
     timers.after(TICK_NANOS, this::tick);
     synchronized (this) {
-      boolean due = !builder.isEmpty() || !lastWasEmpty || ++idleTicks >= HEARTBEAT_TICKS;
+      idleTicks++;
+      boolean due =
+          !builder.isEmpty() || idleTicks >= (lastWasEmpty ? HEARTBEAT_TICKS : BURST_TICKS);
       if (due && unsent.isEmpty() && sentEntries == confirmedEntries) {
         seal();
       }

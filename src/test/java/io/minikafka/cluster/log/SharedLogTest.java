@@ -96,8 +96,18 @@ class SharedLogTest {
   void theTimerSendsWhatNobodyWaitsForAndThenOneHeartbeatASecond() {
     client.releaseAppends();
     add(1);
-    timers.advanceMs(2_400);
+    timers.advanceMs(2_600);
     assertEquals(List.of(1, 0, 0, 0), operationsPerEntry(ledger));
+  }
+
+  @Test
+  void steadyTrafficNeedsNoEmptyEntries() throws IOException {
+    client.releaseAppends();
+    for (int i = 0; i < 3; i++) {
+      log.awaitConfirmed(add(1));
+      timers.advanceMs(200);
+    }
+    assertEquals(List.of(1, 1, 1), operationsPerEntry(ledger));
   }
 
   @Test
