@@ -25,6 +25,7 @@ import io.minikafka.console.ui.Link;
 import io.minikafka.console.ui.Response;
 import io.minikafka.console.ui.Tone;
 import io.minikafka.console.ui.Url;
+import io.minikafka.text.JsonEscapes;
 import java.util.Optional;
 
 /**
@@ -152,7 +153,8 @@ public final class SkipActions {
     }
     long bytes = decoded ? field.getDecodedSizeBytes() : field.getSizeBytes();
     return Cell.code(
-        (decoded ? field.getDecoded() : field.getText()) + (bytes > PREVIEW_BYTES ? "…" : ""));
+        JsonEscapes.unescape(decoded ? field.getDecoded() : field.getText())
+            + (bytes > PREVIEW_BYTES ? "…" : ""));
   }
 
   private static Alert earlierRecords(FoundRecord first) {
