@@ -236,6 +236,7 @@ class SchemasIT {
 
     browser().open("/ui/").press("Schemas").press("members-value");
     browser.sees("Changes from version 2", "BACKWARD").seesIn(".removed", "- \"name\": \"name\",");
+    browser.seesIn(".removed + .added", "nick");
     browser.choose("version", "2").press("Show").sees("Changes from version 1");
     browser.seesIn(".added", "+ \"name\": \"age\",");
     browser.choose("against", "3").press("Show").sees("Changes from version 3");

@@ -50,7 +50,13 @@ record SchemaListing(String title, String summary, List<Part> parts) implements 
       int position = delta.getSource().getPosition();
       addUnchanged(
           parts, before.subList(at, position), parts.isEmpty() ? 0 : CONTEXT_LINES, CONTEXT_LINES);
-      add(parts, "removed", "- ", delta.getSource().getLines());
+      // The algorithm may report an insertion before the deletion that it replaces.
+      boolean replaced = !parts.isEmpty() && parts.getLast().style.equals("added");
+      add(
+          parts.subList(0, parts.size() - (replaced ? 1 : 0)),
+          "removed",
+          "- ",
+          delta.getSource().getLines());
       add(parts, "added", "+ ", delta.getTarget().getLines());
       at = position + delta.getSource().size();
       added += delta.getTarget().size();
