@@ -35,7 +35,9 @@ class ClusterStoredFormatsIT {
     assertEquals(0, restored.exitCode(), restored::err);
 
     try (CommandLineRig rig = new CommandLineRig(cluster)) {
-      StoredFormatsIT.assertTranscript(rig, fixture.resolveSibling("expected.txt"));
+      String expected = Files.readString(fixture.resolveSibling("expected.txt"));
+      // A restore removes the members of groups.
+      StoredFormatsIT.assertTranscript(rig, expected.replaceAll("(?<=\"memberCount\":)\\d+", "0"));
       rig.ok("group", "undo", "audit", "--yes");
       rig.ok("log", "append", "orders", "0", "--value", "in the cluster");
       assertEquals("in the cluster\n", rig.ok("consume", "orders", "--group", "audit"));

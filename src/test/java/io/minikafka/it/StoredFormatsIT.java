@@ -47,7 +47,8 @@ class StoredFormatsIT {
     assertEquals(0, unpacked.exitCode(), unpacked::err);
 
     try (CommandLineRig rig = new CommandLineRig(dir)) {
-      assertTranscript(rig, fixture.resolveSibling("expected.txt"));
+      String expected = Files.readString(fixture.resolveSibling("expected.txt"));
+      assertTranscript(rig, expected);
       rig.ok("group", "undo", "audit", "--yes");
       rig.ok("log", "append", "orders", "0", "--value", "after upgrade");
 
@@ -58,8 +59,7 @@ class StoredFormatsIT {
 
       assertEquals("after upgrade\n", rig.ok("consume", "orders", "--group", "audit"));
       rig.ok("log", "verify");
-      if (Files.readString(fixture.resolveSibling("expected.txt"))
-          .contains("consume transactions")) {
+      if (expected.contains("consume transactions")) {
         assertOpenTransactionTimesOut(rig);
       }
     }
@@ -87,8 +87,8 @@ class StoredFormatsIT {
   }
 
   /** Compares only the recorded fields, because later builds may print more. */
-  static void assertTranscript(CommandLineRig rig, Path transcript) throws Exception {
-    for (String step : Files.readString(transcript).substring(2).split("\n\\$ ", -1)) {
+  static void assertTranscript(CommandLineRig rig, String transcript) throws Exception {
+    for (String step : transcript.substring(2).split("\n\\$ ", -1)) {
       List<String> expected = step.lines().toList();
       String command = expected.getFirst();
       List<String> actual = rig.ok((command + " --output json").split(" ", -1)).lines().toList();
