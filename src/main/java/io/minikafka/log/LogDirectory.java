@@ -17,6 +17,7 @@ import io.minikafka.log.file.DirectorySettings;
 import io.minikafka.log.file.FreeSpace;
 import io.minikafka.log.file.LocalMeta;
 import io.minikafka.log.file.LogFiles;
+import io.minikafka.log.file.ProducerSnapshotFile;
 import io.minikafka.log.file.Quarantine;
 import io.minikafka.log.file.Reserve;
 import io.minikafka.log.file.RewritePacer;
@@ -258,8 +259,9 @@ public final class LogDirectory implements PartitionStores {
             around.timers(),
             around.worker(),
             settings.checkpointIntervalMs(),
-            new RewritePacer(disk, LogFiles.checkpoint(data), around.timers()),
+            new RewritePacer(disk, mode, LogFiles.checkpoint(data), around.timers()),
             failure::report);
+    ProducerSnapshotFile producers = new ProducerSnapshotFile(disk, data);
     this.meta =
         new LocalMeta(
             disk, LogFiles.meta(data), reserve, failure::report, checkpointer::raiseFormat);
@@ -288,7 +290,13 @@ public final class LogDirectory implements PartitionStores {
             new ByteClock(settings.hotBytes()),
             new Pins(),
             quarantine,
-            new ProducerRegistry(disk, data, settings, around.timers(), around.worker(), failure),
+            new ProducerRegistry(
+                producers,
+                new RewritePacer(disk, mode, producers.path(), around.timers()),
+                settings,
+                around.timers(),
+                around.worker(),
+                failure),
             bucket);
     bucket.ifPresent(access -> context.freeSpace().reclaimFrom(access.store()::releaseSpace));
     this.offloader = bucket.map(_ -> new Offloader(context, meta));

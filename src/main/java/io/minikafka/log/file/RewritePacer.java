@@ -5,7 +5,6 @@ import io.minikafka.disk.Disk;
 import io.minikafka.disk.Replication;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -22,6 +21,7 @@ public final class RewritePacer {
   private static final long MAX_DELAY_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   private final Disk disk;
+  private final StorageMode mode;
   private final Path file;
   private final Timers timers;
 
@@ -29,8 +29,9 @@ public final class RewritePacer {
   private long lastPosition;
   private long lastNanos;
 
-  public RewritePacer(Disk disk, Path file, Timers timers) {
+  public RewritePacer(Disk disk, StorageMode mode, Path file, Timers timers) {
     this.disk = disk;
+    this.mode = mode;
     this.file = file;
     this.timers = timers;
     this.lastNanos = timers.nanoTime() - MAX_DELAY_NANOS;
@@ -38,11 +39,11 @@ public final class RewritePacer {
 
   /** Whether to rewrite the file now. Always true outside a cluster. */
   public synchronized boolean tryAcquire() {
-    Optional<Replication> replication = disk.replication();
-    if (replication.isEmpty()) {
+    Replication replication = mode.replication();
+    if (replication == null) {
       return true;
     }
-    long position = replication.get().logPosition();
+    long position = replication.logPosition();
     long nowNanos = timers.nanoTime();
     long bytes = fileBytes();
     if (bytes > SMALL_FILE_BYTES

@@ -2,7 +2,6 @@ package io.minikafka.log.producer;
 
 import io.minikafka.PartitionId;
 import io.minikafka.Timers;
-import io.minikafka.disk.Disk;
 import io.minikafka.disk.FsyncFailedException;
 import io.minikafka.log.file.DirectorySettings;
 import io.minikafka.log.file.ProducerSnapshotFile;
@@ -13,7 +12,6 @@ import io.minikafka.partition.ProducerState;
 import io.minikafka.partition.ProducerStates;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -73,14 +71,14 @@ public final class ProducerRegistry {
   private boolean closed;
 
   public ProducerRegistry(
-      Disk disk,
-      Path data,
+      ProducerSnapshotFile file,
+      RewritePacer pacer,
       DirectorySettings settings,
       Timers timers,
       Executor worker,
       FsyncFailure failure) {
-    this.file = new ProducerSnapshotFile(disk, data);
-    this.pacer = new RewritePacer(disk, file.path(), timers);
+    this.file = file;
+    this.pacer = pacer;
     this.timers = timers;
     this.worker = worker;
     this.failure = failure;
