@@ -36,6 +36,10 @@ import org.openqa.selenium.remote.RemoteWebDriver;
  */
 public final class Browser implements AutoCloseable {
   private static final Duration LIMIT = Duration.ofSeconds(Long.getLong("browser.wait", 60));
+  private static final Dimension WIDE = new Dimension(1280, 900);
+
+  /** Chromium allows no narrower window. */
+  private static final Dimension NARROW = new Dimension(500, 1100);
 
   private final Process chromedriver;
   private final RemoteWebDriver driver;
@@ -86,7 +90,7 @@ public final class Browser implements AutoCloseable {
                 "--disable-sync",
                 "--disable-dev-shm-usage",
                 "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1",
-                "--window-size=1280,900",
+                "--window-size=" + WIDE.width + "," + WIDE.height,
                 "--user-data-dir=" + dir.resolve("profile")));
     if (System.getProperty("user.name").equals("root")) {
       arguments.add("--no-sandbox");
@@ -119,12 +123,18 @@ public final class Browser implements AutoCloseable {
     return this;
   }
 
-  public Browser resize(int width, int height) {
-    driver.manage().window().setSize(new Dimension(width, height));
-    return this;
+  /** With {@code -Dbrowser.screenshots=DIR}, saves the page in a narrow and in a wide window. */
+  public void screenshot(String name) throws IOException {
+    String directory = System.getProperty("browser.screenshots");
+    if (directory != null) {
+      screenshot(NARROW, Path.of(directory, name + "-narrow.png"));
+      screenshot(WIDE, Path.of(directory, name + ".png"));
+    }
   }
 
-  public void screenshot(Path file) throws IOException {
+  private void screenshot(Dimension window, Path file) throws IOException {
+    driver.manage().window().setSize(window);
+    await("the new width", () -> (Long) script("return outerWidth") == window.width);
     Files.write(file, driver.getScreenshotAs(OutputType.BYTES));
   }
 

@@ -89,10 +89,10 @@ final class RecordDetail {
   private Panel panel() {
     List<Block> blocks = new ArrayList<>();
     uncommitted(record).ifPresent(blocks::add);
+    blocks.add(value());
     if (record.hasKey()) {
       blocks.add(key());
     }
-    blocks.add(value());
     if (record.getHeaderCount() > 0) {
       blocks.add(RecordHeaders.of(record));
     }

@@ -31,10 +31,12 @@ record RecordHeaders(String title, List<Header> headers) implements Block {
 
   /**
    * @param style how the text is laid out; a CSS class
+   * @param copyable whether the text is the whole value
    * @param note says how the bytes were read, or what is left out
    * @param time the number as a time, if the name calls it one
    */
-  record Header(String name, String style, String text, String note, @Nullable Cell time) {}
+  record Header(
+      String name, String style, String text, boolean copyable, String note, @Nullable Cell time) {}
 
   static RecordHeaders of(FoundRecord record) {
     int shown = record.getHeadersCount();
@@ -49,21 +51,22 @@ record RecordHeaders(String title, List<Header> headers) implements Block {
     String name = Printable.of(header.getKey());
     RecordField value = header.getValue();
     if (FieldText.isEmpty(value)) {
-      return new Header(name, "absent", header.hasValue() ? "empty" : "null", "", null);
+      return new Header(name, "absent", header.hasValue() ? "empty" : "null", false, "", null);
     }
     ByteString bytes = FoundRecords.bytes(value);
+    boolean whole = !FieldText.isTruncated(value);
     Optional<String> text = FieldText.text(value, FieldFormat.FIELD_FORMAT_UNSPECIFIED);
     if (text.isPresent()) {
-      return new Header(name, "wrapped", printable(text.get()), omitted(bytes, value), null);
+      String style = text.get().contains("\n") ? "lines" : "wrapped";
+      return new Header(name, style, printable(text.get()), whole, omitted(bytes, value), null);
     }
-    if (!FieldText.isTruncated(value)
-        && (bytes.size() == Integer.BYTES || bytes.size() == Long.BYTES)) {
+    if (whole && (bytes.size() == Integer.BYTES || bytes.size() == Long.BYTES)) {
       return number(name, bytes);
     }
     ByteString shown = bytes.substring(0, Math.min(bytes.size(), DUMP_BYTES));
-    return value.getSizeBytes() <= LINE_BYTES && !FieldText.isTruncated(value)
-        ? new Header(name, "wrapped", FieldText.hex(shown), "Hex", null)
-        : new Header(name, "dump", FieldText.dump(shown), omitted(shown, value), null);
+    return whole && bytes.size() <= LINE_BYTES
+        ? new Header(name, "wrapped", FieldText.hex(shown), true, "Hex", null)
+        : new Header(name, "dump", FieldText.dump(shown), false, omitted(shown, value), null);
   }
 
   /** Keeps the line breaks and tabs. */
@@ -92,6 +95,7 @@ record RecordHeaders(String title, List<Header> headers) implements Block {
         name,
         "wrapped",
         Long.toString(number),
+        true,
         "%s as a %d-bit integer".formatted(FieldText.hex(bytes), bytes.size() * Byte.SIZE),
         isTime ? Cell.time(Formats.toProto(Instant.ofEpochMilli(number))) : null);
   }

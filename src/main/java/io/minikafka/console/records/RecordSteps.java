@@ -17,31 +17,29 @@ final class RecordSteps {
 
   /** From the record at {@code offset}, or to the first record from the offset {@code from} on. */
   static Response next(Request request) {
-    boolean fromRecord = request.query("from").isEmpty();
-    RecordAddress origin =
-        fromRecord
-            ? RecordAddress.of(request)
-            : RecordAddress.of(request, Request.number("The offset", request.query("from")));
+    if (!request.query("from").isEmpty()) {
+      return first(request, Request.number("The offset", request.query("from")));
+    }
+    RecordAddress origin = RecordAddress.of(request);
     var search = origin.search();
-    search
-        .getRangesBuilder(0)
-        .setFromOffset(origin.offset() + (fromRecord ? 1 : 0))
-        .clearToOffset();
-    return fromRecord
-        ? step(request, origin, search, detail(request, origin), "This is the last record")
-        : step(
-            request,
-            origin,
-            search,
-            Urls.topic(origin.topic(), "/records").with("partition", origin.partition()),
-            "There is no record from offset %d on".formatted(origin.offset()));
+    search.getRangesBuilder(0).setFromOffset(origin.offset() + 1).clearToOffset();
+    return step(request, origin, search, origin.url("/detail", request), "This is the last record");
+  }
+
+  private static Response first(Request request, long from) {
+    RecordAddress origin = RecordAddress.of(request, from);
+    var search = origin.search();
+    search.getRangesBuilder(0).clearToOffset();
+    Url list = Urls.topic(origin.topic(), "/records").with("partition", origin.partition());
+    return step(request, origin, search, list, "There is no record at or after offset " + from);
   }
 
   static Response previous(Request request) {
     RecordAddress origin = RecordAddress.of(request);
     var search = origin.search().setOrder(SearchOrder.SEARCH_ORDER_NEWEST_FIRST);
     search.getRangesBuilder(0).clearFromOffset().setToOffset(origin.offset());
-    return step(request, origin, search, detail(request, origin), "This is the first record");
+    return step(
+        request, origin, search, origin.url("/detail", request), "This is the first record");
   }
 
   /** The notice names offsets that were passed over because they are corrupt or deleted. */
@@ -60,10 +58,6 @@ final class RecordSteps {
       return new Response.Redirect(fallback, skipped.isEmpty() ? none : skipped);
     }
     var target = RecordAddress.of(request, found.getRecords(0).getOffset());
-    return new Response.Redirect(detail(request, target), skipped);
-  }
-
-  private static Url detail(Request request, RecordAddress address) {
-    return address.url("/detail", request);
+    return new Response.Redirect(target.url("/detail", request), skipped);
   }
 }

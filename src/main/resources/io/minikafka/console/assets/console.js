@@ -239,9 +239,12 @@ async function stream(form, submitter) {
   streams.set(form, control);
   form.setAttribute('aria-busy', 'true');
   try {
-    while (true) {
+    for (let refusals = 0; ;) {
       const {ok, status} = await post(form, submitter, control.signal);
       if (!('poll' in form.dataset) || !(ok || status === TOO_MANY_REQUESTS)) break;
+      // The polls of many tails collide now and then, which is worth a message only if it lasts.
+      refusals = ok ? 0 : refusals + 1;
+      if (refusals < 5) problem.replaceChildren();
       await pause(ok && form.querySelector('[data-behind]') ? 0 : POLL_MS, control.signal);
     }
   } catch {
