@@ -35,7 +35,9 @@ final class ProduceActions {
 
     Dialog dialog =
         new Dialog(
-            original.map(it -> "Edit offset " + it.getOffset()).orElse("Produce to " + topic),
+            original
+                .map(it -> "Edit a copy of offset " + it.getOffset())
+                .orElse("Produce to " + topic),
             back(request));
     if (valueSchema.problem().isEmpty()) {
       value.decodeError().ifPresent(text -> dialog.add(new Alert(Tone.WARNING, text)));
