@@ -161,7 +161,10 @@ class ConsoleLoginIT {
       assertEquals("", resend(ada, "READ", "WRITE"));
       assertTrue(resend(ada, "READ", "WRITE").contains("quota is exceeded"));
     }
-    assertTrue(broker.output().contains("offset 0 of READ-0 resent to topic 'WRITE', by ada"));
+    assertTrue(
+        broker
+            .output()
+            .contains("offset 0 of partition 0 of topic 'READ' resent to topic 'WRITE', by ada"));
   }
 
   private static String records(String topic, String view) {
@@ -367,7 +370,7 @@ class ConsoleLoginIT {
       for (String step :
           List.of(
               "READ TOPIC read: ",
-              "WRITE TOPIC other: Resend",
+              "WRITE TOPIC other: Resend, Edit and send",
               "WRITE TOPIC read: Produce, Resend, Edit and send")) {
         allow("rita", step.substring(0, step.indexOf(':')));
         String pages =
