@@ -3,13 +3,7 @@ package io.minikafka.bench;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
 import io.minikafka.bench.model.Limit;
-import io.minikafka.bucket.GarageProcess;
-import io.minikafka.bucket.S3Server;
-import io.minikafka.disk.Disk;
-import io.minikafka.disk.LocalDisk;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +11,7 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.locks.LockSupport;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** What a cluster uses when idle, under a slow load and under a steady one. */
@@ -26,7 +21,6 @@ import picocli.CommandLine.Option;
 final class ClusterCosts implements Callable<Integer> {
   private static final int SLOW_PARTITIONS = 1_000;
   private static final int SLOW_BYTES_PER_S = 10_000;
-  private static final int GARAGE_NICENESS = 10;
   private static final Limit ONE_REQUEST = new Limit(0, 1);
 
   @Option(names = "--bucket", description = "Give the cluster a bucket on Garage.")
@@ -55,14 +49,7 @@ final class ClusterCosts implements Callable<Integer> {
       description = "Its partitions. A request has 16 KB for each, and for at most 60.")
   int steadyPartitions = 16;
 
-  @Option(names = "--broker-flag", description = "A flag for both brokers.")
-  List<String> brokerFlags = new ArrayList<>();
-
-  @Option(names = "--program", description = "The minikafka launcher, built with -Pcluster.")
-  Path program = Path.of("target/minikafka");
-
-  @Option(names = "--out", description = "Directory for logs and temporary data.")
-  Path out = Path.of("bench-results/cluster");
+  @Mixin ClusterOptions options = new ClusterOptions();
 
   /** Produces something, and returns its size. */
   private interface Request {
@@ -77,33 +64,20 @@ final class ClusterCosts implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
-    if (!bucket) {
-      measure(List.of());
-      return 0;
-    }
-    Path objects = Files.createTempDirectory(Files.createDirectories(out), "garage-");
-    try (var garage = new GarageProcess(objects, GARAGE_NICENESS)) {
-      brokerFlags.add("--bucket=" + S3Server.url("cluster"));
-      measure(S3Server.env(garage.environment()));
-    } finally {
-      Disk.deleteTree(new LocalDisk(), objects);
-    }
+    options.run(bucket, this::measure);
     return 0;
   }
 
-  private void measure(List<String> brokerPrefix) throws Exception {
-    var extras = new MinikafkaCluster.Extras(List.of(), brokerPrefix, brokerFlags);
-    try (var cluster = new MinikafkaCluster(program, out, extras)) {
-      cluster.start();
-      if (idleS > 0) {
-        measureIdle(cluster);
-      }
-      if (slowS > 0) {
-        measureSlow(cluster);
-      }
-      if (steadyMb > 0) {
-        measureSteady(cluster);
-      }
+  private void measure(MinikafkaCluster cluster) throws Exception {
+    cluster.start();
+    if (idleS > 0) {
+      measureIdle(cluster);
+    }
+    if (slowS > 0) {
+      measureSlow(cluster);
+    }
+    if (steadyMb > 0) {
+      measureSteady(cluster);
     }
   }
 

@@ -8,10 +8,6 @@ import io.minikafka.bench.model.Limit;
 import io.minikafka.bench.model.Usage;
 import io.minikafka.bench.model.Work;
 import io.minikafka.bench.process.LinuxProcess;
-import io.minikafka.bucket.GarageProcess;
-import io.minikafka.bucket.S3Server;
-import io.minikafka.disk.Disk;
-import io.minikafka.disk.LocalDisk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Restarts a standby after each round of load, and so at several points between two snapshots. */
@@ -40,41 +37,21 @@ final class ClusterRestart implements Callable<Integer> {
   @Option(names = "--bucket", description = "Give the cluster a bucket on Garage.")
   boolean bucket;
 
-  @Option(names = "--broker-flag", description = "A flag for both brokers.")
-  List<String> brokerFlags = new ArrayList<>();
-
-  @Option(names = "--out", description = "Directory for logs and temporary data.")
-  Path out = Path.of("bench-results/cluster");
-
-  @Option(names = "--program", description = "The minikafka launcher, built with -Pcluster.")
-  Path program = Path.of("target/minikafka");
+  @Mixin ClusterOptions options = new ClusterOptions();
 
   @Override
   public Integer call() throws Exception {
-    if (!bucket) {
-      measure(List.of());
-      return 0;
-    }
-    Path objects = Files.createTempDirectory(Files.createDirectories(out), "garage-");
-    try (var garage = new GarageProcess(objects, 0)) {
-      brokerFlags.add("--bucket=" + S3Server.url("cluster"));
-      measure(S3Server.env(garage.environment()));
-    } finally {
-      Disk.deleteTree(new LocalDisk(), objects);
-    }
+    options.run(bucket, this::measure);
     return 0;
   }
 
-  private void measure(List<String> brokerPrefix) throws Exception {
-    var extras = new MinikafkaCluster.Extras(List.of(), brokerPrefix, brokerFlags);
-    try (var cluster = new MinikafkaCluster(program, out, extras)) {
-      cluster.start();
-      cluster.clients().create(TOPIC, partitions, Map.of());
-      for (long mb : roundsMb) {
-        Work work = produce(cluster.target().data().toString(), mb);
-        System.out.printf("Produced %,d MB at %.0f MB/s%n", mb, work.wireMbPerSecond());
-        restartStandby(cluster);
-      }
+  private void measure(MinikafkaCluster cluster) throws Exception {
+    cluster.start();
+    cluster.clients().create(TOPIC, partitions, Map.of());
+    for (long mb : roundsMb) {
+      Work work = produce(cluster.target().data().toString(), mb);
+      System.out.printf("Produced %,d MB at %.0f MB/s%n", mb, work.wireMbPerSecond());
+      restartStandby(cluster);
     }
   }
 

@@ -5,16 +5,10 @@ import io.minikafka.bench.model.Usage;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import org.apache.kafka.clients.admin.NewTopic;
 
-/**
- * A cluster whose first broker leads every partition. Sides may share a cluster.
- *
- * @param topicConfig of the topics that are measured
- */
-record ClusterSide(String system, LocalCluster cluster, Map<String, String> topicConfig)
-    implements Side {
+/** A cluster whose first broker leads every partition. */
+record ClusterSide(String system, LocalCluster cluster) implements Side {
   @Override
   public String bootstrap() {
     return cluster.firstAddress();
@@ -37,7 +31,7 @@ record ClusterSide(String system, LocalCluster cluster, Map<String, String> topi
 
   @Override
   public NewTopic newTopic(String name, int partitions) {
-    return cluster.topicOnFirstBroker(name, partitions).configs(topicConfig);
+    return cluster.topicOnFirstBroker(name, partitions);
   }
 
   @Override

@@ -7,7 +7,6 @@ import io.minikafka.bench.load.Crew;
 import io.minikafka.bench.load.Load;
 import io.minikafka.bench.model.Limit;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumMap;
@@ -16,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
@@ -55,42 +55,37 @@ final class CompareClusterIds implements Callable<Integer> {
   @Option(names = "--reps", description = "Repetitions of each setup, in rotating order.")
   int reps = 3;
 
-  @Option(names = "--broker-flag", description = "A flag for both leaders.")
-  List<String> brokerFlags = new ArrayList<>();
-
-  @Option(names = "--out", description = "Directory for logs and temporary data.")
-  Path out = Path.of("bench-results/cluster");
-
-  @Option(names = "--program", description = "The minikafka launcher, built with -Pcluster.")
-  Path program = Path.of("target/minikafka");
+  @Mixin ClusterOptions options = new ClusterOptions();
 
   @Override
   public Integer call() throws Exception {
-    var extras = new MinikafkaCluster.Extras(List.of(), List.of(), brokerFlags);
     try (var first = new CpuCap("first", capPercent);
-        var second = new CpuCap("second", capPercent);
-        var cluster = new MinikafkaCluster(program, out, extras)) {
-      cluster.startStorage();
-      List<Leader> leaders = List.of(cluster.startLeader("first"), cluster.startLeader("second"));
-      for (Leader leader : leaders) {
-        new KafkaClients(leader.dataAddress()).create(TOPIC, partitions, Map.of());
-      }
-      produce(leaders, new Limit(SECONDS.toNanos(300), leaders.size() * warmUpMb * 1_000_000));
-      first.add(leaders.getFirst().process());
-      Map<Setup, List<Double>> rates = new EnumMap<>(Setup.class);
-      List<Setup> order = new ArrayList<>(List.of(Setup.values()));
-      for (int rep = 0; rep < reps; rep++) {
-        for (Setup setup : order) {
-          (setup == Setup.ONE_CAP ? first : second).add(leaders.getLast().process());
-          List<Leader> loaded = setup == Setup.ONE_LEADER ? leaders.subList(0, 1) : leaders;
-          double rate = produce(loaded, new Limit(SECONDS.toNanos(seconds), Long.MAX_VALUE));
-          rates.computeIfAbsent(setup, _ -> new ArrayList<>()).add(rate);
-        }
-        Collections.rotate(order, 1);
-      }
-      print(rates);
+        var second = new CpuCap("second", capPercent)) {
+      options.run(false, cluster -> measure(cluster, first, second));
     }
     return 0;
+  }
+
+  private void measure(MinikafkaCluster cluster, CpuCap first, CpuCap second) throws Exception {
+    cluster.startStorage();
+    List<Leader> leaders = List.of(cluster.startLeader("first"), cluster.startLeader("second"));
+    for (Leader leader : leaders) {
+      new KafkaClients(leader.dataAddress()).create(TOPIC, partitions, Map.of());
+    }
+    produce(leaders, new Limit(SECONDS.toNanos(300), leaders.size() * warmUpMb * 1_000_000));
+    first.add(leaders.getFirst().process());
+    Map<Setup, List<Double>> rates = new EnumMap<>(Setup.class);
+    List<Setup> order = new ArrayList<>(List.of(Setup.values()));
+    for (int rep = 0; rep < reps; rep++) {
+      for (Setup setup : order) {
+        (setup == Setup.ONE_CAP ? first : second).add(leaders.getLast().process());
+        List<Leader> loaded = setup == Setup.ONE_LEADER ? leaders.subList(0, 1) : leaders;
+        double rate = produce(loaded, new Limit(SECONDS.toNanos(seconds), Long.MAX_VALUE));
+        rates.computeIfAbsent(setup, _ -> new ArrayList<>()).add(rate);
+      }
+      Collections.rotate(order, 1);
+    }
+    print(rates);
   }
 
   /** Returns the MB/s of all the leaders together. */

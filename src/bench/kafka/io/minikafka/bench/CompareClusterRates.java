@@ -118,18 +118,17 @@ final class CompareClusterRates implements Callable<Integer> {
   private void startSides() throws Exception {
     if (contenders.contains(Contender.MINIKAFKA)) {
       LocalCluster ours = start(new MinikafkaCluster(program, out, OUR_SETTINGS));
-      sides.put(Contender.MINIKAFKA, new ClusterSide("minikafka", ours, Map.of()));
+      sides.put(Contender.MINIKAFKA, new ClusterSide("minikafka", ours));
     }
     if (contenders.contains(Contender.BASELINE)) {
       Path logs = out.resolve("baseline");
       LocalCluster other = start(new MinikafkaCluster(baseline.orElseThrow(), logs, OUR_SETTINGS));
-      sides.put(Contender.BASELINE, new ClusterSide("baseline", other, Map.of()));
+      sides.put(Contender.BASELINE, new ClusterSide("baseline", other));
     }
     if (contenders.contains(Contender.KAFKA) || contenders.contains(Contender.KAFKA_FSYNC)) {
       LocalCluster kafka = start(new KafkaCluster(out, KAFKA_SETTINGS));
-      sides.put(Contender.KAFKA, new ClusterSide("kafka", kafka, Map.of()));
-      sides.put(
-          Contender.KAFKA_FSYNC, new ClusterSide("kafka", kafka, Map.of("flush.messages", "1")));
+      sides.put(Contender.KAFKA, new ClusterSide("kafka", kafka));
+      sides.put(Contender.KAFKA_FSYNC, new ClusterSide("kafka", kafka));
     }
   }
 
@@ -137,12 +136,13 @@ final class CompareClusterRates implements Callable<Integer> {
   private LocalCluster start(LocalCluster cluster) throws Exception {
     clusters.add(cluster);
     cluster.start();
-    Side side = new ClusterSide(cluster.name(), cluster, Map.of());
+    Side side = new ClusterSide(cluster.name(), cluster);
     long end = System.nanoTime() + MILLISECONDS.toNanos(warmUpMs);
     for (int round = 0; end - System.nanoTime() > 0; round++) {
       int count = WARM_UP_PARTITIONS.get(round % WARM_UP_PARTITIONS.size());
       run(
           side,
+          Map.of(),
           count,
           Math.min(WARM_UP_PRODUCE_MS, warmUpMs),
           Math.min(fetchMs, WARM_UP_REST_MS),
@@ -161,16 +161,19 @@ final class CompareClusterRates implements Callable<Integer> {
           Contender contender = contenders.get((first + i) % contenders.size());
           ClusterSide side = sides.get(contender);
           side.cluster().resume();
-          add(count, contender, run(side, count, produceMs, fetchMs, latencyMs));
+          Map<String, String> config =
+              contender == Contender.KAFKA_FSYNC ? Saturation.KAFKA_FSYNC : Map.of();
+          add(count, contender, run(side, config, count, produceMs, fetchMs, latencyMs));
           side.cluster().suspend();
         }
       }
     }
   }
 
-  private Saturation.Result run(Side side, int count, long produce, long fetch, long latency)
+  private Saturation.Result run(
+      Side side, Map<String, String> config, int count, long produce, long fetch, long latency)
       throws Exception {
-    return new Saturation(side, Optional.empty(), count)
+    return new Saturation(side, Optional.empty(), count, config)
         .run(
             new Limit(MILLISECONDS.toNanos(produce), produceMb * 1_000_000),
             MILLISECONDS.toNanos(fetch),

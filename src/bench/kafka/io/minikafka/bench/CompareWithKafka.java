@@ -19,10 +19,11 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Alternates workloads between brokers that all keep their default settings. */
+/** Alternates workloads between brokers that keep their default settings. */
 @Command(
     name = "compare",
     description = "Compare rates, broker CPU, disk writes and latency with Apache Kafka.")
@@ -70,6 +71,11 @@ final class CompareWithKafka implements Callable<Integer> {
               + " it: the first two, limited for saturation and any --baseline for clients.")
   List<Broker> sides = List.of();
 
+  @Option(
+      names = "--equal-flush",
+      description = "Repeat saturation with topics that both brokers fsync, and that neither does.")
+  boolean equalFlush;
+
   @Option(names = "--program", description = "The minikafka launcher; it inherits JAVA_OPTS.")
   Path program = Path.of("target/minikafka");
 
@@ -91,13 +97,21 @@ final class CompareWithKafka implements Callable<Integer> {
   @Option(names = "--fetch-ms", description = "Time of a saturating fetch phase; 0 skips it.")
   long fetchMs = 1_500;
 
+  @Option(names = "--latency-ms", description = "Time of single records after it; 0 skips it.")
+  long latencyMs = 1_000;
+
   @Option(names = "--client-ms", description = "Time of a latency phase and of a top rate phase.")
   long clientMs = 1_000;
 
   @Option(names = "--out", description = "Directory for results, logs and temporary data.")
   Path out = Path.of("bench-results");
 
+  /** A broker with the config of its topics, and the tables that get its figures. */
+  private record Variant(Side side, Map<String, String> topicConfig, List<Results> tables) {}
+
   private final Results results = new Results();
+  private final Results bothFsync = new Results();
+  private final Results neitherFsyncs = new Results();
   private final Map<Broker, Side> running = new EnumMap<>(Broker.class);
   private Optional<Certificate> tls = Optional.empty();
   private Optional<MemoryCgroup> cgroup = Optional.empty();
@@ -127,8 +141,8 @@ final class CompareWithKafka implements Callable<Integer> {
       }
     } finally {
       // A failure late in a long run keeps the earlier figures.
-      System.out.print(results.markdown());
-      Files.writeString(out.resolve("comparison.md"), results.markdown());
+      System.out.print(report());
+      Files.writeString(out.resolve("comparison.md"), report());
       Files.writeString(out.resolve("comparison.svg"), results.svg());
       stopBrokers();
     }
@@ -208,30 +222,61 @@ final class CompareWithKafka implements Callable<Integer> {
   }
 
   private void saturate(List<Side> brokers, List<Integer> counts) throws Exception {
+    long latencyNanos = tls.isPresent() ? 0 : nanos(latencyMs);
     for (Side side : brokers) {
       // Small requests get the code per request compiled, and large ones the code per partition.
       long nanos = nanos(warmUpMs) / 6;
       long end = System.nanoTime() + nanos(warmUpMs);
       for (int round = 0; end - System.nanoTime() > 0; round++) {
-        new Saturation(side, tls, round % 2 == 0 ? 1 : WARM_UP_PARTITIONS)
-            .run(new Limit(nanos, produceMb * 1_000_000), fetchMs > 0 ? nanos / 2 : 0);
+        new Saturation(side, tls, round % 2 == 0 ? 1 : WARM_UP_PARTITIONS, Map.of())
+            .run(
+                new Limit(nanos, produceMb * 1_000_000),
+                fetchMs > 0 ? nanos / 2 : 0,
+                Math.min(latencyNanos, nanos / 4));
       }
     }
     Limit produce = new Limit(nanos(produceMs), produceMb * 1_000_000);
+    List<Variant> variants = brokers.stream().flatMap(this::variants).toList();
+    int first = 0;
     for (int count : counts) {
-      for (int rep = 0; rep < reps; rep++) {
-        for (int i = 0; i < brokers.size(); i++) {
+      for (int rep = 0; rep < reps; rep++, first++) {
+        for (int i = 0; i < variants.size(); i++) {
           // Rotate the order, so that no side is always first.
-          Side side = brokers.get((rep + i) % brokers.size());
-          add(row(count), side, new Saturation(side, tls, count).run(produce, nanos(fetchMs)));
+          Variant variant = variants.get((first + i) % variants.size());
+          var workload = new Saturation(variant.side, tls, count, variant.topicConfig);
+          add(row(count), variant, workload.run(produce, nanos(fetchMs), latencyNanos));
         }
       }
     }
   }
 
-  private void add(String row, Side side, Saturation.Result result) {
-    results.add(row, side.system(), result);
-    System.err.printf("%s, %s: %s%n", row, side.system(), result);
+  private Stream<Variant> variants(Side side) {
+    boolean varies = equalFlush && tls.isEmpty();
+    if (varies && side.system().equals(Broker.KAFKA.title)) {
+      return Stream.of(
+          new Variant(side, Map.of(), List.of(results, neitherFsyncs)),
+          new Variant(side, Saturation.KAFKA_FSYNC, List.of(bothFsync)));
+    }
+    if (varies && side.system().equals(Broker.MINIKAFKA.title)) {
+      return Stream.of(
+          new Variant(side, Map.of(), List.of(results, bothFsync)),
+          new Variant(side, Map.of("flush.policy", "none"), List.of(neitherFsyncs)));
+    }
+    return Stream.of(new Variant(side, Map.of(), List.of(results)));
+  }
+
+  private void add(String row, Variant variant, Saturation.Result result) {
+    String system = variant.side.system();
+    variant.tables.forEach(table -> table.add(row, system, result));
+    Object config = variant.topicConfig.isEmpty() ? "" : " " + variant.topicConfig;
+    System.err.printf("%s, %s%s: %s%n", row, system, config, result);
+  }
+
+  private String report() {
+    return equalFlush
+        ? "## Default settings\n\n%s## Both fsync\n\n%s## Neither fsyncs\n\n%s"
+            .formatted(results.markdown(), bothFsync.markdown(), neitherFsyncs.markdown())
+        : results.markdown();
   }
 
   private String row(int count) {

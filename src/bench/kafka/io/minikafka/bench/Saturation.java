@@ -28,7 +28,11 @@ import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.TopicPartition;
 
 /** One repetition of the saturation workload: fills a new topic, reads it and deletes it. */
-record Saturation(Side side, Optional<Certificate> tls, int partitions) {
+record Saturation(
+    Side side, Optional<Certificate> tls, int partitions, Map<String, String> topicConfig) {
+  /** Makes Kafka fsync before each acknowledgement. */
+  static final Map<String, String> KAFKA_FSYNC = Map.of("flush.messages", "1");
+
   private static final int CONNECTIONS = 4;
   private static final int SMALL_BYTES = 100;
   private static final int SECTOR_BYTES = 512;
@@ -58,11 +62,6 @@ record Saturation(Side side, Optional<Certificate> tls, int partitions) {
     }
   }
 
-  Result run(Limit produce, long fetchNanos)
-      throws IOException, InterruptedException, ExecutionException {
-    return run(produce, fetchNanos, 0);
-  }
-
   /** A time of 0 skips its phase. The latency phase does not use TLS. */
   Result run(Limit produce, long fetchNanos, long latencyNanos)
       throws IOException, InterruptedException, ExecutionException {
@@ -70,7 +69,10 @@ record Saturation(Side side, Optional<Certificate> tls, int partitions) {
     tls.ifPresent(certificate -> config.putAll(certificate.kafkaClientConfig()));
     String topic = "bench-" + System.currentTimeMillis();
     try (Admin admin = Admin.create(config)) {
-      admin.createTopics(List.of(side.newTopic(topic, partitions))).all().get();
+      admin
+          .createTopics(List.of(side.newTopic(topic, partitions).configs(topicConfig)))
+          .all()
+          .get();
       while (!admin.listTopics().names().get().contains(topic)) {
         Thread.sleep(10);
       }
