@@ -29,7 +29,7 @@ record ListUpdate(
    */
   record Status(String running, String stopped, long percent) {}
 
-  /** Whether the list starts anew. */
+  /** Whether the list is replaced. */
   public boolean clears() {
     return swap.equals("innerHTML");
   }

@@ -83,7 +83,7 @@ record ProduceCalls(ControlPlane controls, Caller caller) {
     if (key ? request.hasKeyJson() : request.hasValueJson()) {
       JsonField json = key ? request.getKeyJson() : request.getValueJson();
       return map(
-          SchemaGrpcService.encode(controls, target, json.getSchema(), List.of(json.getText())),
+          SchemaCalls.encode(controls, target, json.getSchema(), List.of(json.getText())),
           done ->
               new Prepared(
                   Optional.of(ByteString.copyFrom(done.results().getFirst())), Optional.empty()));
@@ -124,7 +124,7 @@ record ProduceCalls(ControlPlane controls, Caller caller) {
       append.setPartition(request.getPartition());
     }
     return map(
-        LogGrpcService.appendWithinQuota(controls, caller, append.build()),
+        AppendCalls.appendWithinQuota(controls, caller, append.build()),
         done -> response(done.getFirst(), warnings));
   }
 
@@ -146,8 +146,7 @@ record ProduceCalls(ControlPlane controls, Caller caller) {
             request.getPartition(),
             request.getValidateOnly());
     return map(
-        LogGrpcService.withinQuota(
-            quota(), caller, () -> controls.records().resend(caller, from, to)),
+        AppendCalls.withinQuota(quota(), caller, () -> controls.records().resend(caller, from, to)),
         done -> response(done, List.of()));
   }
 
@@ -174,7 +173,7 @@ record ProduceCalls(ControlPlane controls, Caller caller) {
             request.getPartition(),
             request.getValidateOnly());
     return map(
-        LogGrpcService.withinQuota(
+        AppendCalls.withinQuota(
             quota(),
             caller,
             () ->

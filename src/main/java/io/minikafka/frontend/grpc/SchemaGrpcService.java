@@ -1,7 +1,6 @@
 package io.minikafka.frontend.grpc;
 
 import com.google.protobuf.UnsafeByteOperations;
-import io.minikafka.admin.v1.SchemaSelector;
 import io.minikafka.admin.v1.SchemaService;
 import io.minikafka.admin.v1.SchemaServiceDescribeRequest;
 import io.minikafka.admin.v1.SchemaServiceDescribeResponse;
@@ -9,22 +8,15 @@ import io.minikafka.admin.v1.SchemaServiceEncodeRequest;
 import io.minikafka.admin.v1.SchemaServiceEncodeResponse;
 import io.minikafka.admin.v1.SchemaServiceListRequest;
 import io.minikafka.admin.v1.SchemaServiceListResponse;
-import io.minikafka.broker.ControlPlane;
 import io.minikafka.broker.schema.RecordEncoder;
 import io.minikafka.broker.schema.RegisteredSchema;
-import io.minikafka.broker.schema.SchemaRegistry;
 import io.minikafka.broker.schema.Subjects;
-import io.minikafka.codec.Bytes;
-import io.minikafka.result.BrokerError;
-import io.minikafka.result.Refusal;
-import io.minikafka.result.Result;
 import io.minikafka.security.Access;
 import io.minikafka.security.Operation;
 import io.minikafka.serde.Role;
 import io.quarkus.grpc.GrpcService;
 import io.smallrye.mutiny.Uni;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 
 /** Implements {@code minikafka.admin.v1.SchemaService}. Calls start on event loops. */
 @GrpcService
@@ -35,20 +27,12 @@ public class SchemaGrpcService implements SchemaService {
     this.calls = new Calls("SchemaService", broker);
   }
 
-  private static Result<SchemaRegistry> registry(ControlPlane controls) {
-    return controls.schemas().isPresent()
-        ? Result.done(controls.schemas().get())
-        : Result.refused(
-            BrokerError.NO_REGISTRY,
-            "this broker has no schema registry; set minikafka.schema-registry.url");
-  }
-
   @Override
   public Uni<SchemaServiceListResponse> list(SchemaServiceListRequest request) {
     return calls.withAccess(
         access ->
             calls.ask(
-                (controls, _) -> registry(controls).compose(it -> it.subjects().list()),
+                (controls, _) -> SchemaCalls.registry(controls).compose(it -> it.subjects().list()),
                 (List<String> subjects) -> visible(subjects, access)));
   }
 
@@ -68,17 +52,10 @@ public class SchemaGrpcService implements SchemaService {
   public Uni<SchemaServiceDescribeResponse> describe(SchemaServiceDescribeRequest request) {
     return calls.ask(
         (controls, _) ->
-            version(request.getVersion())
-                .flatMap(_ -> registry(controls))
+            SchemaCalls.version(request.getVersion())
+                .flatMap(_ -> SchemaCalls.registry(controls))
                 .compose(it -> it.subjects().describe(request.getSubject(), request.getVersion())),
         SchemaGrpcService::message);
-  }
-
-  private static Result<Integer> version(int version) {
-    return version >= 0
-        ? Result.done(version)
-        : Result.refused(
-            Refusal.invalid("version", "version is %d, must be 0 or more".formatted(version)));
   }
 
   private static SchemaServiceDescribeResponse message(Subjects.Description description) {
@@ -111,7 +88,8 @@ public class SchemaGrpcService implements SchemaService {
     Role role = request.getKey() ? Role.KEY : Role.VALUE;
     var target = new RecordEncoder.Target(request.getTopic(), role, List.of());
     return calls.ask(
-        (controls, _) -> encode(controls, target, request.getSchema(), request.getJsonList()),
+        (controls, _) ->
+            SchemaCalls.encode(controls, target, request.getSchema(), request.getJsonList()),
         field -> field.replaceFirst("^version$", "schema.version").replaceFirst(".*_json", "json"),
         (RecordEncoder.Encoded encoded) ->
             SchemaServiceEncodeResponse.newBuilder()
@@ -120,21 +98,5 @@ public class SchemaGrpcService implements SchemaService {
                 .addAllEncoded(
                     encoded.results().stream().map(UnsafeByteOperations::unsafeWrap).toList())
                 .build());
-  }
-
-  static CompletableFuture<Result<RecordEncoder.Encoded>> encode(
-      ControlPlane controls,
-      RecordEncoder.Target target,
-      SchemaSelector schema,
-      List<String> json) {
-    var selector =
-        new RecordEncoder.Selector(
-            schema.getSubject(),
-            schema.getVersion(),
-            schema.getMessageType(),
-            Bytes.of(schema.getSameAs().toByteArray()));
-    return version(schema.getVersion())
-        .flatMap(_ -> registry(controls))
-        .compose(it -> it.encoder().encode(target, selector, json));
   }
 }

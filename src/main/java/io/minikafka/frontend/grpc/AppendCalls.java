@@ -1,0 +1,96 @@
+package io.minikafka.frontend.grpc;
+
+import com.google.protobuf.util.Timestamps;
+import io.minikafka.Caller;
+import io.minikafka.admin.v1.AppendRecord;
+import io.minikafka.admin.v1.LogServiceAppendRequest;
+import io.minikafka.broker.ControlPlane;
+import io.minikafka.broker.logs.LogAdministration;
+import io.minikafka.broker.records.AppendedRecord;
+import io.minikafka.partition.Durability;
+import io.minikafka.record.Partitioner;
+import io.minikafka.result.BrokerError;
+import io.minikafka.result.Refusal;
+import io.minikafka.result.Result;
+import io.minikafka.security.Throttle;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/** Checks and appends the records of a gRPC call, within the caller's produce quota. */
+final class AppendCalls {
+  private AppendCalls() {}
+
+  static CompletableFuture<Result<List<AppendedRecord>>> appendWithinQuota(
+      ControlPlane controls, Caller caller, LogServiceAppendRequest request) {
+    Throttle throttle = controls.security().quotas().produce();
+    return withinQuota(
+        throttle,
+        caller,
+        () -> {
+          // A trial must not use up the quota that the append itself then needs.
+          if (!request.getValidateOnly()) {
+            throttle.charge(caller.principal(), request.getSerializedSize());
+          }
+          return append(controls.logs(), caller, request);
+        });
+  }
+
+  /** Refused instead of delayed: waiting calls would hold their records on the heap. */
+  static <T> CompletableFuture<Result<T>> withinQuota(
+      Throttle throttle, Caller caller, Supplier<CompletableFuture<Result<T>>> append) {
+    int delayMs = throttle.delayMs(caller.principal());
+    return delayMs == 0
+        ? append.get()
+        : refused(
+            Refusal.of(
+                BrokerError.THROTTLED,
+                "The produce quota is exceeded; retry in %d ms".formatted(delayMs)));
+  }
+
+  private static CompletableFuture<Result<List<AppendedRecord>>> append(
+      LogAdministration logs, Caller caller, LogServiceAppendRequest request) {
+    Optional<Durability> wanted = LogMessages.durability(request.getDurability());
+    if (wanted.isEmpty()) {
+      return refused(
+          Refusal.invalid(
+              "durability",
+              "durability is %d, must be 0 to 2".formatted(request.getDurabilityValue())));
+    }
+    Partitioner partitioner;
+    switch (request.getPartitioner()) {
+      case PARTITIONER_UNSPECIFIED, PARTITIONER_FNV1A -> partitioner = Partitioner.FNV1A;
+      case PARTITIONER_MURMUR2 -> partitioner = Partitioner.MURMUR2;
+      default -> {
+        return refused(
+            Refusal.invalid(
+                "partitioner",
+                "partitioner is %d, must be 0 to 2".formatted(request.getPartitionerValue())));
+      }
+    }
+    for (AppendRecord appended : request.getRecordsList()) {
+      if (appended.hasTimestamp() && !Timestamps.isValid(appended.getTimestamp())) {
+        return refused(
+            Refusal.invalid(
+                "records.timestamp",
+                "timestamp of %d s and %d ns must be within the years 1 to 9999"
+                    .formatted(
+                        appended.getTimestamp().getSeconds(), appended.getTimestamp().getNanos())));
+      }
+    }
+    return logs.append(
+        caller,
+        request.getTopic(),
+        request.hasPartition() ? OptionalInt.of(request.getPartition()) : OptionalInt.empty(),
+        partitioner,
+        request.getRecordsList().stream().map(LogMessages::added).toList(),
+        wanted.get(),
+        request.getValidateOnly());
+  }
+
+  private static <T> CompletableFuture<Result<T>> refused(Refusal refusal) {
+    return CompletableFuture.completedFuture(Result.refused(refusal));
+  }
+}
