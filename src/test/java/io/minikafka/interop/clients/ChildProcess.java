@@ -53,11 +53,21 @@ final class ChildProcess {
 
   /** The end of both output streams, without Java stack frames. */
   String log() throws IOException {
-    return "\nstdout:\n" + tail(stdout) + "\nstderr:\n" + tail(stderr);
+    String errors = read(stderr);
+    // A client logs so much while it shuts down that the cause is not among the last lines.
+    String warnings = errors.replaceAll("(?m)^.* INFO .*\n", "");
+    return "\nstdout:\n"
+        + tail(read(stdout))
+        + "\nstderr:\n"
+        + tail(errors)
+        + (warnings.equals(errors) ? "" : "\nstderr without INFO:\n" + tail(warnings));
   }
 
-  private static String tail(Path file) throws IOException {
-    String text = new String(Files.readAllBytes(file), UTF_8).replaceAll("\n\tat .*", "");
+  private static String read(Path file) throws IOException {
+    return new String(Files.readAllBytes(file), UTF_8).replaceAll("\n\tat .*", "");
+  }
+
+  private static String tail(String text) {
     return text.substring(Math.max(0, text.length() - LOG_TAIL_CHARS));
   }
 }
