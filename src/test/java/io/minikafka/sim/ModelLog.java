@@ -352,7 +352,13 @@ final class ModelLog {
     if (wrongMarker.isPresent()) {
       throw new Violation("%s", wrongMarker.get());
     }
-    checkStart(now.start());
+    // No checkpoint knows a new log, so its first file gives the start. A power loss may leave
+    // only a later, empty file of an append that was never acknowledged.
+    boolean onlyALaterFile =
+        end == End.POWER_LOSS && kept == 0 && placed.all().isEmpty() && now.start() == now.end();
+    if (!onlyALaterFile) {
+      checkStart(now.start());
+    }
     lost.forEach(placed::remove);
     for (SentBatch batch : byFirstRecord.values()) {
       boolean compacted = isCompacted() && placed.holds(batch);

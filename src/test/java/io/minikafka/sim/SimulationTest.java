@@ -18,6 +18,11 @@ class SimulationTest {
   }
 
   @Test
+  void aNewLogOpensEmptyIfOnlyALaterFileOfARefusedAppendSurvives() {
+    new World(2319, Stack.local()).run(STEPS);
+  }
+
+  @Test
   void plainStoresKeepEveryPromise() {
     Seeds.each(Scale.of(15, 1_000), seed -> new World(seed, Stack.plain()).run(Seeds.steps(STEPS)));
   }
