@@ -125,7 +125,13 @@ final class Runner implements Mailbox.Handler<Mail> {
       }
     } catch (RuntimeException | Error bug) {
       LOG.log(Level.ERROR, "Group coordinator failed; reloading __consumer_offsets", bug);
-      failAndReload(BUG);
+      if (status instanceof Status.Serving) {
+        failAndReload(BUG);
+      } else {
+        // The load itself failed, and an immediate retry would fail in the same way.
+        fail(BUG);
+        unavailable(String.valueOf(bug));
+      }
       round.looks.forEach(look -> look.refused().accept(refusal));
       ended.run();
       return;

@@ -17,7 +17,12 @@ final class Seeds {
     long seeds = Long.getLong("seeds", System.getProperty("seed") == null ? count : 1);
     System.out.printf("seeds %d to %d%n", first, first + seeds - 1);
     for (long seed = first; seed < first + seeds; seed++) {
-      property.accept(seed);
+      try {
+        property.accept(seed);
+      } catch (AssertionError | RuntimeException e) {
+        System.out.printf("-Dseed=%d replays the failure%n", seed);
+        throw e;
+      }
     }
   }
 

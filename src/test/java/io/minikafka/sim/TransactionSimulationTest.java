@@ -21,6 +21,11 @@ import org.junit.jupiter.api.Test;
 @Scaled
 class TransactionSimulationTest {
   @Test
+  void aCoordinatorWhoseLoadThrowsWaitsBeforeItRetries() {
+    assertTrue(new TransactionWorld(42, Stack.local(), false).run().committed() > 0);
+  }
+
+  @Test
   void transactionsAreAtomicDurableAndWrittenOnce() {
     List<Coverage> runs = new ArrayList<>();
     Seeds.each(
