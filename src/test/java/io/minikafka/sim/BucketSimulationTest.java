@@ -60,6 +60,11 @@ class BucketSimulationTest {
   }
 
   @Test
+  void anEmptyReadKeepsItsOffsetWhereARemotePartEndsInRemovedRecords() {
+    new World(960, new BucketStack(960).withFaults()).withKafkaBatches().run(STEPS);
+  }
+
+  @Test
   void offloadedLogsOfAClusterMatchTheModel() {
     Seeds.each(
         Scale.of(3, 500),

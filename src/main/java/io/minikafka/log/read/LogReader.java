@@ -146,7 +146,8 @@ public final class LogReader {
       // Who got nothing would ask for the same again, and wait there for ever.
       return new ReadResult.Damaged(reached.get().from(), reached.get().to());
     }
-    return answer.result();
+    // A remote part may end in removed records, but an empty result keeps the requested offset.
+    return answer.isEmpty() ? new ReadResult.Entries(Bytes.EMPTY, offset) : answer.result();
   }
 
   /** The parts of one answer, one for each local segment or remote part. */
@@ -316,9 +317,6 @@ public final class LogReader {
     }
 
     ReadResult result() {
-      if (parts.isEmpty()) {
-        return new ReadResult.Entries(Bytes.EMPTY, next);
-      }
       Blob blob = parts.size() == 1 ? parts.getFirst() : Chain.of(parts);
       return new ReadResult.Entries(blob, next);
     }
