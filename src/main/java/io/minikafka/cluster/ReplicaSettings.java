@@ -35,6 +35,9 @@ public record ReplicaSettings(
    */
   private static final int FILE_BYTES = 280;
 
+  /** What a file adds while a recovery point is written: that one and the last both list it. */
+  private static final int RECOVERY_POINT_FILE_BYTES = 560;
+
   /** Without a bucket. */
   public ReplicaSettings(
       Path dataDir,
@@ -68,7 +71,8 @@ public record ReplicaSettings(
   /** The number of files and directories at which produced records are refused. */
   long maxFiles() {
     long transfers = Math.min(memoryBytes / 8, TRANSFER_BYTES);
-    return (memoryBytes - maxQueuedBytes() - readCacheBytes() - transfers) / FILE_BYTES;
+    int fileBytes = FILE_BYTES + (hasBucket ? RECOVERY_POINT_FILE_BYTES : 0);
+    return (memoryBytes - maxQueuedBytes() - readCacheBytes() - transfers) / fileBytes;
   }
 
   /** The direct memory of the ledgers' client, which may buffer each write once for each copy. */

@@ -480,6 +480,13 @@ class ReplicaTest {
   }
 
   @Test
+  void aBucketLowersTheFileLimitBecauseRecoveryPointsListEveryFile() {
+    var without = new ReplicaSettings(DATA, 0, 1 << 30, 1 << 30, 5_000, 0, 48 << 20, false);
+    var with = new ReplicaSettings(DATA, 0, 1 << 30, 1 << 30, 5_000, 0, 48 << 20, true);
+    assertEquals(without.maxFiles() / 3, with.maxFiles());
+  }
+
+  @Test
   void onlyAPartOfManySmallFilesStaysCached() throws IOException {
     lead(new ReplicaSettings(DATA, 1 << 30, 1 << 30, 1 << 30, 5_000, 0, 100_000));
     long limit = leader.replica.status().maxFiles();
