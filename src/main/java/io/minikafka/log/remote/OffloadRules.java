@@ -17,8 +17,8 @@ final class OffloadRules {
   /** One offload takes further segments up to this size. */
   private static final int MAX_UPLOAD_BYTES = 64 << 20;
 
-  /** Each is open during the upload. */
-  private static final int MAX_UPLOAD_SEGMENTS = 8;
+  /** Each is open during the upload. Small segments share the requests and fsyncs of one. */
+  private static final int MAX_UPLOAD_SEGMENTS = 64;
 
   /** Retention deletes whole segments, so records can outlive it by this fraction. */
   private static final int RETENTION_FRACTION = 8;

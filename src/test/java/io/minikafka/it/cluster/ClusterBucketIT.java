@@ -56,7 +56,7 @@ class ClusterBucketIT {
           0,
           "topic create %s --partitions %d --config segment.bytes=1024"
               .formatted(TOPIC, PARTITIONS));
-      writeHistory(cluster);
+      writeHistory(cluster, operator);
       Node.await("the offload", () -> status(operator).getLong("offloadLagBytes") == 0);
       assertTrue(
           status(operator).getLong("remoteBytes") > (SEGMENTS - 2L * PARTITIONS) * RECORD_BYTES);
@@ -93,7 +93,7 @@ class ClusterBucketIT {
     return new JsonObject(operator.run(0, "bucket status --output json"));
   }
 
-  private static void writeHistory(TestCluster cluster) throws Exception {
+  private static void writeHistory(TestCluster cluster, Operator operator) throws Exception {
     long began = System.nanoTime();
     Map<String, Object> config =
         Map.of(
@@ -113,7 +113,9 @@ class ClusterBucketIT {
             sent.get();
           }
           inFlight.clear();
-          System.out.printf("%d segments after %d ms%n", i + 1, millisSince(began));
+          long lag = status(operator).getLong("offloadLagBytes");
+          System.out.printf(
+              "%d segments after %d ms, %d bytes of lag%n", i + 1, millisSince(began), lag);
         }
       }
     }
