@@ -103,8 +103,11 @@ class ClusterSpaceIT {
   }
 
   private static long entryLogBytes(TestCluster cluster) {
-    return cluster.storage().stream()
-        .flatMap(node -> Stream.of(node.dataDir().resolve("ledgers/current").toFile().listFiles()))
+    return cluster.storage().stream().mapToLong(ClusterSpaceIT::entryLogBytes).sum();
+  }
+
+  private static long entryLogBytes(Node node) {
+    return Stream.of(node.dataDir().resolve("ledgers/current").toFile().listFiles())
         .filter(file -> file.getName().endsWith(".log"))
         .mapToLong(File::length)
         .sum();
@@ -182,11 +185,12 @@ class ClusterSpaceIT {
       System.out.printf("after the repair: %s%%%n", usedPercents());
       assertTrue(peakPercent <= 85, "peak: " + peakPercent);
       failOver();
-      int withOldCopies = usedPercents().getFirst();
+      // The volume's usage would include 90 MiB that RocksDB and the journal preallocate.
+      long withOldCopies = entryLogBytes(cluster.storage().getFirst());
       cluster.storage().getFirst().start();
       awaitStatus(
           "the returned node to delete its old copies",
-          _ -> usedPercents().getFirst() < withOldCopies / 2);
+          _ -> entryLogBytes(cluster.storage().getFirst()) < withOldCopies / 4);
       cluster.storage().getFirst().kill();
       assertServesAndDeletes(cluster, filled);
     }
