@@ -113,6 +113,12 @@ class ClusterBucketIT {
             sent.get();
           }
           inFlight.clear();
+          // On a busy machine, the standby's one thread replays more slowly than this writes.
+          operator.await(
+              "the standby",
+              status ->
+                  status.getBrokersList().stream()
+                      .allMatch(one -> one.getLagTime().getSeconds() < 30));
           long lag = status(operator).getLong("offloadLagBytes");
           System.out.printf(
               "%d segments after %d ms, %d bytes of lag%n", i + 1, millisSince(began), lag);
