@@ -110,7 +110,7 @@ public final class StorageClient implements Closeable {
     conf.setRecoveryReadBatchSize(4);
     conf.setFirstSpeculativeReadTimeout(200);
     conf.setReorderReadSequenceEnabled(true);
-    conf.setEnsemblePlacementPolicy(FreeSpacePlacement.class);
+    conf.setEnsemblePlacementPolicy(WritePlacement.class);
     conf.setNumIOThreads(1);
     conf.setNumWorkerThreads(2);
     // Its setter writes another property.
