@@ -51,6 +51,9 @@ public final class ClusterMember {
   private static final System.Logger LOG = System.getLogger(ClusterMember.class.getName());
   private static final long POLL_MS = 50;
 
+  /** Each poll transfers the last entry from every holder, and reopens the busy files. */
+  private static final long FOLLOW_POLL_MS = 200;
+
   /** Longer than between two renewals of the default lease, each of which wakes a standby. */
   private static final long IDLE_POLL_MS = 750;
 
@@ -223,11 +226,11 @@ public final class ClusterMember {
     }
   }
 
-  /** Polls often only while the log grows or nobody leads. */
+  /** Polls often only while nobody leads. A watch ends the other waits if the leader is lost. */
   private void awaitWork(Replica opened, Leadership election) throws IOException {
     long position = opened.status().position();
-    if (position == polledPosition && election.leader().isPresent()) {
-      election.awaitChange(IDLE_POLL_MS);
+    if (election.leader().isPresent()) {
+      election.awaitChange(position == polledPosition ? IDLE_POLL_MS : FOLLOW_POLL_MS);
     } else {
       pause(POLL_MS);
     }
