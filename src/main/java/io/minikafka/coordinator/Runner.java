@@ -124,11 +124,12 @@ final class Runner implements Mailbox.Handler<Mail> {
         take(next.event(), next.atNanos(), round);
       }
     } catch (RuntimeException | Error bug) {
-      LOG.log(Level.ERROR, "Group coordinator failed; reloading __consumer_offsets", bug);
       if (status instanceof Status.Serving) {
+        LOG.log(Level.ERROR, "Group coordinator failed; reloading __consumer_offsets", bug);
         failAndReload(BUG);
       } else {
-        // The load itself failed, and an immediate retry would fail in the same way.
+        LOG.log(Level.ERROR, "Group coordinator failed to load __consumer_offsets", bug);
+        // An immediate retry would fail in the same way.
         fail(BUG);
         unavailable(String.valueOf(bug));
       }
