@@ -118,7 +118,9 @@ class ClusterBucketIT {
               "the standby",
               status ->
                   status.getBrokersList().stream()
-                      .allMatch(one -> one.getLagTime().getSeconds() < 30));
+                          .filter(one -> one.getLagTime().getSeconds() < 30)
+                          .count()
+                      == 2);
           long lag = status(operator).getLong("offloadLagBytes");
           System.out.printf(
               "%d segments after %d ms, %d bytes of lag%n", i + 1, millisSince(began), lag);
