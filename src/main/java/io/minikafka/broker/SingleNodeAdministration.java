@@ -44,8 +44,7 @@ public record SingleNodeAdministration(BrokerAdministration broker)
   @Override
   public CompletableFuture<Result<ClusterDeletion>> delete(
       Caller caller, String clusterId, boolean validateOnly) {
-    return CompletableFuture.completedFuture(
-        Result.refused(
-            BrokerError.NOT_POSSIBLE, "this broker is a single node and has no storage nodes"));
+    return Result.refusedFuture(
+        BrokerError.NOT_POSSIBLE, "this broker is a single node and has no storage nodes");
   }
 }

@@ -21,6 +21,15 @@ public sealed interface Result<T> {
     return refused(Refusal.of(code, message));
   }
 
+  /** For an asynchronous operation that is refused before it starts. */
+  static <T> CompletableFuture<Result<T>> refusedFuture(Refusal refusal) {
+    return CompletableFuture.completedFuture(refused(refusal));
+  }
+
+  static <T> CompletableFuture<Result<T>> refusedFuture(BrokerError code, String message) {
+    return refusedFuture(Refusal.of(code, message));
+  }
+
   default <U> Result<U> map(Function<T, U> next) {
     return flatMap(value -> done(next.apply(value)));
   }
@@ -36,7 +45,7 @@ public sealed interface Result<T> {
   default <U> CompletableFuture<Result<U>> compose(Function<T, CompletableFuture<Result<U>>> next) {
     return switch (this) {
       case Done<T>(T value) -> next.apply(value);
-      case Refused<T>(Refusal refusal) -> CompletableFuture.completedFuture(refused(refusal));
+      case Refused<T>(Refusal refusal) -> refusedFuture(refusal);
     };
   }
 }

@@ -148,10 +148,8 @@ public final class Authenticator {
   /** Checks an OAuth access token. Failures are not delayed, since tokens cannot be guessed. */
   public CompletableFuture<Result<Login>> token(Source source, String token) {
     if (tokens.isEmpty()) {
-      return CompletableFuture.completedFuture(
-          Result.refused(
-              refuse(
-                  source, "Bearer tokens need minikafka.security.oauth-jwks-url on the broker")));
+      return Result.refusedFuture(
+          refuse(source, "Bearer tokens need minikafka.security.oauth-jwks-url on the broker"));
     }
     Executor hasher =
         check -> {

@@ -37,7 +37,7 @@ final class OAuthBearerExchange {
   CompletableFuture<Result<SaslExchange.Step>> evaluate(byte[] message) {
     Refusal challenged = failure;
     if (challenged != null) {
-      return CompletableFuture.completedFuture(Result.refused(challenged));
+      return Result.refusedFuture(challenged);
     }
     String text = new String(message, UTF_8);
     Matcher first = CLIENT_FIRST.matcher(text);

@@ -129,7 +129,6 @@ final class SaslExchange {
   }
 
   private CompletableFuture<Result<Step>> refuse(String why) {
-    return CompletableFuture.completedFuture(
-        Result.refused(authenticator.refuse(source, "Authentication failed: " + why)));
+    return Result.refusedFuture(authenticator.refuse(source, "Authentication failed: " + why));
   }
 }

@@ -306,6 +306,6 @@ public final class Users {
   }
 
   private static <T> CompletableFuture<Result<T>> invalid(String field, String message) {
-    return CompletableFuture.completedFuture(Result.refused(Refusal.invalid(field, message)));
+    return Result.refusedFuture(Refusal.invalid(field, message));
   }
 }

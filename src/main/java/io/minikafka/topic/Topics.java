@@ -358,9 +358,8 @@ public final class Topics {
                     .map(topic -> running.delete(topic.name(), false))
                     .orElseGet(
                         () ->
-                            CompletableFuture.completedFuture(
-                                Result.refused(
-                                    BrokerError.UNKNOWN_TOPIC, "no topic has this id")))),
+                            Result.refusedFuture(
+                                BrokerError.UNKNOWN_TOPIC, "no topic has this id"))),
         false);
   }
 
@@ -428,9 +427,8 @@ public final class Topics {
                 .map(work)
                 .orElseGet(
                     () ->
-                        CompletableFuture.completedFuture(
-                            Result.refused(
-                                BrokerError.SHUTTING_DOWN, "the broker is starting or stopping"))));
+                        Result.refusedFuture(
+                            BrokerError.SHUTTING_DOWN, "the broker is starting or stopping")));
   }
 
   /**

@@ -88,7 +88,7 @@ public final class GroupConfiguration {
       key("reset", name, errors).ifPresent(defaults::add);
     }
     if (!errors.isEmpty()) {
-      return CompletableFuture.completedFuture(Result.refused(Refusal.invalid(errors)));
+      return Result.refusedFuture(Refusal.invalid(errors));
     }
     return coordinator
         .ask(ticket -> new AdminEvent.AlterConfig(ticket, group, values, defaults, validateOnly))

@@ -138,11 +138,7 @@ public final class GroupInspection {
         .describe(group)
         .thenCompose(
             found ->
-                found
-                    .map(this::report)
-                    .orElseGet(
-                        () ->
-                            CompletableFuture.completedFuture(Result.refused(unknownGroup(group)))))
+                found.map(this::report).orElseGet(() -> Result.refusedFuture(unknownGroup(group))))
         .exceptionally(GroupInspection::refused);
   }
 

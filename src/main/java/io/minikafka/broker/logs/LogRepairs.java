@@ -32,12 +32,11 @@ final class LogRepairs {
       Target target, RepairAction action, long offset, boolean validateOnly) {
     boolean isServed = !target.partition().snapshot().isOffline();
     if (action == RepairAction.CUT && target.topic().isInternal() && isServed) {
-      return CompletableFuture.completedFuture(
-          Result.refused(
-              Refusal.of(
-                  BrokerError.NOT_POSSIBLE,
-                  "Cannot truncate %s while the broker uses it; skip the corrupt range instead"
-                      .formatted(target.text()))));
+      return Result.refusedFuture(
+          Refusal.of(
+              BrokerError.NOT_POSSIBLE,
+              "Cannot truncate %s while the broker uses it; skip the corrupt range instead"
+                  .formatted(target.text())));
     }
     if (validateOnly || !target.partition().transactionIndex().inUse()) {
       return run(target, action, offset, validateOnly);

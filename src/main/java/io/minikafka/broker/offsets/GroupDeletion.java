@@ -53,8 +53,8 @@ public final class GroupDeletion {
   public CompletableFuture<Result<List<CommittedPartition>>> offsets(
       Caller caller, String group, List<PartitionSelection> partitions, boolean validateOnly) {
     if (partitions.isEmpty()) {
-      return CompletableFuture.completedFuture(
-          Result.refused(Refusal.invalid("partitions", "At least one partition is required")));
+      return Result.refusedFuture(
+          Refusal.invalid("partitions", "At least one partition is required"));
     }
     String what = "offsets of group '%s' were deleted".formatted(Echo.of(group));
     return ChosenPartition.named(topics, partitions)

@@ -132,13 +132,13 @@ public final class OffsetResets {
       Caller caller, String token, boolean force, boolean validateOnly) {
     Optional<OffsetPlan> found = validateOnly ? plans.look(token) : plans.take(token);
     if (found.isEmpty()) {
-      return CompletableFuture.completedFuture(Result.refused(unknownPlan()));
+      return Result.refusedFuture(unknownPlan());
     }
     OffsetPlan plan = found.get();
     Optional<Refusal> gone = gone(plan);
     if (gone.isPresent()) {
       plans.drop(plan);
-      return CompletableFuture.completedFuture(Result.refused(gone.get()));
+      return Result.refusedFuture(gone.get());
     }
     return coordinator
         .ask(

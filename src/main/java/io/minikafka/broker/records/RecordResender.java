@@ -126,8 +126,7 @@ final class RecordResender {
 
   private CompletableFuture<Result<AppendedRecord>> append(Request request, RecordCopy copy) {
     if (copy.batch() instanceof BatchCheck.Refused(String reason)) {
-      return CompletableFuture.completedFuture(
-          Result.refused(BrokerError.MESSAGE_TOO_LARGE, reason));
+      return Result.refusedFuture(BrokerError.MESSAGE_TOO_LARGE, reason);
     }
     CheckedBatch batch = (CheckedBatch) copy.batch();
     Target to = destination(request, copy);

@@ -33,7 +33,7 @@ final class RecordDeletion {
     List<Step> steps = new ArrayList<>();
     Optional<Refusal> error = check(topic, wanted, steps);
     if (error.isPresent()) {
-      return CompletableFuture.completedFuture(Result.refused(error.get()));
+      return Result.refusedFuture(error.get());
     }
     if (validateOnly) {
       return CompletableFuture.completedFuture(

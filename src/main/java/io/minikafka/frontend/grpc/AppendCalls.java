@@ -91,6 +91,6 @@ final class AppendCalls {
   }
 
   private static <T> CompletableFuture<Result<T>> refused(Refusal refusal) {
-    return CompletableFuture.completedFuture(Result.refused(refusal));
+    return Result.refusedFuture(refusal);
   }
 }

@@ -55,7 +55,7 @@ public class BucketGrpcService implements BucketService {
         (controls, caller) ->
             controls.bucket().isPresent()
                 ? controls.bucket().get().claim(caller, request.getValidateOnly())
-                : completedFuture(Result.refused(BrokerError.NOT_POSSIBLE, NO_BUCKET)),
+                : Result.refusedFuture(BrokerError.NOT_POSSIBLE, NO_BUCKET),
         BucketGrpcService::message);
   }
 

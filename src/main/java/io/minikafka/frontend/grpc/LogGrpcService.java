@@ -122,12 +122,11 @@ public class LogGrpcService implements LogService {
                             request.getValidateOnly()))
                 .orElseGet(
                     () ->
-                        CompletableFuture.completedFuture(
-                            Result.refused(
-                                Refusal.invalid(
-                                    "action",
-                                    "action is %d, must be 1 (skip) or 2 (cut)"
-                                        .formatted(request.getActionValue()))))),
+                        Result.refusedFuture(
+                            Refusal.invalid(
+                                "action",
+                                "action is %d, must be 1 (skip) or 2 (cut)"
+                                    .formatted(request.getActionValue())))),
         LogMessages::repaired);
   }
 

@@ -210,6 +210,6 @@ record ProduceCalls(ControlPlane controls, Caller caller) {
   }
 
   private static <T> CompletableFuture<Result<T>> invalid(String field, String message) {
-    return completedFuture(Result.refused(Refusal.invalid(field, message)));
+    return Result.refusedFuture(Refusal.invalid(field, message));
   }
 }

@@ -109,11 +109,10 @@ public class CallAuthentication {
     String[] parts = decode(header).split(":", 2);
     return parts.length == 2
         ? authenticator.password(source, parts[0], parts[1])
-        : CompletableFuture.completedFuture(
-            Result.refused(
-                authenticator.refuse(
-                    source,
-                    "The authorization header must be 'Basic ' and the Base64 of user:password, or 'Bearer ' and a token")));
+        : Result.refusedFuture(
+            authenticator.refuse(
+                source,
+                "The authorization header must be 'Basic ' and the Base64 of user:password, or 'Bearer ' and a token"));
   }
 
   /** Empty if the header is malformed. */

@@ -123,8 +123,7 @@ public final class ClientQuotasHandler {
       EntryData entry, boolean validateOnly, KafkaCall call) {
     Optional<String> problem = checkEntity(entry).or(() -> checkOps(entry));
     if (problem.isPresent()) {
-      return CompletableFuture.completedFuture(
-          Result.refused(BrokerError.INVALID_REQUEST, problem.get()));
+      return Result.refusedFuture(BrokerError.INVALID_REQUEST, problem.get());
     }
     if (!isUser(entry)) {
       return CompletableFuture.completedFuture(Result.done(entry));
