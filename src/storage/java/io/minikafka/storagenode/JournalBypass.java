@@ -28,8 +28,11 @@ import org.apache.bookkeeper.proto.BookieProtocol;
 final class JournalBypass {
   private static final System.Logger LOG = System.getLogger(JournalBypass.class.getName());
 
-  /** For a smaller entry, the second fsync would cost more than the second write. */
-  private static final int MIN_ENTRY_BYTES = 128 << 10;
+  /**
+   * The size of an archive's entries. For a much smaller one, the second fsync would cost more than
+   * the second write.
+   */
+  private static final int MIN_ENTRY_BYTES = 64 << 10;
 
   /** Entries beyond this go to the journal, which makes their clients wait. */
   private static final int MAX_QUEUED_BYTES = 32 << 20;
