@@ -59,6 +59,8 @@ final class CompareClusterIds implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
+    // Under its cap, a leader can be too slow to renew the default lease.
+    options.brokerFlags.add("-Dminikafka.cluster.session-timeout-ms=30000");
     try (var first = new CpuCap("first", capPercent);
         var second = new CpuCap("second", capPercent)) {
       options.run(false, cluster -> measure(cluster, first, second));
