@@ -38,7 +38,7 @@ class KafkaComparisonIT {
     assertEquals(
         List.of(), log.stream().filter(line -> line.matches(".*] (DEBUG|TRACE) .*")).toList());
     String tables = Files.readString(dir.resolve("comparison.md"));
-    assertEquals(8, tables.lines().filter(line -> line.startsWith("| 3 |")).count(), tables);
+    assertEquals(10, tables.lines().filter(line -> line.startsWith("| 3 |")).count(), tables);
     assertEquals(5, tables.lines().filter(line -> line.startsWith("| 16, TLS |")).count(), tables);
     assertTrue(Files.readString(dir.resolve("comparison.svg")).contains(">16, TLS<"));
   }
