@@ -33,10 +33,9 @@ final class LogRepairs {
     boolean isServed = !target.partition().snapshot().isOffline();
     if (action == RepairAction.CUT && target.topic().isInternal() && isServed) {
       return Result.refusedFuture(
-          Refusal.of(
-              BrokerError.NOT_POSSIBLE,
-              "Cannot truncate %s while the broker uses it; skip the corrupt range instead"
-                  .formatted(target.text())));
+          BrokerError.NOT_POSSIBLE,
+          "Cannot truncate %s while the broker uses it; skip the corrupt range instead"
+              .formatted(target.text()));
     }
     if (validateOnly || !target.partition().transactionIndex().inUse()) {
       return run(target, action, offset, validateOnly);

@@ -44,17 +44,16 @@ final class AppendCalls {
     int delayMs = throttle.delayMs(caller.principal());
     return delayMs == 0
         ? append.get()
-        : refused(
-            Refusal.of(
-                BrokerError.THROTTLED,
-                "The produce quota is exceeded; retry in %d ms".formatted(delayMs)));
+        : Result.refusedFuture(
+            BrokerError.THROTTLED,
+            "The produce quota is exceeded; retry in %d ms".formatted(delayMs));
   }
 
   private static CompletableFuture<Result<List<AppendedRecord>>> append(
       LogAdministration logs, Caller caller, LogServiceAppendRequest request) {
     Optional<Durability> wanted = LogMessages.durability(request.getDurability());
     if (wanted.isEmpty()) {
-      return refused(
+      return Result.refusedFuture(
           Refusal.invalid(
               "durability",
               "durability is %d, must be 0 to 2".formatted(request.getDurabilityValue())));
@@ -64,7 +63,7 @@ final class AppendCalls {
       case PARTITIONER_UNSPECIFIED, PARTITIONER_FNV1A -> partitioner = Partitioner.FNV1A;
       case PARTITIONER_MURMUR2 -> partitioner = Partitioner.MURMUR2;
       default -> {
-        return refused(
+        return Result.refusedFuture(
             Refusal.invalid(
                 "partitioner",
                 "partitioner is %d, must be 0 to 2".formatted(request.getPartitionerValue())));
@@ -72,7 +71,7 @@ final class AppendCalls {
     }
     for (AppendRecord appended : request.getRecordsList()) {
       if (appended.hasTimestamp() && !Timestamps.isValid(appended.getTimestamp())) {
-        return refused(
+        return Result.refusedFuture(
             Refusal.invalid(
                 "records.timestamp",
                 "timestamp of %d s and %d ns must be within the years 1 to 9999"
@@ -88,9 +87,5 @@ final class AppendCalls {
         request.getRecordsList().stream().map(LogMessages::added).toList(),
         wanted.get(),
         request.getValidateOnly());
-  }
-
-  private static <T> CompletableFuture<Result<T>> refused(Refusal refusal) {
-    return Result.refusedFuture(refusal);
   }
 }
