@@ -14,9 +14,7 @@ import picocli.CommandLine.Option;
 final class RetainedData implements Callable<Integer> {
   private static final long MB = 1_000_000;
 
-  /** With the default delays, replaced ledgers would more than double the disk space of a run. */
-  private static final String DELETE_SOON = "-Dminikafka.cluster.delete-delay-ms=60000";
-
+  /** With the default delays, deleted ledgers would add much to the disk space of a run. */
   private static final List<String> FREE_SOON =
       List.of("-Dbookie.gcWaitTime=10000", "-Dbookie.logSizeLimit=8388608");
 
@@ -43,7 +41,7 @@ final class RetainedData implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
-    var flags = List.of(DELETE_SOON, "-Dminikafka.cluster.cache-bytes=" + cacheMb * MB);
+    var flags = List.of("-Dminikafka.cluster.cache-bytes=" + cacheMb * MB);
     try (var cluster =
         new MinikafkaCluster(
             program, out, new MinikafkaCluster.Extras(FREE_SOON, brokerPrefix, flags))) {
