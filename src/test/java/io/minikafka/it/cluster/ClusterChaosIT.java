@@ -61,6 +61,9 @@ class ClusterChaosIT {
   private static final int CORRUPT_ONE_IN = 250;
   private static final int BUCKET_OUTAGE_MS = 7_000;
 
+  /** The command reads the whole history, which grows during a run, in 64 KiB segments. */
+  private static final int VERIFY_TIMEOUT_S = 600;
+
   @TempDir Path root;
 
   private final List<Workload> topics = new ArrayList<>();
@@ -106,7 +109,7 @@ class ClusterChaosIT {
     for (Workload workload : workloads) {
       log("%s", workload.verify());
     }
-    cluster.operator(leader).run(0, "log verify");
+    verifyLogs(leader);
     if (BUCKET) {
       String json = cluster.operator(leader).run(0, "bucket status --check --output json");
       assertTrue(new JsonObject(json).getLong("remoteBytes") > 0, json);
@@ -217,8 +220,15 @@ class ClusterChaosIT {
 
   /** Does at once what the background scrub would do within days. */
   private void awaitRepair() throws Exception {
-    String report = cluster.operator(awaitWhole().broker()).run(0, "log verify");
+    String report = verifyLogs(awaitWhole().broker());
     assertTrue(report.contains("repaired"), report);
+  }
+
+  private String verifyLogs(Node leader) throws Exception {
+    long began = System.nanoTime();
+    String report = cluster.operator(leader).run(0, "log verify", VERIFY_TIMEOUT_S);
+    log("  verified in %d ms", millisSince(began));
+    return report;
   }
 
   /** Waits until {@code cluster status --check} passes. */

@@ -3,6 +3,7 @@ package io.minikafka.it.cluster;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
@@ -64,15 +65,20 @@ public record Operator(String adminAddress) {
 
   /** Runs an admin command, checks its exit code and returns all its output. */
   public String run(int exitCode, String line) throws Exception {
+    return run(exitCode, line, Node.LIMIT_S);
+  }
+
+  String run(int exitCode, String line, int timeoutS) throws Exception {
     List<String> words = new ArrayList<>(List.of(Node.launcher()));
     words.addAll(List.of((line + " --admin " + adminAddress).split(" ", -1)));
     Path out = Files.createTempFile("command", ".out");
     Process process =
         new ProcessBuilder(words).redirectErrorStream(true).redirectOutput(out.toFile()).start();
     try {
-      Node.await(line, () -> !process.isAlive());
+      boolean exited = process.waitFor(timeoutS, SECONDS);
       String output = Files.readString(out);
       System.out.printf("$ minikafka %s%n%s", line, output);
+      assertTrue(exited, "timed out waiting for " + line);
       assertEquals(exitCode, process.exitValue(), output);
       return output;
     } finally {
