@@ -61,8 +61,13 @@ final class CompareQueues implements Callable<Integer> {
       System.out.println("| Run | Kafka, records/s | minikafka, records/s | Ratio |");
       System.out.println("|---|---|---|---|");
       for (int rep = 1; rep <= reps; rep++) {
-        double theirs = rate(kafka, "group-" + rep);
-        double own = rate(ours, "group-" + rep);
+        String group = "group-" + rep;
+        // Rotate the order, so that no side is always first.
+        boolean kafkaFirst = rep % 2 == 1;
+        double first = rate(kafkaFirst ? kafka : ours, group);
+        double second = rate(kafkaFirst ? ours : kafka, group);
+        double theirs = kafkaFirst ? first : second;
+        double own = kafkaFirst ? second : first;
         System.out.printf(
             Locale.ROOT, "| %d | %,.0f | %,.0f | %.2f |%n", rep, theirs, own, own / theirs);
       }

@@ -93,8 +93,14 @@ final class CompareTransactions implements Callable<Integer> {
     double[] kafkaRates = new double[reps];
     double[] ourRates = new double[reps];
     for (int rep = 0; rep < reps; rep++) {
-      kafkaRates[rep] = kafka.run(count, timeMs);
-      ourRates[rep] = ours.run(count, timeMs);
+      // Rotate the order, so that no side is always first.
+      if (rep % 2 == 0) {
+        kafkaRates[rep] = kafka.run(count, timeMs);
+        ourRates[rep] = ours.run(count, timeMs);
+      } else {
+        ourRates[rep] = ours.run(count, timeMs);
+        kafkaRates[rep] = kafka.run(count, timeMs);
+      }
     }
     Arrays.sort(kafkaRates);
     Arrays.sort(ourRates);
