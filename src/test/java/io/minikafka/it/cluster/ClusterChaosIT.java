@@ -226,9 +226,13 @@ class ClusterChaosIT {
 
   private String verifyLogs(Node leader) throws Exception {
     long began = System.nanoTime();
-    String report = cluster.operator(leader).run(0, "log verify", VERIFY_TIMEOUT_S);
-    log("  verified in %d ms", millisSince(began));
-    return report;
+    try {
+      String report = cluster.operator(leader).run(0, "log verify", VERIFY_TIMEOUT_S);
+      log("  verified in %d ms", millisSince(began));
+      return report;
+    } catch (AssertionError e) {
+      throw logged(e);
+    }
   }
 
   /** Waits until {@code cluster status --check} passes. */
@@ -375,9 +379,14 @@ class ClusterChaosIT {
             return condition.call();
           });
     } catch (AssertionError e) {
-      log("failed: %s%n%s%n%s", e.getMessage(), workloads, cluster.describe());
-      throw e;
+      throw logged(e);
     }
+  }
+
+  /** Logs a failure together with the state of the workloads and the nodes. */
+  private AssertionError logged(AssertionError failure) throws Exception {
+    log("failed: %s%n%s%n%s", failure.getMessage(), workloads, cluster.describe());
+    return failure;
   }
 
   private static List<Node> without(List<Node> nodes, List<Node> excluded) {
