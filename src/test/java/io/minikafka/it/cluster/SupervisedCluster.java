@@ -101,7 +101,10 @@ final class SupervisedCluster implements AutoCloseable {
       node.start("--bootstrap");
     }
     for (int i = 0; i < 2; i++) {
-      brokers.add(cluster.addBroker(BROKER_FLAGS));
+      // Brokers that advertise their own addresses need their own IDs (docs/CLUSTER.md, Clients).
+      List<String> flags = new ArrayList<>(List.of(BROKER_FLAGS));
+      flags.add("-Dminikafka.node-id=" + (i + 1));
+      brokers.add(cluster.addBroker(flags.toArray(String[]::new)));
       Node node = brokers.getLast().node();
       volumes.put(node, cluster.loopVolume(node.toString(), CACHE_MIB));
       node.start();
