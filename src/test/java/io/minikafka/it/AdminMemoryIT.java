@@ -14,7 +14,9 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.minikafka.admin.v1.TopicServiceCreateRequest;
 import io.minikafka.admin.v1.TopicServiceDescribeRequest;
 import io.minikafka.admin.v1.TopicServiceGrpc;
+import io.minikafka.admin.v1.TopicServiceGrpc.TopicServiceBlockingStub;
 import io.minikafka.suite.Slow;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -63,31 +65,43 @@ class AdminMemoryIT {
         assertEquals(4_000, topics.describe(DESCRIBE).getPartitionsCount());
       }
 
-      ManagedChannel stalled = connect(broker);
-      CompletableFuture<Status> refused = new CompletableFuture<>();
-      for (int i = 0; i < 100; i++) {
-        var call = stalled.newCall(TopicServiceGrpc.getDescribeMethod(), CallOptions.DEFAULT);
-        call.start(
-            new ClientCall.Listener<>() {
-              @Override
-              public void onClose(Status status, Metadata trailers) {
-                refused.complete(status);
-              }
-            },
-            new Metadata());
-        call.sendMessage(DESCRIBE);
-        call.halfClose();
+      // Results pile up only in rounds in which the workers get ahead of the event loop.
+      for (int round = 0; round < 15; round++) {
+        ManagedChannel stalled = connect(broker);
+        assertEquals(Status.Code.RESOURCE_EXHAUSTED, describeWithoutReading(stalled).getCode());
+        stalled.shutdownNow();
+        awaitResponse(topics, broker);
       }
-      assertEquals(Status.Code.RESOURCE_EXHAUSTED, refused.get(20, TimeUnit.SECONDS).getCode());
+    }
+  }
 
-      stalled.shutdownNow();
-      while (true) {
-        try {
-          assertEquals(4_000, topics.describe(DESCRIBE).getPartitionsCount());
-          return;
-        } catch (StatusRuntimeException e) {
-          assertEquals(Status.Code.RESOURCE_EXHAUSTED, e.getStatus().getCode());
-        }
+  /** Starts many calls, and returns the status of the first one that ends. */
+  private static Status describeWithoutReading(ManagedChannel channel) throws Exception {
+    CompletableFuture<Status> ended = new CompletableFuture<>();
+    for (int i = 0; i < 100; i++) {
+      var call = channel.newCall(TopicServiceGrpc.getDescribeMethod(), CallOptions.DEFAULT);
+      call.start(
+          new ClientCall.Listener<>() {
+            @Override
+            public void onClose(Status status, Metadata trailers) {
+              ended.complete(status);
+            }
+          },
+          new Metadata());
+      call.sendMessage(DESCRIBE);
+      call.halfClose();
+    }
+    return ended.get(20, TimeUnit.SECONDS);
+  }
+
+  private static void awaitResponse(TopicServiceBlockingStub topics, BrokerProcess broker)
+      throws IOException {
+    while (true) {
+      try {
+        assertEquals(4_000, topics.describe(DESCRIBE).getPartitionsCount());
+        return;
+      } catch (StatusRuntimeException e) {
+        assertEquals(Status.Code.RESOURCE_EXHAUSTED, e.getStatus().getCode(), broker.output());
       }
     }
   }

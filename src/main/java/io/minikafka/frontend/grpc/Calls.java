@@ -16,6 +16,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -101,7 +102,11 @@ final class Calls {
 
   private static <R> Uni<R> start(CallContext.Call call, Supplier<CompletableFuture<R>> operation) {
     CompletableFuture<R> asking = asking(operation);
-    var _ = call.cancelled().thenRun(() -> asking.cancel(false));
+    // The call stays open until its event loop has sent the response or refusal. No limit counts
+    // the result during that time, so the cancellation hook must not keep it.
+    var pending = new AtomicReference<Runnable>(() -> asking.cancel(false));
+    var _ = asking.whenComplete((_, _) -> pending.set(() -> {}));
+    var _ = call.cancelled().thenRun(() -> Objects.requireNonNull(pending.get()).run());
     return Uni.createFrom().completionStage(asking);
   }
 
