@@ -151,8 +151,9 @@ final class Installation implements MinikafkaExtension.Resource {
   /** Writes the files that are missing or incomplete. */
   private void unpack(ZipFile jar, List<? extends ZipEntry> files) throws IOException {
     try (FileChannel lock = FileChannel.open(home.resolve(LOCK), CREATE, WRITE)) {
-      lock.lock();
+      // This opens and closes the file, which would release a POSIX lock on it.
       Files.setLastModifiedTime(home.resolve(LOCK), FileTime.from(Instant.now()));
+      lock.lock();
       for (ZipEntry entry : files) {
         Path file = home.resolve(entry.getName().substring(PREFIX.length()));
         if (file.toFile().length() != entry.getSize()) {

@@ -1,5 +1,6 @@
 package io.minikafka.junit;
 
+import static java.nio.file.StandardOpenOption.WRITE;
 import static java.util.stream.Collectors.joining;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -11,6 +12,7 @@ import io.minikafka.suite.Interop;
 import io.minikafka.suite.Slow;
 import java.io.File;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -19,6 +21,8 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipFile;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -45,6 +49,7 @@ class ExtensionIT {
 
   private Path tmp;
   private Path log;
+  private Path cacheDirectory;
   private final List<Process> started = new ArrayList<>();
 
   @BeforeAll
@@ -73,6 +78,7 @@ class ExtensionIT {
   void createDirectories(@TempDir Path dir) throws IOException {
     tmp = Files.createDirectory(dir.resolve("temporary files"));
     log = dir.resolve("output");
+    cacheDirectory = shared.resolve("cache directory");
   }
 
   @AfterEach
@@ -99,6 +105,31 @@ class ExtensionIT {
     assertContains(Files.readString(GUIDE), "io.minikafka:minikafka-junit:" + version + "\"");
 
     assertContains(finish(scenarios("", "OrdersTest")), "1 passed, 0 failed");
+  }
+
+  @Test
+  void anotherJvmWaitsUntilTheBrokerIsUnpacked(@TempDir Path emptyCache) throws Exception {
+    cacheDirectory = emptyCache;
+    Process tests = scenarios("", "OrdersTest");
+    File root = emptyCache.resolve("junit").toFile();
+    while (root.listFiles() == null
+        || Stream.of(root.listFiles()).noneMatch(one -> new File(one, "quarkus-app").exists())) {
+      assertFalse(tests.waitFor(Duration.ofMillis(1)), Files.readString(log));
+    }
+
+    Path home = root.listFiles()[0].toPath();
+    try (var jar = new ZipFile(JAR.toFile());
+        var lock = FileChannel.open(home.resolve("unpack.lock"), WRITE);
+        var _ = lock.lock()) {
+      String prefix = "META-INF/minikafka/";
+      for (ZipEntry entry : jar.stream().toList()) {
+        if (entry.getName().startsWith(prefix) && !entry.isDirectory()) {
+          File file = home.resolve(entry.getName().substring(prefix.length())).toFile();
+          assertEquals(entry.getSize(), file.length(), entry.getName());
+        }
+      }
+    }
+    assertContains(finish(tests), "1 passed, 0 failed");
   }
 
   @Test
@@ -160,7 +191,7 @@ class ExtensionIT {
     List<String> command = new ArrayList<>(List.of(home + "/bin/java", "-cp", classPath));
     command.addAll(KafkaInstallation.FAST_START);
     command.add("-Djava.io.tmpdir=" + tmp);
-    command.add("-Dminikafka.junit.cache=" + shared.resolve("cache directory"));
+    command.add("-Dminikafka.junit.cache=" + cacheDirectory);
     command.add("-Dminikafka.junit.train=false");
     command.add("-Dminikafka.junit.java-home=" + brokerJdk);
     command.add("Scenarios");
