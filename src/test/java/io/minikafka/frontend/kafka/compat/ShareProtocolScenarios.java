@@ -114,7 +114,13 @@ abstract class ShareProtocolScenarios extends Scenarios {
     a.await("0-0#1");
     a.connection.send(a.request(a.epoch++).setMaxWaitMs(25_000), 1);
     append(Batches.of("b"));
-    assertEquals(List.of("1-1#1"), acquired(a.connection.receive()));
+    List<String> acquired = acquired(a.connection.receive());
+    if (broker.apacheKafka() && acquired.isEmpty()) {
+      // Kafka sometimes ends the wait early, without the record.
+      a.await("1-1#1");
+    } else {
+      assertEquals(List.of("1-1#1"), acquired);
+    }
   }
 
   @Test
