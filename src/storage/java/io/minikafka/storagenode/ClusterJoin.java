@@ -24,6 +24,7 @@ final class ClusterJoin {
   private static final Duration CONSENT_RETRY = Duration.ofSeconds(1);
   private static final Duration FIRST_REPORT = Duration.ofSeconds(5);
   private static final Duration REPORT_INTERVAL = Duration.ofSeconds(30);
+  private static final long FULL_BELOW_BYTES = 1 << 20;
 
   private final NodeConfig config;
   private final NodeDirectory directory;
@@ -233,6 +234,13 @@ final class ClusterJoin {
   private void pause(Supplier<String> reason) throws InterruptedException {
     if (System.nanoTime() - nextReportNanos > 0) {
       LOG.log(Level.WARNING, reason);
+      // A follower that cannot store the new epoch only starts another election.
+      if (config.isVoter() && config.dataDir().toFile().getUsableSpace() < FULL_BELOW_BYTES) {
+        LOG.log(
+            Level.ERROR,
+            "The volume of %s is full, and ZooKeeper must write to it to join a quorum; grow the volume"
+                .formatted(config.dataDir()));
+      }
       nextReportNanos = System.nanoTime() + REPORT_INTERVAL.toNanos();
     }
     Thread.sleep(RETRY);

@@ -213,6 +213,32 @@ class ClusterSpaceIT {
     }
   }
 
+  @Test
+  void voterOnAFullVolumeSaysSoAndJoinsOnceTheVolumeHasGrown() throws Exception {
+    try (TestCluster cluster = new TestCluster(root).patient().smallVolumes()) {
+      startOnSmallVolumes(cluster);
+      try (var producer = producer(cluster)) {
+        send(producer, "kept", 0);
+      }
+      brokers.getFirst().node().kill();
+      cluster.storage().forEach(Node::kill);
+
+      // The first node loses the election. As the leader, it would exit with ZooKeeper's own error.
+      Node full = cluster.storage().getFirst().start();
+      Node other = cluster.storage().getLast().start();
+      // It waits for the absent voter before it starts ZooKeeper.
+      full.awaitOutput("Waiting for ZooKeeper");
+      volumes.getFirst().fill();
+      full.awaitOutput("The volume of %s is full".formatted(full.dataDir()));
+      assertFalse(other.output().contains("is full"), other.output());
+
+      volumes.getFirst().resize(384 * MIB);
+      full.awaitOutput(" serves: ");
+      brokers.getFirst().node().start().awaitOutput(" serves: ");
+      assertHolds(cluster, "kept", 1);
+    }
+  }
+
   /** Set {@code -Dit.previous.launcher} to the launcher of release 0.3.0. */
   @Test
   @Upgrade
@@ -220,27 +246,37 @@ class ClusterSpaceIT {
     try (TestCluster cluster = new TestCluster(root).patient().smallVolumes()) {
       cluster.useLauncher(System.getProperty("it.previous.launcher"));
       startOnSmallVolumes(cluster);
-      int filled = fill(cluster);
-      int emptiest = usedPercents().indexOf(Collections.min(usedPercents()));
-      cluster.storage().get(emptiest).kill();
+      // The release can overfill a volume and crash, so the volumes shrink after it has written.
+      for (Volume volume : volumes) {
+        volume.resize(1024 * MIB);
+      }
+      int filled = 3 * RECORDS;
+      try (var producer = producer(cluster)) {
+        for (int i = 0; i < RECORDS; i++) {
+          int offset = i;
+          Node.await("space", () -> trySend(producer, "kept", offset));
+        }
+        cluster.storage().getFirst().kill();
+        for (int i = 0; i < filled; i++) {
+          int offset = i;
+          Node.await("space", () -> trySend(producer, "filler", offset));
+        }
+      }
+      List<Node> survivors = cluster.storage().subList(1, 3);
+      long liveBytes = (long) (RECORDS + filled) * RECORD_BYTES;
       Node.await(
-          "a read-only node",
-          () -> {
-            for (Node node : cluster.storage()) {
-              if (node.output().contains("is read-only")) {
-                return true;
-              }
-            }
-            return false;
-          });
+          "the deletion of garbage",
+          () -> survivors.stream().allMatch(node -> entryLogBytes(node) < liveBytes + 40 * MIB));
+      brokers.getFirst().node().kill();
+      survivors.forEach(Node::kill);
+      // The release turns read-only at 95%.
+      for (Volume volume : volumes.subList(1, 3)) {
+        volume.resize(volume.usedBytes() * 100 / 96);
+      }
       System.out.printf("filled by the release: %s%%%n", usedPercents());
 
-      brokers.forEach(broker -> broker.node().kill());
-      cluster.storage().forEach(Node::kill);
-      for (Node node : cluster.storage()) {
-        if (!node.equals(cluster.storage().get(emptiest))) {
-          node.useLauncher(Node.launcher()).start();
-        }
+      for (Node node : survivors) {
+        node.useLauncher(Node.launcher()).start();
       }
       brokers.getFirst().node().useLauncher(Node.launcher()).start().awaitOutput(" serves: ");
       System.out.printf("after the upgrade: %s%%%n", usedPercents());

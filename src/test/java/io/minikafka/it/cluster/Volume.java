@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.Closeable;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -44,6 +45,28 @@ public final class Volume implements Closeable {
         """
             .formatted(mebibytes)
             .strip());
+  }
+
+  /** Changes the size of a {@link #tmpfs} volume. */
+  public void resize(long bytes) throws IOException, InterruptedException {
+    assertTrue(mount.isAlive() && isMountPoint(directory), directory + " is not mounted");
+    Process remount =
+        new ProcessBuilder("mount", "-o", "remount,size=" + bytes, directory.toString()).start();
+    assertEquals(0, remount.waitFor(), "resizing " + directory);
+  }
+
+  /** Writes a file that takes all free space. */
+  public void fill() throws IOException {
+    try (OutputStream file = Files.newOutputStream(directory.resolve("filler"))) {
+      while (Files.getFileStore(directory).getUsableSpace() > 0) {
+        file.write(new byte[4096]);
+      }
+    }
+  }
+
+  public long usedBytes() throws IOException {
+    FileStore store = Files.getFileStore(directory);
+    return store.getTotalSpace() - store.getUsableSpace();
   }
 
   public int usedPercent() throws IOException {
