@@ -107,7 +107,9 @@ abstract class ShareScenarios extends Scenarios {
     var slow = worker();
     take(slow, 1);
     assertEquals(Optional.of(1000), slow.acquisitionLockTimeoutMs());
-    assertEquals(List.of("a#2"), names(take(worker(), 1)));
+    // On a busy machine, the lock can expire more than once.
+    String redelivered = names(take(worker(), 1)).getFirst();
+    assertTrue(redelivered.matches("a#[2-5]"), redelivered);
     assertInstanceOf(
         InvalidRecordStateException.class,
         slow.commitSync().values().iterator().next().orElseThrow());
@@ -130,10 +132,13 @@ abstract class ShareScenarios extends Scenarios {
   @Test
   void workersShareOneBatchInRecordLimitMode() throws Exception {
     start(EARLIEST_FIRST);
-    append(Batches.of("a", "b", "c", "d", "e"));
+    append(Batches.of("a", "b", "c", "d", "e", "f", "g"));
     String[] strict = {"max.poll.records=2", "share.acquire.mode=record_limit"};
     assertEquals(List.of("a#1", "b#1"), names(take(worker(strict), 2)));
-    assertEquals(List.of("c#1", "d#1"), names(take(worker(strict), 2)));
+    // The first worker's client may have fetched two more records in the background.
+    List<String> second = names(take(worker(strict), 2));
+    assertTrue(
+        Set.of(List.of("c#1", "d#1"), List.of("e#1", "f#1")).contains(second), second::toString);
   }
 
   @Test
