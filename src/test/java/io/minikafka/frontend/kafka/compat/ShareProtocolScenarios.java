@@ -28,6 +28,7 @@ abstract class ShareProtocolScenarios extends Scenarios {
   private static final int ACCEPT = 1;
   private static final int RELEASE = 2;
   private static final int RENEW = 4;
+  private static final byte RECORD_LIMIT = 1;
 
   private Uuid topicId;
 
@@ -105,6 +106,17 @@ abstract class ShareProtocolScenarios extends Scenarios {
       acquired = acquired(b.send(b.request(b.epoch++)));
     }
     assertEquals(List.of("0-0#2"), acquired);
+  }
+
+  /** KafkaShareConsumer fetches in the background, so only raw requests show the exact order. */
+  @Test
+  void recordLimitModeAcquiresOnlyWhatItSends() throws Exception {
+    append(Batches.of("a", "b", "c", "d", "e"));
+    var a = new Member();
+    var b = new Member();
+    a.awaitWithLimit(2, "0-1#1");
+    b.awaitWithLimit(2, "2-3#1");
+    a.awaitWithLimit(2, "4-4#1");
   }
 
   @Test
@@ -194,6 +206,18 @@ abstract class ShareProtocolScenarios extends Scenarios {
 
     void await(String... ranges) throws Exception {
       eventually(List.of(ranges), () -> acquired(send(request(epoch++))));
+    }
+
+    void awaitWithLimit(int maxRecords, String range) throws Exception {
+      eventually(
+          List.of(range),
+          () ->
+              acquired(
+                  send(
+                      request(epoch++)
+                          .setShareAcquireMode(RECORD_LIMIT)
+                          .setMaxRecords(maxRecords)
+                          .setBatchSize(maxRecords))));
     }
 
     Errors acknowledge(int sessionEpoch, long first, long last, int... types) throws IOException {
