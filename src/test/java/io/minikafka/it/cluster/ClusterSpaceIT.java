@@ -252,15 +252,9 @@ class ClusterSpaceIT {
       }
       int filled = 3 * RECORDS;
       try (var producer = producer(cluster)) {
-        for (int i = 0; i < RECORDS; i++) {
-          int offset = i;
-          Node.await("space", () -> trySend(producer, "kept", offset));
-        }
+        sendAll(producer, "kept", RECORDS);
         cluster.storage().getFirst().kill();
-        for (int i = 0; i < filled; i++) {
-          int offset = i;
-          Node.await("space", () -> trySend(producer, "filler", offset));
-        }
+        sendAll(producer, "filler", filled);
       }
       List<Node> survivors = cluster.storage().subList(1, 3);
       long liveBytes = (long) (RECORDS + filled) * RECORD_BYTES;
@@ -399,10 +393,7 @@ class ClusterSpaceIT {
    */
   private int fill(TestCluster cluster) throws Exception {
     try (var producer = producer(cluster)) {
-      for (int i = 0; i < RECORDS; i++) {
-        int offset = i;
-        Node.await("space", () -> trySend(producer, "kept", offset));
-      }
+      sendAll(producer, "kept", RECORDS);
     }
     int filled = fillTopic(cluster, 0);
     assertTrue(filled > RECORDS, "only " + filled + " records fit");
@@ -426,6 +417,15 @@ class ClusterSpaceIT {
     }
     System.out.printf("full after %d MiB: %s%%%n", (RECORDS + filled) / 4, usedPercents());
     return filled;
+  }
+
+  /** Sends the first records of a topic, and waits for space whenever storage is full. */
+  private static void sendAll(KafkaProducer<byte[], byte[]> producer, String topic, int count)
+      throws Exception {
+    for (int i = 0; i < count; i++) {
+      int offset = i;
+      Node.await("space", () -> trySend(producer, topic, offset));
+    }
   }
 
   /** Returns false if storage is full. */
