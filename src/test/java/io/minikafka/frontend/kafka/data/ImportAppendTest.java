@@ -22,9 +22,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import java.util.stream.LongStream;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.protocol.types.RawTaggedField;
@@ -143,10 +147,17 @@ class ImportAppendTest {
 
   @Test
   void compactionAndRetentionWorkOnImportedBatches() throws Exception {
-    create("cleanup.policy", "compact", "max.compaction.lag.ms", "1");
+    create("max.compaction.lag.ms", "1");
     assertEquals(
         Errors.NONE, append(0, 20, 5, sparse("lz4", 3, 9, 4, 7), sparse("none", 12, 13, 13)));
     assertEquals(5, offsetAt(-2));
+    // Enabled only now: a compaction that ran before the log start moved would keep offset 4.
+    try (var admin = broker.admin()) {
+      var resource = new ConfigResource(ConfigResource.Type.TOPIC, topic.name());
+      var compact =
+          new AlterConfigOp(new ConfigEntry("cleanup.policy", "compact"), AlterConfigOp.OpType.SET);
+      admin.incrementalAlterConfigs(Map.of(resource, List.of(compact))).all().get();
+    }
     try (KafkaWire wire = new KafkaWire(broker.port())) {
       // Compaction removes the record below the log start.
       while (DataRequests.records(wire.call(topic.fetch(5), 13), 0).size() > 2) {
