@@ -6,6 +6,7 @@ import static org.apache.kafka.clients.consumer.AcknowledgeType.RELEASE;
 import static org.apache.kafka.clients.consumer.AcknowledgeType.RENEW;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
@@ -108,8 +109,7 @@ abstract class ShareScenarios extends Scenarios {
     take(slow, 1);
     assertEquals(Optional.of(1000), slow.acquisitionLockTimeoutMs());
     // On a busy machine, the lock can expire more than once.
-    String redelivered = names(take(worker(), 1)).getFirst();
-    assertTrue(redelivered.matches("a#[2-5]"), redelivered);
+    assertLinesMatch(List.of("a#[2-5]"), names(take(worker(), 1)));
     assertInstanceOf(
         InvalidRecordStateException.class,
         slow.commitSync().values().iterator().next().orElseThrow());
