@@ -60,6 +60,7 @@ final class BookKeeperLedgers implements Ledgers {
     WriteHandle handle = Calls.await(created, timeoutMs, BookKeeperReader::release);
     return new BookKeeperWriter(
         handle,
+        (FreeSpacePlacement) client.getClientCtx().getPlacementPolicy(),
         client.getMainWorkerPool().chooseThread(handle.getId()),
         timeoutMs,
         space::appended);

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 /** Appends to a ledger. BookKeeper confirms in order, and replaces a bookie that fails. */
 final class BookKeeperWriter implements LedgerWriter {
   private final WriteHandle handle;
+  private final FreeSpacePlacement placement;
   private final Executor ledgerThread;
   private final long timeoutMs;
   private final IntConsumer appended;
@@ -27,9 +28,14 @@ final class BookKeeperWriter implements LedgerWriter {
    * @param appended told the size of each entry
    */
   BookKeeperWriter(
-      WriteHandle handle, Executor ledgerThread, long timeoutMs, IntConsumer appended) {
+      WriteHandle handle,
+      FreeSpacePlacement placement,
+      Executor ledgerThread,
+      long timeoutMs,
+      IntConsumer appended) {
     this.appended = appended;
     this.handle = handle;
+    this.placement = placement;
     this.ledgerThread = ledgerThread;
     this.timeoutMs = timeoutMs;
   }
@@ -77,6 +83,12 @@ final class BookKeeperWriter implements LedgerWriter {
     } else {
       confirmed.completeExceptionally(failed);
     }
+  }
+
+  @Override
+  public boolean shouldRoll(long bytes) {
+    var ensembles = handle.getLedgerMetadata().getAllEnsembles();
+    return placement.shouldReplace(ensembles.lastEntry().getValue(), bytes);
   }
 
   @Override

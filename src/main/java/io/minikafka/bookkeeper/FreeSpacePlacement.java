@@ -26,6 +26,9 @@ public class FreeSpacePlacement extends RackawareEnsemblePlacementPolicy {
   /** Where a storage node stops accepting entries. */
   public static final int READ_ONLY_PERCENT = 99;
 
+  /** A bookie's score is between this fraction of its spare bytes and all of them. */
+  private static final double MIN_SCORE_FACTOR = 0.5;
+
   private volatile Set<BookieId> writable = Set.of();
   private volatile Map<BookieId, BookieInfo> volumes = Map.of();
 
@@ -73,6 +76,27 @@ public class FreeSpacePlacement extends RackawareEnsemblePlacementPolicy {
         PlacementPolicyAdherence.MEETS_STRICT);
   }
 
+  /**
+   * Whether a member has no space for {@code bytes} more, and so much less than other bookies that
+   * a new ensemble would not include it. Members without a measurement do not count: BookKeeper
+   * replaces them when a write fails.
+   */
+  boolean shouldReplace(List<BookieId> ensemble, long bytes) {
+    long[] spareAscending =
+        candidates(Set.of()).values().stream()
+            .mapToLong(volume -> bytesBelow(LIMIT_PERCENT, volume))
+            .sorted()
+            .toArray();
+    int lastChosen = spareAscending.length - ensemble.size();
+    if (lastChosen < 0 || spareAscending[lastChosen] <= 0) {
+      return false;
+    }
+    long enoughBytes = Math.min(bytes, (long) (spareAscending[lastChosen] * MIN_SCORE_FACTOR));
+    return ensemble.stream()
+        .map(volumes::get)
+        .anyMatch(volume -> volume != null && bytesBelow(LIMIT_PERCENT, volume) < enoughBytes);
+  }
+
   /** A broker takes a full bookie as the last resort: without a ledger it cannot delete data. */
   protected boolean accepts(BookieInfo volume) {
     return true;
@@ -107,6 +131,6 @@ public class FreeSpacePlacement extends RackawareEnsemblePlacementPolicy {
   /** The random factor mixes similar bookies, so that many can share the repair of one. */
   private static double score(BookieInfo volume, RandomGenerator random) {
     long spareBytes = bytesBelow(LIMIT_PERCENT, volume);
-    return spareBytes < 0 ? spareBytes : (spareBytes + 1) * random.nextDouble(0.5, 1);
+    return spareBytes < 0 ? spareBytes : (spareBytes + 1) * random.nextDouble(MIN_SCORE_FACTOR, 1);
   }
 }

@@ -1,6 +1,7 @@
 package io.minikafka.bookkeeper;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.cluster.ledger.Ledgers.Space;
@@ -8,11 +9,16 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.bookkeeper.client.BookieInfoReader.BookieInfo;
+import org.apache.bookkeeper.conf.ClientConfiguration;
+import org.apache.bookkeeper.feature.SettableFeatureProvider;
 import org.apache.bookkeeper.net.BookieId;
+import org.apache.bookkeeper.net.BookieSocketAddress;
+import org.apache.bookkeeper.stats.NullStatsLogger;
 import org.junit.jupiter.api.Test;
 
 /** Nodes are named by letters, and a volume of 1,000 bytes has a limit of 850. */
@@ -152,6 +158,51 @@ class SpaceRuleTest {
     while (space().freeBytes() >= 2_000) {
       store(Set.copyOf(FreeSpacePlacement.choose(copies, writable, random)), 1_000);
     }
+  }
+
+  @Test
+  void aLedgerLeavesANodeThatIsShortOfSpaceOnlyForMuchEmptierOnes() {
+    add("abc", 1_000);
+    use(ids("a"), 750);
+    use(ids("bc"), 700);
+    assertFalse(shouldReplace("ab", 200), "the other nodes are nearly as full");
+    add("d", 2_000);
+    assertFalse(shouldReplace("ad", 200), "the second copy has no much better node");
+    add("e", 2_000);
+    assertTrue(shouldReplace("ab", 200));
+    assertTrue(shouldReplace("ad", 200));
+    assertFalse(shouldReplace("ab", 100), "it fits");
+    assertFalse(shouldReplace("de", 5_000), "these are the emptiest nodes");
+    assertFalse(shouldReplace("dx", 200), "x has not responded");
+  }
+
+  @Test
+  void aNewLedgerIsNotReplaced() throws Exception {
+    for (int round = 0; round < 1_000; round++) {
+      add("abcd", 1_000);
+      ids("abcd").forEach(node -> use(Set.of(node), random.nextInt(600, 1_000)));
+      List<BookieId> ensemble = FreeSpacePlacement.choose(copies, writable, random);
+      assertFalse(placement().shouldReplace(ensemble, 1_000), ensemble + " of " + writable);
+    }
+  }
+
+  private boolean shouldReplace(String ensemble, long bytes) {
+    return placement().shouldReplace(List.copyOf(ids(ensemble)), bytes);
+  }
+
+  private FreeSpacePlacement placement() {
+    FreeSpacePlacement placement = new FreeSpacePlacement();
+    var _ =
+        placement.initialize(
+            new ClientConfiguration(),
+            Optional.empty(),
+            null,
+            SettableFeatureProvider.DISABLE_ALL,
+            NullStatsLogger.INSTANCE,
+            _ -> new BookieSocketAddress("127.0.0.1", 3181));
+    placement.onClusterChanged(writable.keySet(), Set.of());
+    placement.updateBookieInfo(writable);
+    return placement;
   }
 
   @Test

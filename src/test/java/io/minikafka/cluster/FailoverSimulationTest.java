@@ -127,6 +127,28 @@ class FailoverSimulationTest {
     deposeAtEveryStep(withBucket, seed, false);
   }
 
+  /** With a bucket, such a roll can come between the capture of a snapshot and its publication. */
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void aLeaderThatRollsItsLogForSpaceLosesNothing(long seed) throws IOException {
+    Brokers rolling =
+        storage ->
+            new SimBroker(
+                storage.new Client() {
+                  private int checks;
+
+                  @Override
+                  protected boolean isOnFullNodes(long ledgerId) {
+                    return ++checks % 2 == 0;
+                  }
+                },
+                null,
+                WITH_BUCKET);
+    List<String> steps = crashAtEveryStep(rolling, seed, SMALL_WRITES);
+    assertTrue(steps.contains("after delete"), "no snapshot was published");
+    deposeAtEveryStep(rolling, seed, false);
+  }
+
   @Test
   void aSegmentIsOmittedOnlyOnceItsDeletionIsDurable() throws IOException {
     crashWhileOmittingASegment(ledgers -> ledgers);

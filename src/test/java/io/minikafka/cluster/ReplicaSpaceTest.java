@@ -7,16 +7,21 @@ import static io.minikafka.cluster.SimBroker.contents;
 import static io.minikafka.cluster.SimBroker.put;
 import static io.minikafka.cluster.SimBroker.segment;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.minikafka.cluster.format.Root;
 import io.minikafka.cluster.ledger.MemoryStorage;
 import io.minikafka.disk.Disk;
 import io.minikafka.disk.DiskFile;
 import io.minikafka.sim.PowerOff;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.LongPredicate;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -74,6 +79,48 @@ class ReplicaSpaceTest {
 
   private void setUsedPercent(int percent) {
     storage.limitTotalBytes(storage.usedBytes() * 100 / percent);
+  }
+
+  @Test
+  void theLogLeavesFullNodesBeforeTheNextSnapshot() throws IOException {
+    Set<Long> onFullNodes = new HashSet<>();
+    leadWithFullNodes(onFullNodes::contains);
+    put(disk, DATA.resolve("before"), bytes(1, SEGMENT_BYTES));
+    run(1);
+    long full = root().logs().getLast();
+    onFullNodes.add(full);
+    run(1);
+    int entries = storage.entries(full).size();
+
+    put(disk, DATA.resolve("after"), bytes(2, SEGMENT_BYTES));
+    assertEquals(entries, storage.entries(full).size(), "entries on the full nodes");
+    assertFalse(root().snapshot().exists());
+    assertEquals(
+        Map.of("before", bytes(1, SEGMENT_BYTES), "after", bytes(2, SEGMENT_BYTES)),
+        afterCrash(storage));
+  }
+
+  @Test
+  void rollsAreLimitedIfEveryNewLedgerEndsUpOnFullNodes() throws IOException {
+    leadWithFullNodes(_ -> true);
+    run(60);
+    assertEquals(8, root().logs().size());
+  }
+
+  private void leadWithFullNodes(LongPredicate isOnFullNodes) throws IOException {
+    var client =
+        storage.new Client() {
+          @Override
+          protected boolean isOnFullNodes(long ledgerId) {
+            return isOnFullNodes.test(ledgerId);
+          }
+        };
+    leader = new SimBroker(client, null, SETTINGS);
+    disk = leader.replica.takeOver();
+  }
+
+  private Root root() throws IOException {
+    return Root.decode(leader.client.read().orElseThrow().value());
   }
 
   @Test

@@ -22,6 +22,15 @@ public interface LedgerWriter extends Closeable {
   CompletableFuture<Void> append(byte[] entry);
 
   /**
+   * Whether one of this ledger's nodes has no space for {@code bytes} more, and a new ledger would
+   * be placed on nodes with more. Uses the last result of {@link Ledgers#space}. Never blocks, and
+   * may be called during another call.
+   */
+  default boolean shouldRoll(long bytes) {
+    return false;
+  }
+
+  /**
    * Closes the ledger after its last confirmed entry. The caller first waits for its appends,
    * unless it abandons the ledger. If the ledger was fenced, this may succeed or fail.
    */

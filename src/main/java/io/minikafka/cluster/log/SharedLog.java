@@ -241,6 +241,15 @@ public final class SharedLog {
     send();
   }
 
+  /** See {@link LedgerWriter#shouldRoll}. */
+  public boolean shouldRoll(long bytes) {
+    LedgerWriter current;
+    synchronized (this) {
+      current = writer;
+    }
+    return current.shouldRoll(bytes);
+  }
+
   /**
    * Continues the log in another ledger. Writers go on, but their confirmations wait for the roll.
    * The old ledger is closed before the root record names the new one, and the new one is written

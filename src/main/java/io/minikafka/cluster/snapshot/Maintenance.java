@@ -23,6 +23,7 @@ import java.util.Objects;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.FutureTask;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,6 +47,9 @@ public final class Maintenance implements LedgerRepair.Writer {
 
   /** Of the storage nodes' capacity, for one round of rewriting sparse archives. */
   private static final int REWRITE_PERCENT = 5;
+
+  /** Limits the rolls between snapshots, in case the emptiest nodes keep failing writes. */
+  private static final int MAX_LOG_LEDGERS = 8;
 
   /** See the fields of the same names in {@code ReplicaSettings}. */
   public record Settings(
@@ -187,10 +191,11 @@ public final class Maintenance implements LedgerRepair.Writer {
   private void runAndRepeat() {
     long delayNanos = RETRY_NANOS;
     try {
+      boolean rolled = attempt("roll the log to emptier storage nodes", this::rollIfShortOfSpace);
       // Separately, so that a ledger that cannot be deleted does not stop snapshots, or vice versa.
       boolean deleted = attempt("delete obsolete ledgers", this::deleteObsolete);
       boolean copied = attempt("archive segments or take a snapshot", this::copy);
-      delayNanos = deleted && copied ? INTERVAL_NANOS : RETRY_NANOS;
+      delayNanos = rolled && deleted && copied ? INTERVAL_NANOS : RETRY_NANOS;
     } catch (RuntimeException e) {
       var _ = parts.lifecycle.fail("cluster maintenance failed", e);
       throw e;
@@ -215,8 +220,23 @@ public final class Maintenance implements LedgerRepair.Writer {
     }
   }
 
-  private void deleteObsolete() throws IOException {
+  /**
+   * Producers are offered the space of all nodes, including one that was just added, but the log
+   * would stay on its present nodes until the next snapshot and could overfill them.
+   */
+  private void rollIfShortOfSpace() throws IOException {
     measure();
+    // Producers are slowed down at this length at the latest.
+    long longLogBytes = 2 * settings.snapshotBytes;
+    if (parts.root.current().logs().size() < MAX_LOG_LEDGERS
+        && parts.log.shouldRoll(longLogBytes)) {
+      // A snapshot can be published only if it was captured at the last roll.
+      abandonSnapshot();
+      var _ = parts.log.roll(parts.ledgers.create(), LongSupplier::getAsLong);
+    }
+  }
+
+  private void deleteObsolete() throws IOException {
     if (pending == null) {
       searchIfDue();
     }

@@ -281,6 +281,11 @@ public final class MemoryStorage {
           });
     }
 
+    /** Override this to make the leader roll its log. */
+    protected boolean isOnFullNodes(long ledgerId) {
+      return false;
+    }
+
     private final class Writer implements LedgerWriter {
       private final long id;
       private final Ledger ledger;
@@ -331,6 +336,11 @@ public final class MemoryStorage {
           failed = true;
           confirmed.completeExceptionally(e);
         }
+      }
+
+      @Override
+      public boolean shouldRoll(long bytes) {
+        return isOnFullNodes(id);
       }
 
       @Override

@@ -201,15 +201,20 @@ class ClusterSpaceIT {
     try (TestCluster cluster = new TestCluster(root).patient().smallVolumes()) {
       startOnSmallVolumes(cluster);
       int filled = fill(cluster);
-      System.out.printf("three nodes: %s%%%n", usedPercents());
+      System.out.printf("three nodes: %s%%, peak %d%%%n", usedPercents(), peakPercent);
       mount(cluster, 2, 512);
       cluster.addStorage().start().awaitOutput(" serves: ");
       cluster.addStorage().start().awaitOutput(" serves: ");
       awaitStatus("more space", status -> status.getUsableBytes() > 64 * MIB);
       int more = fillTopic(cluster, filled) - filled;
-      System.out.printf("five nodes: %s%% after %d MiB more%n", usedPercents(), more / 4);
+      System.out.printf(
+          "five nodes: %s%%, peak %d%%, after %d MiB more%n",
+          usedPercents(), peakPercent, more / 4);
       assertTrue(more > filled, "only " + more + " more records fit");
       assertTrue(peakPercent <= 85, "peak: " + peakPercent);
+      failOver();
+      assertHolds(cluster, "kept", RECORDS);
+      assertHolds(cluster, "filler", filled + more);
     }
   }
 
