@@ -45,7 +45,7 @@ record ConsoleClients(Workload load, int httpPort) {
   void visitor() throws Exception {
     try (HttpClient http = client()) {
       for (int i = 0; load.pause(1_000); i++) {
-        if (fetch(http, get(PAGES.get(i % PAGES.size()))).contains("</html>")) {
+        if (fetch(http, "page", get(PAGES.get(i % PAGES.size()))).contains("</html>")) {
           load.count("console pages", 1);
         }
       }
@@ -56,8 +56,8 @@ record ConsoleClients(Workload load, int httpPort) {
   void recordBrowser() throws Exception {
     try (HttpClient http = client()) {
       for (int i = 0; load.pause(5_000); i++) {
-        String list = i % 4 == 3 ? "topics/large/records" : "topics/wide/records";
-        String body = fetch(http, post(list));
+        String topic = i % 4 == 3 ? "large" : "wide";
+        String body = fetch(http, "list of " + topic, post("topics/" + topic + "/records"));
         assertFalse(body.contains(ERROR_BANNER), body);
         if (body.contains("/records/detail")) {
           load.count("console record lists", 1);
@@ -74,6 +74,7 @@ record ConsoleClients(Workload load, int httpPort) {
         String update =
             fetch(
                 http,
+                "tail update",
                 request("topics/steady/records?live=1")
                     .POST(BodyPublishers.ofString(position))
                     .build());
@@ -110,10 +111,10 @@ record ConsoleClients(Workload load, int httpPort) {
   }
 
   /** The body, or nothing if the broker asks to try again later. */
-  private String fetch(HttpClient http, HttpRequest request) throws Exception {
+  private String fetch(HttpClient http, String kind, HttpRequest request) throws Exception {
     long start = System.nanoTime();
     var response = http.send(request, BodyHandlers.ofString());
-    load.maxMsSince("longest console request ms", start);
+    load.maxMsSince("longest console " + kind + " ms", start);
     return isRejected(response) ? "" : response.body();
   }
 
