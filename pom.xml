@@ -6,7 +6,7 @@
 
   <groupId>io.minikafka</groupId>
   <artifactId>minikafka</artifactId>
-  <version>0.4.0-SNAPSHOT</version>
+  <version>0.5.0-SNAPSHOT</version>
   <name>minikafka</name>
   <description>A durable event log for Kafka clients, as one small process or a replicated cluster.</description>
 
@@ -847,6 +847,9 @@
         <configuration>
           <argLine>@{argLine} ${jvm.flags} -Xmx1g -XX:+UseSerialGC</argLine>
           <trimStackTrace>false</trimStackTrace>
+          <environmentVariables>
+            <AWS_EC2_METADATA_DISABLED>true</AWS_EC2_METADATA_DISABLED>
+          </environmentVariables>
           <systemPropertyVariables>
             <java.util.logging.manager>org.jboss.logmanager.LogManager</java.util.logging.manager>
             <io.netty.leakDetection.level>paranoid</io.netty.leakDetection.level>
@@ -873,6 +876,7 @@
           <!-- What most of these start is over before C2 has done anything for it; Launcher.AS_SHIPPED is for the others. -->
           <environmentVariables>
             <JAVA_OPTS>-XX:TieredStopAtLevel=1</JAVA_OPTS>
+            <AWS_EC2_METADATA_DISABLED>true</AWS_EC2_METADATA_DISABLED>
           </environmentVariables>
           <!-- The long ones do not come last, so that all forks end together. -->
           <forkCount>${it.forks}</forkCount>

@@ -18,7 +18,10 @@ public final class FormatVersion {
   /** Segments in a bucket. A directory gets this version before its first offload. */
   public static final int BUCKET = 4;
 
-  public static final int LATEST = BUCKET;
+  /** A history of recovery points, whose objects an older broker would delete as unused. */
+  public static final int HISTORY = 5;
+
+  public static final int LATEST = HISTORY;
 
   private FormatVersion() {}
 }
