@@ -143,7 +143,9 @@ public final class BucketRuntime implements AutoCloseable {
 
   /** Call after the last append, and before the partitions are closed. */
   public CompletableFuture<Void> writeLastRecoveryPoint() {
-    return backup.map(BucketBackup::stop).orElseGet(() -> CompletableFuture.completedFuture(null));
+    return backup
+        .map(started -> started.stop().thenRun(() -> {}))
+        .orElseGet(() -> CompletableFuture.completedFuture(null));
   }
 
   /** Writes no further recovery point, and fails the requests in flight. Does not block. */

@@ -61,6 +61,7 @@ final class BackupRounds {
   private boolean resumed;
 
   private long firstWriteNanos;
+  private boolean lastPointStored;
 
   private record Stored(UUID id, RecoveryPoint point) {}
 
@@ -118,6 +119,11 @@ final class BackupRounds {
     write(true);
   }
 
+  /** Whether {@link #finish} has written a head with the directory's final state. */
+  boolean hasStoredLastPoint() {
+    return lastPointStored;
+  }
+
   private long write(boolean last) throws IOException {
     long checkedNanos = around.timers().nanoTime();
     List<OwnerKey> heads = prefix.heads();
@@ -142,6 +148,7 @@ final class BackupRounds {
     requireRunning();
     ownership.advance(current(heads), head);
     onHeadWritten(head);
+    lastPointStored = last;
     survey.ifPresent(found -> collector.mark(found, pointObjects()));
     try {
       ownership.deleteOlder(heads);

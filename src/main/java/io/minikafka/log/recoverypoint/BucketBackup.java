@@ -25,6 +25,8 @@ public final class BucketBackup {
   /** A failed round is repeated after this fraction of the interval. */
   private static final int RETRIES_PER_INTERVAL = 4;
 
+  private static final long LAST_RETRY_NANOS = MILLISECONDS.toNanos(500);
+
   private static final System.Logger LOG = System.getLogger(BucketBackup.class.getName());
 
   /** Takes a snapshot of the data directory. */
@@ -93,6 +95,7 @@ public final class BucketBackup {
   private final Bucket bucket;
   private final Settings settings;
   private final Surroundings around;
+  private final CompletableFuture<Boolean> lastPoint = new CompletableFuture<>();
 
   /** Its monitor serializes the rounds. */
   private final BackupRounds rounds;
@@ -161,30 +164,42 @@ public final class BucketBackup {
     return result;
   }
 
-  /** Writes a last recovery point. Call it after the last append, before the logs are closed. */
-  public CompletableFuture<Void> stop() {
+  /**
+   * Writes a last recovery point, and retries until {@link #abort}. Meanwhile {@link #status} has
+   * the latest error. Call it after the last append, before the logs are closed.
+   *
+   * @return whether the point is stored; false after an abort, or if this broker is not the owner
+   */
+  public CompletableFuture<Boolean> stop() {
     stopping = true;
     timer.cancel();
-    return CompletableFuture.runAsync(
-        () -> {
-          synchronized (rounds) {
-            try {
-              rounds.finish();
-            } catch (IOException e) {
-              LOG.log(
-                  Level.WARNING,
-                  "The last recovery point was not written to {0}: {1}",
-                  bucket,
-                  e.getMessage());
-            }
-          }
-        },
-        around.executor());
+    around.executor().execute(this::runLast);
+    return lastPoint;
+  }
+
+  private void runLast() {
+    synchronized (rounds) {
+      try {
+        rounds.finish();
+        report("");
+      } catch (IOException e) {
+        report(String.valueOf(e.getMessage()));
+      } catch (RuntimeException e) {
+        lastPoint.completeExceptionally(e);
+      }
+      if (rounds.hasStoredLastPoint() || rounds.state() == State.NOT_OWNER) {
+        lastPoint.complete(rounds.hasStoredLastPoint());
+      } else if (!lastPoint.isDone()) {
+        timer =
+            around.timers().after(LAST_RETRY_NANOS, () -> around.executor().execute(this::runLast));
+      }
+    }
   }
 
   /** Writes no further recovery point, because the data directory can no longer be trusted. */
   public void abort() {
     stopping = true;
+    lastPoint.complete(false);
     timer.cancel();
     rounds.abort();
   }
