@@ -11,6 +11,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
+import java.util.function.Predicate;
 
 /**
  * Downloads a recovery point and presents its files in order, as an archive does. It works in
@@ -54,9 +55,17 @@ final class PointDownload {
   }
 
   void run(RecoveryPoint point) throws IOException {
+    run(point, _ -> true);
+  }
+
+  /** Downloads only the files whose paths in the data directory match. */
+  void run(RecoveryPoint point, Predicate<String> paths) throws IOException {
     List<Requests.Task> downloaded = List.of();
     try (Requests downloads = new Requests(executor, PARALLEL_DOWNLOADS)) {
       for (RecoveryPoint.File file : point.files()) {
+        if (!paths.test(file.path())) {
+          continue;
+        }
         steps.add(() -> out.onFile(file.path()));
         for (Extent extent : file.extents()) {
           plan(file, extent);
