@@ -49,6 +49,7 @@ public final class StartImage {
   }
 
   private static void start(GenericContainer<?> kafka) {
+    kafka.addEnv("AWS_EC2_METADATA_DISABLED", "true");
     kafka.withLogConsumer(frame -> System.err.print(frame.getUtf8String())).start();
   }
 

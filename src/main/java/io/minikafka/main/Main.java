@@ -16,6 +16,9 @@ public final class Main {
   Main() {}
 
   public static void main(String[] args) {
+    // By default, Java drops the password of HTTPS_PROXY. Its first HTTP client reads this
+    // property.
+    System.getProperties().putIfAbsent("jdk.http.auth.tunneling.disabledSchemes", "");
     PrintWriter err = new PrintWriter(System.err, true, System.err.charset());
     Optional<String> undecodable = Encoding.argumentError(args);
     if (undecodable.isPresent()) {

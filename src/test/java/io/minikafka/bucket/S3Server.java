@@ -43,6 +43,8 @@ public abstract class S3Server implements AutoCloseable {
     System.getenv().keySet().stream()
         .filter(name -> name.startsWith("AWS_"))
         .forEach(name -> variables.put(name, ""));
+    variables.put("AWS_EC2_METADATA_DISABLED", "true");
+    variables.put("no_proxy", "*");
     variables.put("AWS_CONFIG_FILE", "/dev/null");
     variables.put("AWS_SHARED_CREDENTIALS_FILE", "/dev/null");
     variables.put("AWS_ENDPOINT_URL", "http://127.0.0.1:" + port);
@@ -132,6 +134,7 @@ public abstract class S3Server implements AutoCloseable {
             .redirectOutput(directory.resolve(output).toFile());
     builder.environment().keySet().retainAll(List.of("PATH"));
     builder.environment().put("RUST_LOG", "warn");
+    builder.environment().put("AWS_EC2_METADATA_DISABLED", "true");
     return builder;
   }
 }

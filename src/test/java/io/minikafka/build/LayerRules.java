@@ -37,7 +37,7 @@ final class LayerRules {
           entry(
               "bookkeeper",
               "org.apache.bookkeeper org.apache.zookeeper com.google.common io.netty.buffer"),
-          entry("bucket.s3", "javax software.amazon.awssdk"),
+          entry("bucket.s3", "javax software.amazon.awssdk com.fasterxml.jackson.core"),
           entry("bookkeeper.peer", "javax io.netty"),
           entry("group.consumer frontend.kafka", "com.google.re2j"),
           entry("security", "org.jose4j"),

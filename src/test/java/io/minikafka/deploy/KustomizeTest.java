@@ -212,6 +212,18 @@ class KustomizeTest {
   }
 
   @Test
+  void aRoleNeedsNoSecretAndMayReachItsAgent() throws Exception {
+    List<HasMetadata> resources = combine("overlays/production", "bucket", "bucket-role");
+    assertEquals("", settings(broker(resources), resources).get("AWS_ACCESS_KEY_ID_FILE"));
+    StatefulSet set = only(StatefulSet.class, resources).getFirst();
+    assertTrue(volume(set, "bucket").getSecret().getOptional());
+    assertEquals("minikafka", pod(set).getServiceAccountName());
+    var rule = only(NetworkPolicy.class, resources).getLast().getSpec().getEgress().getFirst();
+    assertEquals("169.254.170.23/32", rule.getTo().getFirst().getIpBlock().getCidr());
+    assertEquals(80, rule.getPorts().getFirst().getPort().getIntVal());
+  }
+
+  @Test
   void webIdentityReplacesTheKeysOfAClustersBrokers() throws Exception {
     List<HasMetadata> resources = combine("overlays/cluster", "bucket", "bucket-web-identity");
     Map<String, String> settings = settings(broker(resources), resources);

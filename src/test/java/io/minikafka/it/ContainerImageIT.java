@@ -94,6 +94,7 @@ class ContainerImageIT {
     String name = VOLUME + "-" + containers.size();
     containers.add(name);
     List<String> command = new ArrayList<>(List.of("run", "--detach", "--pull=never"));
+    command.add("--env=AWS_EC2_METADATA_DISABLED=true");
     command.addAll(List.of("--name", name, "--read-only", "--cap-drop=ALL"));
     command.addAll(List.of("--volume", VOLUME + ":/var/lib/minikafka"));
     command.addAll(Podman.runOptions());

@@ -90,6 +90,7 @@ final class Podman {
       Files.delete(context);
     }
     List<String> command = new ArrayList<>(List.of("run", "--rm", "--pull=never"));
+    command.add("--env=AWS_EC2_METADATA_DISABLED=true");
     command.addAll(runOptions());
     command.addAll(List.of(image, "true"));
     Result ran = podman(command.toArray(String[]::new));

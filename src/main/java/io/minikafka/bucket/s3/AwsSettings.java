@@ -80,12 +80,21 @@ final class AwsSettings {
   Optional<URI> endpoint(String service) {
     String specific = "AWS_ENDPOINT_URL_" + service;
     String name = variable(specific).isPresent() ? specific : "AWS_ENDPOINT_URL";
-    return get(name).map(value -> parseEndpoint(name, value));
+    return url(name);
   }
 
-  /** AWS's own host for {@code s3} or {@code sts}. */
-  static String awsHost(String service, String region) {
-    return service + "." + region + ".amazonaws.com" + (region.startsWith("cn-") ? ".cn" : "");
+  /** Without a trailing slash. */
+  Optional<URI> url(String variable) {
+    return get(variable).map(value -> parseEndpoint(variable, value));
+  }
+
+  boolean isTrue(String variable) {
+    String value = get(variable).orElse("false");
+    if (!value.matches("(?i)true|false")) {
+      throw new IllegalArgumentException(
+          "%s must be true or false, not '%s'".formatted(variable, Printable.of(value)));
+    }
+    return Boolean.parseBoolean(value);
   }
 
   /** Reads a file that a variable names. Errors never quote its content. */

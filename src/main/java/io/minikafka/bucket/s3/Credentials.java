@@ -1,6 +1,5 @@
 package io.minikafka.bucket.s3;
 
-import io.minikafka.bucket.s3.HttpTransport.Limits;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -26,8 +25,8 @@ final class Credentials {
   private volatile Instant refreshAt = Instant.MIN;
 
   /**
-   * Takes the first source that is configured: keys in the environment, web identity, the profile.
-   * Checks it without a request.
+   * Takes the first source that is configured, in the order of AWS's SDK for Java. Checks it
+   * without a request.
    */
   Credentials(AwsSettings settings, String region, HttpTransport http, InstantSource clock) {
     this.clock = clock;
@@ -36,9 +35,17 @@ final class Credentials {
       source = () -> Keys.fromEnvironment(settings);
     } else if (WebIdentity.isConfigured(settings)) {
       source = new WebIdentity(settings, region, http, clock)::assumeRole;
-    } else {
+    } else if (Keys.inProfile(settings)) {
       current = Keys.fromProfile(settings);
       source = () -> Keys.fromProfile(settings.reread());
+    } else if (ContainerRole.isConfigured(settings)) {
+      source = new ContainerRole(settings, http, clock)::load;
+    } else if (!settings.isTrue("AWS_EC2_METADATA_DISABLED")) {
+      source = new InstanceRole(settings, http, clock)::load;
+    } else {
+      throw new IllegalArgumentException(
+          "no keys for the bucket: set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or give the"
+              + " broker a role; AWS_EC2_METADATA_DISABLED turns instance roles off");
     }
   }
 

@@ -9,6 +9,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublisher;
 import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodySubscribers;
 import java.net.http.HttpResponse.ResponseInfo;
 import java.nio.ByteBuffer;
@@ -23,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
@@ -42,22 +44,37 @@ final class HttpExchange implements AutoCloseable {
     void run() throws IOException, RequestFailure;
   }
 
+  /** Fails if the server does not respond to a small request. */
+  interface Probe {
+    void run() throws IOException, RequestFailure;
+  }
+
   private final HttpClient client;
-  private final HttpTransport.Limits limits;
+  private final Proxies proxies;
+  private final Limits limits;
+  private final AtomicInteger largeTransfers;
   private final BlockingQueue<Step> steps = new LinkedBlockingQueue<>();
   private final Queue<ByteBuffer> received = new ArrayDeque<>();
   private String server = "";
-  private @Nullable CompletableFuture<?> pending;
+  private @Nullable CompletableFuture<HttpResponse<Void>> pending;
   private @Nullable ResponseInfo response;
   private boolean complete;
+  private Probe probe = () -> {};
+  private int sentBytes;
 
-  HttpExchange(HttpClient client, HttpTransport.Limits limits) {
+  HttpExchange(HttpClient client, Proxies proxies, Limits limits, AtomicInteger largeTransfers) {
     this.client = client;
+    this.proxies = proxies;
     this.limits = limits;
+    this.largeTransfers = largeTransfers;
+    if (limits.isLarge()) {
+      largeTransfers.incrementAndGet();
+    }
   }
 
   /** A request body whose blocks are read as the socket accepts them. */
-  BodyPublisher publisher(Upload upload) {
+  BodyPublisher publisher(Upload upload, Probe probe) {
+    this.probe = probe;
     return upload.length() == 0
         ? BodyPublishers.noBody()
         : BodyPublishers.fromPublisher(
@@ -66,21 +83,38 @@ final class HttpExchange implements AutoCloseable {
 
   /** Returns when the response's headers have arrived. */
   ResponseInfo send(HttpRequest.Builder builder) throws IOException, RequestFailure {
-    HttpRequest request = builder.build();
-    URI uri = request.uri();
-    server = uri.getScheme() + "://" + uri.getAuthority();
+    URI uri = builder.build().uri();
+    proxies.authorization(uri).ifPresent(value -> builder.header("Proxy-Authorization", value));
+    server = proxies.describe(uri);
     pending =
         client.sendAsync(
-            request,
+            builder.build(),
             info -> {
               steps.add(() -> response = info);
               return BodySubscribers.fromSubscriber(new Receiver());
             });
-    var _ = pending.whenComplete((_, failure) -> finish(failure));
+    var _ =
+        pending.whenComplete(
+            (whole, failure) -> {
+              finish(failure);
+              if (whole != null) {
+                // The response to a refused CONNECT does not reach the body handler.
+                steps.add(() -> checkProxyAccepted(whole.statusCode()));
+              }
+            });
     while (response == null) {
       runStep();
     }
+    checkProxyAccepted(response.statusCode());
     return response;
+  }
+
+  private void checkProxyAccepted(int status) throws RequestFailure {
+    if (status == 407) {
+      throw RequestFailure.refused(
+          "cannot connect to %s (HTTP 407); check the user and password in the proxy's URL"
+              .formatted(server));
+    }
   }
 
   /** Passes on up to {@code maxBytes} of the response's body and returns their number. */
@@ -113,23 +147,46 @@ final class HttpExchange implements AutoCloseable {
   /** Closes the connection unless the response was read to its end. */
   @Override
   public void close() {
+    if (limits.isLarge()) {
+      largeTransfers.decrementAndGet();
+    }
     if (pending != null && !complete) {
       pending.cancel(true);
     }
   }
 
+  /**
+   * The buffers of sockets and proxies can take a whole upload at once, and then hide its progress.
+   * A silent upload therefore gets the time that the slowest link needs to drain them, for as long
+   * as the server responds to probes.
+   */
   private void runStep() throws IOException, RequestFailure {
-    long remaining = limits.remainingNanos();
-    Step step;
+    long drainNanos = response == null ? Limits.transferNanos(sentBytes) : 0;
+    while (limits.remainingNanos() > 0) {
+      long start = System.nanoTime();
+      int transfers = largeTransfers.get();
+      Step step = nextStep();
+      if (step != null) {
+        limits.share(System.nanoTime() - start, transfers);
+        step.run();
+        return;
+      }
+      if (drainNanos <= 0) {
+        break;
+      }
+      probe.run();
+      drainNanos -= limits.share(System.nanoTime() - start, transfers);
+    }
+    throw RequestFailure.unavailable("timed out waiting for " + server);
+  }
+
+  private @Nullable Step nextStep() throws RequestFailure {
     try {
-      step = steps.poll(Math.min(remaining, limits.idleNanos()), TimeUnit.NANOSECONDS);
+      return steps.poll(
+          Math.min(limits.remainingNanos(), limits.idleNanos()), TimeUnit.NANOSECONDS);
     } catch (InterruptedException e) {
       throw RequestFailure.interrupted();
     }
-    if (step == null || remaining <= 0) {
-      throw RequestFailure.unavailable("timed out waiting for " + server);
-    }
-    step.run();
   }
 
   private void finish(@Nullable Throwable failure) {
@@ -194,6 +251,7 @@ final class HttpExchange implements AutoCloseable {
       for (long i = 0; i < blocks && sent < upload.length() && !cancelled; i++) {
         ByteBuffer block = upload.block(sent);
         sent += block.remaining();
+        sentBytes = sent;
         socket.onNext(block);
         if (sent == upload.length()) {
           socket.onComplete();

@@ -9,33 +9,16 @@ import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.SSLContext;
 
-/** The connections to S3 and STS, and the time limits of calls. Thread-safe. */
+/** The connections to S3 and to the sources of keys, and the time limits of calls. Thread-safe. */
 final class HttpTransport implements AutoCloseable {
   private static final String CA_BUNDLE = "AWS_CA_BUNDLE";
 
-  /** A call's deadline allows for this rate, so that a slow link still makes progress. */
-  private static final int SLOWEST_BYTES_PER_SECOND = 64 << 10;
-
-  /**
-   * The time limits of one attempt.
-   *
-   * @param idleNanos how long it may transfer nothing
-   * @param deadlineNanos when its call ends, with all retries
-   */
-  record Limits(long idleNanos, long deadlineNanos) {
-    long remainingNanos() {
-      return deadlineNanos - System.nanoTime();
-    }
-
-    /** The first attempt soon leaves a dead connection; the next outwaits a slow server. */
-    Limits forRetry() {
-      return new Limits(idleNanos * 2, deadlineNanos);
-    }
-  }
-
   private final HttpClient client;
+  private final Proxies proxies;
+  private final AtomicInteger largeTransfers = new AtomicInteger();
   private final Duration idleTimeout;
   private final CountDownLatch closed = new CountDownLatch(1);
 
@@ -45,18 +28,27 @@ final class HttpTransport implements AutoCloseable {
     HttpClient.Builder builder =
         HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).executor(Runnable::run);
     settings.file(CA_BUNDLE).map(HttpTransport::trusting).ifPresent(builder::sslContext);
-    this.client = builder.build();
+    this.proxies = new Proxies(settings);
+    this.client = builder.proxy(proxies).build();
+  }
+
+  Proxies proxies() {
+    return proxies;
   }
 
   /** For a call that starts now and transfers up to {@code bytes}. */
   Limits limits(int bytes) {
-    Duration total = idleTimeout.multipliedBy(3).plusSeconds(bytes / SLOWEST_BYTES_PER_SECOND);
-    return new Limits(idleTimeout.toNanos(), System.nanoTime() + total.toNanos());
+    return new Limits(idleTimeout, bytes);
+  }
+
+  /** A metadata service is on this machine, or does not exist. */
+  Limits metadataLimits() {
+    return new Limits(idleTimeout.dividedBy(2), 0);
   }
 
   HttpExchange exchange(Limits limits) throws RequestFailure {
     pause(0);
-    return new HttpExchange(client, limits);
+    return new HttpExchange(client, proxies, limits, largeTransfers);
   }
 
   /** Waits before a retry, and fails at once when the transport is closed. */

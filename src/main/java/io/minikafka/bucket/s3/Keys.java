@@ -2,6 +2,7 @@ package io.minikafka.bucket.s3;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.identity.spi.AwsCredentialsIdentity;
@@ -29,6 +30,29 @@ record Keys(
     }
   }
 
+  /** The second half of their lifetime is left to outlast an outage of their source. */
+  static Keys temporary(String id, String secret, String token, String origin, Duration lifetime) {
+    return new Keys(
+        id, secret, token, origin, Duration.ofSeconds(Math.max(10, lifetime.toSeconds() / 2)));
+  }
+
+  /** A profile that names an unsupported source must not fall through to another identity. */
+  static boolean inProfile(AwsSettings settings) {
+    if (settings.property("aws_access_key_id").isPresent()
+        || settings.property("aws_secret_access_key").isPresent()) {
+      return true;
+    }
+    for (String source :
+        List.of("role_arn", "sso_session", "sso_start_url", "credential_process")) {
+      if (settings.property(source).isPresent()) {
+        throw new IllegalArgumentException(
+            "the AWS profile '%s' uses %s, which is not supported; set %s and %s"
+                .formatted(settings.profileName(), source, ID, SECRET));
+      }
+    }
+    return false;
+  }
+
   static boolean inEnvironment(AwsSettings settings) {
     return secret(settings, ID).isPresent() || secret(settings, SECRET).isPresent();
   }
@@ -48,10 +72,8 @@ record Keys(
     Optional<String> secret = settings.property("aws_secret_access_key");
     if (id.isEmpty() || secret.isEmpty()) {
       throw new IllegalArgumentException(
-          "no keys for the bucket: set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or"
-              + " AWS_ROLE_ARN and AWS_WEB_IDENTITY_TOKEN_FILE, or put keys in the profile '"
-              + settings.profileName()
-              + "' of the credentials file; instance roles, container roles and SSO are not supported");
+          "the AWS profile '%s' needs both aws_access_key_id and aws_secret_access_key"
+              .formatted(settings.profileName()));
     }
     return new Keys(
         id.get(),

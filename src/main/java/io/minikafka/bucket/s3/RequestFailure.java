@@ -24,6 +24,10 @@ final class RequestFailure extends Exception {
     this.retry = retry;
   }
 
+  RequestFailure withMessage(String message) {
+    return new RequestFailure(kind, retry, message);
+  }
+
   static RequestFailure unavailable(String message) {
     return new RequestFailure(Kind.UNAVAILABLE, Retry.SOON, message);
   }

@@ -15,6 +15,7 @@ import java.net.http.HttpResponse.ResponseInfo;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Semaphore;
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A bucket on an S3-compatible server. An attempt fails after 10 s without progress. A call makes
- * up to four, within 30 s plus 1 s for each 64 KiB.
+ * up to four, within 30 s plus 1 s for each 64 KiB; see {@link Limits}.
  */
 public final class S3Bucket implements Bucket {
   private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(10);
@@ -31,6 +32,7 @@ public final class S3Bucket implements Bucket {
   private final HttpTransport http;
   private final S3Errors errors;
   private final S3Requests requests;
+  private final Map<String, String> encryption;
 
   /** MD5 is half the cost of an upload. A burst of uploads must leave processors for clients. */
   private final Semaphore hashing =
@@ -52,10 +54,14 @@ public final class S3Bucket implements Bucket {
     AwsSettings settings = new AwsSettings(environment);
     S3Endpoint endpoint = S3Endpoint.of(location.bucket(), settings);
     errors = new S3Errors(location.bucket(), endpoint, clock);
+    encryption = Encryption.headers(settings);
     http = new HttpTransport(settings, idleTimeout);
     try {
+      http.proxies().check(endpoint.base());
       Credentials credentials = new Credentials(settings, endpoint.region(), http, clock);
-      requests = new S3Requests(errors, credentials, http, clock);
+      String firstKey = "?list-type=2&max-keys=1&prefix=" + urlEncode(location.prefix());
+      var probe = new Request(Operation.LIST, name(""), firstKey, Map::of, null, 0);
+      requests = new S3Requests(errors, credentials, http, clock, probe);
     } catch (RuntimeException e) {
       http.close();
       throw e;
@@ -65,8 +71,9 @@ public final class S3Bucket implements Bucket {
   @Override
   public void put(String key, Source source, long position, int length) throws IOException {
     Upload upload = new Upload(source, position, length);
-    Map<String, String> headers =
-        Map.of("Content-MD5", md5(upload), "Content-Type", "application/octet-stream");
+    Map<String, String> headers = new HashMap<>(encryption);
+    headers.put("Content-MD5", md5(upload));
+    headers.put("Content-Type", "application/octet-stream");
     requests.call(
         new Request(Operation.PUT, name(key), path(key), () -> headers, upload, length),
         (response, body) -> {

@@ -2,6 +2,8 @@ package io.minikafka.bucket.s3;
 
 import io.minikafka.text.Printable;
 import java.net.URI;
+import java.net.URISyntaxException;
+import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -24,7 +26,7 @@ record S3Endpoint(URI base, String region) {
     }
     String region = settings.region().orElse("us-east-1");
     URI server =
-        configured.orElseGet(() -> URI.create("https://" + AwsSettings.awsHost("s3", region)));
+        configured.orElseGet(() -> URI.create("https://" + AwsHosts.of(region, settings).s3()));
     String style =
         settings.variable(STYLE).or(() -> settings.property("s3.addressing_style")).orElse("auto");
     boolean virtual =
@@ -47,5 +49,26 @@ record S3Endpoint(URI base, String region) {
           "%s is not a host name; check AWS_REGION and %s".formatted(base.getAuthority(), STYLE));
     }
     return new S3Endpoint(base, region);
+  }
+
+  /**
+   * The target of a temporary redirect, which AWS sends for a new bucket. Empty if it would take
+   * records and the session token to another provider, or out of TLS.
+   */
+  Optional<URI> redirect(String location) {
+    URI target;
+    try {
+      target = new URI(location);
+    } catch (URISyntaxException e) {
+      return Optional.empty();
+    }
+    String host = Objects.requireNonNullElse(target.getHost(), "");
+    String aws = AwsHosts.domain(region);
+    boolean sameProvider =
+        host.equalsIgnoreCase(base.getHost())
+            || (host.endsWith(aws) && base.getHost().endsWith(aws));
+    return sameProvider && base.getScheme().equals(target.getScheme())
+        ? Optional.of(target)
+        : Optional.empty();
   }
 }

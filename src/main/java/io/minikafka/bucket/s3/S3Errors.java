@@ -30,7 +30,7 @@ record S3Errors(String bucket, S3Endpoint endpoint, InstantSource clock) {
     if (status == 404 && code.equals("NoSuchKey") && operation != Operation.PUT) {
       return new RequestFailure(Kind.MISSING, Retry.NEVER, "no such object");
     }
-    if (status == 429 || code.equals("SlowDown")) {
+    if (isThrottling(status, code)) {
       return RequestFailure.throttled("the server throttles requests (" + reported + ")");
     }
     if ((status >= 500 && status != 501) || status == 408 || TRANSIENT.contains(code)) {
@@ -51,6 +51,12 @@ record S3Errors(String bucket, S3Endpoint endpoint, InstantSource clock) {
   /** For a successful status from something else, such as the server's web console. */
   RequestFailure notS3() {
     return RequestFailure.refused(notS3Advice());
+  }
+
+  /** S3 passes on the throttling of KMS, with status 400 and several codes. */
+  static boolean isThrottling(int status, String code) {
+    return status == 429
+        || code.matches(".*Throttl.*|SlowDown|RequestLimitExceeded|TooManyRequestsException");
   }
 
   static String describe(int status, String code, String message) {
@@ -85,7 +91,10 @@ record S3Errors(String bucket, S3Endpoint endpoint, InstantSource clock) {
           "the region may not be %s; check AWS_REGION and AWS_ENDPOINT_URL"
               .formatted(endpoint.region());
       case "AccessDenied" ->
-          "access is denied; the %s need %s on the bucket".formatted(keys, permission(operation));
+          "access is denied; the %s need %s on the bucket".formatted(keys, permission(operation))
+              + (operation == Operation.PUT && message.contains("explicit deny")
+                  ? ", whose policy may require AWS_SERVER_SIDE_ENCRYPTION"
+                  : "");
       case "" -> status == 403 ? "access is denied; check " + keys.origin() : notS3Advice();
       default -> "the server refused the request";
     };

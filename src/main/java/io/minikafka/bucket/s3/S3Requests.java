@@ -4,7 +4,6 @@ import io.minikafka.bucket.BucketException;
 import io.minikafka.bucket.BucketException.Kind;
 import io.minikafka.bucket.RequestCounters;
 import io.minikafka.bucket.RequestCounters.Operation;
-import io.minikafka.bucket.s3.HttpTransport.Limits;
 import io.minikafka.text.Printable;
 import java.io.IOException;
 import java.net.URI;
@@ -13,6 +12,7 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.ResponseInfo;
 import java.time.Clock;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +23,7 @@ import software.amazon.awssdk.http.auth.aws.signer.AwsV4HttpSigner;
 /** Signs, sends, counts and retries requests to one bucket. Thread-safe. */
 final class S3Requests {
   private static final int MAX_ATTEMPTS = 4;
+  private static final int MAX_REDIRECTS = 3;
 
   /**
    * What one call sends.
@@ -52,8 +53,14 @@ final class S3Requests {
   private final Credentials credentials;
   private final HttpTransport http;
   private final Clock clock;
+  private final Request probe;
 
-  S3Requests(S3Errors errors, Credentials credentials, HttpTransport http, Clock clock) {
+  /**
+   * @param probe a small request that tells a slow upload from a stalled server
+   */
+  S3Requests(
+      S3Errors errors, Credentials credentials, HttpTransport http, Clock clock, Request probe) {
+    this.probe = probe;
     this.endpoint = errors.endpoint();
     this.errors = errors;
     this.credentials = credentials;
@@ -101,7 +108,7 @@ final class S3Requests {
             reloadedKeys = true;
           }
         }
-        limits = limits.forRetry();
+        limits.prepareRetry();
       }
     }
   }
@@ -120,26 +127,45 @@ final class S3Requests {
 
   private <T> T attempt(Request request, Reader<T> reader, Keys keys, Limits limits, boolean retry)
       throws IOException, RequestFailure {
-    try (HttpExchange exchange = http.exchange(limits)) {
-      HttpRequest.Builder signed = sign(request, keys);
-      Upload upload = request.upload();
-      signed.method(
-          method(request).name(),
-          upload == null ? BodyPublishers.noBody() : exchange.publisher(upload));
-      // A server that refuses an upload may close the connection before its error can be read.
-      signed.expectContinue(retry && upload != null && upload.length() > 0);
-      ResponseInfo response = exchange.send(signed);
-      int status = response.statusCode();
-      if (status / 100 == 2 || (status == 416 && request.operation() == Operation.GET)) {
-        return reader.read(response, exchange);
+    URI uri = URI.create(endpoint.base() + request.target());
+    for (int redirects = 0; ; redirects++) {
+      try (HttpExchange exchange = http.exchange(limits)) {
+        HttpRequest.Builder signed = sign(request, uri, keys);
+        Upload upload = request.upload();
+        signed.method(
+            method(request).name(),
+            upload == null ? BodyPublishers.noBody() : exchange.publisher(upload, this::probe));
+        // A server that refuses an upload may close the connection before its error can be read.
+        signed.expectContinue(retry && upload != null && upload.length() > 0);
+        ResponseInfo response = exchange.send(signed);
+        int status = response.statusCode();
+        if (status / 100 == 2 || (status == 416 && request.operation() == Operation.GET)) {
+          return reader.read(response, exchange);
+        }
+        Xml error = Xml.parse(exchange.readAll());
+        Optional<URI> target =
+            response.headers().firstValue("Location").flatMap(endpoint::redirect);
+        if (status != 307 || target.isEmpty() || redirects == MAX_REDIRECTS) {
+          throw errors.of(request.operation(), response, error, keys);
+        }
+        uri = target.get();
       }
-      throw errors.of(request.operation(), response, Xml.parse(exchange.readAll()), keys);
+    }
+  }
+
+  private void probe() throws IOException, RequestFailure {
+    try {
+      callWithRetries(probe, (_, body) -> body.readAll());
+    } catch (RequestFailure e) {
+      // A refusal is a response too.
+      if (e.kind == Kind.UNAVAILABLE) {
+        throw RequestFailure.aborted(String.valueOf(e.getMessage()));
+      }
     }
   }
 
   /** The signature covers an upload through its Content-MD5, which saves a pass with SHA-256. */
-  private HttpRequest.Builder sign(Request request, Keys keys) {
-    URI uri = URI.create(endpoint.base() + request.target());
+  private HttpRequest.Builder sign(Request request, URI uri, Keys keys) {
     SdkHttpRequest.Builder unsigned = SdkHttpRequest.builder().uri(uri).method(method(request));
     request.headers().get().forEach(unsigned::putHeader);
     SdkHttpRequest signed =

@@ -34,7 +34,8 @@ final class WebIdentity {
     this.endpoint =
         settings
             .endpoint("STS")
-            .orElseGet(() -> URI.create("https://" + AwsSettings.awsHost("sts", region)));
+            .orElseGet(() -> URI.create("https://" + AwsHosts.of(region, settings).sts()));
+    http.proxies().check(endpoint);
     this.tokenFile = settings.file(TOKEN_FILE).orElseThrow();
     this.role =
         settings
@@ -90,13 +91,12 @@ final class WebIdentity {
       throw RequestFailure.refused(
           endpoint + " did not respond as STS does; check AWS_ENDPOINT_URL_STS");
     }
-    // The second half of their lifetime is left to outlast an STS outage.
-    return new Keys(
+    return Keys.temporary(
         response.text(RESULT + "AccessKeyId"),
         response.text(RESULT + "SecretAccessKey"),
         response.text(RESULT + "SessionToken"),
         "the role " + role,
-        Duration.ofSeconds(Math.max(10, lifetime.toSeconds() / 2)));
+        lifetime);
   }
 
   private RequestFailure failure(int status, Xml response, String token) {
@@ -105,7 +105,7 @@ final class WebIdentity {
     String problem =
         "STS at %s gave no keys for %s (%s)"
             .formatted(endpoint, role, S3Errors.describe(status, code, message));
-    if (status == 429 || code.equals("Throttling")) {
+    if (S3Errors.isThrottling(status, code)) {
       return RequestFailure.throttled(problem);
     }
     return status >= 500 || code.equals("IDPCommunicationError")

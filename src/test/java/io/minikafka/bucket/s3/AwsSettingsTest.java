@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.bucket.S3Server;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -49,6 +50,9 @@ class AwsSettingsTest {
   @CsvSource({
     "logs,AWS_REGION=eu-west-1,https://logs.s3.eu-west-1.amazonaws.com",
     "logs,AWS_DEFAULT_REGION=cn-north-1,https://logs.s3.cn-north-1.amazonaws.com.cn",
+    "logs,AWS_REGION=eusc-de-east-1,https://logs.s3.eusc-de-east-1.amazonaws.eu",
+    "logs,AWS_REGION=us-east-2 AWS_USE_FIPS_ENDPOINT=true,https://logs.s3-fips.us-east-2.amazonaws.com",
+    "logs,AWS_REGION=us-east-2 AWS_USE_DUALSTACK_ENDPOINT=TRUE,https://logs.s3.dualstack.us-east-2.amazonaws.com",
     "my.logs,AWS_REGION=eu-west-1,https://s3.eu-west-1.amazonaws.com/my.logs",
     "logs,AWS_REGION=eu-west-1 AWS_S3_ADDRESSING_STYLE=path,https://s3.eu-west-1.amazonaws.com/logs",
     "logs,AWS_ENDPOINT_URL=http://[::1]:9000/,http://[::1]:9000/logs",
@@ -74,6 +78,10 @@ class AwsSettingsTest {
     "AWS_ACCESS_KEY_ID= AWS_SECRET_ACCESS_KEY= AWS_WEB_IDENTITY_TOKEN_FILE=/absent,AWS_ROLE_ARN is not",
     "AWS_SECRET_ACCESS_KEY_FILE=/absent,only one of",
     "AWS_SECRET_ACCESS_KEY= AWS_SECRET_ACCESS_KEY_FILE=/absent,_FILE: no such file: /absent",
+    "AWS_ENDPOINT_URL= AWS_USE_FIPS_ENDPOINT=yes,true or false",
+    "AWS_SERVER_SIDE_ENCRYPTION=kms,'AES256, aws:kms'",
+    "AWS_SERVER_SIDE_ENCRYPTION=AES256 AWS_SSE_KMS_KEY_ID=key,needs AWS_SERVER_SIDE_ENCRYPTION",
+    "no_proxy= HTTP_PROXY=socks5://me:hunter2@127.0.0.1,HTTP_PROXY must be",
     "AWS_CA_BUNDLE=/absent,AWS_CA_BUNDLE",
     "AWS_PROFILE=prod,AWS_PROFILE is 'prod'"
   })
@@ -116,8 +124,85 @@ class AwsSettingsTest {
         "line 2", () -> new AwsSettings(Map.of("AWS_SHARED_CREDENTIALS_FILE", file.toString())));
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "us-east-2,true,false,sts-fips.us-east-2.amazonaws.com",
+    "us-east-2,true,true,sts-fips.us-east-2.api.aws",
+    "us-gov-west-1,true,false,sts.us-gov-west-1.amazonaws.com",
+    "eusc-de-east-1,false,true,sts.eusc-de-east-1.api.amazonwebservices.eu"
+  })
+  void addressesSts(String region, boolean fips, boolean dualStack, String host) {
+    assertEquals(host, new AwsHosts(region, fips, dualStack).sts());
+  }
+
+  @Test
+  void knowsTheMetadataAddresses() {
+    String mode = "AWS_EC2_METADATA_SERVICE_ENDPOINT_MODE=";
+    assertEquals("169.254.169.254", InstanceRole.endpoint(settings(mode)).getHost());
+    assertEquals("[fd00:ec2::254]", InstanceRole.endpoint(settings(mode + "ipv6")).getHost());
+    String path = "AWS_CONTAINER_CREDENTIALS_RELATIVE_URI=";
+    assertEquals(
+        "http://169.254.170.2/v2", ContainerRole.endpoint(settings(path + "/v2")).toString());
+    assertRejected("must be a path", () -> ContainerRole.endpoint(settings(path + "3/hunter2")));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "http://169.254.170.23/v1,true",
+    "http://[fd00:ec2::23]/v1,true",
+    "http://localhost:81/?a=b,true",
+    "https://keys.example/,true",
+    "http://keys.example/hunter2,false",
+    "http://127.0.0.1.example/,false",
+    "http://192.0.2.1/,false",
+    "/v1,false"
+  })
+  void restrictsTheHostOfAContainersAgent(String url, boolean allowed) {
+    AwsSettings settings = settings("AWS_CONTAINER_CREDENTIALS_FULL_URI=" + url);
+    if (allowed) {
+      assertEquals(url, ContainerRole.endpoint(settings).toString());
+    } else {
+      assertRejected("FULL_URI must be", () -> ContainerRole.endpoint(settings));
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "https://logs.s3-eu-west-1.amazonaws.com/key,true",
+    "http://logs.s3.eu-west-1.amazonaws.com/key,false",
+    "https://amazonaws.com.example/key,false",
+    "not a URL,false"
+  })
+  void restrictsRedirects(String location, boolean followed) {
+    assertEquals(
+        followed,
+        S3Endpoint.of("logs", settings("AWS_REGION=eu-west-1")).redirect(location).isPresent());
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "'',s3.example,true",
+    "'a,.EXAMPLE',s3.example,false",
+    "*.example,s3.example,false",
+    "ample,s3.example,true",
+    "s3.example:443,s3.example,false",
+    "s3.example:80,s3.example,true",
+    "192.0.2.0/25,192.0.2.127,false",
+    "192.0.2.0/25,192.0.2.128,true",
+    "::1,[::1],false"
+  })
+  void appliesNoProxy(String exceptions, String host, boolean proxied) {
+    var proxies = new Proxies(settings("HTTPS_PROXY=proxy.example:3128 NO_PROXY=" + exceptions));
+    assertEquals(
+        proxied, proxies.select(URI.create("https://" + host)).getFirst().address() != null);
+  }
+
+  private static AwsSettings settings(String assignments) {
+    return new AwsSettings(parse(assignments));
+  }
+
   private static Map<String, String> parse(String assignments) {
-    Map<String, String> variables = new HashMap<>();
+    Map<String, String> variables = new HashMap<>(Map.of("AWS_EC2_METADATA_DISABLED", "true"));
     for (String assignment : assignments.split(" ", -1)) {
       String[] sides = assignment.split("=", 2);
       variables.put(sides[0], sides[1]);

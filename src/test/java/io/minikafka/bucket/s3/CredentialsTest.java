@@ -5,11 +5,13 @@ import static io.minikafka.bucket.s3.ScriptedServer.STORED;
 import static io.minikafka.bucket.s3.ScriptedServer.error;
 import static io.minikafka.bucket.s3.ScriptedServer.respond;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.net.httpserver.HttpHandler;
 import io.minikafka.bucket.Bucket;
 import io.minikafka.bucket.BucketException.Kind;
+import io.minikafka.bucket.S3Server;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,6 +19,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.ZoneOffset;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -26,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 class CredentialsTest {
   @AutoClose private final ScriptedServer s3 = new ScriptedServer();
   @AutoClose private final ScriptedServer sts = new ScriptedServer();
+  @AutoClose private final ScriptedServer metadata = new ScriptedServer();
   private final Map<String, String> environment = s3.environment();
   @AutoClose private Bucket bucket;
   @TempDir private Path dir;
@@ -111,6 +115,96 @@ class CredentialsTest {
 
     sts.script(stsError(400, "IDPCommunicationError"), keys("first"));
     assertEquals("first", keyOfNextRequest());
+  }
+
+  @Test
+  void anInstanceRoleUsesASessionTokenAndIsRenewed() throws IOException {
+    useInstanceRole();
+    open();
+    metadata.script(respond(200, "imds-token"), respond(200, "logs\n"), roleKeys("first"));
+    assertEquals("first", keyOfNextRequest());
+    assertEquals("session/first", s3.lastHeader("X-Amz-Security-Token"));
+    String roles = "/latest/meta-data/iam/security-credentials/";
+    assertEquals(
+        List.of("PUT /latest/api/token", "GET " + roles, "GET " + roles + "logs"),
+        metadata.received.stream().map(one -> one.method() + " " + one.target()).toList());
+    assertEquals("imds-token", metadata.lastHeader("X-aws-ec2-metadata-token"));
+
+    now = now.plusSeconds(31 * 60);
+    metadata.script(respond(500, ""));
+    assertEquals("first", keyOfNextRequest());
+    now = now.plusSeconds(11);
+    metadata.script(respond(200, "imds-token"), respond(200, "logs"), roleKeys("second"));
+    assertEquals("second", keyOfNextRequest());
+  }
+
+  @Test
+  void anInstanceWithoutARoleSaysSoAndNeverFallsBackToImdsV1() {
+    useInstanceRole();
+    open();
+    metadata.script(respond(200, "imds-token"), respond(404, ""));
+    assertFails(Kind.REFUSED, "attach a role", this::keyOfNextRequest);
+    metadata.script(respond(403, ""));
+    assertFails(Kind.REFUSED, "HTTP 403", this::keyOfNextRequest);
+    assertEquals(1, metadata.received.size());
+  }
+
+  @Test
+  void podIdentityRereadsItsTokenAndBypassesTheProxy() throws IOException {
+    environment.put("AWS_CONTAINER_CREDENTIALS_FULL_URI", metadataUrl() + "/v1/credentials");
+    environment.put("HTTP_PROXY", "127.0.0.1:" + s3.port());
+    environment.remove("no_proxy");
+    write("AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE", "jwt.one\n");
+    open();
+    metadata.script(respond(400, "bad jwt.one"));
+    assertFails(Kind.REFUSED, "HTTP 400: bad ***", this::keyOfNextRequest);
+    metadata.script(respond(200, "{\"SecretAccessKey\": " + S3Server.SECRET));
+    assertFails(Kind.REFUSED, "has no keys", this::keyOfNextRequest);
+    metadata.script(respond(503, ""), roleKeys("first"), roleKeys("second"));
+    assertEquals("first", keyOfNextRequest());
+
+    write("AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE", "jwt.two");
+    s3.script(error(400, "ExpiredToken", ""), STORED);
+    assertEquals("second", keyOfNextRequest());
+    assertEquals("jwt.two", metadata.lastHeader("Authorization"));
+  }
+
+  @Test
+  void aTaskRoleComesAfterTheProfileAndBeforeTheInstanceRole() throws IOException {
+    useInstanceRole();
+    environment.put("AWS_CONTAINER_SERVICE_ENDPOINT", metadataUrl());
+    environment.put("AWS_CONTAINER_CREDENTIALS_RELATIVE_URI", "/v2/credentials/task");
+    metadata.script(roleKeys("task"));
+    open();
+    assertEquals("task", keyOfNextRequest());
+    assertEquals("/v2/credentials/task", metadata.received.getFirst().target());
+    bucket.close();
+
+    write("AWS_CONFIG_FILE", "[default]\nrole_arn=other\nsource_profile=base\n");
+    String refusal = assertThrows(IllegalArgumentException.class, this::open).getMessage();
+    assertTrue(refusal.contains("role_arn"), refusal);
+    write("AWS_CONFIG_FILE", "[default]\naws_access_key_id=profile\naws_secret_access_key=s\n");
+    open();
+    assertEquals("profile", keyOfNextRequest());
+  }
+
+  private void useInstanceRole() {
+    environment.put("AWS_EC2_METADATA_SERVICE_ENDPOINT", metadataUrl() + "/");
+    environment.remove("AWS_EC2_METADATA_DISABLED");
+  }
+
+  private String metadataUrl() {
+    return "http://127.0.0.1:" + metadata.port();
+  }
+
+  private HttpHandler roleKeys(String id) {
+    return respond(
+        200,
+        """
+        {"Code": "Success", "AccessKeyId": "%1$s", "SecretAccessKey": "secret",
+         "Token": "session\\/%1$s", "Expiration": "%2$s"}
+        """
+            .formatted(id, now.plusSeconds(3600)));
   }
 
   private void openWithWebIdentity() throws IOException {

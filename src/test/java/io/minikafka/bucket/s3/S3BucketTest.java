@@ -7,6 +7,8 @@ import static io.minikafka.bucket.s3.ScriptedServer.respond;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -51,7 +53,15 @@ class S3BucketTest {
   S3BucketTest() throws IOException {}
 
   @ParameterizedTest
-  @CsvSource({"500,InternalError", "502,''", "503,SlowDown", "400,RequestTimeout", "400,BadDigest"})
+  @CsvSource({
+    "500,InternalError",
+    "502,''",
+    "503,SlowDown",
+    "400,RequestTimeout",
+    "400,BadDigest",
+    "400,ThrottlingException",
+    "400,KMS.ThrottlingException"
+  })
   void sendsAnUploadAgainAfterATransientError(int status, String code) throws IOException {
     server.script(error(status, code, ""), STORED);
     bucket.put("key", ABC);
@@ -102,6 +112,66 @@ class S3BucketTest {
             elsewhere));
     assertFails(Kind.REFUSED, "the region is us-west-2", () -> bucket.get("key", 9));
     assertEquals(1, server.received.size());
+  }
+
+  @Test
+  void followsATemporaryRedirectWithANewSignatureButNotForever() throws IOException {
+    try (ScriptedServer other = new ScriptedServer()) {
+      HttpHandler redirect =
+          error(
+              307,
+              "TemporaryRedirect",
+              "",
+              "Location",
+              "http://127.0.0.1:" + other.port() + "/logs/eu/key");
+      server.script(redirect);
+      other.script(STORED);
+      bucket.put("key", ABC);
+      assertEquals("abc", other.received.getLast().body());
+      assertNotEquals(server.lastHeader("Authorization"), other.lastHeader("Authorization"));
+
+      other.script(redirect);
+      assertFails(Kind.REFUSED, "HTTP 307", () -> bucket.put("key", ABC));
+    }
+  }
+
+  @Test
+  void signsEncryptionHeadersAndSendsThemOnlyWithUploads() throws IOException {
+    Map<String, String> environment = server.environment();
+    environment.put("AWS_SSE_KMS_KEY_ID", "alias/logs");
+    environment.put("AWS_SSE_BUCKET_KEY_ENABLED", "true");
+    server.script(STORED);
+    try (Bucket encrypted = S3Bucket.open("s3://logs", environment)) {
+      encrypted.put("key", ABC);
+      String header = "x-amz-server-side-encryption";
+      assertEquals("aws:kms", server.lastHeader(header));
+      assertEquals("alias/logs", server.lastHeader(header + "-aws-kms-key-id"));
+      assertEquals("true", server.lastHeader(header + "-bucket-key-enabled"));
+      assertTrue(server.lastHeader("Authorization").contains(header));
+      encrypted.get("key", 9);
+      assertNull(server.lastHeader(header));
+    }
+  }
+
+  @Test
+  void sendsTheProxysPasswordOnlyToTheProxy() throws IOException {
+    try (ScriptedServer proxy = new ScriptedServer()) {
+      proxy.script(STORED, respond(407, ""));
+      server.script(STORED);
+      Map<String, String> environment = server.environment();
+      environment.put("http_proxy", "me:p%40ss@127.0.0.1:" + proxy.port());
+      try (Bucket direct = S3Bucket.open("s3://logs", environment)) {
+        direct.put("key", ABC);
+        assertNull(server.lastHeader("Proxy-Authorization"));
+      }
+      environment.remove("no_proxy");
+      try (Bucket proxied = S3Bucket.open("s3://logs", environment)) {
+        proxied.put("key", ABC);
+        assertEquals(1, server.received.size());
+        assertEquals("Basic bWU6cEBzcw==", proxy.lastHeader("Proxy-Authorization"));
+        assertFails(Kind.REFUSED, "user and password", () -> proxied.put("key", ABC));
+      }
+    }
   }
 
   @Test

@@ -20,7 +20,7 @@ import java.util.concurrent.Executors;
 
 /** A loopback server that gives prepared responses, in order, and repeats the last. */
 final class ScriptedServer implements AutoCloseable {
-  record Received(String target, Headers headers, String body) {}
+  record Received(String method, String target, Headers headers, String body) {}
 
   static final HttpHandler STORED = respond(200, "", "ETag", "\"1\"");
 
@@ -43,7 +43,11 @@ final class ScriptedServer implements AutoCloseable {
           String body = new String(exchange.getRequestBody().readAllBytes(), UTF_8);
           HttpHandler next = script.size() > 1 ? script.remove() : script.element();
           received.add(
-              new Received("" + exchange.getRequestURI(), exchange.getRequestHeaders(), body));
+              new Received(
+                  exchange.getRequestMethod(),
+                  "" + exchange.getRequestURI(),
+                  exchange.getRequestHeaders(),
+                  body));
           next.handle(exchange);
         });
     server.start();

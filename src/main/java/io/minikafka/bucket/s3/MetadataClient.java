@@ -1,0 +1,77 @@
+package io.minikafka.bucket.s3;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import java.io.IOException;
+import java.net.http.HttpRequest;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.time.OffsetDateTime;
+import java.time.format.DateTimeParseException;
+import java.util.HashMap;
+import java.util.Map;
+
+/** Requests to the service that gives an instance or a container the keys of its role. */
+record MetadataClient(HttpTransport http, InstantSource clock) {
+  /** Returns the response's body. The token goes in the named header, unless it is empty. */
+  String send(HttpRequest.Builder request, String header, String token) throws RequestFailure {
+    // The HTTP client would reject other characters with a message that quotes the header.
+    if (!token.matches("[ -~]*")) {
+      throw RequestFailure.refused("the token contains a line break or a character outside ASCII");
+    }
+    if (!token.isEmpty()) {
+      request.header(header, token);
+    }
+    try (HttpExchange exchange = http.exchange(http.metadataLimits())) {
+      int status = exchange.send(request).statusCode();
+      String body = new String(exchange.readAll(), UTF_8).strip();
+      if (status == 200) {
+        return body;
+      }
+      String message = token.isEmpty() ? body : body.replace(token, "***");
+      String problem = S3Errors.describe(status, "", body.startsWith("<") ? "" : message);
+      if (status == 429) {
+        throw RequestFailure.throttled(problem);
+      }
+      throw status >= 500 ? RequestFailure.unavailable(problem) : RequestFailure.refused(problem);
+    } catch (IOException e) {
+      throw new AssertionError("only a source or sink throws this", e);
+    }
+  }
+
+  Keys parseKeys(String json, String origin) throws RequestFailure {
+    Map<String, String> fields = fields(json);
+    String id = fields.getOrDefault("AccessKeyId", "");
+    String secret = fields.getOrDefault("SecretAccessKey", "");
+    String token = fields.getOrDefault("Token", "");
+    if (id.isEmpty() || secret.isEmpty() || token.isEmpty()) {
+      throw RequestFailure.refused(
+          "the response has no keys: "
+              + S3Errors.describe(200, fields.getOrDefault("Code", ""), ""));
+    }
+    try {
+      var expiry = OffsetDateTime.parse(fields.getOrDefault("Expiration", ""));
+      // During an outage, EC2 serves keys past their expiry, and S3 still accepts them.
+      return Keys.temporary(id, secret, token, origin, Duration.between(clock.instant(), expiry));
+    } catch (DateTimeParseException e) {
+      throw RequestFailure.refused("the response has no valid Expiration");
+    }
+  }
+
+  private static Map<String, String> fields(String json) {
+    Map<String, String> fields = new HashMap<>();
+    try (JsonParser parser = new JsonFactory().createParser(json)) {
+      while (parser.nextToken() != null) {
+        if (parser.hasToken(JsonToken.VALUE_STRING)) {
+          fields.put(parser.currentName(), parser.getText());
+        }
+      }
+      return fields;
+    } catch (IOException quotesTheKeys) {
+      return Map.of();
+    }
+  }
+}
