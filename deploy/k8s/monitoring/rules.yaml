@@ -221,6 +221,30 @@ spec:
           annotations:
             summary: The broker is near its limit of remote segments.
             runbook: docs/MONITORING.md#minikafkaremotesegmentlimit
+        - alert: MinikafkaBucketLostRecords
+          expr: minikafka_bucket_missing_offsets > 0
+          for: 1m
+          labels:
+            severity: critical
+          annotations:
+            summary: The bucket has lost objects that hold records.
+            runbook: docs/MONITORING.md#minikafkabucketlostrecords
+        - alert: MinikafkaRetentionPaused
+          expr: minikafka_bucket_retention_paused > 0
+          for: 30m
+          labels:
+            severity: warning
+          annotations:
+            summary: A restore has paused retention, so no topic deletes old records.
+            runbook: docs/MONITORING.md#minikafkaretentionpaused
+        - alert: MinikafkaBucketUnhealthy
+          expr: minikafka_bucket_problems > 0
+          for: 15m
+          labels:
+            severity: warning
+          annotations:
+            summary: The bucket's status has listed a problem for 15 minutes.
+            runbook: docs/MONITORING.md#minikafkabucketunhealthy
     # A single node exports none of these metrics, and a standby none of the engine's above.
     - name: minikafka-cluster
       rules:

@@ -237,6 +237,30 @@ tests:
         exp_samples: [{labels: '{instance="broken"}', value: 1}]
   - interval: 1m
     input_series:
+      - {series: 'minikafka_bucket_missing_offsets{instance="healthy"}', values: 1x5 0x54}
+      - {series: 'minikafka_bucket_missing_offsets{instance="broken"}', values: 1x60}
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="MinikafkaBucketLostRecords",alertstate="firing"})
+        eval_time: 1h
+        exp_samples: [{labels: '{instance="broken"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'minikafka_bucket_retention_paused{instance="healthy"}', values: 1x5 0x54}
+      - {series: 'minikafka_bucket_retention_paused{instance="broken"}', values: 1x60}
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="MinikafkaRetentionPaused",alertstate="firing"})
+        eval_time: 1h
+        exp_samples: [{labels: '{instance="broken"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'minikafka_bucket_problems{instance="healthy"}', values: 1x5 0x54}
+      - {series: 'minikafka_bucket_problems{instance="broken"}', values: 1x60}
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="MinikafkaBucketUnhealthy",alertstate="firing"})
+        eval_time: 1h
+        exp_samples: [{labels: '{instance="broken"}', value: 1}]
+  - interval: 1m
+    input_series:
       - {series: 'minikafka_cluster_role{role="leader",instance="a",cluster_id="healthy"}', values: 1x30 0x29}
       - {series: 'minikafka_cluster_role{role="leader",instance="b",cluster_id="healthy"}', values: 0x30 1x29}
       - {series: 'minikafka_cluster_role{role="leader",instance="b",cluster_id="broken"}', values: 0x60}

@@ -23,8 +23,11 @@ public interface BucketAdministration {
   /** Sends no request to the bucket. */
   BucketStatus status();
 
-  /** The status after a request to the bucket has returned, failed or timed out. */
+  /** The status after a request to the bucket and a check of its objects, or their timeout. */
   CompletableFuture<BucketStatus> probe();
+
+  /** Ends the pause that a restore of an earlier time began. Returns whether there was one. */
+  CompletableFuture<Result<Boolean>> resumeRetention(Caller caller, boolean validateOnly);
 
   /** Makes this broker the bucket's owner. */
   CompletableFuture<Result<Claim>> claim(Caller caller, boolean validateOnly);

@@ -16,11 +16,14 @@ public record BucketStatus(
     Ownership ownership,
     RecoveryPoint recoveryPoint,
     Offload offload,
+    Parts parts,
+    boolean retentionPaused,
     RequestCounters requests,
     String probeError) {
   private static final int MAX_AGE_INTERVALS = 3;
   private static final long AGE_MARGIN_MS = 10_000;
   private static final long MAX_OFFLOAD_LAG_MS = 300_000;
+  private static final int MAX_NAMED_RANGES = 20;
 
   /** Whether this broker may write to the bucket. */
   public enum Ownership {
@@ -35,7 +38,6 @@ public record BucketStatus(
    * @param timeMs wall clock; empty until this broker has confirmed one
    * @param ageMs without a recovery point, the time since the broker started
    * @param partitionProblems offline partitions and corrupt ranges in it
-   * @param lostSegments remote segments that it lists and the bucket lacks
    * @param error why the last attempt failed, or why the broker is not the owner; otherwise empty
    */
   public record RecoveryPoint(
@@ -44,7 +46,6 @@ public record BucketStatus(
       long intervalMs,
       long bytes,
       int partitionProblems,
-      int lostSegments,
       String error,
       long failures) {}
 
@@ -65,11 +66,30 @@ public record BucketStatus(
       String error,
       long failures) {}
 
+  /**
+   * The last check of the objects of remote segments.
+   *
+   * @param error why it is out of date; otherwise empty
+   */
+  public record Parts(List<MissingRange> missing, String error) {
+    public long missingOffsets() {
+      return missing.stream().mapToLong(range -> range.to - range.from).sum();
+    }
+  }
+
+  /** Offsets that the bucket has lost; {@code to} is exclusive. */
+  public record MissingRange(String topic, int partition, long from, long to) {}
+
   /** Empty only if a lost disk would lose little, and the disk does not fill with old segments. */
   public List<String> problems() {
     List<String> found = new ArrayList<>();
     if (!probeError.isEmpty()) {
       found.add("the bucket cannot be used: " + probeError);
+    }
+    addMissingRanges(found);
+    if (retentionPaused) {
+      found.add(
+          "a restore has paused retention; check the clock and the topics' limits, then run 'minikafka bucket resume-retention'");
     }
     if (ownership == Ownership.NOT_OWNER) {
       // Every other problem follows from this one.
@@ -78,7 +98,23 @@ public record BucketStatus(
     }
     addRecoveryPointProblems(found);
     addOffloadProblems(found);
+    if (!parts.error.isEmpty() && probeError.isEmpty()) {
+      found.add("the remote segments have not been checked: " + parts.error);
+    }
     return found;
+  }
+
+  private void addMissingRanges(List<String> found) {
+    for (MissingRange range : parts.missing.stream().limit(MAX_NAMED_RANGES).toList()) {
+      found.add(
+          "%s-%d: offsets %d to %d are missing from the bucket; check its lifecycle rules"
+              .formatted(range.topic, range.partition, range.from, range.to - 1));
+    }
+    if (parts.missing.size() > MAX_NAMED_RANGES) {
+      found.add(
+          "the bucket lacks %s of offsets"
+              .formatted(Counted.of(parts.missing.size() - MAX_NAMED_RANGES, "more range")));
+    }
   }
 
   private void addRecoveryPointProblems(List<String> found) {
@@ -90,11 +126,7 @@ public record BucketStatus(
     } else if (recoveryPoint.ageMs > MAX_AGE_INTERVALS * recoveryPoint.intervalMs + AGE_MARGIN_MS) {
       found.add("the recovery point is %d s old".formatted(recoveryPoint.ageMs / 1000));
     }
-    if (recoveryPoint.lostSegments > 0) {
-      found.add(
-          "the bucket has lost %s; check its lifecycle rules, and run 'minikafka log verify'"
-              .formatted(Counted.of(recoveryPoint.lostSegments, "remote segment")));
-    }
+
     if (recoveryPoint.partitionProblems > 0) {
       found.add(
           "the recovery point has %s with offline or corrupt partitions; run 'minikafka log verify'"

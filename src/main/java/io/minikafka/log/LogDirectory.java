@@ -20,6 +20,7 @@ import io.minikafka.log.file.LogFiles;
 import io.minikafka.log.file.ProducerSnapshotFile;
 import io.minikafka.log.file.Quarantine;
 import io.minikafka.log.file.Reserve;
+import io.minikafka.log.file.RetentionPause;
 import io.minikafka.log.file.RewritePacer;
 import io.minikafka.log.file.StorageMode;
 import io.minikafka.log.file.UnrecognizedFiles;
@@ -30,6 +31,7 @@ import io.minikafka.log.flush.ReplicationCommitter;
 import io.minikafka.log.flush.UnflushedBytes;
 import io.minikafka.log.journal.Journal;
 import io.minikafka.log.journal.JournalReplay;
+import io.minikafka.log.part.RemoteLog;
 import io.minikafka.log.producer.ProducerRegistry;
 import io.minikafka.log.read.ProducerReplay;
 import io.minikafka.log.recovery.LogRecovery;
@@ -47,6 +49,7 @@ import io.minikafka.log.state.BatchWriter;
 import io.minikafka.log.state.BucketAccess;
 import io.minikafka.log.state.FsyncFailure;
 import io.minikafka.log.state.LogContext;
+import io.minikafka.log.state.LogState;
 import io.minikafka.log.state.OpenLog;
 import io.minikafka.partition.Backup;
 import io.minikafka.partition.FlushPolicy;
@@ -61,9 +64,12 @@ import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -265,6 +271,11 @@ public final class LogDirectory implements PartitionStores {
     this.meta =
         new LocalMeta(
             disk, LogFiles.meta(data), reserve, failure::report, checkpointer::raiseFormat);
+    RetentionPause retentionPause = new RetentionPause(meta);
+    if (retentionPause.isPaused() && bucket.isEmpty()) {
+      throw new IOException(
+          "a restore has paused its retention; start with --bucket, and run 'minikafka bucket resume-retention'");
+    }
     this.leaderEpochs = LeaderEpochs.load(meta);
     this.newLeaderEpoch =
         restored
@@ -297,6 +308,7 @@ public final class LogDirectory implements PartitionStores {
                 around.timers(),
                 around.worker(),
                 failure),
+            retentionPause,
             bucket);
     bucket.ifPresent(access -> context.freeSpace().reclaimFrom(access.store()::releaseSpace));
     this.offloader = bucket.map(_ -> new Offloader(context, meta));
@@ -557,6 +569,24 @@ public final class LogDirectory implements PartitionStores {
   /** The remote segments that hold the records of open logs. */
   public Set<UUID> committedSegmentIds() {
     return offloader.orElseThrow().committedSegmentIds();
+  }
+
+  /** The open logs that have remote segments. Never blocks. */
+  public List<RemoteLog> remoteLogs() {
+    List<RemoteLog> found = new ArrayList<>();
+    for (OpenLog log : openLogs()) {
+      LogState state = log.state();
+      var segments =
+          state.content().remote().stream().map(s -> Objects.requireNonNull(s.remote())).toList();
+      if (!segments.isEmpty()) {
+        found.add(new RemoteLog(log.id(), state.start(), segments));
+      }
+    }
+    return found;
+  }
+
+  public RetentionPause retentionPause() {
+    return context.retentionPause();
   }
 
   /** The directory as it stands. */

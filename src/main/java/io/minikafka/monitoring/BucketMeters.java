@@ -19,6 +19,8 @@ public record BucketMeters(Supplier<BucketStatus> status) {
     Meters meters = new Meters(registry);
     meters.gauge(MeterNames.BUCKET_OWNER, read(BucketMeters::owner));
     meters.gauge(MeterNames.BUCKET_PROBLEMS, read(s -> s.problems().size()));
+    meters.gauge(MeterNames.BUCKET_MISSING_OFFSETS, read(s -> s.parts().missingOffsets()));
+    meters.gauge(MeterNames.BUCKET_RETENTION_PAUSED, read(s -> s.retentionPaused() ? 1 : 0));
     meters.gauge(
         MeterNames.BUCKET_RECOVERY_POINT_AGE, read(s -> s.recoveryPoint().ageMs() / 1000.0));
     meters.gauge(MeterNames.BUCKET_RECOVERY_POINT_BYTES, read(s -> s.recoveryPoint().bytes()));

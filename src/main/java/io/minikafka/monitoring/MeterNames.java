@@ -407,6 +407,16 @@ public enum MeterNames {
       Kind.GAUGE,
       "",
       "Problems that the bucket status lists, apart from its own request."),
+  BUCKET_MISSING_OFFSETS(
+      "bucket.missing.offsets",
+      Kind.GAUGE,
+      "",
+      "Offsets of remote segments whose objects the bucket has lost."),
+  BUCKET_RETENTION_PAUSED(
+      "bucket.retention.paused",
+      Kind.GAUGE,
+      "",
+      "1 from a restore of an earlier time until retention is resumed."),
   BUCKET_OFFLOAD_LAG(
       "bucket.offload.lag",
       Kind.GAUGE,

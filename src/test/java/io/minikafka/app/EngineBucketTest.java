@@ -21,11 +21,9 @@ import io.minikafka.result.Result;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
-import org.apache.kafka.clients.producer.ProducerRecord;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -74,34 +72,6 @@ class EngineBucketTest {
       bench.started(TestSettings.of(dir.resolve("a")));
 
       assertTrue(log.lines().toString().contains("is no longer backed up"), log.lines()::toString);
-    }
-  }
-
-  @Test
-  void aRestoredBrokerIsNotHealthyWhileTheBucketLacksItsSegments() throws Exception {
-    String[] often = {"bucket.recovery-point-interval-ms", "200", "bucket.restore", "false"};
-    try (var first = EmbeddedBroker.start(dir.resolve("first"), objects::newClient, often);
-        var producer = first.producer()) {
-      first.createTopic("t", 1, "segment.bytes", "1024");
-      for (int i = 0; i < 3; i++) {
-        producer.send(new ProducerRecord<>("t", new byte[900])).get();
-      }
-      await(() -> first.controls().bucket().orElseThrow().status().offload().remoteBytes() > 1800);
-    }
-    Map<String, byte[]> all = Map.copyOf(objects.objects());
-    objects.objects().keySet().removeIf(key -> key.startsWith("data/"));
-
-    often[3] = "true";
-    try (var second = EmbeddedBroker.start(dir.resolve("second"), objects::newClient, often)) {
-      BucketAdministration bucket = second.controls().bucket().orElseThrow();
-      await(() -> bucket.status().recoveryPoint().timeMs().isPresent());
-      String problems = bucket.status().problems().toString();
-      assertTrue(problems.contains("has lost 1 remote segment"), problems);
-
-      all.keySet().stream()
-          .filter(key -> key.startsWith("data/"))
-          .forEach(key -> objects.objects().put(key, all.get(key)));
-      await(() -> bucket.status().problems().isEmpty());
     }
   }
 

@@ -9,8 +9,10 @@ import static io.minikafka.broker.BucketStatuses.status;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.minikafka.broker.BucketStatus.Offload;
 import io.minikafka.broker.BucketStatus.RecoveryPoint;
+import io.minikafka.monitoring.BucketMeters;
 import java.util.List;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
@@ -26,7 +28,7 @@ class BucketStatusTest {
 
   @Test
   void eachFaultAloneIsAProblem() {
-    var none = new RecoveryPoint(OptionalLong.empty(), 0, 60_000, 0, 0, 0, "", 0);
+    var none = new RecoveryPoint(OptionalLong.empty(), 0, 60_000, 0, 0, "", 0);
     assertOnly("no recovery point has been confirmed", status(OWNER, none, IN_TIME, ""));
     assertOnly("no recovery point has been confirmed", status(UNKNOWN, RECENT, IN_TIME, ""));
     assertOnly("191 s old", status(OWNER, point(191_000, 0, ""), IN_TIME, ""));
@@ -47,5 +49,9 @@ class BucketStatusTest {
   private static void assertOnly(String text, BucketStatus status) {
     List<String> problems = status.problems();
     assertTrue(problems.size() == 1 && problems.getFirst().contains(text), problems::toString);
+    // AlertRulesTest shows that this value raises MinikafkaBucketUnhealthy.
+    var registry = new SimpleMeterRegistry();
+    new BucketMeters(() -> status).register(registry);
+    assertEquals(1, registry.get("minikafka.bucket.problems").gauge().value());
   }
 }

@@ -4,6 +4,7 @@ import io.minikafka.broker.BucketStatus.Offload;
 import io.minikafka.broker.BucketStatus.Ownership;
 import io.minikafka.broker.BucketStatus.RecoveryPoint;
 import io.minikafka.bucket.RequestCounters;
+import java.util.List;
 import java.util.OptionalLong;
 
 /** Examples of a bucket's status. */
@@ -16,12 +17,20 @@ public final class BucketStatuses {
 
   static BucketStatus status(
       Ownership owner, RecoveryPoint point, Offload offload, String probeError) {
-    return new BucketStatus("s3://b/p", owner, point, offload, new RequestCounters(), probeError);
+    return new BucketStatus(
+        "s3://b/p",
+        owner,
+        point,
+        offload,
+        new BucketStatus.Parts(List.of(), ""),
+        false,
+        new RequestCounters(),
+        probeError);
   }
 
   /** The interval is a minute. */
   static RecoveryPoint point(long ageMs, int partitionProblems, String error) {
-    return new RecoveryPoint(OptionalLong.of(1), ageMs, 60_000, 5, partitionProblems, 0, error, 0);
+    return new RecoveryPoint(OptionalLong.of(1), ageMs, 60_000, 5, partitionProblems, error, 0);
   }
 
   /** The limit is 10 segments. */

@@ -78,6 +78,7 @@ class CommandLineContractTest {
           "broker info",
           "bucket status",
           "bucket claim",
+          "bucket resume-retention",
           "cluster status",
           "cluster decommission s4",
           "cluster delete staging --yes",

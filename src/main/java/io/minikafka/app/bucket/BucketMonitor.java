@@ -5,14 +5,21 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import io.minikafka.Caller;
 import io.minikafka.broker.BucketAdministration;
 import io.minikafka.broker.BucketStatus;
+import io.minikafka.broker.BucketStatus.MissingRange;
 import io.minikafka.bucket.Bucket;
 import io.minikafka.log.LogDirectory;
+import io.minikafka.log.file.OffsetRange;
 import io.minikafka.log.recoverypoint.BucketBackup;
+import io.minikafka.log.recoverypoint.PartMonitor;
 import io.minikafka.log.remote.OffloadStats;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Result;
+import io.minikafka.topic.Topics;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
@@ -25,6 +32,8 @@ final class BucketMonitor implements BucketAdministration {
 
   private final Bucket bucket;
   private final BucketBackup backup;
+  private final PartMonitor parts;
+  private final Topics topics;
   private final LogDirectory logs;
   private final long intervalMs;
   private final Executor executor;
@@ -34,9 +43,17 @@ final class BucketMonitor implements BucketAdministration {
   private CompletableFuture<String> probe = CompletableFuture.completedFuture("");
 
   BucketMonitor(
-      Bucket bucket, BucketBackup backup, LogDirectory logs, long intervalMs, Executor executor) {
+      Bucket bucket,
+      BucketBackup backup,
+      PartMonitor parts,
+      Topics topics,
+      LogDirectory logs,
+      long intervalMs,
+      Executor executor) {
     this.bucket = bucket;
     this.backup = backup;
+    this.parts = parts;
+    this.topics = topics;
     this.logs = logs;
     this.intervalMs = intervalMs;
     this.executor = executor;
@@ -64,7 +81,6 @@ final class BucketMonitor implements BucketAdministration {
             intervalMs,
             point.recoveryPointBytes(),
             point.problems(),
-            point.lostSegments(),
             point.error(),
             point.failures()),
         new BucketStatus.Offload(
@@ -78,8 +94,48 @@ final class BucketMonitor implements BucketAdministration {
             offload.offloadedBytes(),
             offload.lastError(),
             offload.failures()),
+        partStatus(),
+        logs.retentionPause().isPaused(),
         bucket.requests(),
         probeError);
+  }
+
+  private BucketStatus.Parts partStatus() {
+    // First, because a check publishes its result before it clears the error.
+    String error = parts.error();
+    List<MissingRange> missing = new ArrayList<>();
+    parts
+        .missing()
+        .forEach(
+            (id, ranges) -> {
+              String topic = topics.nameOf(id.topicId()).orElse(id.topicId().toString());
+              for (OffsetRange range : ranges) {
+                missing.add(new MissingRange(topic, id.partition(), range.from(), range.to()));
+              }
+            });
+    missing.sort(
+        Comparator.comparing(MissingRange::topic).thenComparingInt(MissingRange::partition));
+    return new BucketStatus.Parts(missing, error);
+  }
+
+  @Override
+  public CompletableFuture<Result<Boolean>> resumeRetention(Caller caller, boolean validateOnly) {
+    return validateOnly
+        ? CompletableFuture.completedFuture(Result.done(logs.retentionPause().isPaused()))
+        : CompletableFuture.supplyAsync(() -> endPause(caller), executor);
+  }
+
+  private Result<Boolean> endPause(Caller caller) {
+    try {
+      boolean changed = logs.retentionPause().set(false);
+      if (changed) {
+        LOG.log(
+            Level.INFO, "Retention was resumed by {0} at {1}", caller.principal(), caller.host());
+      }
+      return Result.done(changed);
+    } catch (IOException e) {
+      return Result.refused(BrokerError.STORAGE_FAILED, String.valueOf(e.getMessage()));
+    }
   }
 
   @Override
@@ -87,11 +143,14 @@ final class BucketMonitor implements BucketAdministration {
     if (probe.isDone()) {
       probe = CompletableFuture.supplyAsync(this::probeError, executor);
     }
+    // The check of a large bucket takes longer, and a later status has its result.
+    CompletableFuture<Boolean> checked =
+        parts.checkNow().thenApply(_ -> true).completeOnTimeout(false, PROBE_TIMEOUT_S, SECONDS);
     return probe
         .copy()
         .completeOnTimeout(
             "no response within %d s".formatted(PROBE_TIMEOUT_S), PROBE_TIMEOUT_S, SECONDS)
-        .thenApply(this::status);
+        .thenCombine(checked, (error, _) -> status(error));
   }
 
   private String probeError() {

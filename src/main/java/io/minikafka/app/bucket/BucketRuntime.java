@@ -15,6 +15,7 @@ import io.minikafka.log.LogDirectory;
 import io.minikafka.log.part.RemoteStore;
 import io.minikafka.log.recoverypoint.BucketBackup;
 import io.minikafka.log.recoverypoint.BucketRestore;
+import io.minikafka.log.recoverypoint.PartMonitor;
 import io.minikafka.log.remote.BucketSetup;
 import io.minikafka.topic.Topics;
 import java.io.IOException;
@@ -53,6 +54,7 @@ public final class BucketRuntime implements AutoCloseable {
   private final ExecutorService backups = NodeThreads.unboundedPool("minikafka-backup-");
 
   private volatile Optional<BucketBackup> backup = Optional.empty();
+  private volatile Optional<PartMonitor> partMonitor = Optional.empty();
 
   /** Takes ownership of the client. */
   public BucketRuntime(BucketSettings settings, Bucket bucket) {
@@ -126,7 +128,13 @@ public final class BucketRuntime implements AutoCloseable {
     backup = Optional.of(started);
     started.start();
     logs.startOffloading(started::ownsBucket);
-    return new BucketMonitor(bucket, started, logs, settings.recoveryPointIntervalMs(), backups);
+    var parts =
+        new PartMonitor(
+            bucket, logs::remoteLogs, timers, backups, settings.recoveryPointIntervalMs());
+    partMonitor = Optional.of(parts);
+    parts.start();
+    return new BucketMonitor(
+        bucket, started, parts, topics, logs, settings.recoveryPointIntervalMs(), backups);
   }
 
   private record LogSegments(LogDirectory logs) implements BucketBackup.RemoteSegments {
@@ -151,6 +159,7 @@ public final class BucketRuntime implements AutoCloseable {
   /** Writes no further recovery point, and fails the requests in flight. Does not block. */
   public void abort() {
     backup.ifPresent(BucketBackup::abort);
+    partMonitor.ifPresent(PartMonitor::stop);
     bucket.close();
   }
 

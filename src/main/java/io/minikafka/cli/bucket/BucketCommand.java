@@ -8,5 +8,9 @@ import picocli.CommandLine.Command;
     mixinStandardHelpOptions = true,
     synopsisSubcommandLabel = "COMMAND",
     description = "Inspect or claim the bucket of old segments and recovery points.",
-    subcommands = {BucketStatusCommand.class, BucketClaimCommand.class})
+    subcommands = {
+      BucketStatusCommand.class,
+      BucketClaimCommand.class,
+      BucketResumeRetentionCommand.class
+    })
 public final class BucketCommand {}

@@ -17,7 +17,8 @@ import picocli.CommandLine.Option;
     footer = {
       "",
       "The bucket is healthy if it responds now, this broker owns it, it holds a recent "
-          + "recovery point of every partition, and old segments are moved to it in time.",
+          + "recovery point of every partition and all remote segments, old segments are moved "
+          + "to it in time, and retention is not paused.",
       "",
       "Examples:",
       "  minikafka bucket status",

@@ -8,6 +8,8 @@ import io.minikafka.admin.v1.BucketServiceClaimRequest;
 import io.minikafka.admin.v1.BucketServiceClaimResponse;
 import io.minikafka.admin.v1.BucketServiceDescribeRequest;
 import io.minikafka.admin.v1.BucketServiceDescribeResponse;
+import io.minikafka.admin.v1.BucketServiceResumeRetentionRequest;
+import io.minikafka.admin.v1.BucketServiceResumeRetentionResponse;
 import io.minikafka.broker.BucketAdministration;
 import io.minikafka.broker.BucketStatus;
 import io.minikafka.bucket.RequestCounters.Operation;
@@ -57,6 +59,17 @@ public class BucketGrpcService implements BucketService {
                 ? controls.bucket().get().claim(caller, request.getValidateOnly())
                 : Result.refusedFuture(BrokerError.NOT_POSSIBLE, NO_BUCKET),
         BucketGrpcService::message);
+  }
+
+  @Override
+  public Uni<BucketServiceResumeRetentionResponse> resumeRetention(
+      BucketServiceResumeRetentionRequest request) {
+    return calls.<Boolean, BucketServiceResumeRetentionResponse>ask(
+        (controls, caller) ->
+            controls.bucket().isPresent()
+                ? controls.bucket().get().resumeRetention(caller, request.getValidateOnly())
+                : Result.refusedFuture(BrokerError.NOT_POSSIBLE, NO_BUCKET),
+        paused -> BucketServiceResumeRetentionResponse.newBuilder().setWasPaused(paused).build());
   }
 
   private static BucketServiceDescribeResponse message(BucketStatus status) {

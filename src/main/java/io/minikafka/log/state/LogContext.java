@@ -8,6 +8,7 @@ import io.minikafka.log.file.DirectorySettings;
 import io.minikafka.log.file.FreeSpace;
 import io.minikafka.log.file.Quarantine;
 import io.minikafka.log.file.Reserve;
+import io.minikafka.log.file.RetentionPause;
 import io.minikafka.log.file.StorageMode;
 import io.minikafka.log.producer.ProducerRegistry;
 import io.minikafka.log.segment.ActiveIndexes;
@@ -49,6 +50,7 @@ public record LogContext(
     Pins pins,
     Quarantine quarantine,
     ProducerRegistry producers,
+    RetentionPause retentionPause,
     Optional<BucketAccess> bucket) {
 
   /**

@@ -88,7 +88,7 @@ public final class LogTrimmer {
     if (settings.retentionBytes() < 0
         || content.sealed().isEmpty()
         || !isStable(content.sealed().getFirst())
-        || !settings.cleanup().deletes()) {
+        || !deletes(settings)) {
       return -1;
     }
     return content.bytes() - content.sealed().getFirst().bytes() - settings.retentionBytes();
@@ -169,7 +169,7 @@ public final class LogTrimmer {
     StoreSettings settings = log.settings();
     long bytes = now.content().bytes();
     long start = now.start();
-    if (!settings.cleanup().deletes()) {
+    if (!deletes(settings)) {
       return start;
     }
     for (SealedSegment segment : now.content().sealed()) {
@@ -184,6 +184,10 @@ public final class LogTrimmer {
       start = Math.max(start, segment.nextOffset());
     }
     return start;
+  }
+
+  private boolean deletes(StoreSettings settings) {
+    return settings.cleanup().deletes() && !log.context().retentionPause().isPaused();
   }
 
   private boolean isStable(SealedSegment segment) {
@@ -204,7 +208,7 @@ public final class LogTrimmer {
     StoreSettings settings = log.settings();
     LogState now = log.state();
     int ordinal = now.ordinalOf(offset);
-    if (ordinal < 0 || now.isOffline() || !settings.cleanup().deletes()) {
+    if (ordinal < 0 || now.isOffline() || !deletes(settings)) {
       return DeletionOutlook.NONE;
     }
     return new DeletionOutlook(

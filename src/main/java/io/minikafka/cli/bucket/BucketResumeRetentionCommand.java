@@ -1,0 +1,30 @@
+package io.minikafka.cli.bucket;
+
+import io.minikafka.admin.v1.BucketServiceResumeRetentionRequest;
+import io.minikafka.cli.command.ChangeCommand;
+import io.minikafka.cli.output.JsonObject;
+import java.io.IOException;
+import picocli.CommandLine.Command;
+
+@Command(
+    name = "resume-retention",
+    description = "Let retention delete records again, after 'backup restore --at' paused it.",
+    footer = {
+      "",
+      "First check the broker's clock and each topic's retention. Records beyond it are deleted.",
+      "",
+      "Examples:",
+      "  minikafka bucket resume-retention"
+    })
+final class BucketResumeRetentionCommand extends ChangeCommand {
+  @Override
+  public Integer call() throws IOException {
+    var request = BucketServiceResumeRetentionRequest.newBuilder().setValidateOnly(dryRun).build();
+    boolean wasPaused = admin.bucket(stub -> stub.resumeRetention(request)).getWasPaused();
+    String change = dryRun ? "would resume retention" : "resumed retention";
+    printResult(
+        new JsonObject().put("dryRun", dryRun).put("wasPaused", wasPaused),
+        wasPaused ? change : "retention is not paused");
+    return 0;
+  }
+}

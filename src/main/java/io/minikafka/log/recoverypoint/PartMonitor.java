@@ -1,0 +1,156 @@
+package io.minikafka.log.recoverypoint;
+
+import static java.util.concurrent.TimeUnit.HOURS;
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+import static java.util.concurrent.TimeUnit.SECONDS;
+
+import io.minikafka.PartitionId;
+import io.minikafka.Timers;
+import io.minikafka.bucket.Bucket;
+import io.minikafka.log.file.OffsetRange;
+import io.minikafka.log.part.RemoteLog;
+import io.minikafka.log.part.RemoteSegment;
+import java.io.IOException;
+import java.lang.System.Logger.Level;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+
+/**
+ * Runs a {@link PartCheck} of a broker's logs at its start, hourly, and on request. It shares no
+ * lock with the recovery points. Thread-safe; no method blocks.
+ */
+public final class PartMonitor {
+  private static final long INTERVAL_NANOS = HOURS.toNanos(1);
+
+  /** Keeps an idle broker with a large history within five requests a minute. */
+  private static final long IDLE_NANOS_PER_PAGE = SECONDS.toNanos(40);
+
+  /** Limits the cost of a script that polls the status. */
+  private static final long ON_DEMAND_NANOS_PER_REQUEST = SECONDS.toNanos(1);
+
+  private static final int PARALLEL_REQUESTS = 4;
+  private static final System.Logger LOG = System.getLogger(PartMonitor.class.getName());
+
+  private final PartCheck check;
+  private final Supplier<List<RemoteLog>> logs;
+  private final Timers timers;
+  private final Executor executor;
+  private final long retryNanos;
+
+  private volatile PartCheck.Missing missing = new PartCheck.Missing(Map.of());
+  private volatile String error = "";
+
+  // Guarded by this.
+  private CompletableFuture<Void> running = CompletableFuture.completedFuture(null);
+  private Timers.Timer timer = () -> {};
+  private long earliestNanos;
+  private long idleUntilNanos;
+  private int checkedHash;
+  private boolean stopped;
+
+  /**
+   * @param logs those with remote segments; must not block
+   * @param retryMs the delay after a check that failed
+   */
+  public PartMonitor(
+      Bucket bucket,
+      Supplier<List<RemoteLog>> logs,
+      Timers timers,
+      Executor executor,
+      long retryMs) {
+    this.check = new PartCheck(bucket, executor, PARALLEL_REQUESTS);
+    this.logs = logs;
+    this.timers = timers;
+    this.executor = executor;
+    this.retryNanos = MILLISECONDS.toNanos(retryMs);
+    this.earliestNanos = timers.nanoTime();
+    this.idleUntilNanos = earliestNanos;
+  }
+
+  /** Call once, when all partitions are open. */
+  public void start() {
+    error = logs.get().isEmpty() ? "" : "the first check is still running";
+    var _ = checkNow();
+  }
+
+  public synchronized void stop() {
+    stopped = true;
+    timer.cancel();
+  }
+
+  /** Starts a check, unless one is running or a costly one has just ended. */
+  public synchronized CompletableFuture<Void> checkNow() {
+    if (!stopped && running.isDone() && timers.nanoTime() - earliestNanos >= 0) {
+      running = CompletableFuture.runAsync(this::run, executor);
+    }
+    return running;
+  }
+
+  /** What the last check found, without the records that have been deleted since. */
+  public Map<PartitionId, List<OffsetRange>> missing() {
+    PartCheck.Missing last = missing;
+    Map<PartitionId, List<OffsetRange>> found = new HashMap<>();
+    if (!last.bySegment().isEmpty()) {
+      logs.get().forEach(log -> found.put(log.id(), last.in(log.segments(), log.start())));
+      found.values().removeIf(List::isEmpty);
+    }
+    return found;
+  }
+
+  /** Why {@link #missing} may be out of date; otherwise empty. */
+  public String error() {
+    return error;
+  }
+
+  private void run() {
+    long delayNanos = retryNanos;
+    try {
+      List<RemoteSegment> segments = segments();
+      boolean wasComplete = missing().isEmpty();
+      missing = check.run(segments);
+      error = "";
+      onChecked(segments.hashCode());
+      delayNanos = INTERVAL_NANOS;
+      if (wasComplete && !missing().isEmpty()) {
+        LOG.log(Level.ERROR, "The bucket has lost records; 'minikafka bucket status' names them");
+      }
+    } catch (IOException | RuntimeException e) {
+      error = e instanceof IOException ? String.valueOf(e.getMessage()) : e.toString();
+    } finally {
+      schedule(delayNanos);
+    }
+  }
+
+  private List<RemoteSegment> segments() {
+    return logs.get().stream().flatMap(log -> log.segments().stream()).toList();
+  }
+
+  private synchronized void onChecked(int hash) {
+    checkedHash = hash;
+    long requests = Math.max(check.listingPages(), missing.bySegment().size());
+    earliestNanos =
+        timers.nanoTime()
+            + Math.clamp((requests - 1) * ON_DEMAND_NANOS_PER_REQUEST, 0, INTERVAL_NANOS);
+    idleUntilNanos = timers.nanoTime() + check.listingPages() * IDLE_NANOS_PER_PAGE;
+  }
+
+  private synchronized void schedule(long delayNanos) {
+    timer.cancel();
+    if (!stopped) {
+      timer = timers.after(delayNanos, this::onDue);
+    }
+  }
+
+  private synchronized void onDue() {
+    schedule(error.isEmpty() ? INTERVAL_NANOS : retryNanos);
+    if (!error.isEmpty()
+        || timers.nanoTime() - idleUntilNanos >= 0
+        || segments().hashCode() != checkedHash) {
+      var _ = checkNow();
+    }
+  }
+}
