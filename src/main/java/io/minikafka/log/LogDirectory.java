@@ -399,6 +399,9 @@ public final class LogDirectory implements PartitionStores {
       }
       recovered = recovered.withEpochAtLeast(minEpoch());
       OpenLog open = new OpenLog(LogFiles.partition(data, id), recovered, storeSettings, context);
+      if (known.isEmpty()) {
+        open.checkpoint().onEntryMissing();
+      }
       ProducerReplay.run(open);
       boolean commits =
           storeSettings.flushPolicy() == FlushPolicy.COMMIT || context.mode().requiresFsync();
@@ -564,11 +567,6 @@ public final class LogDirectory implements PartitionStores {
               e.getMessage());
       return Optional.empty();
     }
-  }
-
-  /** The remote segments that hold the records of open logs. */
-  public Set<UUID> committedSegmentIds() {
-    return offloader.orElseThrow().committedSegmentIds();
   }
 
   /** The open logs that have remote segments. Never blocks. */

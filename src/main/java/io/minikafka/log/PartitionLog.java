@@ -314,6 +314,7 @@ public final class PartitionLog implements PartitionStore, LogMaintenance {
 
   @Override
   public void trimTo(long offset) throws IOException {
+    log.checkpoint().onStartRequested(offset);
     trimmer.trimTo(offset);
     try {
       if (writer.rollEmptied()) {

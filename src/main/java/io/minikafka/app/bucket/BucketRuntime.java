@@ -25,8 +25,6 @@ import java.security.SecureRandom;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 
@@ -122,8 +120,9 @@ public final class BucketRuntime implements AutoCloseable {
             bucket,
             logs.meta(),
             baseline -> topics.betweenChanges(names -> logs.recoverySnapshot(names, baseline)),
-            new LogSegments(logs),
-            new BucketBackup.Settings(settings.recoveryPointIntervalMs(), settings.deleteDelayMs()),
+            logs::remoteSegmentIds,
+            new BucketBackup.Settings(
+                settings.recoveryPointIntervalMs(), settings.deleteDelayMs(), settings.historyMs()),
             new BucketBackup.Surroundings(InstantSource.system(), timers, backups));
     backup = Optional.of(started);
     started.start();
@@ -135,18 +134,6 @@ public final class BucketRuntime implements AutoCloseable {
     parts.start();
     return new BucketMonitor(
         bucket, started, parts, topics, logs, settings.recoveryPointIntervalMs(), backups);
-  }
-
-  private record LogSegments(LogDirectory logs) implements BucketBackup.RemoteSegments {
-    @Override
-    public Optional<Set<UUID>> inUse() {
-      return logs.remoteSegmentIds();
-    }
-
-    @Override
-    public Set<UUID> committed() {
-      return logs.committedSegmentIds();
-    }
   }
 
   /** Call after the last append, and before the partitions are closed. */

@@ -29,6 +29,14 @@ public interface BucketSettings {
   @Range(min = 100, max = 600_000)
   long recoveryPointIntervalMs();
 
+  /**
+   * How long earlier recovery points are kept, in the broker's running time. With 0, mistakes
+   * cannot be undone.
+   */
+  @WithDefault("604800000")
+  @Range(min = 0, max = 366 * DAY_MS)
+  long historyMs();
+
   /** How long unused objects are kept. Allow at least twice the time that a restore takes. */
   @WithDefault("3600000")
   @Range(min = 1_000, max = 30 * DAY_MS)

@@ -129,8 +129,9 @@ final class ChangedFiles implements DirectorySnapshot.Collector {
     return files.stream().mapToLong(File::bytes).sum();
   }
 
-  IncrementalSnapshot toSnapshot(Backup.Manifest manifest, List<Backup.Problem> problems) {
+  IncrementalSnapshot toSnapshot(
+      Backup.Manifest manifest, List<Backup.Problem> problems, List<LogSummary> logs) {
     files.sort(Comparator.comparing(File::path));
-    return new IncrementalSnapshot(disk, links.directory(), manifest, files, problems);
+    return new IncrementalSnapshot(disk, links.directory(), manifest, files, problems, logs);
   }
 }

@@ -41,6 +41,7 @@ public final class DirectorySnapshot {
   private final Function<PartitionId, Optional<CheckpointEntry>> lastCheckpoint;
 
   private final List<Backup.Problem> problems = new ArrayList<>();
+  private final List<LogSummary> summaries = new ArrayList<>();
   private final List<CheckpointEntry> checkpoint = new ArrayList<>();
   private final List<ProducerSnapshotFile.Entry> producers = new ArrayList<>();
 
@@ -105,7 +106,7 @@ public final class DirectorySnapshot {
       throws IOException {
     ChangedFiles files = new ChangedFiles(context, baseline);
     try {
-      return files.toSnapshot(collect(open, meta, files), problems);
+      return files.toSnapshot(collect(open, meta, files), problems, summaries);
     } catch (IOException | RuntimeException | Error e) {
       Disk.deleteTree(disk, ChangedFiles.links(context.data()));
       throw e;
@@ -141,6 +142,7 @@ public final class DirectorySnapshot {
             state.start(),
             state.damageInReach(),
             state.isOffline());
+    summaries.add(LogSummary.of(owner.topic(), log, state));
     owner.knownCorruption().forEach(range -> problems.add(owner.corrupt(range)));
     if (state.isOffline()) {
       problems.add(owner.problem("offline: " + state.offline()));

@@ -24,7 +24,8 @@ public record IncrementalSnapshot(
     Path links,
     Backup.Manifest manifest,
     List<File> files,
-    List<Backup.Problem> problems)
+    List<Backup.Problem> problems,
+    List<LogSummary> logs)
     implements Closeable {
 
   /** What the caller already has. Called with a log's segments lock held; must not block. */

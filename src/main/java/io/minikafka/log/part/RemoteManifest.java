@@ -57,8 +57,12 @@ public record RemoteManifest(int logEpoch, List<RemoteSegment> segments) {
   public static RemoteManifest read(Disk disk, Path file) throws IOException {
     Optional<ByteBuffer> content =
         disk.exists(file) ? AtomicFile.read(disk, file) : Optional.empty();
+    return content.isEmpty() ? EMPTY : decode(file, content.get());
+  }
+
+  public static RemoteManifest decode(Path file, ByteBuffer content) throws IOException {
     try {
-      return content.isEmpty() ? EMPTY : BODY.readAll(ENVELOPE.decode(file, content.get()).body());
+      return BODY.readAll(ENVELOPE.decode(file, content).body());
     } catch (MalformedException e) {
       throw new IOException("%s is corrupt: %s".formatted(file, e.getMessage()), e);
     }

@@ -3,12 +3,10 @@ package io.minikafka.log.recoverypoint;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import io.minikafka.bucket.BucketException;
-import io.minikafka.log.backup.IncrementalSnapshot;
 import io.minikafka.log.recoverypoint.BucketBackup.Claim;
 import io.minikafka.log.recoverypoint.BucketBackup.State;
+import io.minikafka.partition.FormatVersion;
 import io.minikafka.partition.MetaStore;
-import io.minikafka.result.Refusal;
-import io.minikafka.result.Result;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.util.HashSet;
@@ -18,7 +16,6 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.BooleanSupplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The steps that keep a recovery point in the bucket. A round:
@@ -27,8 +24,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>Checks the {@link Ownership}.
  *   <li>Takes a snapshot, and stores its new bytes and its list of files.
  *   <li>Checks the ownership again if that took long.
- *   <li>Writes a head that names the point, also if nothing has changed. That keeps old copies of
- *       the directory locked out.
+ *   <li>Writes a head that names the point and the history, also if nothing has changed. That keeps
+ *       old copies of the directory locked out.
  * </ol>
  *
  * <p>Until step 4 the previous point is untouched, so a crash leaves only unused objects.
@@ -44,15 +41,22 @@ final class BackupRounds {
   private final BucketBackup.Settings settings;
   private final BucketBackup.Surroundings around;
   private final Ownership ownership;
-  private final ObjectCollector collector;
+  private final MetaStore meta;
 
   private volatile State state = State.UNKNOWN;
   private volatile boolean aborted;
   private String whyNotOwner = "";
-  private UploadedFiles uploaded = new UploadedFiles();
+  private PointWriter points;
+  private ObjectCollector collector;
 
-  /** The last point that is known to be stored. */
-  private @Nullable Stored stored;
+  /** The history in the last head that is known to be stored. */
+  private PointHistory published = PointHistory.EMPTY;
+
+  /** When the last round confirmed the ownership; empty unless it then wrote its head. */
+  private OptionalLong ownerNanos = OptionalLong.empty();
+
+  /** Whether the prefix has a history, which release 0.4.0 cannot read. */
+  private boolean keepsHistory;
 
   /** The time in the last head that is known to be stored. */
   private OptionalLong pointMs = OptionalLong.empty();
@@ -63,7 +67,12 @@ final class BackupRounds {
   private long firstWriteNanos;
   private boolean lastPointStored;
 
-  private record Stored(UUID id, RecoveryPoint point) {}
+  private enum Occasion {
+    SCHEDULED,
+    /** For a user, who cannot wait for a copy to be locked out. */
+    REQUESTED,
+    LAST
+  }
 
   BackupRounds(
       Prefix prefix,
@@ -78,10 +87,14 @@ final class BackupRounds {
     this.settings = settings;
     this.around = around;
     this.ownership = new Ownership(prefix, meta);
-    this.collector =
-        new ObjectCollector(
-            prefix, segments, around.timers(), around.executor(), settings.deleteDelayMs());
+    this.meta = meta;
+    this.points = new PointWriter(prefix, snapshots, around);
+    this.collector = newCollector();
     this.firstWriteNanos = around.timers().nanoTime();
+  }
+
+  private ObjectCollector newCollector() {
+    return new ObjectCollector(prefix, points, segments, around, settings.deleteDelayMs());
   }
 
   /** Any thread. */
@@ -111,12 +124,62 @@ final class BackupRounds {
 
   /** Runs a round. Returns 0, or the milliseconds to wait if it is too early for one. */
   long write() throws IOException {
-    return write(false);
+    return write(Occasion.SCHEDULED, () -> points.store());
   }
 
   /** Runs the last round of this process. */
   void finish() throws IOException {
-    write(true);
+    write(Occasion.LAST, () -> points.store());
+  }
+
+  /** Runs a round at once, and fails unless the history then has its point. */
+  void capture() throws IOException {
+    request(() -> points.store());
+    if (!keepsHistory) {
+      throw new IOException("the bucket keeps no history until all brokers are upgraded");
+    }
+  }
+
+  /** Writes a point that shares no object with deleted data, and drops all others. */
+  void eraseHistory() throws IOException {
+    request(
+        () -> {
+          points.store();
+          points.replacePartlyUsedPacks();
+          points.store();
+          PointHistory history = points.history();
+          if (!history.latest().isSound()) {
+            throw new IOException(
+                "the history may have the only copy of some records; first solve the problems in 'minikafka bucket status'");
+          }
+          points.setHistory(history.withEntries(List.of(history.latest())));
+          points.setHistoryBytes(0);
+          collector = newCollector();
+        });
+  }
+
+  /**
+   * Stops reporting the records that the directory has lost, and the points that the bucket has.
+   */
+  void acceptLoss() throws IOException {
+    request(
+        () -> {
+          points.acceptLosses();
+          points.store();
+          PointHistory history = points.history();
+          points.setHistory(
+              history.withEntries(
+                  history.entries().stream()
+                      .filter(entry -> !entry.lacksObjects() || entry.equals(history.latest()))
+                      .toList()));
+        });
+  }
+
+  private void request(Requests.Task storePoint) throws IOException {
+    write(Occasion.REQUESTED, storePoint);
+    if (ownerNanos.isEmpty()) {
+      throw new IOException("this broker does not own " + prefix.bucket());
+    }
   }
 
   /** Whether {@link #finish} has written a head with the directory's final state. */
@@ -124,21 +187,25 @@ final class BackupRounds {
     return lastPointStored;
   }
 
-  private long write(boolean last) throws IOException {
+  private long write(Occasion occasion, Requests.Task storePoint) throws IOException {
+    boolean last = occasion == Occasion.LAST;
+    ownerNanos = OptionalLong.empty();
     long checkedNanos = around.timers().nanoTime();
     List<OwnerKey> heads = prefix.heads();
     if (!mayWrite(heads)) {
       return 0;
     }
     if (!resumed && !heads.isEmpty()) {
-      resume(heads.getLast());
+      resume(heads);
     }
     long waitMs = NANOSECONDS.toMillis(firstWriteNanos - around.timers().nanoTime());
-    if (waitMs > 0 && !last) {
+    if (waitMs > 0 && occasion == Occasion.SCHEDULED) {
       return waitMs;
     }
-    Optional<ObjectCollector.Survey> survey = last ? Optional.empty() : survey();
-    Head head = storePoint(last);
+    requireRunning();
+    raiseFormat();
+    storePoint.run();
+    Head head = nextHead(last);
     if (NANOSECONDS.toMillis(around.timers().nanoTime() - checkedNanos) > RECHECK_MS) {
       heads = prefix.heads();
       if (heads.isEmpty() ? state == State.OWNER : !mayWrite(heads)) {
@@ -149,7 +216,7 @@ final class BackupRounds {
     ownership.advance(current(heads), head);
     onHeadWritten(head);
     lastPointStored = last;
-    survey.ifPresent(found -> collector.mark(found, pointObjects()));
+    ownerNanos = OptionalLong.of(checkedNanos);
     try {
       ownership.deleteOlder(heads);
     } catch (BucketException e) {
@@ -189,88 +256,81 @@ final class BackupRounds {
 
   /** What another owner has done to the objects is unknown. */
   private void forgetBucket() {
-    uploaded = new UploadedFiles();
-    stored = null;
+    points = new PointWriter(prefix, snapshots, around);
+    published = PointHistory.EMPTY;
+    ownerNanos = OptionalLong.empty();
     resumed = false;
     pointMs = OptionalLong.empty();
-    collector.reset();
+    collector = newCollector();
   }
 
-  /** Continues from the point in the bucket, whose extents need not be uploaded again. */
-  private void resume(OwnerKey key) throws IOException {
-    try {
-      Head head = prefix.readHead(key);
-      if (!head.released()) {
-        // This directory may be a fresh copy. The original, if it runs, gets time to lock it out.
-        long limitMs = settings.intervalMs() * 5 / 4;
-        long waitMs = Math.clamp(head.timeMs() + limitMs - around.wallClock().millis(), 0, limitMs);
-        firstWriteNanos = around.timers().nanoTime() + waitMs * 1_000_000;
+  /** Continues from the newest head that can be read. */
+  private void resume(List<OwnerKey> heads) throws IOException {
+    for (OwnerKey key : heads.reversed()) {
+      Head head;
+      try {
+        head = prefix.readHead(key);
+      } catch (IOException e) {
+        if (!Prefix.isLost(e)) {
+          throw e;
+        }
+        LOG.log(
+            Level.WARNING, "Replacing a recovery point that cannot be read: {0}", e.getMessage());
+        continue;
       }
-      RecoveryPoint point = prefix.readPoint(head.point());
-      point.files().forEach(file -> uploaded.put(file, null));
-      stored = new Stored(head.point(), point);
-      pointMs = OptionalLong.of(head.timeMs());
-    } catch (IOException e) {
-      if (e instanceof BucketException failure && !failure.isMissing()) {
-        throw e;
-      }
-      LOG.log(Level.WARNING, "Replacing a recovery point that cannot be read: {0}", e.getMessage());
+      resume(head, key.equals(heads.getLast()));
+      break;
     }
     resumed = true;
   }
 
-  /** Empty if none is due, or if it fails, which must not prevent the recovery point. */
-  private Optional<ObjectCollector.Survey> survey() {
+  private void resume(Head head, boolean isCurrent) throws IOException {
+    points.resume(head);
+    keepsHistory |= head.hasHistory();
+    if (!isCurrent) {
+      points.uploadAgain(_ -> true);
+      return;
+    }
+    if (!head.released()) {
+      // This directory may be a fresh copy. The original, if it runs, gets time to lock it out.
+      long limitMs = settings.intervalMs() * 5 / 4;
+      long waitMs = Math.clamp(head.timeMs() + limitMs - around.wallClock().millis(), 0, limitMs);
+      firstWriteNanos = around.timers().nanoTime() + waitMs * 1_000_000;
+    }
+    pointMs = OptionalLong.of(head.timeMs());
+    published = points.history();
+  }
+
+  /**
+   * Keeps older brokers out. While a cluster still has one, recovery points go on without a
+   * history.
+   */
+  private void raiseFormat() {
     try {
-      if (!collector.isDue()) {
-        collector.recheckLostSegments();
-        return Optional.empty();
-      }
-      ObjectCollector.Survey survey = collector.survey(pointObjects());
-      if (!survey.missing().isEmpty()) {
-        LOG.log(
-            Level.WARNING,
-            "{0} has lost {1} objects of the recovery point, which are uploaded again; check its lifecycle rules",
-            prefix.bucket(),
-            survey.missing().size());
-        uploaded.forget(survey.missing()::contains);
-        stored = null;
-      }
-      return Optional.of(survey);
+      meta.requireFormat(FormatVersion.HISTORY);
+      keepsHistory = true;
     } catch (IOException e) {
-      LOG.log(Level.WARNING, "Cannot look for unused objects: {0}", e.getMessage());
-      return Optional.empty();
+      LOG.log(Level.DEBUG, "The bucket keeps no history yet: {0}", e.getMessage());
     }
   }
 
-  private Set<UUID> pointObjects() {
-    Set<UUID> ids = new HashSet<>();
-    if (stored != null) {
-      ids.add(stored.id);
-      ids.addAll(stored.point.packIds());
+  private Head nextHead(boolean released) throws IOException {
+    HistoryEntry latest = points.history().latest();
+    if (keepsHistory) {
+      points.setHistory(HistoryRules.thin(points.history(), settings.historyMs()));
+    } else if (latest.isSound() || points.history().newestSound().isEmpty()) {
+      points.setHistory(points.history().withEntries(List.of(latest)));
+    } else {
+      points.setHistory(HistoryRules.thin(points.history(), 0));
+      throw new IOException(
+          "it has problems, and the last sound point cannot be kept beside it until all brokers are upgraded and the disk has space");
     }
-    return ids;
-  }
-
-  private Head storePoint(boolean released) throws IOException {
-    requireRunning();
-    uploaded.retireSparsePacks();
-    RecoveryPoint point;
-    try (IncrementalSnapshot snapshot = takeSnapshot();
-        PackWriter packs = new PackWriter(prefix, snapshot, around.executor())) {
-      point = new SnapshotUpload(snapshot, uploaded, packs).run();
-    }
-    if (stored == null || !point.hasContentOf(stored.point)) {
-      stored = new Stored(prefix.writePoint(point), point);
-    }
-    return new Head(stored.id, point.manifest().createdMs(), released, settings.deleteDelayMs());
-  }
-
-  private IncrementalSnapshot takeSnapshot() throws IOException {
-    return switch (snapshots.take(uploaded).join()) {
-      case Result.Done<IncrementalSnapshot>(IncrementalSnapshot snapshot) -> snapshot;
-      case Result.Refused<IncrementalSnapshot>(Refusal why) -> throw new IOException(why.message());
-    };
+    return new Head(
+        latest.point(),
+        points.timeMs(),
+        released,
+        settings.deleteDelayMs(),
+        keepsHistory ? points.history() : PointHistory.of(latest.point(), points.timeMs()));
   }
 
   private void requireRunning() throws IOException {
@@ -280,17 +340,23 @@ final class BackupRounds {
   }
 
   private void onHeadWritten(Head head) {
+    published = points.history();
+    firstWriteNanos = around.timers().nanoTime();
     pointMs = OptionalLong.of(head.timeMs());
     resumed = true;
     state = State.OWNER;
   }
 
+  /** Checks the history's objects and deletes unused ones, if the last round succeeded. */
   void deleteUnused(BooleanSupplier mayContinue) {
     try {
-      collector.delete(mayContinue);
+      if (ownerNanos.isPresent() && mayContinue.getAsBoolean()) {
+        collector.run(ownerNanos.getAsLong(), mayContinue);
+      }
     } catch (IOException e) {
       LOG.log(Level.WARNING, "Cannot delete unused objects: {0}", e.getMessage());
     }
+    ownerNanos = OptionalLong.empty();
   }
 
   Claim previewClaim() throws IOException {
@@ -306,8 +372,25 @@ final class BackupRounds {
   /** The other owner may delete any object that it finds, so this uploads all files again. */
   void claim() throws IOException {
     forgetBucket();
-    Head head = storePoint(false);
+    requireRunning();
+    raiseFormat();
+    points.store();
     Optional<OwnerKey> current = current(prefix.heads());
+    if (current.isPresent()) {
+      Head replaced = prefix.readHead(current.get());
+      keepsHistory |= replaced.hasHistory();
+      HistoryEntry own = points.history().latest();
+      points.setHistory(
+          replaced
+              .history()
+              .append(
+                  own.point(),
+                  own.index(),
+                  own.timeMs(),
+                  own.problems(),
+                  List.of(HistoryEntry.Event.of(HistoryEntry.Kind.REPLACED))));
+    }
+    Head head = nextHead(false);
     requireRunning();
     ownership.claim(current, 0, head);
     if (!ownership.owns(current(prefix.heads()).orElseThrow())) {
@@ -315,7 +398,6 @@ final class BackupRounds {
           "another broker claimed or restored %s meanwhile".formatted(prefix.bucket()));
     }
     onHeadWritten(head);
-    firstWriteNanos = around.timers().nanoTime();
   }
 
   private Claim compareSegments(long pointMs) throws IOException {
@@ -343,12 +425,12 @@ final class BackupRounds {
     return new BucketBackup.Status(
         state,
         pointMs,
-        stored == null ? 0 : stored.point.manifest().bytes(),
-        stored == null ? 0 : stored.point.problems().size(),
-        collector.lostSegmentCount(),
+        points.pointBytes(),
+        points.problems().size(),
         failure.isEmpty() && state == State.NOT_OWNER ? whyNotOwner : failure,
         failures,
-        collector.unusedCount(),
-        collector.deletedCount());
+        published,
+        points.historyBytes(),
+        points.losses());
   }
 }

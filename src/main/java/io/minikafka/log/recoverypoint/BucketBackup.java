@@ -5,17 +5,21 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import io.minikafka.Timers;
 import io.minikafka.bucket.Bucket;
 import io.minikafka.log.backup.IncrementalSnapshot;
+import io.minikafka.partition.Backup;
 import io.minikafka.partition.MetaStore;
 import io.minikafka.result.Result;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Schedules the {@link BackupRounds} of a running broker, and reports their outcome. Thread-safe;
@@ -38,19 +42,28 @@ public final class BucketBackup {
   public interface RemoteSegments {
     /** Empty if that is not known for every partition. Blocks. */
     Optional<Set<UUID>> inUse() throws IOException;
-
-    /** Those that hold a log's records, and so must be in the bucket. */
-    Set<UUID> committed();
   }
 
   /**
    * @param intervalMs between recovery points
    * @param deleteDelayMs how long an object is kept after it was found to be unused
+   * @param historyMs how long a point is kept after a newer one has replaced it
    */
-  public record Settings(long intervalMs, long deleteDelayMs) {}
+  public record Settings(long intervalMs, long deleteDelayMs, long historyMs) {
+    /** Keeps only the latest point and the last sound one. */
+    public Settings(long intervalMs, long deleteDelayMs) {
+      this(intervalMs, deleteDelayMs, 0);
+    }
+  }
+
+  /** Keeps objects from being deleted. Close it once. */
+  public interface Pin extends AutoCloseable {
+    @Override
+    void close();
+  }
 
   /**
-   * @param executor must be able to run five blocking tasks at once
+   * @param executor must be able to run 17 blocking tasks at once
    */
   public record Surroundings(InstantSource wallClock, Timers timers, Executor executor) {}
 
@@ -67,20 +80,20 @@ public final class BucketBackup {
    *     this broker's
    * @param recoveryPointBytes what a restore would download
    * @param problems those that the recovery point lists for offline or corrupt partitions
-   * @param lostSegments remote segments that the logs list and the bucket lacks
    * @param error why the last round failed or the broker is not the owner; otherwise empty
-   * @param unusedObjects remote segments and recovery point objects that wait for deletion
+   * @param historyBytes the objects that only earlier points need
+   * @param losses the problems that last until {@link #acceptLoss}
    */
   public record Status(
       State state,
       OptionalLong recoveryPointMs,
       long recoveryPointBytes,
       int problems,
-      int lostSegments,
       String error,
       long failures,
-      long unusedObjects,
-      long deletedObjects) {}
+      PointHistory history,
+      long historyBytes,
+      List<Backup.Problem> losses) {}
 
   /**
    * What a claim does, or would do.
@@ -101,9 +114,16 @@ public final class BucketBackup {
   private final BackupRounds rounds;
 
   private volatile Status status =
-      new Status(State.UNKNOWN, OptionalLong.empty(), 0, 0, 0, "", 0, 0, 0);
+      new Status(
+          State.UNKNOWN, OptionalLong.empty(), 0, 0, "", 0, PointHistory.EMPTY, 0, List.of());
   private volatile Timers.Timer timer = () -> {};
   private volatile boolean stopping;
+
+  private final AtomicInteger pins = new AtomicInteger();
+  private final AtomicInteger waitingRequests = new AtomicInteger();
+
+  /** Shared by all callers of {@link #capture} until its round begins. Guarded by this. */
+  private @Nullable CompletableFuture<Void> nextCapture;
 
   public BucketBackup(
       Bucket bucket,
@@ -162,6 +182,85 @@ public final class BucketBackup {
               }
             });
     return result;
+  }
+
+  /**
+   * Stores a point whose snapshot begins after this call. Call it before a deletion.
+   *
+   * @return fails with an {@link IOException}
+   */
+  public CompletableFuture<Void> capture() {
+    CompletableFuture<Void> result;
+    synchronized (this) {
+      if (nextCapture != null) {
+        return nextCapture.copy();
+      }
+      result = new CompletableFuture<>();
+      nextCapture = result;
+    }
+    return request(
+            result,
+            () -> {
+              synchronized (this) {
+                nextCapture = null;
+              }
+              requireRunning();
+              rounds.capture();
+            })
+        .copy();
+  }
+
+  /** Drops all points but a new one. Their objects are deleted after the delete delay. */
+  public CompletableFuture<Void> eraseHistory() {
+    return request(
+        new CompletableFuture<>(),
+        () -> {
+          requireRunning();
+          rounds.eraseHistory();
+        });
+  }
+
+  /** Forgets the {@link Status#losses}, and the earlier points that lack objects. */
+  public CompletableFuture<Void> acceptLoss() {
+    return request(
+        new CompletableFuture<>(),
+        () -> {
+          requireRunning();
+          rounds.acceptLoss();
+        });
+  }
+
+  /** No head may follow the last one. */
+  private void requireRunning() throws IOException {
+    if (stopping) {
+      throw new IOException("the broker is stopping");
+    }
+  }
+
+  private CompletableFuture<Void> request(CompletableFuture<Void> result, Requests.Task round) {
+    waitingRequests.incrementAndGet();
+    around
+        .executor()
+        .execute(
+            () -> {
+              try {
+                synchronized (rounds) {
+                  waitingRequests.decrementAndGet();
+                  round.run();
+                  report("");
+                }
+                result.complete(null);
+              } catch (IOException | RuntimeException e) {
+                result.completeExceptionally(e);
+              }
+            });
+    return result;
+  }
+
+  /** Protects the points of any history that is read after this call. */
+  public Pin pin() {
+    pins.incrementAndGet();
+    return pins::decrementAndGet;
   }
 
   /**
@@ -244,8 +343,13 @@ public final class BucketBackup {
         startNanos + Math.max(intervalNanos / 2, intervalNanos - (nowNanos - startNanos));
     report("");
     // Deletion gets some time even if uploads take all of the interval.
-    long untilNanos = nowNanos + Math.max(nextNanos - nowNanos, intervalNanos / 10);
-    rounds.deleteUnused(() -> !stopping && untilNanos - around.timers().nanoTime() > 0);
+    long untilNanos = nowNanos + Math.max(nextNanos - nowNanos, (nowNanos - startNanos) / 4);
+    rounds.deleteUnused(
+        () ->
+            !stopping
+                && pins.get() == 0
+                && waitingRequests.get() == 0
+                && untilNanos - around.timers().nanoTime() > 0);
     return nextNanos;
   }
 

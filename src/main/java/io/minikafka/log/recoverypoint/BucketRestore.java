@@ -185,7 +185,7 @@ public final class BucketRestore {
         ownership.claim(
             Optional.of(current),
             epoch,
-            new Head(head.point(), head.timeMs(), true, head.deleteDelayMs()));
+            new Head(head.point(), head.timeMs(), true, head.deleteDelayMs(), head.history()));
         if (!ownership.owns(currentHead())) {
           throw new IOException(
               "another restore or claim of %s ran at the same time".formatted(prefix.bucket()));

@@ -48,6 +48,14 @@ record ObjectFormat(String magic) {
     return compressed.toByteArray();
   }
 
+  boolean matches(byte[] object) {
+    try (InputStream in = new GZIPInputStream(new ByteArrayInputStream(object))) {
+      return new String(in.readNBytes(magic.length()), US_ASCII).equals(magic);
+    } catch (IOException corrupt) {
+      return false;
+    }
+  }
+
   /**
    * @param location for error messages
    */

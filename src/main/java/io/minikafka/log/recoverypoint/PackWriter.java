@@ -55,6 +55,11 @@ final class PackWriter implements AutoCloseable {
     waiting.add(task);
   }
 
+  /** Later ranges go into another pack. */
+  void endPack() throws IOException {
+    upload();
+  }
+
   /** Everything is stored when this returns. */
   void finish() throws IOException {
     upload();

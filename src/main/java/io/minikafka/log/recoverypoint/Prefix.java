@@ -1,6 +1,7 @@
 package io.minikafka.log.recoverypoint;
 
 import io.minikafka.bucket.Bucket;
+import io.minikafka.bucket.BucketException;
 import io.minikafka.log.file.LogFiles;
 import io.minikafka.log.part.RemoteSegment;
 import java.io.IOException;
@@ -9,7 +10,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -20,8 +20,13 @@ import java.util.function.Supplier;
 record Prefix(Bucket bucket, Supplier<UUID> newIds) {
   private static final String RECOVERY = "recovery/";
   private static final String DATA = RemoteSegment.KEY_PREFIX;
-  private static final int MAX_HEAD_BYTES = 4 << 10;
+  private static final int MAX_HEAD_BYTES = 4 << 20;
   private static final int MAX_POINT_BYTES = 64 << 20;
+
+  /** Receives the entries of a listing. */
+  interface Visitor<T> {
+    void accept(T value) throws IOException;
+  }
 
   Prefix(Bucket bucket) {
     this(bucket, UUID::randomUUID);
@@ -49,11 +54,11 @@ record Prefix(Bucket bucket, Supplier<UUID> newIds) {
 
   Head readHead(OwnerKey key) throws IOException {
     byte[] object = bucket.get(key.toString(), MAX_HEAD_BYTES);
-    return Head.FORMAT.decode(bucket + "/" + key, object, Head.CODEC::readAll);
+    return Head.decode(bucket + "/" + key, object);
   }
 
   void writeHead(OwnerKey key, Head head) throws IOException {
-    bucket.put(key.toString(), Head.FORMAT.encode(out -> out.write(Head.CODEC, head)));
+    bucket.put(key.toString(), head.encode());
   }
 
   RecoveryPoint readPoint(UUID id) throws IOException {
@@ -62,18 +67,52 @@ record Prefix(Bucket bucket, Supplier<UUID> newIds) {
   }
 
   UUID writePoint(RecoveryPoint point) throws IOException {
+    return write(point.encode());
+  }
+
+  PointIndex readIndex(UUID id) throws IOException {
+    return new PointIndexFormat().decode(bucket + "/" + recoveryKey(id), read(id));
+  }
+
+  UUID writeIndex(PointIndex index) throws IOException {
+    return write(new PointIndexFormat().encode(index));
+  }
+
+  byte[] read(UUID id) throws IOException {
+    return bucket.get(recoveryKey(id), MAX_POINT_BYTES);
+  }
+
+  /** Stores an object under {@code recovery/}, and returns its ID. */
+  UUID write(byte[] object) throws IOException {
     UUID id = newIds.get();
-    bucket.put(recoveryKey(id), point.encode());
+    bucket.put(recoveryKey(id), object);
     return id;
   }
 
-  void forEachRecoveryObject(Consumer<UUID> action) throws IOException {
-    list(RECOVERY, false, name -> id(name).ifPresent(action));
+  /**
+   * Whether a read failed because of the object, which is missing or corrupt. A retry cannot help
+   * then.
+   */
+  static boolean isLost(IOException failure) {
+    return !(failure instanceof BucketException e) || e.isMissing();
+  }
+
+  void forEachRecoveryObject(Visitor<UUID> action) throws IOException {
+    list(RECOVERY, false, ids(action));
   }
 
   /** Some servers also list a segment whose parts were all deleted. */
-  void forEachSegment(Consumer<UUID> action) throws IOException {
-    list(DATA, true, name -> id(name).ifPresent(action));
+  void forEachSegment(Visitor<UUID> action) throws IOException {
+    list(DATA, true, ids(action));
+  }
+
+  private static Visitor<String> ids(Visitor<UUID> action) {
+    return name -> {
+      Optional<UUID> id = id(name);
+      if (id.isPresent()) {
+        action.accept(id.get());
+      }
+    };
   }
 
   List<String> partKeys(UUID segment) throws IOException {
@@ -84,16 +123,19 @@ record Prefix(Bucket bucket, Supplier<UUID> newIds) {
   }
 
   /** Passes on the names of the objects, or else of the directories, in a directory. */
-  private void list(String directory, boolean directories, Consumer<String> names)
+  private void list(String directory, boolean directories, Visitor<String> names)
       throws IOException {
     String token = null;
     do {
       Bucket.Page page = bucket.list(directory, directories, token);
       if (directories) {
-        page.directories()
-            .forEach(name -> names.accept(name.substring(directory.length(), name.length() - 1)));
+        for (String name : page.directories()) {
+          names.accept(name.substring(directory.length(), name.length() - 1));
+        }
       } else {
-        page.objects().forEach(item -> names.accept(item.key().substring(directory.length())));
+        for (Bucket.Item item : page.objects()) {
+          names.accept(item.key().substring(directory.length()));
+        }
       }
       token = page.next();
     } while (token != null);

@@ -8,8 +8,13 @@ import io.minikafka.partition.Backup;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.stream.Collectors;
 
 /**
@@ -40,7 +45,37 @@ final class SnapshotUpload {
   RecoveryPoint run() throws IOException {
     List<RecoveryPoint.File> files = new ArrayList<>();
     List<Backup.Problem> problems = new ArrayList<>(snapshot.problems());
-    for (File file : snapshot.files()) {
+    for (List<File> group : groupByLifetime()) {
+      upload(group, files, problems);
+      packs.endPack();
+    }
+    packs.finish();
+    files.sort(Comparator.comparing(RecoveryPoint.File::path));
+    uploaded.retain(files.stream().map(RecoveryPoint.File::path).collect(Collectors.toSet()));
+    return new RecoveryPoint(snapshot.manifest(), problems, files);
+  }
+
+  /** The history keeps a pack as long as any file in it, so short-lived segments get their own. */
+  private Collection<List<File>> groupByLifetime() {
+    Map<UUID, Integer> lifetimes = new HashMap<>();
+    snapshot
+        .logs()
+        .forEach(
+            log -> lifetimes.put(log.id().topicId(), HistoryRules.lifetimeClass(log.retention())));
+    return snapshot.files().stream()
+        .collect(
+            Collectors.groupingBy(
+                file ->
+                    PointIndex.segmentOwner(file.path())
+                        .map(id -> lifetimes.get(id.topicId()))
+                        .orElse(0)))
+        .values();
+  }
+
+  private void upload(
+      List<File> group, List<RecoveryPoint.File> files, List<Backup.Problem> problems)
+      throws IOException {
+    for (File file : group) {
       Optional<RecoveryPoint.File> old = uploaded.get(file.path()).map(UploadedFiles.Entry::file);
       try {
         files.add(file.isUnchanged() ? old.orElseThrow() : upload(file));
@@ -55,9 +90,6 @@ final class SnapshotUpload {
         old.ifPresent(files::add);
       }
     }
-    packs.finish();
-    uploaded.retain(files.stream().map(RecoveryPoint.File::path).collect(Collectors.toSet()));
-    return new RecoveryPoint(snapshot.manifest(), problems, files);
   }
 
   private RecoveryPoint.File upload(File file) throws IOException {

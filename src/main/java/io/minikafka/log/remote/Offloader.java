@@ -260,7 +260,7 @@ public final class Offloader {
   }
 
   /** The remote segments of the open logs. Never blocks. */
-  public Set<UUID> committedSegmentIds() {
+  private Set<UUID> committedSegmentIds() {
     return logs.values().stream()
         .flatMap(offload -> offload.log().state().content().remote().stream())
         .map(segment -> Objects.requireNonNull(segment.remote()).id())

@@ -3,6 +3,7 @@ package io.minikafka.log.state;
 import io.minikafka.log.file.CheckpointEntry;
 import io.minikafka.log.recovery.RecoveredLog;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** What the next checkpoint records about one log, and what a durable one holds. Any thread. */
 public final class CheckpointState {
@@ -11,6 +12,8 @@ public final class CheckpointState {
   private volatile int durableEpoch;
   private volatile long pendingStart;
   private volatile long durableStart;
+  private volatile long assumedStart;
+  private final AtomicLong requestedStart = new AtomicLong();
   private volatile Optional<CheckpointEntry> override = Optional.empty();
 
   CheckpointState(OpenLog log, RecoveredLog recovered) {
@@ -39,6 +42,25 @@ public final class CheckpointState {
   /** Call within {@link LogLocks#changeSegments}. */
   public void raisePendingStart(long start) {
     pendingStart = Math.max(pendingStart, start);
+  }
+
+  /** No checkpoint had the log at recovery, so nothing proves that its oldest files are there. */
+  public void onEntryMissing() {
+    assumedStart = durableStart;
+  }
+
+  /** The start offset after {@link #onEntryMissing}; otherwise 0. */
+  public long assumedStart() {
+    return assumedStart;
+  }
+
+  /** Call before a start is raised on request, rather than by retention. */
+  public void onStartRequested(long start) {
+    requestedStart.accumulateAndGet(start, Math::max);
+  }
+
+  public long requestedStart() {
+    return requestedStart.get();
   }
 
   /** Files may be deleted only below this offset. */

@@ -53,7 +53,7 @@ class BucketBackupTest {
       assertTrue(bucket.requests().requests() - before <= 5, "minute " + minute);
       assertEquals(clock.millis(), backup.status().recoveryPointMs().orElseThrow());
     }
-    assertEquals(4, bucket.objects().size());
+    assertEquals(5, bucket.objects().size());
   }
 
   @Test
@@ -82,7 +82,7 @@ class BucketBackupTest {
     }
     clock.advance(2 * HOUR + MINUTE);
 
-    assertTrue(bucket.objects().size() <= 36, () -> bucket.objects().size() + " objects");
+    assertTrue(bucket.objects().size() <= 37, () -> bucket.objects().size() + " objects");
     assertTrue(point().files().stream().allMatch(file -> file.extents().size() <= 9));
     assertRestores();
   }
@@ -138,7 +138,7 @@ class BucketBackupTest {
     directory.append("0.log", 1000, random);
     start(directory, bucket);
     bucket.objects().keySet().removeIf(key -> key.startsWith("recovery/"));
-    clock.advance(HOUR);
+    clock.advance(HOUR + MINUTE);
     assertRestores();
 
     bucket.objects().clear();

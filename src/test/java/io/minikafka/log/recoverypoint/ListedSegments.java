@@ -11,11 +11,6 @@ public record ListedSegments(Supplier<Collection<UUID>> ids)
     implements BucketBackup.RemoteSegments {
   @Override
   public Optional<Set<UUID>> inUse() {
-    return Optional.of(committed());
-  }
-
-  @Override
-  public Set<UUID> committed() {
-    return Set.copyOf(ids.get());
+    return Optional.of(Set.copyOf(ids.get()));
   }
 }

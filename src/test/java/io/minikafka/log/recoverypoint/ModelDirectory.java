@@ -1,10 +1,14 @@
 package io.minikafka.log.recoverypoint;
 
+import io.minikafka.PartitionId;
 import io.minikafka.disk.Disk;
 import io.minikafka.log.backup.IncrementalSnapshot;
+import io.minikafka.log.backup.LogSummary;
 import io.minikafka.log.file.Checkpoint;
 import io.minikafka.log.file.LocalMeta;
 import io.minikafka.log.file.Reserve;
+import io.minikafka.log.part.ObjectRange;
+import io.minikafka.log.part.RemoteSegment;
 import io.minikafka.partition.Backup;
 import io.minikafka.result.Result;
 import io.minikafka.sim.SimDisk;
@@ -28,6 +32,9 @@ final class ModelDirectory {
 
   final SimDisk disk;
   final TreeMap<String, byte[]> files = new TreeMap<>();
+
+  /** For a negative control. */
+  boolean hidesSegments;
 
   ModelDirectory(SimDisk disk) throws IOException {
     this.disk = disk;
@@ -112,6 +119,25 @@ final class ModelDirectory {
     var manifest = new Backup.Manifest(1, nowMs, 1, 1, bytes);
     return CompletableFuture.completedFuture(
         Result.done(
-            new IncrementalSnapshot(disk, DATA.resolve("links"), manifest, list, List.of())));
+            new IncrementalSnapshot(
+                disk, DATA.resolve("links"), manifest, list, List.of(), List.of(summary()))));
+  }
+
+  private LogSummary summary() {
+    List<RemoteSegment> remote =
+        segments().stream()
+            .filter(_ -> !hidesSegments)
+            .map(id -> new RemoteSegment(id, 0, 1, 1, 1, new ObjectRange(id, 0, 1, 0), 0, 0, 0))
+            .toList();
+    return new LogSummary(
+        new PartitionId(new UUID(1, 1), 0),
+        "t",
+        LogSummary.Retention.UNLIMITED,
+        0,
+        0,
+        0,
+        0,
+        remote,
+        new LogSummary.SinceOpen(0, 0, 0));
   }
 }

@@ -256,7 +256,7 @@ final class OwnershipWorld {
       Prefix prefix = new Prefix(store);
       UUID point = prefix.readHead(head().orElseThrow()).point();
       require(digest(download(point)).equals(digest(directory.files)), "the point is not current");
-      int needed = 2 + 1 + prefix.readPoint(point).packIds().size() + directory.segments().size();
+      int needed = 2 + 2 + prefix.readPoint(point).packIds().size() + directory.segments().size();
       require(
           store.objects().size() == needed, "unused objects remain: " + store.objects().keySet());
       count("settled");
@@ -387,6 +387,7 @@ final class OwnershipWorld {
               directory.meta(),
               baseline -> {
                 snapshots.add(digest(directory.files));
+                directory.hidesSegments = offline && bug == Bug.OFFLINE_PARTITION_SKIPPED;
                 return directory.snapshot(baseline, clock.millis());
               },
               this,
@@ -394,8 +395,7 @@ final class OwnershipWorld {
               new BucketBackup.Surroundings(clock, clock, Runnable::run));
     }
 
-    @Override
-    public Set<UUID> committed() {
+    private Set<UUID> committed() {
       return offline ? Set.of() : Set.copyOf(directory.segments());
     }
 

@@ -1,0 +1,93 @@
+package io.minikafka.log.backup;
+
+import io.minikafka.PartitionId;
+import io.minikafka.log.part.RemoteManifest;
+import io.minikafka.log.part.RemoteSegment;
+import io.minikafka.log.state.LogState;
+import io.minikafka.log.state.OpenLog;
+import io.minikafka.partition.StoreSettings;
+import java.io.IOException;
+import java.util.List;
+import java.util.Objects;
+
+/**
+ * What a snapshot holds of one partition.
+ *
+ * @param lastAppendMs of the newest batch; {@code Long.MIN_VALUE} if there is none
+ */
+public record LogSummary(
+    PartitionId id,
+    String topic,
+    Retention retention,
+    long start,
+    long durable,
+    long end,
+    long lastAppendMs,
+    List<RemoteSegment> remote,
+    SinceOpen sinceOpen) {
+
+  /** The limits are {@code Long.MAX_VALUE} where there is none. */
+  public record Retention(long ms, long bytes, boolean compacts) {
+    public static final Retention UNLIMITED = new Retention(Long.MAX_VALUE, Long.MAX_VALUE, false);
+
+    static Retention of(StoreSettings settings) {
+      boolean deletes = settings.cleanup().deletes();
+      return new Retention(
+          deletes && settings.retentionMs() >= 0 ? settings.retentionMs() : Long.MAX_VALUE,
+          deletes && settings.retentionBytes() >= 0 ? settings.retentionBytes() : Long.MAX_VALUE,
+          settings.cleanup().compacts());
+    }
+
+    public boolean limitsBytes() {
+      return bytes != Long.MAX_VALUE;
+    }
+
+    public boolean hasExpired(long appendMs, long nowMs) {
+      return ms != Long.MAX_VALUE && appendMs < nowMs - ms;
+    }
+
+    public boolean isLowerThan(Retention other) {
+      return ms < other.ms || bytes < other.bytes || (compacts && !other.compacts);
+    }
+  }
+
+  /**
+   * What only this process knows about the log.
+   *
+   * @param openOffset the log end when its epoch began
+   * @param assumedStart the start that recovery took from the files, because no checkpoint had one;
+   *     otherwise 0
+   * @param requestedStart the highest offset of a DeleteRecords request
+   */
+  public record SinceOpen(long openOffset, long assumedStart, long requestedStart) {}
+
+  static LogSummary of(String topic, OpenLog log, LogState state) {
+    return new LogSummary(
+        log.id(),
+        topic,
+        Retention.of(log.settings()),
+        state.start(),
+        state.durable(),
+        state.end(),
+        state.content().lastAppendTime(),
+        remoteSegments(log, state),
+        new SinceOpen(
+            state.epoch().openOffset(),
+            log.checkpoint().assumedStart(),
+            log.checkpoint().requestedStart()));
+  }
+
+  private static List<RemoteSegment> remoteSegments(OpenLog log, LogState state) {
+    if (state.readable()) {
+      return state.content().remote().stream()
+          .map(one -> Objects.requireNonNull(one.remote()))
+          .toList();
+    }
+    try {
+      return RemoteManifest.load(log.context().disk(), log.directory()).segments();
+    } catch (IOException e) {
+      // A restore cannot read that list either, and the snapshot reports the log as offline.
+      return List.of();
+    }
+  }
+}
