@@ -139,12 +139,14 @@ spec:
             summary: The token issuer's keys cannot be downloaded.
             runbook: docs/MONITORING.md#minikafkaoauthkeysstale
         - alert: MinikafkaCertificateExpiring
-          expr: minikafka_tls_certificate_expiry_timestamp_seconds - time() < 14 * 86400
+          expr: >-
+            minikafka_tls_certificate_expiry_timestamp_seconds - time() < 14 * 86400
+            or minikafka_tls_client_ca_expiry_timestamp_seconds - time() < 14 * 86400
           for: 15m
           labels:
             severity: warning
           annotations:
-            summary: The TLS certificate expires within 14 days.
+            summary: The TLS certificate or a client CA expires within 14 days.
             runbook: docs/MONITORING.md#minikafkacertificateexpiring
         - alert: MinikafkaTransactionStuck
           expr: minikafka_transaction_oldest_age_seconds > 300
@@ -265,13 +267,31 @@ spec:
             summary: No standby is ready to take over.
             runbook: docs/MONITORING.md#minikafkanostandby
         - alert: MinikafkaStorageNodeDown
-          expr: max by (namespace, cluster_id) (minikafka_cluster_storage_nodes{state=~"missing|read-only"}) > 0
+          expr: max by (namespace, cluster_id) (minikafka_cluster_storage_nodes{state=~"missing|read-only|unready"}) > 0
           for: 5m
           labels:
             severity: warning
           annotations:
-            summary: A storage node is missing or read-only.
+            summary: A storage node is missing, read-only or unready.
             runbook: docs/MONITORING.md#minikafkastoragenodedown
+        - alert: MinikafkaClusterCertificateExpiring
+          expr: >-
+            min by (namespace, cluster_id) (minikafka_cluster_certificate_expiry_timestamp_seconds) - time() < 14 * 86400
+            or minikafka_storage_node_certificate_expiry_timestamp_seconds - time() < 14 * 86400
+          for: 15m
+          labels:
+            severity: warning
+          annotations:
+            summary: A certificate between the cluster's processes, or its CA, expires within 14 days.
+            runbook: docs/MONITORING.md#minikafkaclustercertificateexpiring
+        - alert: MinikafkaClockSkew
+          expr: max by (namespace, cluster_id) (minikafka_cluster_clock_skew_seconds) > 2
+          for: 10m
+          labels:
+            severity: warning
+          annotations:
+            summary: A node's clock differs from the cluster's time by more than 2 s.
+            runbook: docs/MONITORING.md#minikafkaclockskew
         - alert: MinikafkaUnderReplicated
           expr: max by (namespace, cluster_id) (minikafka_cluster_under_replicated_ledgers) > 0
           for: 30m

@@ -148,10 +148,12 @@ tests:
     input_series:
       - {series: 'minikafka_tls_certificate_expiry_timestamp_seconds{instance="healthy"}', values: 2592000x60}
       - {series: 'minikafka_tls_certificate_expiry_timestamp_seconds{instance="broken"}', values: 604800x60}
+      - {series: 'minikafka_tls_client_ca_expiry_timestamp_seconds{instance="healthy"}', values: 2592000x60}
+      - {series: 'minikafka_tls_client_ca_expiry_timestamp_seconds{instance="ca"}', values: 604800x60}
     promql_expr_test:
       - expr: count by (instance) (ALERTS{alertname="MinikafkaCertificateExpiring",alertstate="firing"})
         eval_time: 1h
-        exp_samples: [{labels: '{instance="broken"}', value: 1}]
+        exp_samples: [{labels: '{instance="broken"}', value: 1}, {labels: '{instance="ca"}', value: 1}]
   - interval: 1m
     input_series:
       - {series: 'minikafka_transaction_oldest_age_seconds{instance="healthy"}', values: 60x60}
@@ -282,8 +284,28 @@ tests:
       - {series: 'minikafka_cluster_storage_nodes{state="up",cluster_id="healthy"}', values: 3x60}
       - {series: 'minikafka_cluster_storage_nodes{state="missing",cluster_id="healthy"}', values: 0x57 1x2}
       - {series: 'minikafka_cluster_storage_nodes{state="read-only",cluster_id="broken"}', values: 1x60}
+      - {series: 'minikafka_cluster_storage_nodes{state="unready",cluster_id="frozen"}', values: 1x60}
     promql_expr_test:
       - expr: count by (cluster_id) (ALERTS{alertname="MinikafkaStorageNodeDown",alertstate="firing"})
+        eval_time: 1h
+        exp_samples: [{labels: '{cluster_id="broken"}', value: 1}, {labels: '{cluster_id="frozen"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'minikafka_cluster_certificate_expiry_timestamp_seconds{cluster_id="healthy"}', values: 2592000x60}
+      - {series: 'minikafka_cluster_certificate_expiry_timestamp_seconds{cluster_id="plaintext"}', values: NaN+0x60}
+      - {series: 'minikafka_cluster_certificate_expiry_timestamp_seconds{cluster_id="broken"}', values: 604800x60}
+      - {series: 'minikafka_storage_node_certificate_expiry_timestamp_seconds{instance="healthy"}', values: 2592000x60}
+      - {series: 'minikafka_storage_node_certificate_expiry_timestamp_seconds{instance="broken"}', values: 604800x60}
+    promql_expr_test:
+      - expr: count by (cluster_id, instance) (ALERTS{alertname="MinikafkaClusterCertificateExpiring",alertstate="firing"})
+        eval_time: 1h
+        exp_samples: [{labels: '{cluster_id="broken"}', value: 1}, {labels: '{instance="broken"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'minikafka_cluster_clock_skew_seconds{cluster_id="healthy"}', values: 0.5x57 9x2}
+      - {series: 'minikafka_cluster_clock_skew_seconds{cluster_id="broken"}', values: 3600x60}
+    promql_expr_test:
+      - expr: count by (cluster_id) (ALERTS{alertname="MinikafkaClockSkew",alertstate="firing"})
         eval_time: 1h
         exp_samples: [{labels: '{cluster_id="broken"}', value: 1}]
   - interval: 1m

@@ -159,6 +159,7 @@ final class Assembly {
    *
    * @param version of this build
    * @param bucket the client for the bucket in the settings; the engine closes it
+   * @param clock the only wall clock that the engine may read; in a cluster, not the machine's
    */
   record Around(
       String version,
@@ -168,7 +169,8 @@ final class Assembly {
       List<ChangedSetting> changedSettings,
       Optional<Supplier<SSLEngine>> tls,
       KafkaEnv kafkaEnv,
-      Optional<Bucket> bucket) {}
+      Optional<Bucket> bucket,
+      InstantSource clock) {}
 
   Assembly(BrokerSettings settings, Around around) {
     this.settings = settings;
@@ -274,7 +276,7 @@ final class Assembly {
           EngineSettings.directory(settings, budget),
           new LogDirectory.Surroundings(
               disk,
-              InstantSource.system(),
+              around.clock,
               threads.timers(),
               threads.worker(),
               threads.forcer(),
@@ -322,7 +324,7 @@ final class Assembly {
     logs.rememberLostWritesUntil(() -> coordinator.filter(Coordinator::hasServed).isPresent());
     Partition.Surroundings surroundings =
         new Partition.Surroundings(
-            InstantSource.system(), threads.timers()::nanoTime, threads.worker(), observers);
+            around.clock, threads.timers()::nanoTime, threads.worker(), observers);
     Topics made =
         new Topics(
             logs,
@@ -403,11 +405,7 @@ final class Assembly {
             settings.storage().scrubIntervalMs(),
             settings.storage().scrubBytesPerSecond(),
             new Scrubber.Surroundings(
-                logs.meta(),
-                threads.worker(),
-                threads.timers(),
-                InstantSource.system(),
-                observers));
+                logs.meta(), threads.worker(), threads.timers(), around.clock, observers));
     Optional<CopyScrubber> copies =
         disk.replication()
             .flatMap(Replication::storedCopies)
@@ -459,7 +457,7 @@ final class Assembly {
         new Coordinator(
             EngineSettings.groups(settings, budget),
             new Surroundings(
-                InstantSource.system(),
+                around.clock,
                 threads.timers(),
                 threads.groups(),
                 new GroupTopics(topics, EngineSettings.offsetsLog(settings)),
@@ -476,11 +474,11 @@ final class Assembly {
             topics,
             groupClients,
             threads.timers(),
-            InstantSource.system(),
+            around.clock,
             threads.worker(),
             budget.adminPartBytes(),
             budget.bytes(MemoryBudget.Share.LAG_HISTORY));
-    var transactions = new TransactionGauges(around.registry, coordinator, InstantSource.system());
+    var transactions = new TransactionGauges(around.registry, coordinator, around.clock);
     var groups =
         new GroupGauges(
             around.registry,
@@ -528,7 +526,7 @@ final class Assembly {
             administration,
             makeInspection(topics, coordinator),
             new GroupDeletion(topics, coordinator),
-            new TransactionAdministration(topics, coordinator, InstantSource.system()),
+            new TransactionAdministration(topics, coordinator, around.clock),
             makeResets(topics, coordinator),
             new LogAdministration(
                 topics,
@@ -536,7 +534,7 @@ final class Assembly {
                 new LogAdministration.Surroundings(
                     threads.worker(),
                     threads.timers(),
-                    InstantSource.system(),
+                    around.clock,
                     settings.storage().verifyBytesPerSecond(),
                     parkedFetches,
                     coordinator)),
@@ -554,11 +552,7 @@ final class Assembly {
     return new RecordAccess(
         topics,
         new RecordAccess.Surroundings(
-            threads.search(),
-            threads.timers(),
-            InstantSource.system(),
-            budget::searchBytes,
-            schemaRegistry));
+            threads.search(), threads.timers(), around.clock, budget::searchBytes, schemaRegistry));
   }
 
   private OffsetResets makeResets(Topics topics, Coordinator coordinator) {
@@ -567,7 +561,7 @@ final class Assembly {
         topics,
         coordinator,
         threads.worker(),
-        InstantSource.system(),
+        around.clock,
         () -> {
           byte[] token = new byte[PLAN_TOKEN_BYTES];
           random.nextBytes(token);
@@ -589,7 +583,7 @@ final class Assembly {
         new DataPlane(
             topics,
             coordinator,
-            new ProducerIds(logs.meta(), InstantSource.system(), threads.worker()),
+            new ProducerIds(logs.meta(), around.clock, threads.worker()),
             parkedFetches,
             EngineSettings.limits(settings),
             threads.timers(),
@@ -615,7 +609,7 @@ final class Assembly {
             settings.kafka().enabled()
                 ? List.of(guard.apply(kafka(data, identity(port))), own)
                 : List.of(own),
-            InstantSource.system(),
+            around.clock,
             () -> ConfigProvider.getConfig().getValue("quarkus.http.port", Integer.class))
         .withListeners(listeners.forServer(around.tls));
   }
@@ -631,7 +625,7 @@ final class Assembly {
                     control,
                     identity,
                     new AdvertisedAddress(settings, listeners)::forConnection,
-                    InstantSource.system(),
+                    around.clock,
                     options),
                 settings);
     return new KafkaProtocol(() -> controls.thenApplyAsync(load, threads.worker()));
@@ -673,10 +667,7 @@ final class Assembly {
     var readings = new MeterReadings(around.registry);
     var history =
         new BrokerHistory(
-            readings::traffic,
-            () -> logs.directoryStats().bytes(),
-            threads.timers(),
-            InstantSource.system());
+            readings::traffic, () -> logs.directoryStats().bytes(), threads.timers(), around.clock);
     PeriodicTask.blocking(
             threads.timers(), BrokerHistory.INTERVAL_MS, threads.worker(), history::sample)
         .start();

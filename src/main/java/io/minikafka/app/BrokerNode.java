@@ -44,6 +44,7 @@ import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Singleton;
 import java.lang.System.Logger.Level;
 import java.nio.file.Files;
+import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -124,6 +125,13 @@ public class BrokerNode implements NodeStatus, BrokerAccess {
     NearbyData.of(settings.dataDir(), config)
         .warning()
         .ifPresent(line -> LOG.log(Level.WARNING, line));
+    var changed = ChangedSettings.of(config);
+    if (settings.cluster().peers().isPresent()) {
+      var candidate = ClusterCandidate.of(settings, version, changed, kafkaEnv);
+      var member = new ClusterMember(candidate, this::nodeState, registry);
+      cluster = Optional.of(member);
+      member.monitor().register(registry);
+    }
     Optional<String> bucket = settings.bucket().url();
     var around =
         new Assembly.Around(
@@ -131,21 +139,15 @@ public class BrokerNode implements NodeStatus, BrokerAccess {
             vertx,
             new LocalDisk(),
             registry,
-            ChangedSettings.of(config),
+            changed,
             tls.start(registry, kafkaEnv.security()),
             kafkaEnv,
             bucket.isPresent()
                 ? Optional.of(BucketRuntime.connect(bucket.get()))
-                : Optional.empty());
+                : Optional.empty(),
+            cluster.isPresent() ? cluster.get().clock() : InstantSource.system());
     Engine made = new Engine(settings, around, this::storageFailed);
-    ClusterSetup.unusedWarning(settings, around.changedSettings())
-        .ifPresent(line -> LOG.log(Level.WARNING, line));
-    if (settings.cluster().peers().isPresent()) {
-      var candidate = ClusterCandidate.of(settings, version, around.changedSettings(), kafkaEnv);
-      var member = new ClusterMember(candidate, this::nodeState);
-      cluster = Optional.of(member);
-      member.monitor().register(registry);
-    }
+    ClusterSetup.unusedWarning(settings, changed).ifPresent(line -> LOG.log(Level.WARNING, line));
     engine = Optional.of(made);
     HttpBounds.set(made.httpConnections());
     NodeThreads.daemon("minikafka-node", () -> run(made)).start();

@@ -2,19 +2,23 @@ package io.minikafka.bookkeeper;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.minikafka.bookkeeper.peer.ReportZnodes;
 import io.minikafka.membership.BrokerProfile;
 import io.minikafka.membership.BrokerStatus;
 import io.minikafka.membership.BrokerStatus.Role;
+import io.minikafka.membership.Certificates.Use;
+import io.minikafka.membership.ClockSample;
+import io.minikafka.membership.NodeReport;
 import io.minikafka.partition.StoredFormat;
 import java.io.IOException;
-import java.io.StringReader;
-import java.io.StringWriter;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -35,31 +39,51 @@ public final class BrokerRegistry {
   private final ZooKeeper zk;
   private final Znodes znodes;
   private final String shardPath;
+  private final ReportZnodes reports;
   private final byte[] token = UUID.randomUUID().toString().getBytes(UTF_8);
 
   BrokerRegistry(ZooKeeper zk, String shardPath) {
     this.zk = zk;
     this.znodes = new Znodes(zk);
     this.shardPath = shardPath;
+    this.reports = new ReportZnodes(zk, shardPath + "/brokers");
   }
 
   /** This is a write, so later reads see everything that happened before it. */
-  public void publish(BrokerStatus self) throws IOException {
-    String path = shardPath + "/brokers/" + URLEncoder.encode(self.address(), UTF_8);
-    byte[] data = encode(self);
+  public void publish(BrokerStatus self, Map<Use, Instant> certificates) throws IOException {
     try {
-      Stat known = zk.exists(path, false);
-      if (known != null && known.getEphemeralOwner() == zk.getSessionId()) {
-        zk.setData(path, data, -1);
-      } else {
-        // An earlier session at this address may not have expired yet.
-        znodes.delete(path);
-        znodes.create(shardPath + "/brokers", new byte[0], CreateMode.PERSISTENT);
-        znodes.create(path, data, CreateMode.EPHEMERAL);
-      }
+      reports.write(
+          URLEncoder.encode(self.address(), UTF_8), self.reason(), certificates, fields(self));
       if (self.role() == Role.LEADER) {
         countTakeover();
       }
+    } catch (KeeperException | InterruptedException e) {
+      throw Calls.failure(e);
+    }
+  }
+
+  /** ZooKeeper's clock at the last {@link #publish}. Never blocks. */
+  public Optional<Long> publishedMs() {
+    return reports.writtenMs();
+  }
+
+  /** See {@link ReportZnodes#sample}. */
+  public Optional<ClockSample> clockSample() {
+    return reports.sample();
+  }
+
+  /** By address. */
+  public Map<String, NodeReport> reports() throws IOException {
+    Map<String, NodeReport> found = new HashMap<>();
+    entries().forEach((address, entry) -> found.put(address, entry.report()));
+    return found;
+  }
+
+  private Map<String, ReportZnodes.Entry> entries() throws IOException {
+    try {
+      Map<String, ReportZnodes.Entry> found = new HashMap<>();
+      reports.read().forEach((name, entry) -> found.put(URLDecoder.decode(name, UTF_8), entry));
+      return found;
     } catch (KeeperException | InterruptedException e) {
       throw Calls.failure(e);
     }
@@ -147,28 +171,19 @@ public final class BrokerRegistry {
 
   /** The leader first. */
   public List<BrokerStatus> brokers() throws IOException {
-    try {
-      Optional<String> elected = elected();
-      List<BrokerStatus> brokers = new ArrayList<>();
-      for (String name : znodes.children(shardPath + "/brokers")) {
-        String address = URLDecoder.decode(name, UTF_8);
-        Optional<String> report = znodes.text(shardPath + "/brokers/" + name);
-        if (report.isPresent()) {
-          brokers.add(parse(address, report.get(), elected.equals(Optional.of(address))));
-        }
-      }
-      brokers.sort(Comparator.comparing(BrokerStatus::role).thenComparing(BrokerStatus::address));
-      return brokers;
-    } catch (KeeperException | InterruptedException e) {
-      throw Calls.failure(e);
-    }
+    Optional<String> elected = elected();
+    List<BrokerStatus> brokers = new ArrayList<>();
+    entries()
+        .forEach(
+            (address, entry) ->
+                brokers.add(parse(address, entry, elected.equals(Optional.of(address)))));
+    brokers.sort(Comparator.comparing(BrokerStatus::role).thenComparing(BrokerStatus::address));
+    return brokers;
   }
 
   /** A report may be a few seconds old, so the election decides who leads. */
-  private static BrokerStatus parse(String address, String report, boolean elected)
-      throws IOException {
-    Properties fields = new Properties();
-    fields.load(new StringReader(report));
+  private BrokerStatus parse(String address, ReportZnodes.Entry entry, boolean elected) {
+    Properties fields = entry.fields();
     String role = fields.getProperty("role");
     BrokerProfile profile = profile(fields);
     if (elected) {
@@ -176,14 +191,15 @@ public final class BrokerRegistry {
           address,
           Role.LEADER.name().equals(role) ? Role.LEADER : Role.TAKING_OVER,
           0,
-          fields.getProperty("reason", ""),
+          entry.report().reason(),
           profile);
     }
+    boolean stale = publishedMs().filter(entry.report()::isStale).isPresent();
     return new BrokerStatus(
         address,
-        Role.STANDBY.name().equals(role) ? Role.STANDBY : Role.JOINING,
+        Role.STANDBY.name().equals(role) && !stale ? Role.STANDBY : Role.JOINING,
         Long.parseLong(fields.getProperty("lag-ms", "0")),
-        fields.getProperty("reason", ""),
+        stale ? "it has stopped reporting its health" : entry.report().reason(),
         profile);
   }
 
@@ -206,12 +222,11 @@ public final class BrokerRegistry {
         Long.parseLong(fields.getProperty("file-table-bytes", "0")));
   }
 
-  private static byte[] encode(BrokerStatus self) throws IOException {
+  private static Properties fields(BrokerStatus self) {
     BrokerProfile profile = self.profile();
     Properties fields = new Properties();
     fields.setProperty("role", self.role().name());
     fields.setProperty("lag-ms", Long.toString(self.lagMs()));
-    fields.setProperty("reason", self.reason());
     fields.setProperty("version", profile.version());
     profile
         .formats()
@@ -222,8 +237,6 @@ public final class BrokerRegistry {
         profile.dataPorts().stream().map(String::valueOf).collect(Collectors.joining(",")));
     fields.setProperty("advertised", profile.advertised());
     fields.setProperty("file-table-bytes", Long.toString(profile.fileTableBytes()));
-    StringWriter text = new StringWriter();
-    fields.store(text, null);
-    return text.toString().getBytes(UTF_8);
+    return fields;
   }
 }

@@ -1,12 +1,16 @@
 package io.minikafka.bookkeeper;
 
 import io.minikafka.bookkeeper.peer.Peer;
+import io.minikafka.bookkeeper.peer.PeerTls;
 import io.minikafka.bookkeeper.peer.PeerTlsHandlers;
 import io.minikafka.bookkeeper.peer.ZooKeeperSession;
 import io.minikafka.cluster.ledger.Ledgers;
 import io.minikafka.cluster.ledger.RootStore;
+import io.minikafka.membership.Certificates.Use;
 import java.io.Closeable;
 import java.io.IOException;
+import java.time.Instant;
+import java.util.Map;
 import java.util.Optional;
 import org.apache.bookkeeper.client.BKException;
 import org.apache.bookkeeper.client.BookKeeper;
@@ -127,6 +131,11 @@ public final class StorageClient implements Closeable {
   /** The figure by which the leader admits writes. Empty if too few nodes are writable. */
   public Optional<Ledgers.Space> space() throws IOException {
     return space.measure();
+  }
+
+  /** See {@link PeerTls#certificates}. Empty without TLS. */
+  public Map<Use, Instant> certificates() {
+    return options.tls().map(PeerTls::certificates).orElse(Map.of());
   }
 
   public StorageNodes nodes() {

@@ -1,9 +1,11 @@
 package io.minikafka.bookkeeper;
 
 import io.minikafka.bookkeeper.peer.Peer;
+import io.minikafka.bookkeeper.peer.ReportZnodes;
 import io.minikafka.cluster.format.Root;
 import io.minikafka.membership.Capacity;
 import io.minikafka.membership.LedgerTotal;
+import io.minikafka.membership.NodeReport;
 import io.minikafka.membership.StorageNodeStatus;
 import io.minikafka.membership.StorageNodeStatus.State;
 import io.minikafka.membership.StorageStatus;
@@ -60,7 +62,27 @@ public final class StorageNodes {
     }
   }
 
-  public StorageStatus status() throws IOException {
+  /** By address. Any thread. */
+  public Map<String, NodeReport> reports() throws IOException {
+    try {
+      Map<String, NodeReport> found = new HashMap<>();
+      new ReportZnodes(zk, ReportZnodes.STORAGE_NODES)
+          .read()
+          .forEach((id, entry) -> found.put(address(id), entry.report()));
+      return found;
+    } catch (KeeperException | InterruptedException e) {
+      throw Calls.failure(e);
+    }
+  }
+
+  private static String address(String bookieId) {
+    return Peer.ofBookie(bookieId).map(Peer::toString).orElse(bookieId);
+  }
+
+  /**
+   * @param nowMs by ZooKeeper's clock
+   */
+  public StorageStatus status(long nowMs) throws IOException {
     try {
       Map<String, State> states = registrations();
       Map<String, Capacity> volumes = volumes(states);
@@ -71,18 +93,35 @@ public final class StorageNodes {
               !volumes.containsKey(id)
                   ? State.MISSING
                   : refilling.contains(id) ? State.REFILLING : state);
-      return status(
-          states, volumes, znodes.text(Peer.VOTERS_PATH).map(Peer::parseAll), notices(refilling));
+      List<String> notices = markUnready(states, nowMs);
+      notices.addAll(notices(refilling));
+      return status(states, volumes, znodes.text(Peer.VOTERS_PATH).map(Peer::parseAll), notices);
     } catch (KeeperException | InterruptedException e) {
       throw Calls.failure(e);
     }
+  }
+
+  /** Returns the reasons. A plain bookie or a node of release 0.4.0 has no report, and counts. */
+  private List<String> markUnready(Map<String, State> states, long nowMs) throws IOException {
+    Map<String, NodeReport> reports = reports();
+    List<String> reasons = new ArrayList<>();
+    for (var node : states.entrySet()) {
+      String address = address(node.getKey());
+      Optional<String> problem =
+          Optional.ofNullable(reports.get(address)).flatMap(report -> report.problem(nowMs));
+      if (problem.isPresent() && node.getValue() == State.UP) {
+        node.setValue(State.UNREADY);
+        reasons.add("storage node " + address + " " + problem.get());
+      }
+    }
+    return reasons;
   }
 
   private List<String> notices(List<String> refilling)
       throws KeeperException, InterruptedException {
     List<String> notices = new ArrayList<>();
     for (String id : refilling.stream().sorted().toList()) {
-      String address = Peer.ofBookie(id).map(Peer::toString).orElse(id);
+      String address = address(id);
       znodes
           .text(Peer.REFILLING_PATH + "/" + id)
           .filter(obstacle -> !obstacle.isEmpty())

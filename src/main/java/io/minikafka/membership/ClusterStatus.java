@@ -8,6 +8,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.stream.Stream;
 
 /**
  * A cluster at one moment, as one broker sees it.
@@ -25,9 +26,10 @@ public record ClusterStatus(
     View view,
     Optional<Capacity> space,
     long snapshotTimeMs,
-    SortedMap<Long, String> corruptLedgers) {
+    SortedMap<Long, String> corruptLedgers,
+    NodeFindings findings) {
 
-  /** Without a known bad copy. */
+  /** Without a known bad copy, wrong clock or expiring certificate. */
   public ClusterStatus(
       String clusterId,
       int replicas,
@@ -35,7 +37,15 @@ public record ClusterStatus(
       View view,
       Optional<Capacity> space,
       long snapshotTimeMs) {
-    this(clusterId, replicas, brokers, view, space, snapshotTimeMs, Collections.emptySortedMap());
+    this(
+        clusterId,
+        replicas,
+        brokers,
+        view,
+        space,
+        snapshotTimeMs,
+        Collections.emptySortedMap(),
+        NodeFindings.NONE);
   }
 
   /** A standby that lags more would delay a failover noticeably. */
@@ -65,6 +75,12 @@ public record ClusterStatus(
     return brokers.stream().anyMatch(broker -> broker.role() == Role.LEADER);
   }
 
+  /** Whether enough storage nodes respond to this broker for it to write as the leader. */
+  public boolean reachesEnoughNodes() {
+    return view instanceof Connected(StorageStatus storage, _)
+        && storage.nodes().size() - storage.count(State.MISSING) >= replicas;
+  }
+
   /** The brokers that could take over without delay. */
   public long readyStandbys() {
     return brokers.stream()
@@ -74,11 +90,14 @@ public record ClusterStatus(
 
   /** Empty if clients are served, and still would be after the loss of any one node. */
   public List<String> problems() {
-    return switch (view) {
-      case SingleNode() -> List.of();
-      case Unreachable(String reason) -> List.of("the storage nodes cannot be checked: " + reason);
-      case Connected(StorageStatus storage, _) -> problems(storage);
-    };
+    List<String> ofView =
+        switch (view) {
+          case SingleNode() -> List.of();
+          case Unreachable(String reason) ->
+              List.of("the storage nodes cannot be checked: " + reason);
+          case Connected(StorageStatus storage, _) -> problems(storage);
+        };
+    return Stream.concat(ofView.stream(), findings.problems().stream()).toList();
   }
 
   private List<String> problems(StorageStatus storage) {

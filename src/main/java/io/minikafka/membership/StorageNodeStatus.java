@@ -21,6 +21,8 @@ public record StorageNodeStatus(
   public enum State {
     UP,
     READ_ONLY,
+    /** It responds, but has not recently performed each of its {@link StorageRoles}. */
+    UNREADY,
     /** It was wiped, restored or killed, and is checking its data or copying it back. */
     REFILLING,
     /** Not registered, or not responding. */
@@ -28,7 +30,7 @@ public record StorageNodeStatus(
 
     /** Whether its copies count. */
     public boolean hasItsData() {
-      return this == UP || this == READ_ONLY;
+      return this == UP || this == READ_ONLY || this == UNREADY;
     }
 
     public String text() {

@@ -9,7 +9,7 @@ import java.util.List;
  * @param underReplicated ledgers with a copy on a missing or refilling node
  * @param unavailable those of them that have entries with no other copy
  * @param mostCopies the highest number of copies that an under-replicated ledger needs
- * @param notices what refilling nodes wait for and what is lost, as sentences for the operator
+ * @param notices why nodes are unready, what refilling nodes wait for and what is lost
  */
 public record StorageStatus(
     List<StorageNodeStatus> nodes,

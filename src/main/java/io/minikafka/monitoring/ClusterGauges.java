@@ -4,8 +4,10 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.minikafka.membership.BrokerStatus;
 import io.minikafka.membership.Capacity;
 import io.minikafka.membership.ClusterStatus;
+import io.minikafka.membership.NodeFindings;
 import io.minikafka.membership.StorageNodeStatus.State;
 import io.minikafka.membership.StorageStatus;
+import java.time.Instant;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.DoubleSupplier;
@@ -49,6 +51,14 @@ public record ClusterGauges(
     meters.gauge(MeterNames.CLUSTER_CACHE_BYTES, cacheBytes, clusterId);
     meters.gauge(MeterNames.CLUSTER_FILES, files, clusterId);
     meters.gauge(MeterNames.CLUSTER_FILE_LIMIT, fileLimit, clusterId);
+    meters.gauge(
+        MeterNames.CLUSTER_CLOCK_SKEW,
+        () -> value(findings().clockSkewMs(), Long::longValue) / 1000,
+        clusterId);
+    meters.gauge(
+        MeterNames.CLUSTER_CERTIFICATE_EXPIRY,
+        () -> value(findings().clusterCertificateExpiry(), Instant::getEpochSecond),
+        clusterId);
     registerStorage(meters);
   }
 
@@ -85,6 +95,10 @@ public record ClusterGauges(
 
   private DoubleSupplier space(ToLongFunction<Capacity> field) {
     return () -> value(latest.get().flatMap(ClusterStatus::space), field);
+  }
+
+  private NodeFindings findings() {
+    return latest.get().map(ClusterStatus::findings).orElse(NodeFindings.NONE);
   }
 
   private Optional<ClusterStatus.Connected> connected() {

@@ -67,6 +67,11 @@ public record EngineGauges(
         .gauge(MeterNames.TLS_CERTIFICATE_EXPIRY, () -> (double) expiry.get().getEpochSecond());
   }
 
+  public static void registerClientCaExpiry(MeterRegistry registry, Supplier<Instant> expiry) {
+    new Meters(registry)
+        .gauge(MeterNames.TLS_CLIENT_CA_EXPIRY, () -> (double) expiry.get().getEpochSecond());
+  }
+
   public static void registerStaleOAuthKeys(MeterRegistry registry, DoubleSupplier seconds) {
     new Meters(registry).gauge(MeterNames.OAUTH_KEYS_STALE, seconds);
   }

@@ -97,6 +97,11 @@ public enum MeterNames {
       Kind.GAUGE,
       "seconds",
       "Unix time of the earliest expiry in the served certificate chain. Only with TLS."),
+  TLS_CLIENT_CA_EXPIRY(
+      "tls.client.ca.expiry.timestamp",
+      Kind.GAUGE,
+      "seconds",
+      "Unix time of the earliest expiry among the client CAs. Only with a client CA file."),
   IN_FLIGHT_BYTES("in.flight", Kind.GAUGE, "bytes", "Bytes of requests and responses in flight."),
   HTTP_CONNECTIONS("http.connections", Kind.GAUGE, "", "Open connections of the HTTP port."),
   HTTP_CONNECTIONS_REFUSED(
@@ -350,11 +355,23 @@ public enum MeterNames {
       "",
       "Number of files at which this broker would refuse writes.",
       "cluster_id"),
+  CLUSTER_CLOCK_SKEW(
+      "cluster.clock.skew",
+      Kind.GAUGE,
+      "seconds",
+      "Largest difference between a node's clock and the cluster's time.",
+      "cluster_id"),
+  CLUSTER_CERTIFICATE_EXPIRY(
+      "cluster.certificate.expiry.timestamp",
+      Kind.GAUGE,
+      "seconds",
+      "Unix time of the earliest expiry of any node's cluster certificate or its CA; NaN without TLS.",
+      "cluster_id"),
   CLUSTER_STORAGE_NODES(
       "cluster.storage.nodes",
       Kind.GAUGE,
       "",
-      "Storage nodes that are up, read-only, refilling or missing.",
+      "Storage nodes that are up, read-only, unready, refilling or missing.",
       "cluster_id",
       "state"),
   CLUSTER_UNDER_REPLICATED_LEDGERS(

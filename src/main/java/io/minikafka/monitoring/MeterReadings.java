@@ -23,7 +23,16 @@ public record MeterReadings(MeterRegistry registry) {
 
   /** Empty without TLS. */
   public Optional<Instant> certificateExpiry() {
-    return Optional.ofNullable(registry.find(MeterNames.TLS_CERTIFICATE_EXPIRY.meter()).gauge())
+    return time(MeterNames.TLS_CERTIFICATE_EXPIRY);
+  }
+
+  /** Empty without a client CA file. */
+  public Optional<Instant> clientCaExpiry() {
+    return time(MeterNames.TLS_CLIENT_CA_EXPIRY);
+  }
+
+  private Optional<Instant> time(MeterNames name) {
+    return Optional.ofNullable(registry.find(name.meter()).gauge())
         .map(gauge -> Instant.ofEpochSecond((long) gauge.value()));
   }
 }

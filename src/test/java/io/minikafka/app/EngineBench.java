@@ -11,6 +11,7 @@ import io.vertx.core.VertxOptions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -61,7 +62,8 @@ public final class EngineBench implements AutoCloseable {
                 List.of(),
                 Optional.empty(),
                 KafkaEnv.NONE,
-                buckets.map(Supplier::get)),
+                buckets.map(Supplier::get),
+                InstantSource.system()),
             fatal::add);
     engines.add(engine);
     return engine;

@@ -132,7 +132,8 @@ class EngineFailoverTest {
                   List.of(),
                   Optional.empty(),
                   KafkaEnv.NONE,
-                  bucket.map(Supplier::get)),
+                  bucket.map(Supplier::get),
+                  InstantSource.system()),
               fatal::add);
       assertTrue(engine.start(() -> Optional.of(disk), () -> true, formats));
       return this;

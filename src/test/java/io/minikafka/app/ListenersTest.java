@@ -33,6 +33,7 @@ import java.nio.channels.Channels;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -122,7 +123,15 @@ class ListenersTest {
     metrics = new SimpleMeterRegistry();
     var around =
         new Assembly.Around(
-            "test", vertx, new LocalDisk(), metrics, List.of(), tls, kafka, Optional.empty());
+            "test",
+            vertx,
+            new LocalDisk(),
+            metrics,
+            List.of(),
+            tls,
+            kafka,
+            Optional.empty(),
+            InstantSource.system());
     engine = new Engine(settings, around, _ -> {});
     assertTrue(engine.start());
   }

@@ -9,12 +9,14 @@ import io.minikafka.bookkeeper.peer.ZooKeeperSession;
 import io.minikafka.membership.BrokerProfile;
 import io.minikafka.membership.BrokerStatus;
 import io.minikafka.membership.BrokerStatus.Role;
+import io.minikafka.membership.Certificates.Use;
 import io.minikafka.membership.SharedSettings;
 import io.minikafka.partition.StoredFormat;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -68,7 +70,7 @@ class BrokerRegistryTest {
 
   @Test
   void aFormatIsRaisedOnlyWhenEveryRegisteredBrokerReadsIt() throws Exception {
-    registry.publish(NEWER);
+    registry.publish(NEWER, Map.of());
     assertEquals(List.of(NEWER), registry.brokers());
     // What release 0.3.0 registers.
     Znodes znodes = new Znodes(zk);
@@ -81,6 +83,21 @@ class BrokerRegistryTest {
         assertThrows(IOException.class, () -> registry.checkRaise(StoredFormat.DIRECTORY, 4)));
     znodes.delete("/brokers/b%3A8080");
     registry.checkRaise(StoredFormat.DIRECTORY, 4);
+  }
+
+  @Test
+  void aStandbyThatStopsReportingIsNotReady() throws Exception {
+    var expiry = Map.of(Use.LISTENER, Instant.parse("2030-01-01T00:00:00Z"));
+    new BrokerRegistry(zk, "").publish(new BrokerStatus("b", Role.STANDBY, 0), expiry);
+    registry.publish(NEWER, Map.of());
+    assertEquals(Role.STANDBY, registry.brokers().getFirst().role());
+    assertEquals(expiry, registry.reports().get("b").certificates());
+
+    var stat = port.getZooKeeperServer().getZKDatabase().getNode("/brokers/b").stat;
+    stat.setMtime(stat.getMtime() - 60_000);
+    BrokerStatus silent = registry.brokers().getLast();
+    assertEquals(Role.JOINING, silent.role());
+    assertEquals("it has stopped reporting its health", silent.reason());
   }
 
   @Test

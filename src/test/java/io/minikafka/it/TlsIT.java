@@ -325,6 +325,11 @@ class TlsIT {
             .contains(
                 "minikafka_tls_certificate_expiry_timestamp_seconds "
                     + (double) second.expiry().getEpochSecond()));
+    assertTrue(
+        get("/q/metrics")
+            .contains(
+                "minikafka_tls_client_ca_expiry_timestamp_seconds "
+                    + (double) ca.expiry().getEpochSecond()));
   }
 
   @Test

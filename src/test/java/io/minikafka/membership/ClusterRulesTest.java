@@ -5,6 +5,7 @@ import static io.minikafka.membership.StorageNodeStatus.State.READ_ONLY;
 import static io.minikafka.membership.StorageNodeStatus.State.REFILLING;
 import static io.minikafka.membership.StorageNodeStatus.State.UP;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.membership.BrokerStatus.Role;
@@ -54,6 +55,18 @@ class ClusterRulesTest {
             "storage node s2 is refilling",
             "too few copies of 2 ledgers; do not stop another storage node"),
         cluster(UP, REFILLING, UP).problems());
+  }
+
+  @Test
+  void anUnreadyNodeDoesNotCount() {
+    assertEquals(List.of("storage node s2 is unready"), cluster(UP, State.UNREADY, UP).problems());
+    assertRefused("only 2 writable", cluster(UP, State.UNREADY, UP, MISSING), "s4");
+  }
+
+  @Test
+  void aBrokerMustReachOneNodePerCopy() {
+    assertTrue(cluster(UP, MISSING, READ_ONLY).reachesEnoughNodes());
+    assertFalse(cluster(UP, MISSING, MISSING).reachesEnoughNodes());
   }
 
   @Test

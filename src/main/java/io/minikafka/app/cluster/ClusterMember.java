@@ -2,6 +2,7 @@ package io.minikafka.app.cluster;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
+import io.micrometer.core.instrument.MeterRegistry;
 import io.minikafka.app.process.DataDirectory;
 import io.minikafka.app.process.FatalExit;
 import io.minikafka.app.process.NodeThreads;
@@ -12,6 +13,7 @@ import io.minikafka.app.settings.BrokerSettings;
 import io.minikafka.bookkeeper.Leadership;
 import io.minikafka.bookkeeper.StorageClient;
 import io.minikafka.bookkeeper.StorageOptions;
+import io.minikafka.bookkeeper.peer.ReportZnodes;
 import io.minikafka.cluster.LedgerReplica;
 import io.minikafka.cluster.Replica;
 import io.minikafka.cluster.ReplicaStatus;
@@ -20,7 +22,10 @@ import io.minikafka.disk.Disk;
 import io.minikafka.disk.LocalDisk;
 import io.minikafka.membership.BrokerStatus;
 import io.minikafka.membership.BrokerStatus.Role;
+import io.minikafka.membership.ClusterClock;
+import io.minikafka.membership.RoleWatch;
 import io.minikafka.membership.SharedSettings;
+import io.minikafka.monitoring.MeterReadings;
 import io.minikafka.monitoring.NodeState;
 import io.minikafka.partition.StoredFormat;
 import io.minikafka.text.Printable;
@@ -60,6 +65,11 @@ public final class ClusterMember {
   private static final long RETRY_MS = 500;
   private static final int RENEWALS_PER_SESSION = 6;
   private static final int STALL_SESSIONS = 3;
+
+  /** Longer than a request to ZooKeeper is retried. */
+  private static final int REPLAY_STALL_SESSIONS = 4;
+
+  private static final long CLOCK_WAIT_NANOS = MILLISECONDS.toNanos(5_000);
   private static final long CHECK_INTERVAL_NANOS = MILLISECONDS.toNanos(2_000);
 
   /** How long a broker with a hung disk tries to close its connections in good order. */
@@ -69,6 +79,10 @@ public final class ClusterMember {
   private final CacheProbe cacheProbe = new CacheProbe(STALL_SESSIONS * RENEWALS_PER_SESSION);
   private final BrokerSettings settings;
   private final ClusterMonitor monitor;
+  private final RoleWatch replay = new RoleWatch(REPLAY_STALL_SESSIONS * RENEWALS_PER_SESSION);
+  private final ClusterClock clock =
+      new ClusterClock(InstantSource.system(), ReportZnodes::monotonicMs);
+  private final ReportExchange reports;
 
   /** Empty if the broker stops first. */
   private final CompletableFuture<Optional<Disk>> takenOver = new CompletableFuture<>();
@@ -95,10 +109,18 @@ public final class ClusterMember {
   /**
    * @param state the result of {@link #state}
    */
-  public ClusterMember(ClusterCandidate candidate, Supplier<NodeState> state) {
+  public ClusterMember(
+      ClusterCandidate candidate, Supplier<NodeState> state, MeterRegistry meters) {
     this.candidate = candidate;
     this.settings = candidate.settings();
-    this.monitor = new ClusterMonitor(settings, new Monitored(state));
+    Monitored monitored = new Monitored(state);
+    this.reports = new ReportExchange(monitored::self, clock, new MeterReadings(meters));
+    this.monitor = new ClusterMonitor(settings, monitored, reports, clock);
+  }
+
+  /** The wall clock for everything that this broker stamps or expires. */
+  public InstantSource clock() {
+    return clock;
   }
 
   public ClusterMonitor monitor() {
@@ -171,7 +193,7 @@ public final class ClusterMember {
               connected.ledgers(),
               connected.rootStore(),
               local,
-              InstantSource.system(),
+              clock,
               new TimerThread(work -> NodeThreads.daemon("minikafka-cluster-timer", work)),
               Executors.newSingleThreadExecutor(
                   work -> NodeThreads.daemon("minikafka-snapshots", work)),
@@ -191,7 +213,9 @@ public final class ClusterMember {
     boolean announced = false;
     while (!takenOver.isDone()) {
       try {
-        if (!opened.catchUp()) {
+        boolean reachedEnd = opened.catchUp();
+        replay.performed();
+        if (!reachedEnd) {
           standby = caughtUp ? standby : waiting("catching up");
           continue;
         }
@@ -285,7 +309,29 @@ public final class ClusterMember {
         Level.INFO,
         "Elected as the leader; fenced and replayed the log in %d ms"
             .formatted((System.nanoTime() - began) / 1_000_000));
+    awaitClock();
     takenOver.complete(Optional.of(disk));
+  }
+
+  /** A broker that leads right after its start must not run retention by an unchecked clock. */
+  private void awaitClock() {
+    long deadline = System.nanoTime() + CLOCK_WAIT_NANOS;
+    while (!clock.isSetByStorageNodes() && !compareClocks()) {
+      if (System.nanoTime() - deadline > 0) {
+        LOG.log(Level.WARNING, "Using this machine's clock until it can be compared with others");
+        return;
+      }
+      pause(POLL_MS);
+    }
+  }
+
+  private boolean compareClocks() {
+    try {
+      return reports.run(connected());
+    } catch (IOException e) {
+      LOG.log(Level.DEBUG, "Cannot compare the clocks", e);
+      return false;
+    }
   }
 
   /** Another broker may still reach the storage nodes that this one cannot. */
@@ -349,6 +395,7 @@ public final class ClusterMember {
           fail("another broker has become the leader");
           return;
         }
+        replay.check();
         if (cacheProbe.isStalled(opened.status().position())) {
           abandonHungDisk(election);
           return;
@@ -396,10 +443,23 @@ public final class ClusterMember {
     }
     return switch (engine) {
       // A standby stays ready during its takeover, so that its address stays in the DNS.
-      case NodeState.Starting _, NodeState.Recovering _ -> standby;
+      case NodeState.Starting _, NodeState.Recovering _ -> checked(standby);
       case NodeState.Serving _ when !holdsLease() -> waiting("its lease has expired");
       default -> engine;
     };
+  }
+
+  /** What the standby thread cannot notice by itself while it follows a leader. */
+  private NodeState.Standby checked(NodeState.Standby reported) {
+    if (reported.leader().isEmpty()) {
+      return reported;
+    }
+    if (replay.isStalled()) {
+      return new NodeState.Standby(false, "its replay of the log has stalled", reported.leader());
+    }
+    return monitor.isCutOff()
+        ? new NodeState.Standby(false, "too few storage nodes respond to it", reported.leader())
+        : reported;
   }
 
   /** Call before the engine is stopped. */

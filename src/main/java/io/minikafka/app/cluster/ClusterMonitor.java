@@ -21,6 +21,7 @@ import io.minikafka.membership.Capacity;
 import io.minikafka.membership.ClusterDeletion;
 import io.minikafka.membership.ClusterStatus;
 import io.minikafka.membership.Decommission;
+import io.minikafka.membership.RoleWatch;
 import io.minikafka.membership.StorageNodeStatus;
 import io.minikafka.membership.StorageStatus;
 import io.minikafka.monitoring.ClusterGauges;
@@ -29,6 +30,7 @@ import io.minikafka.result.BrokerError;
 import io.minikafka.result.Result;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
+import java.time.InstantSource;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -48,6 +50,7 @@ import org.jspecify.annotations.Nullable;
 public final class ClusterMonitor implements ClusterAdministration {
   private static final System.Logger LOG = System.getLogger(ClusterMonitor.class.getName());
   private static final long INTERVAL_MS = 2_000;
+  private static final int CUT_OFF_CHECKS = 5;
 
   /** An audit that was requested while no auditor was elected is lost. */
   private static final long AUDIT_INTERVAL_NANOS = SECONDS.toNanos(30);
@@ -67,6 +70,9 @@ public final class ClusterMonitor implements ClusterAdministration {
 
   private final BrokerSettings settings;
   private final Member member;
+  private final ReportExchange reports;
+  private final InstantSource clock;
+  private final RoleWatch storageAccess = new RoleWatch(CUT_OFF_CHECKS);
   private final ScheduledExecutorService thread =
       Executors.newSingleThreadScheduledExecutor(
           work -> NodeThreads.daemon("minikafka-cluster-status", work));
@@ -80,7 +86,10 @@ public final class ClusterMonitor implements ClusterAdministration {
   /** The check that has not started yet, which all callers share. Guarded by this. */
   private @Nullable CompletableFuture<ClusterStatus> next;
 
-  ClusterMonitor(BrokerSettings settings, Member member) {
+  ClusterMonitor(
+      BrokerSettings settings, Member member, ReportExchange reports, InstantSource clock) {
+    this.reports = reports;
+    this.clock = clock;
     this.settings = settings;
     this.member = member;
   }
@@ -91,11 +100,12 @@ public final class ClusterMonitor implements ClusterAdministration {
   }
 
   public void register(MeterRegistry registry) {
-    long startedMs = System.currentTimeMillis();
+    long startedNanos = System.nanoTime();
     ToLongFunction<ReplicaStatus> snapshotAgeMs =
         replica ->
-            System.currentTimeMillis()
-                - (replica.snapshotTimeMs() > 0 ? replica.snapshotTimeMs() : startedMs);
+            replica.snapshotTimeMs() > 0
+                ? clock.millis() - replica.snapshotTimeMs()
+                : (System.nanoTime() - startedNanos) / 1_000_000;
     new ClusterGauges(
             settings.clusterId(),
             member::self,
@@ -110,6 +120,11 @@ public final class ClusterMonitor implements ClusterAdministration {
   /** Whether a broker was serving at the last check. */
   boolean seesLeader() {
     return latest.filter(ClusterStatus::hasLeader).isPresent();
+  }
+
+  /** Whether too few storage nodes have responded in each of the last checks. */
+  boolean isCutOff() {
+    return storageAccess.isStalled();
   }
 
   private void checkSoon() {
@@ -146,6 +161,13 @@ public final class ClusterMonitor implements ClusterAdministration {
       status = status(List.of(member.self()), view, Optional.empty(), Collections.emptySortedMap());
     }
     latest = Optional.of(status);
+    if (status.reachesEnoughNodes()) {
+      storageAccess.performed();
+    }
+    // Without ZooKeeper, the standby has a better reason of its own.
+    if (status.connected().isPresent()) {
+      storageAccess.check();
+    }
     return status;
   }
 
@@ -153,8 +175,8 @@ public final class ClusterMonitor implements ClusterAdministration {
     StorageNodes nodes = client.nodes();
     BrokerRegistry registry = client.brokers();
     nodes.requireConnection();
-    registry.publish(member.self());
-    StorageStatus storage = nodes.status();
+    reports.run(client);
+    StorageStatus storage = nodes.status(registry.publishedMs().orElseThrow());
     // Once the client is closed, every node seems to be missing.
     if (member.storage().isPresent()) {
       nodeLog.update(storage);
@@ -188,7 +210,8 @@ public final class ClusterMonitor implements ClusterAdministration {
         view,
         space,
         snapshotTimeMs,
-        corruptLedgers);
+        corruptLedgers,
+        reports.findings());
   }
 
   @Override

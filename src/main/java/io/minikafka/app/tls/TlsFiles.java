@@ -1,5 +1,6 @@
 package io.minikafka.app.tls;
 
+import io.minikafka.membership.Certificates;
 import io.minikafka.protocol.Pem;
 import io.minikafka.protocol.StorePasswords;
 import io.quarkus.tls.BaseTlsConfiguration;
@@ -44,7 +45,12 @@ public final class TlsFiles extends BaseTlsConfiguration {
 
   private record Content(Pem chain, Pem key, @Nullable Pem clientCas) {}
 
-  private record Loaded(Content content, SSLOptions options, SSLContext context, Instant expiry) {}
+  private record Loaded(
+      Content content,
+      SSLOptions options,
+      SSLContext context,
+      Instant expiry,
+      Optional<Instant> clientCaExpiry) {}
 
   public TlsFiles(
       Path certFile,
@@ -87,23 +93,21 @@ public final class TlsFiles extends BaseTlsConfiguration {
             .setEnabledSecureTransportProtocols(PROTOCOLS)
             .setKeyCertOptions(KeyCertOptions.wrap(identity));
     TrustManager[] trusted = {};
+    Optional<Instant> clientCaExpiry = Optional.empty();
     if (content.clientCas != null) {
       var trust =
           new LoggingTrustManager(
               (X509TrustManager) content.clientCas.trust().getTrustManagers()[0], clock);
       options.setTrustOptions(TrustOptions.wrap(trust));
       trusted = new TrustManager[] {trust};
+      clientCaExpiry = Optional.of(Certificates.bundleExpiry(content.clientCas.trusted()));
     }
-    Instant expiry =
-        content.chain.certificates().stream()
-            .map(certificate -> certificate.getNotAfter().toInstant())
-            .min(Instant::compareTo)
-            .orElseThrow();
+    Instant expiry = Certificates.chainExpiry(content.chain.certificates());
     try {
       // A new context also ends the resumption of sessions that a removed CA authenticated.
       SSLContext context = SSLContext.getInstance("TLS");
       context.init(identity.getKeyManagers(), trusted, null);
-      return new Loaded(content, options, context, expiry);
+      return new Loaded(content, options, context, expiry, clientCaExpiry);
     } catch (GeneralSecurityException e) {
       throw new IOException(e.getMessage(), e);
     }
@@ -137,6 +141,11 @@ public final class TlsFiles extends BaseTlsConfiguration {
   /** The earliest expiry in the chain in use. */
   Instant expiry() {
     return loaded.expiry;
+  }
+
+  /** Empty without a client CA file. */
+  Optional<Instant> clientCaExpiry() {
+    return loaded.clientCaExpiry;
   }
 
   /** For one connection of the data port. Its listener decides about client certificates. */

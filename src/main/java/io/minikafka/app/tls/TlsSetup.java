@@ -80,6 +80,9 @@ public class TlsSetup implements HttpServerOptionsCustomizer {
       TlsFiles loaded = load(settings, kafka);
       registry.register(TlsFiles.NAME, loaded);
       EngineGauges.registerCertificateExpiry(meters, loaded::expiry);
+      if (loaded.clientCaExpiry().isPresent()) {
+        EngineGauges.registerClientCaExpiry(meters, () -> loaded.clientCaExpiry().orElseThrow());
+      }
       files = Optional.of(loaded);
       pollLater(loaded);
       return Optional.of(loaded::newEngine);

@@ -2,6 +2,8 @@ package io.minikafka.bookkeeper.peer;
 
 import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 
+import io.minikafka.membership.Certificates;
+import io.minikafka.membership.Certificates.Use;
 import io.minikafka.protocol.Pem;
 import io.minikafka.protocol.StorePasswords;
 import io.minikafka.text.PasswordFile;
@@ -17,6 +19,7 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import javax.net.ssl.KeyManagerFactory;
@@ -63,7 +66,7 @@ public final class PeerTls {
 
   private record Content(Pem chain, Pem key, Pem cas) {}
 
-  private record Loaded(Content content, SSLContext context) {}
+  private record Loaded(Content content, SSLContext context, Map<Use, Instant> certificates) {}
 
   private PeerTls(Sources sources, Path keyStore) throws IOException {
     this.sources = sources;
@@ -106,11 +109,17 @@ public final class PeerTls {
     try {
       SSLContext context = SSLContext.getInstance("TLS");
       context.init(identity.getKeyManagers(), content.cas.trust().getTrustManagers(), null);
-      writeKeyStore(
-          (X509KeyManager) identity.getKeyManagers()[0],
-          content.chain.certificates(),
-          content.cas.trusted());
-      return new Loaded(content, context);
+      List<X509Certificate> chain = content.chain.certificates();
+      List<X509Certificate> cas = content.cas.trusted();
+      writeKeyStore((X509KeyManager) identity.getKeyManagers()[0], chain, cas);
+      return new Loaded(
+          content,
+          context,
+          Map.of(
+              Use.CLUSTER,
+              Certificates.chainExpiry(chain),
+              Use.CLUSTER_CA,
+              Certificates.issuerExpiry(chain, cas)));
     } catch (GeneralSecurityException e) {
       throw new IOException(e.getMessage(), e);
     }
@@ -158,6 +167,11 @@ public final class PeerTls {
         return;
       }
     }
+  }
+
+  /** When the certificate in use and its CA expire. */
+  public Map<Use, Instant> certificates() {
+    return loaded.certificates;
   }
 
   SSLContext context() {

@@ -52,6 +52,7 @@ final class ClusterOutput {
       facts.row("state", "healthy; any one node may be stopped");
     }
     status.getProblemsList().forEach(problem -> facts.row("problem", problem));
+    status.getWarningsList().forEach(warning -> facts.row("warning", warning));
     String space =
         "%s of %s"
             .formatted(
@@ -83,6 +84,7 @@ final class ClusterOutput {
         .put("clustered", status.getClustered())
         .put("healthy", status.getHealthy())
         .put("problems", status.getProblemsList())
+        .put("warnings", status.getWarningsList())
         .put("replicas", status.getReplicas())
         .put("brokers", status.getBrokersList(), ClusterOutput::json)
         .put("storageNodes", status.getStorageNodesList(), ClusterOutput::json)

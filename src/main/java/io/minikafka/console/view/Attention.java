@@ -18,6 +18,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** Collects what an operator should look at. */
 final class Attention {
@@ -63,8 +64,7 @@ final class Attention {
   Attention cluster(ClusterServiceDescribeResponse cluster) {
     Link details = Link.to("Broker", Url.of("broker"));
     if (cluster.getClustered()) {
-      cluster
-          .getProblemsList()
+      Stream.concat(cluster.getProblemsList().stream(), cluster.getWarningsList().stream())
           .forEach(text -> alerts.add(new Alert(Tone.WARNING, "Cluster: " + text, details)));
     }
     long capacity = cluster.getCapacityBytes();
