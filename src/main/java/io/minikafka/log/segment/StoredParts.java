@@ -16,12 +16,16 @@ public final class StoredParts {
 
   /** Empty if the footer is missing or corrupt. Blocks. */
   public static Optional<List<Part>> read(Bucket bucket, RemoteSegment segment) throws IOException {
+    return footer(bucket, segment).map(Footer::parts);
+  }
+
+  static Optional<Footer> footer(Bucket bucket, RemoteSegment segment) throws IOException {
     ObjectRange range = segment.footer();
     ByteBuffer footer = ByteBuffer.allocate(range.bytes());
     try {
       String key = RemoteSegment.key(segment.id(), range.part());
       bucket.get(key, range.position(), range.bytes(), (bytes, _) -> footer.put(bytes));
-      return Optional.of(Footer.decode(segment, footer.flip()).parts());
+      return Optional.of(Footer.decode(segment, footer.flip()));
     } catch (MalformedException e) {
       return Optional.empty();
     } catch (BucketException e) {
