@@ -29,6 +29,8 @@ public interface BucketAdministration {
   /** Ends the pause that a restore of an earlier time began. Returns whether there was one. */
   CompletableFuture<Result<Boolean>> resumeRetention(Caller caller, boolean validateOnly);
 
+  BucketHistory history();
+
   /** Makes this broker the bucket's owner. */
   CompletableFuture<Result<Claim>> claim(Caller caller, boolean validateOnly);
 }

@@ -17,6 +17,7 @@ public record BucketStatus(
     RecoveryPoint recoveryPoint,
     Offload offload,
     Parts parts,
+    BucketHistory.Status history,
     boolean retentionPaused,
     RequestCounters requests,
     String probeError) {
@@ -97,6 +98,11 @@ public record BucketStatus(
       return found;
     }
     addRecoveryPointProblems(found);
+    for (String loss : history.losses()) {
+      found.add(
+          loss
+              + "; see 'minikafka bucket points', restore what you need, and then run 'minikafka bucket accept-loss'");
+    }
     addOffloadProblems(found);
     if (!parts.error.isEmpty() && probeError.isEmpty()) {
       found.add("the remote segments have not been checked: " + parts.error);

@@ -23,6 +23,7 @@ public final class BucketStatuses {
         point,
         offload,
         new BucketStatus.Parts(List.of(), ""),
+        new BucketHistory.Status(0, 0, OptionalLong.empty(), List.of()),
         false,
         new RequestCounters(),
         probeError);

@@ -4,6 +4,7 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 
 import io.minikafka.Caller;
 import io.minikafka.broker.BucketAdministration;
+import io.minikafka.broker.BucketHistory;
 import io.minikafka.broker.BucketStatus;
 import io.minikafka.broker.BucketStatus.MissingRange;
 import io.minikafka.bucket.Bucket;
@@ -37,6 +38,7 @@ final class BucketMonitor implements BucketAdministration {
   private final LogDirectory logs;
   private final long intervalMs;
   private final Executor executor;
+  private final BucketHistory history;
   private final long startedMs = System.currentTimeMillis();
 
   /** The probe that all callers share while it is in flight. Guarded by this. */
@@ -57,6 +59,12 @@ final class BucketMonitor implements BucketAdministration {
     this.logs = logs;
     this.intervalMs = intervalMs;
     this.executor = executor;
+    this.history = new HistoryAdministration(bucket, backup, executor);
+  }
+
+  @Override
+  public BucketHistory history() {
+    return history;
   }
 
   @Override
@@ -80,7 +88,7 @@ final class BucketMonitor implements BucketAdministration {
             Math.max(0, ageMs),
             intervalMs,
             point.recoveryPointBytes(),
-            point.problems(),
+            point.problems() - point.losses().size(),
             point.error(),
             point.failures()),
         new BucketStatus.Offload(
@@ -95,6 +103,7 @@ final class BucketMonitor implements BucketAdministration {
             offload.lastError(),
             offload.failures()),
         partStatus(),
+        HistoryAdministration.status(point),
         logs.retentionPause().isPaused(),
         bucket.requests(),
         probeError);
@@ -156,6 +165,7 @@ final class BucketMonitor implements BucketAdministration {
   private String probeError() {
     try {
       backup.checkOwner();
+      backup.checkLatestPoint();
       return "";
     } catch (IOException e) {
       return String.valueOf(e.getMessage());
@@ -184,9 +194,9 @@ final class BucketMonitor implements BucketAdministration {
         claim.missingSegments());
   }
 
-  private static Result<Claim> result(Claim claim, @Nullable Throwable failure) {
+  static <T> Result<T> result(T value, @Nullable Throwable failure) {
     if (failure == null) {
-      return Result.done(claim);
+      return Result.done(value);
     }
     if (failure.getCause() instanceof IOException e) {
       return Result.refused(BrokerError.BUCKET_UNAVAILABLE, String.valueOf(e.getMessage()));

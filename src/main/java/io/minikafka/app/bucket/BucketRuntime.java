@@ -12,9 +12,11 @@ import io.minikafka.bucket.s3.S3Bucket;
 import io.minikafka.disk.Disk;
 import io.minikafka.disk.LocalDisk;
 import io.minikafka.log.LogDirectory;
+import io.minikafka.log.part.RemoteSegment;
 import io.minikafka.log.part.RemoteStore;
 import io.minikafka.log.recoverypoint.BucketBackup;
 import io.minikafka.log.recoverypoint.BucketRestore;
+import io.minikafka.log.recoverypoint.PartCheck;
 import io.minikafka.log.recoverypoint.PartMonitor;
 import io.minikafka.log.remote.BucketSetup;
 import io.minikafka.topic.Topics;
@@ -25,6 +27,8 @@ import java.security.SecureRandom;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 
@@ -115,25 +119,39 @@ public final class BucketRuntime implements AutoCloseable {
 
   /** Starts the recovery points and the offload. Call once, when all partitions are open. */
   public BucketAdministration start(LogDirectory logs, Topics topics, Timers timers) {
+    var parts =
+        new PartMonitor(
+            bucket, logs::remoteLogs, timers, backups, settings.recoveryPointIntervalMs());
     var started =
         new BucketBackup(
             bucket,
             logs.meta(),
             baseline -> topics.betweenChanges(names -> logs.recoverySnapshot(names, baseline)),
-            logs::remoteSegmentIds,
+            new LogSegments(logs, parts),
             new BucketBackup.Settings(
                 settings.recoveryPointIntervalMs(), settings.deleteDelayMs(), settings.historyMs()),
             new BucketBackup.Surroundings(InstantSource.system(), timers, backups));
     backup = Optional.of(started);
     started.start();
     logs.startOffloading(started::ownsBucket);
-    var parts =
-        new PartMonitor(
-            bucket, logs::remoteLogs, timers, backups, settings.recoveryPointIntervalMs());
+
     partMonitor = Optional.of(parts);
     parts.start();
     return new BucketMonitor(
         bucket, started, parts, topics, logs, settings.recoveryPointIntervalMs(), backups);
+  }
+
+  private record LogSegments(LogDirectory logs, PartMonitor parts)
+      implements BucketBackup.RemoteSegments {
+    @Override
+    public Optional<Set<UUID>> inUse() {
+      return logs.remoteSegmentIds();
+    }
+
+    @Override
+    public PartCheck.Missing checkAlso(List<RemoteSegment> segments) {
+      return parts.checkAlso(segments);
+    }
   }
 
   /** Call after the last append, and before the partitions are closed. */

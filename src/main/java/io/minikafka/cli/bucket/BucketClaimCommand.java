@@ -3,59 +3,39 @@ package io.minikafka.cli.bucket;
 import io.minikafka.Counted;
 import io.minikafka.admin.v1.BucketServiceClaimRequest;
 import io.minikafka.admin.v1.BucketServiceClaimResponse;
-import io.minikafka.cli.command.ChangeCommand;
-import io.minikafka.cli.option.ConsentOption;
 import io.minikafka.cli.output.Formats;
 import io.minikafka.cli.output.JsonObject;
+import io.minikafka.group.share.ShareResponse.Outcome;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 
 @Command(
     name = "claim",
     description = "Make the running broker the owner of its bucket's prefix.",
     footer = {
       "",
-      "The broker replaces the previous owner's recovery point with its own, and later deletes "
-          + "the segments that it does not use. It uploads all its local files first, so raise --timeout if they are large.",
+      "The broker replaces the previous owner's recovery point with its own, and deletes "
+          + "the segments that it does not use when that point leaves the history. It uploads all its local files first, so raise --timeout if they are large.",
       "Shows the plan and asks for confirmation.",
       "",
       "Examples:",
       "  minikafka bucket claim --dry-run",
       "  minikafka bucket claim --yes"
     })
-final class BucketClaimCommand extends ChangeCommand {
-  @Mixin ConsentOption consent;
+final class BucketClaimCommand extends ConfirmedCommand {
+  BucketClaimCommand() {
+    super("Claim the prefix?");
+  }
 
   @Override
-  public Integer call() throws IOException {
-    BucketServiceClaimResponse plan = claim(true);
-    if (dryRun || plan.getAlreadyOwner()) {
-      print(plan, dryRun);
-      return 0;
-    }
-    if (!consent.yes) {
-      output.forPeople(spec, true).ifPresent(to -> describe(plan, true).forEach(to::println));
-    }
-    if (!consent.isGiven(spec, "Claim the prefix?")) {
-      return 1;
-    }
-    print(claim(false), false);
-    return 0;
-  }
-
-  private BucketServiceClaimResponse claim(boolean validateOnly) throws IOException {
+  Outcome send(boolean validateOnly) throws IOException {
     var request = BucketServiceClaimRequest.newBuilder().setValidateOnly(validateOnly).build();
-    return admin.bucket(stub -> stub.claim(request));
-  }
-
-  private void print(BucketServiceClaimResponse claim, boolean isPlan) {
+    BucketServiceClaimResponse claim = admin.bucket(stub -> stub.claim(request));
     JsonObject json =
         new JsonObject()
             .put("url", claim.getUrl())
-            .put("dryRun", isPlan)
             .put("alreadyOwner", claim.getAlreadyOwner())
             .put("foreignSegmentCount", claim.getForeignSegmentCount())
             .put("missingSegmentCount", claim.getMissingSegmentCount())
@@ -63,7 +43,7 @@ final class BucketClaimCommand extends ChangeCommand {
                 claim.hasReplacedRecoveryPointAt(),
                 "replacedRecoveryPointAt",
                 claim.getReplacedRecoveryPointAt());
-    printResult(json, describe(claim, isPlan).toArray(String[]::new));
+    return new Outcome(!claim.getAlreadyOwner(), json, describe(claim, validateOnly));
   }
 
   private static List<String> describe(BucketServiceClaimResponse claim, boolean isPlan) {
@@ -80,7 +60,7 @@ final class BucketClaimCommand extends ChangeCommand {
                   isPlan ? "would be" : "was"));
     }
     lines.add(
-        "  %s that this broker does not use %s be deleted"
+        "  %s that this broker does not use %s be deleted when the history no longer needs them"
             .formatted(
                 Counted.of(claim.getForeignSegmentCount(), "remote segment"),
                 isPlan ? "would" : "will"));

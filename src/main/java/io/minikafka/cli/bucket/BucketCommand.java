@@ -7,9 +7,12 @@ import picocli.CommandLine.Command;
     name = "bucket",
     mixinStandardHelpOptions = true,
     synopsisSubcommandLabel = "COMMAND",
-    description = "Inspect or claim the bucket of old segments and recovery points.",
+    description = "Manage the bucket of old segments and recovery points.",
     subcommands = {
       BucketStatusCommand.class,
+      BucketPointsCommand.class,
+      BucketEraseHistoryCommand.class,
+      BucketAcceptLossCommand.class,
       BucketClaimCommand.class,
       BucketResumeRetentionCommand.class
     })

@@ -1,5 +1,6 @@
 package io.minikafka.cli.bucket;
 
+import io.minikafka.Counted;
 import io.minikafka.admin.v1.BucketRequests;
 import io.minikafka.admin.v1.BucketServiceDescribeRequest;
 import io.minikafka.admin.v1.BucketServiceDescribeResponse;
@@ -13,7 +14,8 @@ import picocli.CommandLine.Option;
 
 @Command(
     name = "status",
-    description = "Show the recovery point, local and remote bytes, offload lag and requests.",
+    description =
+        "Show the recovery point, history, local and remote bytes, offload lag and requests.",
     footer = {
       "",
       "The bucket is healthy if it responds now, this broker owns it, it holds a recent "
@@ -56,6 +58,12 @@ final class BucketStatusCommand extends AdminCommand {
                 Formats.duration(status.getRecoveryPointAge()),
                 Formats.instant(status.getRecoveryPointAt()),
                 Formats.size(status.getRecoveryPointBytes()));
+    String history =
+        "%s since %s, %s"
+            .formatted(
+                Counted.of(status.getHistoryPointCount(), "point"),
+                Formats.instant(status.getHistoryStartsAt()),
+                Formats.size(status.getHistoryBytes()));
     String lag =
         Formats.size(status.getOffloadLagBytes())
             + ", "
@@ -63,6 +71,7 @@ final class BucketStatusCommand extends AdminCommand {
     facts
         .row("ownership", ownership(status))
         .row("recovery point", Formats.orDash(status.hasRecoveryPointAt(), point))
+        .row("history", status.hasHistoryStartsAt() ? history : "none")
         .row("local", Formats.size(status.getLocalBytes()))
         .row("remote", Formats.size(status.getRemoteBytes()))
         .row(
@@ -95,6 +104,9 @@ final class BucketStatusCommand extends AdminCommand {
         .putIf(hasPoint, "recoveryPointAt", status.getRecoveryPointAt())
         .putIf(hasPoint, "recoveryPointAgeSeconds", status.getRecoveryPointAge())
         .putIf(hasPoint, "recoveryPointBytes", status.getRecoveryPointBytes())
+        .put("historyPointCount", status.getHistoryPointCount())
+        .put("historyBytes", status.getHistoryBytes())
+        .putIf(status.hasHistoryStartsAt(), "historyStartsAt", status.getHistoryStartsAt())
         .put("localBytes", status.getLocalBytes())
         .put("remoteBytes", status.getRemoteBytes())
         .put("remoteSegmentCount", status.getRemoteSegmentCount())

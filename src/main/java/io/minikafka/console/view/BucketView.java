@@ -75,6 +75,11 @@ public final class BucketView {
         .add("Owner", owner)
         .add("Recovery point", Cell.time(bucket.getRecoveryPointAt()).when(hasPoint))
         .add("Recovery point size", Cell.bytes(bucket.getRecoveryPointBytes()).when(hasPoint))
+        .add("Earlier points", Cell.count(bucket.getHistoryPointCount()))
+        .add(
+            "Oldest point",
+            Cell.time(bucket.getHistoryStartsAt()).when(bucket.hasHistoryStartsAt()))
+        .add("History size", Cell.bytes(bucket.getHistoryBytes()))
         .add("Remote segments", Cell.count(bucket.getRemoteSegmentCount()))
         .add("Remote segment limit", Cell.count(bucket.getRemoteSegmentLimit()))
         .add("Cache", Cell.bytes(bucket.getCacheBytes()))

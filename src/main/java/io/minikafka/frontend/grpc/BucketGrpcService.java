@@ -2,17 +2,27 @@ package io.minikafka.frontend.grpc;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import com.google.protobuf.Message;
+import io.minikafka.Caller;
 import io.minikafka.admin.v1.BucketOwnership;
+import io.minikafka.admin.v1.BucketPoint;
 import io.minikafka.admin.v1.BucketService;
+import io.minikafka.admin.v1.BucketServiceAcceptLossRequest;
+import io.minikafka.admin.v1.BucketServiceAcceptLossResponse;
 import io.minikafka.admin.v1.BucketServiceClaimRequest;
 import io.minikafka.admin.v1.BucketServiceClaimResponse;
 import io.minikafka.admin.v1.BucketServiceDescribeRequest;
 import io.minikafka.admin.v1.BucketServiceDescribeResponse;
+import io.minikafka.admin.v1.BucketServiceEraseHistoryRequest;
+import io.minikafka.admin.v1.BucketServiceEraseHistoryResponse;
+import io.minikafka.admin.v1.BucketServiceListPointsRequest;
+import io.minikafka.admin.v1.BucketServiceListPointsResponse;
 import io.minikafka.admin.v1.BucketServiceResumeRetentionRequest;
 import io.minikafka.admin.v1.BucketServiceResumeRetentionResponse;
 import io.minikafka.broker.BucketAdministration;
 import io.minikafka.broker.BucketStatus;
 import io.minikafka.bucket.RequestCounters.Operation;
+import io.minikafka.partition.admin.PointSummary;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Result;
 import io.quarkus.grpc.GrpcService;
@@ -22,6 +32,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
+import java.util.function.Function;
 
 /** Implements {@code minikafka.admin.v1.BucketService}. Calls start on event loops. */
 @GrpcService
@@ -53,23 +65,72 @@ public class BucketGrpcService implements BucketService {
 
   @Override
   public Uni<BucketServiceClaimResponse> claim(BucketServiceClaimRequest request) {
-    return calls.<BucketAdministration.Claim, BucketServiceClaimResponse>ask(
-        (controls, caller) ->
-            controls.bucket().isPresent()
-                ? controls.bucket().get().claim(caller, request.getValidateOnly())
-                : Result.refusedFuture(BrokerError.NOT_POSSIBLE, NO_BUCKET),
+    return withBucket(
+        (bucket, caller) -> bucket.claim(caller, request.getValidateOnly()),
         BucketGrpcService::message);
   }
 
   @Override
   public Uni<BucketServiceResumeRetentionResponse> resumeRetention(
       BucketServiceResumeRetentionRequest request) {
-    return calls.<Boolean, BucketServiceResumeRetentionResponse>ask(
+    return withBucket(
+        (bucket, caller) -> bucket.resumeRetention(caller, request.getValidateOnly()),
+        paused -> BucketServiceResumeRetentionResponse.newBuilder().setWasPaused(paused).build());
+  }
+
+  @Override
+  public Uni<BucketServiceListPointsResponse> listPoints(BucketServiceListPointsRequest request) {
+    return withBucket(
+        (bucket, _) -> bucket.history().list(request.getTopic()),
+        points ->
+            BucketServiceListPointsResponse.newBuilder()
+                .addAllPoints(points.stream().map(BucketGrpcService::message).toList())
+                .build());
+  }
+
+  @Override
+  public Uni<BucketServiceEraseHistoryResponse> eraseHistory(
+      BucketServiceEraseHistoryRequest request) {
+    return withBucket(
+        (bucket, caller) -> bucket.history().erase(caller, request.getValidateOnly()),
+        erased ->
+            BucketServiceEraseHistoryResponse.newBuilder()
+                .setHistoryPointCount(erased.points())
+                .setHistoryBytes(erased.bytes())
+                .build());
+  }
+
+  @Override
+  public Uni<BucketServiceAcceptLossResponse> acceptLoss(BucketServiceAcceptLossRequest request) {
+    return withBucket(
+        (bucket, caller) -> bucket.history().acceptLoss(caller, request.getValidateOnly()),
+        before ->
+            BucketServiceAcceptLossResponse.newBuilder().addAllLosses(before.losses()).build());
+  }
+
+  private <T, R extends Message> Uni<R> withBucket(
+      BiFunction<BucketAdministration, Caller, CompletableFuture<Result<T>>> call,
+      Function<T, R> response) {
+    return calls.<T, R>ask(
         (controls, caller) ->
             controls.bucket().isPresent()
-                ? controls.bucket().get().resumeRetention(caller, request.getValidateOnly())
+                ? call.apply(controls.bucket().get(), caller)
                 : Result.refusedFuture(BrokerError.NOT_POSSIBLE, NO_BUCKET),
-        paused -> BucketServiceResumeRetentionResponse.newBuilder().setWasPaused(paused).build());
+        response);
+  }
+
+  private static BucketPoint message(PointSummary point) {
+    var message =
+        BucketPoint.newBuilder()
+            .setTakenAt(BrokerMessages.timestamp(point.time()))
+            .setProblemCount(point.problems())
+            .setLacksObjects(point.lacksObjects())
+            .setOffsetCount(point.offsets())
+            .setExpiredOffsetCount(point.expiredOffsets());
+    point
+        .events()
+        .forEach(event -> message.addEventsBuilder().setKind(event.kind()).setTopic(event.topic()));
+    return message.build();
   }
 
   private static BucketServiceDescribeResponse message(BucketStatus status) {
@@ -83,6 +144,8 @@ public class BucketGrpcService implements BucketService {
             .addAllProblems(problems)
             .setOwnership(BucketOwnership.valueOf("BUCKET_OWNERSHIP_" + status.ownership().name()))
             .setRecoveryPointBytes(point.bytes())
+            .setHistoryPointCount(status.history().points())
+            .setHistoryBytes(status.history().bytes())
             .setLocalBytes(offload.localBytes())
             .setRemoteBytes(offload.remoteBytes())
             .setRemoteSegmentCount(offload.remoteSegments())
@@ -98,6 +161,11 @@ public class BucketGrpcService implements BucketService {
               BrokerMessages.timestamp(Instant.ofEpochMilli(point.timeMs().getAsLong())))
           .setRecoveryPointAge(GroupMessages.duration(point.ageMs()));
     }
+    status
+        .history()
+        .oldestMs()
+        .ifPresent(
+            ms -> message.setHistoryStartsAt(BrokerMessages.timestamp(Instant.ofEpochMilli(ms))));
     for (Operation operation : Operation.values()) {
       message
           .addRequestsBuilder()

@@ -47,7 +47,7 @@ final class BackupRounds {
   private volatile boolean aborted;
   private String whyNotOwner = "";
   private PointWriter points;
-  private ObjectCollector collector;
+  private volatile ObjectCollector collector;
 
   /** The history in the last head that is known to be stored. */
   private PointHistory published = PointHistory.EMPTY;
@@ -116,6 +116,11 @@ final class BackupRounds {
     }
   }
 
+  /** Any thread. */
+  void checkLatestPoint() throws IOException {
+    collector.checkLatestPoint();
+  }
+
   private boolean isStillOwner() throws IOException {
     boolean wasOwner = state == State.OWNER;
     List<OwnerKey> heads = prefix.heads();
@@ -149,8 +154,7 @@ final class BackupRounds {
           points.store();
           PointHistory history = points.history();
           if (!history.latest().isSound()) {
-            throw new IOException(
-                "the history may have the only copy of some records; first solve the problems in 'minikafka bucket status'");
+            throw new IOException(BucketBackup.HISTORY_NEEDED);
           }
           points.setHistory(history.withEntries(List.of(history.latest())));
           points.setHistoryBytes(0);
@@ -340,6 +344,7 @@ final class BackupRounds {
   }
 
   private void onHeadWritten(Head head) {
+    collector.onHeadWritten();
     published = points.history();
     firstWriteNanos = around.timers().nanoTime();
     pointMs = OptionalLong.of(head.timeMs());

@@ -5,6 +5,7 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import io.minikafka.Timers;
 import io.minikafka.bucket.Bucket;
 import io.minikafka.log.backup.IncrementalSnapshot;
+import io.minikafka.log.part.RemoteSegment;
 import io.minikafka.partition.Backup;
 import io.minikafka.partition.MetaStore;
 import io.minikafka.result.Result;
@@ -12,6 +13,7 @@ import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -23,9 +25,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Schedules the {@link BackupRounds} of a running broker, and reports their outcome. Thread-safe;
- * only {@link #checkOwner} blocks.
+ * only the checks block.
  */
 public final class BucketBackup {
+  /** Why the history cannot be erased while the latest point has problems. */
+  public static final String HISTORY_NEEDED =
+      "the history may have the only copy of some records; first solve the problems in 'minikafka bucket status'";
+
   /** A failed round is repeated after this fraction of the interval. */
   private static final int RETRIES_PER_INTERVAL = 4;
 
@@ -42,6 +48,14 @@ public final class BucketBackup {
   public interface RemoteSegments {
     /** Empty if that is not known for every partition. Blocks. */
     Optional<Set<UUID>> inUse() throws IOException;
+
+    /**
+     * Includes the segments that only the history needs in later checks of parts. Returns what the
+     * last check found.
+     */
+    default PartCheck.Missing checkAlso(List<RemoteSegment> segments) {
+      return new PartCheck.Missing(Map.of());
+    }
   }
 
   /**
@@ -150,6 +164,13 @@ public final class BucketBackup {
   /** Fails if the bucket does not respond, or this broker has lost it since the last round. */
   public void checkOwner() throws IOException {
     rounds.checkOwner();
+  }
+
+  /**
+   * Fails if the bucket has lost objects of the latest point. The next rounds then replace them.
+   */
+  public void checkLatestPoint() throws IOException {
+    rounds.checkLatestPoint();
   }
 
   /** Whether the last response of the bucket showed this broker as its owner. */

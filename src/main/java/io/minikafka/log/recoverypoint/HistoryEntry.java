@@ -103,6 +103,11 @@ public record HistoryEntry(
                     && (event.topic.isEmpty() || event.topicId.equals(topicId)));
   }
 
+  /** The IDs of its list of files and its index. */
+  List<UUID> objects() {
+    return index.equals(NO_INDEX) ? List.of(point) : List.of(point, index);
+  }
+
   HistoryEntry replaced(long clockMs, List<Event> since) {
     return new HistoryEntry(point, index, timeMs, storedMs, clockMs, problems, lacksObjects, since);
   }

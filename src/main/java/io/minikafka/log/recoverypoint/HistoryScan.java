@@ -3,6 +3,7 @@ package io.minikafka.log.recoverypoint;
 import io.minikafka.log.part.RemoteSegment;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +20,9 @@ import java.util.stream.Collectors;
  * collects what they need, and then flags those whose objects a listing has not shown.
  */
 final class HistoryScan {
+  /** Limits the memory. Of further segments, only the existence is checked, and not each part. */
+  private static final int MAX_CHECKED_SEGMENTS = 5_000;
+
   private static final System.Logger LOG = System.getLogger(HistoryScan.class.getName());
 
   private final Prefix prefix;
@@ -28,21 +32,32 @@ final class HistoryScan {
   private final Set<List<UUID>> scanned = new HashSet<>();
   private boolean unreadable;
 
+  /** The latest point's remote segments. The check of parts reports their losses itself. */
+  private final Set<UUID> live;
+
+  private final Map<UUID, RemoteSegment> historyOnly = new HashMap<>();
+
   HistoryScan(Prefix prefix, Executor executor, PointWriter points) {
     this.prefix = prefix;
     this.stored = new StoredPoints(prefix.bucket(), executor);
     this.points = points;
+    this.live =
+        points
+            .index()
+            .remoteSegments()
+            .map(RemoteSegment::id)
+            .collect(Collectors.toCollection(HashSet::new));
   }
 
   /** Reads further points while the condition holds. Returns whether all have been read. */
   boolean read(BooleanSupplier mayContinue) throws IOException {
     // The newest first, because it has the full size of each remote segment.
     for (HistoryEntry entry : points.history().entries().reversed()) {
-      if (!scanned.contains(ownObjects(entry))) {
+      if (!scanned.contains(entry.objects())) {
         if (!mayContinue.getAsBoolean()) {
           return false;
         }
-        scanned.add(ownObjects(scan(entry)));
+        scanned.add(scan(entry).objects());
       }
     }
     return true;
@@ -62,6 +77,10 @@ final class HistoryScan {
             : entry.withIndex(prefix.writeIndex(kept), entry.problems());
     points.setHistory(points.history().replacing(entry, changed));
     needed.addAll(objects(changed, kept));
+    kept.remoteSegments()
+        .filter(
+            segment -> !live.contains(segment.id()) && historyOnly.size() < MAX_CHECKED_SEGMENTS)
+        .forEach(segment -> historyOnly.putIfAbsent(segment.id(), segment));
     return changed;
   }
 
@@ -75,24 +94,22 @@ final class HistoryScan {
   }
 
   /** Call after every object in the bucket was passed to {@link #needed}. */
-  void onListed() throws IOException {
+  void onListed(BucketBackup.RemoteSegments segments) throws IOException {
     points.setHistoryBytes(
         Math.max(
             0,
             needed.bytes()
                 - points.index().objects().values().stream().mapToLong(bytes -> bytes).sum()));
-    // The hourly check of parts reports the latest point's segments, with their offsets.
-    Set<UUID> live =
-        points
-            .index()
-            .partitions()
-            .flatMap(one -> one.remote().stream())
-            .map(RemoteSegment::id)
-            .collect(Collectors.toSet());
-    Predicate<UUID> missing = id -> needed.isMissing(id) && !live.contains(id);
+    points.index().remoteSegments().forEach(segment -> live.add(segment.id()));
+    Set<UUID> incomplete =
+        segments.checkAlso(List.copyOf(historyOnly.values())).bySegment().keySet();
+    Predicate<UUID> missing =
+        id -> (needed.isMissing(id) || incomplete.contains(id)) && !live.contains(id);
+    boolean anyMissing =
+        unreadable || !needed.isComplete() || historyOnly.keySet().stream().anyMatch(missing);
     for (HistoryEntry entry : points.history().entries()) {
       boolean lacking =
-          (unreadable || !needed.isComplete())
+          anyMissing
               && index(entry)
                   .map(index -> objects(entry, index).keySet().stream().anyMatch(missing))
                   .orElse(true);
@@ -110,7 +127,7 @@ final class HistoryScan {
   private Optional<PointIndex> index(HistoryEntry entry) throws IOException {
     try {
       return Optional.of(
-          ownObjects(entry).equals(ownObjects(points.history().latest()))
+          entry.objects().equals(points.history().latest().objects())
               ? points.index()
               : stored.index(entry));
     } catch (IOException e) {
@@ -121,15 +138,9 @@ final class HistoryScan {
     }
   }
 
-  private static List<UUID> ownObjects(HistoryEntry entry) {
-    return entry.index().equals(HistoryEntry.NO_INDEX)
-        ? List.of(entry.point())
-        : List.of(entry.point(), entry.index());
-  }
-
   private static Map<UUID, Integer> objects(HistoryEntry entry, PointIndex index) {
     Map<UUID, Integer> sizes = index.objects();
-    ownObjects(entry).forEach(id -> sizes.put(id, 0));
+    entry.objects().forEach(id -> sizes.put(id, 0));
     return sizes;
   }
 }

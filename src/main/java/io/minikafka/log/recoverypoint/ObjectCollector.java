@@ -2,9 +2,11 @@ package io.minikafka.log.recoverypoint;
 
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
+import io.minikafka.Counted;
 import java.io.IOException;
 import java.util.UUID;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,6 +39,11 @@ final class ObjectCollector {
   private @Nullable UUID listedPoint;
 
   private long listedNanos;
+
+  private volatile @Nullable Latest latest;
+  private volatile boolean lossSeen;
+
+  private record Latest(HistoryEntry entry, PointIndex index) {}
 
   ObjectCollector(
       Prefix prefix,
@@ -75,6 +82,28 @@ final class ObjectCollector {
     }
   }
 
+  void onHeadWritten() {
+    latest = new Latest(points.history().latest(), points.index());
+  }
+
+  /** A quick check for an operator, on any thread. If it fails, the next listing is due at once. */
+  void checkLatestPoint() throws IOException {
+    Latest checked = latest;
+    if (checked == null) {
+      return;
+    }
+    int missing =
+        prefix.countMissing(
+            Stream.concat(
+                checked.entry.objects().stream(), checked.index.allPacks().map(Pack::id)));
+    if (missing > 0) {
+      lossSeen = true;
+      throw new IOException(
+          "it has lost %s of the recovery point; check its lifecycle rules"
+              .formatted(Counted.of(missing, "object")));
+    }
+  }
+
   private boolean isDue(int periods) {
     PointHistory history = points.history();
     long periodMs =
@@ -84,6 +113,7 @@ final class ObjectCollector {
       periodMs = Math.max(periodMs, periodMs * history.entries().size() / 60);
     }
     return listedPoint == null
+        || lossSeen
         || NANOSECONDS.toMillis(around.timers().nanoTime() - listedNanos) >= periods * periodMs;
   }
 
@@ -108,7 +138,8 @@ final class ObjectCollector {
     prefix.forEachSegment(id -> visitor.accept(new DeletionQueue.Item(id, true)));
     prefix.forEachRecoveryObject(id -> visitor.accept(new DeletionQueue.Item(id, false)));
     unused.spareUsed();
-    running.onListed();
+    running.onListed(segments);
+    lossSeen = false;
     listedPoint = published.latest().point();
     listedNanos = around.timers().nanoTime();
     if (marking) {

@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Runs a {@link PartCheck} of a broker's logs at its start, hourly, and on request. It shares no
@@ -43,6 +44,7 @@ public final class PartMonitor {
 
   private volatile PartCheck.Missing missing = new PartCheck.Missing(Map.of());
   private volatile String error = "";
+  private volatile List<RemoteSegment> historyOnly = List.of();
 
   // Guarded by this.
   private CompletableFuture<Void> running = CompletableFuture.completedFuture(null);
@@ -101,6 +103,12 @@ public final class PartMonitor {
     return found;
   }
 
+  /** See {@link BucketBackup.RemoteSegments#checkAlso}. */
+  public PartCheck.Missing checkAlso(List<RemoteSegment> segments) {
+    historyOnly = segments;
+    return missing;
+  }
+
   /** Why {@link #missing} may be out of date; otherwise empty. */
   public String error() {
     return error;
@@ -111,7 +119,8 @@ public final class PartMonitor {
     try {
       List<RemoteSegment> segments = segments();
       boolean wasComplete = missing().isEmpty();
-      missing = check.run(segments);
+      missing =
+          check.run(Stream.concat(segments.stream(), historyOnly.stream()).distinct().toList());
       error = "";
       onChecked(segments.hashCode());
       delayNanos = INTERVAL_NANOS;

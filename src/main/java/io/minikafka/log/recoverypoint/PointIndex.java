@@ -163,14 +163,19 @@ public record PointIndex(List<Topic> topics, List<Pack> packs, List<Loss> losses
     return topics.stream().flatMap(topic -> topic.partitions.stream());
   }
 
+  Stream<Pack> allPacks() {
+    return Stream.concat(packs.stream(), partitions().flatMap(one -> one.packs.stream()));
+  }
+
+  Stream<RemoteSegment> remoteSegments() {
+    return partitions().flatMap(one -> one.remote.stream());
+  }
+
   /** The sizes of the packs and remote segments that a restore needs. */
   Map<UUID, Integer> objects() {
     Map<UUID, Integer> sizes = new HashMap<>();
-    Stream.concat(packs.stream(), partitions().flatMap(one -> one.packs.stream()))
-        .forEach(pack -> sizes.put(pack.id(), pack.bytes()));
-    partitions()
-        .flatMap(one -> one.remote.stream())
-        .forEach(segment -> sizes.merge(segment.id(), segment.bytes(), Math::max));
+    allPacks().forEach(pack -> sizes.put(pack.id(), pack.bytes()));
+    remoteSegments().forEach(segment -> sizes.merge(segment.id(), segment.bytes(), Math::max));
     return sizes;
   }
 }

@@ -9,8 +9,11 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The objects under a broker's prefix, by kind. Keys that no broker wrote are never listed.
@@ -20,6 +23,7 @@ import java.util.function.Supplier;
 record Prefix(Bucket bucket, Supplier<UUID> newIds) {
   private static final String RECOVERY = "recovery/";
   private static final String DATA = RemoteSegment.KEY_PREFIX;
+  private static final int MAX_CHECKED_PAGES = 10;
   private static final int MAX_HEAD_BYTES = 4 << 20;
   private static final int MAX_POINT_BYTES = 64 << 20;
 
@@ -104,6 +108,29 @@ record Prefix(Bucket bucket, Supplier<UUID> newIds) {
   /** Some servers also list a segment whose parts were all deleted. */
   void forEachSegment(Visitor<UUID> action) throws IOException {
     list(DATA, true, ids(action));
+  }
+
+  /**
+   * How many of these objects under {@code recovery/} are absent from the start of a listing that
+   * should have them.
+   */
+  int countMissing(Stream<UUID> ids) throws IOException {
+    TreeSet<String> missing =
+        ids.map(Prefix::recoveryKey).collect(Collectors.toCollection(TreeSet::new));
+    String token = null;
+    String lastKey = "";
+    for (int i = 0; i < MAX_CHECKED_PAGES; i++) {
+      Bucket.Page page = bucket.list(RECOVERY, false, token);
+      for (Bucket.Item item : page.objects()) {
+        lastKey = item.key();
+        missing.remove(lastKey);
+      }
+      token = page.next();
+      if (token == null) {
+        return missing.size();
+      }
+    }
+    return missing.headSet(lastKey).size();
   }
 
   private static Visitor<String> ids(Visitor<UUID> action) {

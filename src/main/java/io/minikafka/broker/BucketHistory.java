@@ -1,0 +1,30 @@
+package io.minikafka.broker;
+
+import io.minikafka.Caller;
+import io.minikafka.partition.admin.PointSummary;
+import io.minikafka.result.Result;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+
+/** An operator's calls about the history of recovery points. Any thread; no method blocks. */
+public interface BucketHistory {
+  /**
+   * The points before the latest.
+   *
+   * @param bytes the objects that only they need
+   * @param losses what lasts as a problem until {@link #acceptLoss}
+   */
+  record Status(int points, long bytes, OptionalLong oldestMs, List<String> losses) {}
+
+  /**
+   * @param topic unless empty, only the points with a topic of this name are listed
+   */
+  CompletableFuture<Result<List<PointSummary>>> list(String topic);
+
+  /** Drops all points but a new one. Returns the status before. */
+  CompletableFuture<Result<Status>> erase(Caller caller, boolean validateOnly);
+
+  /** Returns the status before. */
+  CompletableFuture<Result<Status>> acceptLoss(Caller caller, boolean validateOnly);
+}

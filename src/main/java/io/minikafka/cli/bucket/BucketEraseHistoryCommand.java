@@ -1,0 +1,46 @@
+package io.minikafka.cli.bucket;
+
+import io.minikafka.Counted;
+import io.minikafka.admin.v1.BucketServiceEraseHistoryRequest;
+import io.minikafka.cli.output.Formats;
+import io.minikafka.cli.output.JsonObject;
+import io.minikafka.group.share.ShareResponse.Outcome;
+import java.io.IOException;
+import java.util.List;
+import picocli.CommandLine.Command;
+
+@Command(
+    name = "erase-history",
+    description = "Erase all earlier recovery points, and the deleted records in them.",
+    footer = {
+      "",
+      "No earlier mistake can be undone afterwards. The objects are deleted after minikafka.bucket.delete-delay-ms. The broker first uploads some local files again, so raise --timeout if they are large.",
+      "Shows the plan and asks for confirmation.",
+      "",
+      "Examples:",
+      "  minikafka bucket erase-history --dry-run",
+      "  minikafka bucket erase-history --yes"
+    })
+final class BucketEraseHistoryCommand extends ConfirmedCommand {
+  BucketEraseHistoryCommand() {
+    super("Erase the history?");
+  }
+
+  @Override
+  Outcome send(boolean validateOnly) throws IOException {
+    var request =
+        BucketServiceEraseHistoryRequest.newBuilder().setValidateOnly(validateOnly).build();
+    var erased = admin.bucket(stub -> stub.eraseHistory(request));
+    return new Outcome(
+        true,
+        new JsonObject()
+            .put("historyPointCount", erased.getHistoryPointCount())
+            .put("historyBytes", erased.getHistoryBytes()),
+        List.of(
+            "%s %s, %s"
+                .formatted(
+                    validateOnly ? "would erase" : "erased",
+                    Counted.of(erased.getHistoryPointCount(), "earlier recovery point"),
+                    Formats.size(erased.getHistoryBytes()))));
+  }
+}

@@ -1,0 +1,43 @@
+package io.minikafka.cli.bucket;
+
+import io.minikafka.cli.command.ChangeCommand;
+import io.minikafka.cli.option.ConsentOption;
+import io.minikafka.cli.output.JsonObject;
+import java.io.IOException;
+import java.util.List;
+import picocli.CommandLine.Mixin;
+
+/** A change to the bucket that shows its plan and asks for confirmation. */
+abstract class ConfirmedCommand extends ChangeCommand {
+  @Mixin ConsentOption consent;
+
+  private final String question;
+
+  /**
+   * @param changes false if there is nothing to do
+   */
+  record Outcome(boolean changes, JsonObject json, List<String> lines) {}
+
+  ConfirmedCommand(String question) {
+    this.question = question;
+  }
+
+  abstract Outcome send(boolean validateOnly) throws IOException;
+
+  @Override
+  public Integer call() throws IOException {
+    Outcome plan = send(true);
+    if (dryRun || !plan.changes) {
+      return print(plan);
+    }
+    if (!consent.yes) {
+      output.forPeople(spec, true).ifPresent(to -> plan.lines.forEach(to::println));
+    }
+    return consent.isGiven(spec, question) ? print(send(false)) : 1;
+  }
+
+  private int print(Outcome outcome) {
+    printResult(outcome.json.put("dryRun", dryRun), outcome.lines.toArray(String[]::new));
+    return 0;
+  }
+}
