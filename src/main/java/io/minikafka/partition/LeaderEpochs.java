@@ -9,7 +9,9 @@ import io.minikafka.codec.Codecs;
 import io.minikafka.codec.MalformedException;
 import io.minikafka.codec.Messages;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -37,7 +39,7 @@ public final class LeaderEpochs {
   /** Before the first restore. */
   public static final LeaderEpochs INITIAL = new LeaderEpochs(0, List.of(), Map.of());
 
-  private static final String NAME = "leader-epochs";
+  public static final String NAME = "leader-epochs";
 
   /** Limits the memory. A forgotten epoch seems to last until the oldest remembered restore. */
   private static final int MAX_RESTORES = 8;
@@ -79,13 +81,15 @@ public final class LeaderEpochs {
   /** Empty if the data was never restored from a bucket. */
   public static Optional<LeaderEpochs> load(MetaStore meta) throws IOException {
     try {
-      return meta.read(NAME).map(stored -> decode(FORMAT.readAll(stored.value())));
+      return meta.read(NAME).map(stored -> decode(stored.value()));
     } catch (MalformedException e) {
       throw new IOException("%s is corrupt: %s".formatted(meta.place(NAME), e.getMessage()), e);
     }
   }
 
-  private static LeaderEpochs decode(Stored stored) {
+  /** Throws {@link MalformedException} if the stored value is corrupt. */
+  public static LeaderEpochs decode(ByteBuffer value) {
+    Stored stored = FORMAT.readAll(value);
     int count = stored.epochs.size();
     if (count == 0 || stored.partitions.stream().anyMatch(one -> one.offsets.size() != count)) {
       throw new MalformedException("the offsets do not match the epochs");
@@ -95,6 +99,26 @@ public final class LeaderEpochs {
       starts.put(one.id, one.offsets.stream().mapToLong(Long::longValue).toArray());
     }
     return new LeaderEpochs(stored.epochs.getLast(), stored.epochs, starts);
+  }
+
+  /**
+   * Adds the later epochs of a history that a restore abandons, so that its clients see a
+   * truncation.
+   *
+   * @param forks where each log diverges from that history; the added epochs are empty and start
+   *     there
+   */
+  public LeaderEpochs followedBy(LeaderEpochs abandoned, Map<PartitionId, Long> forks) {
+    List<Integer> all = new ArrayList<>(epochs);
+    abandoned.epochs.stream().filter(epoch -> epoch > current).forEach(all::add);
+    Map<PartitionId, long[]> merged = new HashMap<>();
+    forks.forEach(
+        (id, fork) -> {
+          long[] offsets = new long[all.size()];
+          Arrays.setAll(offsets, i -> i < epochs.size() ? Math.min(start(id, i), fork) : fork);
+          merged.put(id, offsets);
+        });
+    return new LeaderEpochs(Math.max(current, abandoned.current), all, merged);
   }
 
   /** Durably adds a restore that starts {@code epoch} at these log end offsets. */

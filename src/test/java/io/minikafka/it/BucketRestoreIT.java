@@ -6,8 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.minikafka.bucket.Bucket;
 import io.minikafka.bucket.Garage;
 import io.minikafka.bucket.S3Server;
+import io.minikafka.bucket.s3.S3Bucket;
 import io.minikafka.it.cluster.Node;
 import io.minikafka.it.cluster.SharedStorage;
 import io.minikafka.it.cluster.TestCluster;
@@ -95,6 +97,58 @@ class BucketRestoreIT {
     }
     try (BrokerProcess pod = start("pod", List.of("-Dminikafka.bucket.restore=true"))) {
       assertEquals(RECORDS + "later\n", ask(pod, "consume t"));
+    }
+  }
+
+  @Test
+  void aClusterReturnsToAnEarlierTimeWithRetentionPaused() throws Exception {
+    String before;
+    try (BrokerProcess single = start("single", List.of())) {
+      fill(single);
+      before = status(single).path("recoveryPointAt").asText();
+      ask(single, "topic delete t --yes");
+      awaitRecoveryPoint(single);
+      single.kill();
+    }
+    try (TestCluster cluster = new TestCluster(dir).patient()) {
+      cluster.bootstrap();
+      List<String> flags = SharedStorage.flags(cluster.voters(), "restored");
+      String warnings =
+          run(
+                  0,
+                  "backup restore --bucket %s --at %s %s"
+                      .formatted(URL, before, String.join(" ", flags)))
+              .err();
+      assertTrue(warnings.contains("passwords and ACLs"), warnings);
+      try (BrokerProcess leader = start("leader", flags)) {
+        assertEquals(RECORDS, ask(leader, "consume t"));
+        assertTrue(ask(leader, "bucket status").contains("has paused retention"));
+        assertEquals("resumed retention\n", ask(leader, "bucket resume-retention"));
+        Node.await("a healthy bucket", () -> status(leader).path("healthy").asBoolean());
+      }
+    }
+  }
+
+  @Test
+  void aLossFailsTheRestoreUntilItIsAccepted() throws Exception {
+    try (BrokerProcess broker = start("original", List.of());
+        Bucket bucket = S3Bucket.open(URL, garage.environment())) {
+      fill(broker);
+      for (Bucket.Item part : bucket.list("data/", false, null).objects()) {
+        bucket.delete(part.key());
+      }
+      Node.await("the loss", () -> ask(broker, "bucket status").contains("t-0: offsets 0 to "));
+      broker.kill();
+    }
+    String restore = "backup restore --bucket %s --data-dir %s".formatted(URL, dir.resolve("new"));
+    String error = run(1, restore).err();
+    assertTrue(error.contains("t-0: offsets 0 to ") && error.contains("--accept-loss"), error);
+
+    run(0, restore + " --accept-loss");
+    try (BrokerProcess broker = start("new", List.of())) {
+      String rest =
+          WarmCommands.run("consume", "t", "--broker", "127.0.0.1:" + broker.port()).out();
+      assertTrue(!rest.isEmpty() && RECORDS.endsWith(rest));
     }
   }
 

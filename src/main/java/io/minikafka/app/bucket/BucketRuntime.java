@@ -101,7 +101,9 @@ public final class BucketRuntime implements AutoCloseable {
     Disk disk = new LocalDisk();
     DataDirectory.prepare(disk, directory);
     try {
-      var _ = new BucketRestore(bucket, backups, System::nanoTime).runIfEmpty(disk, directory);
+      var _ =
+          new BucketRestore(bucket, backups, System::nanoTime)
+              .runIfEmpty(disk, directory, settings.restoreAcceptLoss());
     } catch (IOException e) {
       throw new StartRefused(String.valueOf(e.getMessage()), e);
     }

@@ -24,6 +24,11 @@ public interface BucketSettings {
   @WithConverter(TrueOrFalse.class)
   boolean restore();
 
+  /** Let that restore continue if the recovery point lacks records. Set it for one start only. */
+  @WithDefault("false")
+  @WithConverter(TrueOrFalse.class)
+  boolean restoreAcceptLoss();
+
   /** Time between recovery points, and so about the writes that a lost disk loses. */
   @WithDefault("60000")
   @Range(min = 100, max = 600_000)

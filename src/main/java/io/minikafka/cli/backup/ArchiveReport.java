@@ -33,6 +33,9 @@ final class ArchiveReport implements ArchiveReader.Listener, AutoCloseable {
   @Override
   public void onManifest(Backup.Manifest manifest) {
     this.manifest = manifest;
+    // A restore can start again with a newer recovery point.
+    bytes = 0;
+    problems = 0;
   }
 
   @Override
@@ -63,6 +66,12 @@ final class ArchiveReport implements ArchiveReader.Listener, AutoCloseable {
     print(
         JsonObject.of(problem.topic(), problem.partition()).put("problem", problem.message()),
         "%s-%d: %s".formatted(problem.topic(), problem.partition(), problem.message()));
+  }
+
+  @Override
+  public void onWarning(String message) {
+    clearProgress();
+    err.println(json ? new JsonObject().put("warning", message) : message);
   }
 
   boolean hasProblems() {

@@ -3,13 +3,17 @@ package io.minikafka.cli.backup;
 import io.minikafka.bucket.Bucket;
 import io.minikafka.bucket.s3.S3Bucket;
 import io.minikafka.cli.command.BaseCommand;
+import io.minikafka.cli.option.TimeConverter;
 import io.minikafka.disk.LocalDisk;
 import io.minikafka.log.backup.Restore;
 import io.minikafka.log.recoverypoint.BucketRestore;
+import io.minikafka.log.recoverypoint.BucketRestore.IncompletePointException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
@@ -28,6 +32,7 @@ import picocli.CommandLine.Parameters;
       "Examples:",
       "  minikafka backup restore monday.backup --data-dir restored",
       "  minikafka backup restore --bucket s3://logs/eu --data-dir restored",
+      "  minikafka backup restore --bucket s3://logs/eu --data-dir restored --at 2h",
       "  minikafka backup restore monday.backup --cluster s1,s2,s3 -Dminikafka.cluster-id=eu"
     })
 final class BackupRestoreCommand extends BaseCommand {
@@ -50,6 +55,20 @@ final class BackupRestoreCommand extends BaseCommand {
       description =
           "With --bucket: leave the prefix to its owner, for a drill. The restored broker only reads it.")
   boolean noClaim;
+
+  @Option(
+      names = "--at",
+      paramLabel = "TIME",
+      converter = TimeConverter.class,
+      description =
+          "With --bucket: restore the newest recovery point that is not after this time, such as "
+              + "2026-01-31T12:00:00Z or 2h, and pause retention.")
+  @Nullable Instant at;
+
+  @Option(
+      names = "--accept-loss",
+      description = "With --bucket: restore a recovery point that lacks records, without them.")
+  boolean acceptLoss;
 
   @Option(
       names = "--data-dir",
@@ -85,8 +104,10 @@ final class BackupRestoreCommand extends BaseCommand {
     if (file == null) {
       throw usageError("Missing required parameter: 'FILE' or '--bucket=s3://NAME/PREFIX'");
     }
-    if (noClaim) {
-      throw usageError("--no-claim needs --bucket");
+    for (String option : List.of("--no-claim", "--at", "--accept-loss")) {
+      if (spec.commandLine().getParseResult().hasMatchedOption(option)) {
+        throw usageError(option + " needs --bucket");
+      }
     }
     RestoreTarget target = target();
     try (InputStream in = ArchiveParameter.open(file)) {
@@ -98,7 +119,16 @@ final class BackupRestoreCommand extends BaseCommand {
     try (Bucket bucket = openBucket(url);
         ExecutorService downloads = Executors.newCachedThreadPool()) {
       BucketRestore restore = new BucketRestore(bucket, downloads, System::nanoTime);
-      return restore(target, restore.open(!noClaim), bucket.toString());
+      var options = new BucketRestore.Options(!noClaim, Optional.ofNullable(at), acceptLoss);
+      return restore(target, restore.open(options), bucket.toString());
+    } catch (IOException e) {
+      // A cluster's restore wraps the failure.
+      if (e instanceof IncompletePointException
+          || e.getCause() instanceof IncompletePointException) {
+        throw new IOException(
+            e.getMessage() + "; to restore without those records, add --accept-loss", e);
+      }
+      throw e;
     }
   }
 
@@ -114,6 +144,15 @@ final class BackupRestoreCommand extends BaseCommand {
     try (ArchiveReport report = new ArchiveReport(out(), err(), output.isJson())) {
       target.restore(source, report);
       report.printSummary("Restored", name);
+      if (at != null) {
+        report.onWarning(
+            "Users, passwords and ACLs are as they were at that time. Repeat any later change of them.");
+        report.onWarning("Retention is paused until you run 'minikafka bucket resume-retention'.");
+      } else if (file != null && report.hasProblems()) {
+        // Released scripts rely on the exit code 0 for such an archive.
+        report.onWarning(
+            "The archive lacks records. Once the broker runs, use 'minikafka log verify' and 'minikafka log repair'.");
+      }
       return 0;
     }
   }

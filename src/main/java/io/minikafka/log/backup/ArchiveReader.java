@@ -31,6 +31,9 @@ public final class ArchiveReader {
     default void onData(ByteBuffer data) throws IOException {}
 
     default void onProblem(Backup.Problem problem) {}
+
+    /** Something that the operator of a restore should know, and that is not a loss. */
+    default void onWarning(String message) {}
   }
 
   public ArchiveReader(Listener... listeners) {

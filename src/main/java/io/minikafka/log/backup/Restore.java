@@ -1,15 +1,14 @@
 package io.minikafka.log.backup;
 
+import static io.minikafka.log.backup.ExtractedFiles.STAGED_CHECKPOINT;
+
 import io.minikafka.disk.AtomicFile;
 import io.minikafka.disk.Disk;
 import io.minikafka.disk.DiskFile;
 import io.minikafka.log.file.Checkpoint;
-import io.minikafka.log.file.LocalMeta;
 import io.minikafka.log.file.LogFiles;
-import io.minikafka.log.file.Reserve;
 import io.minikafka.partition.Backup;
 import io.minikafka.partition.FormatVersion;
-import io.minikafka.partition.MetaStore;
 import java.io.ByteArrayInputStream;
 import java.io.Closeable;
 import java.io.IOException;
@@ -31,7 +30,6 @@ import org.jspecify.annotations.Nullable;
  * replaces it when everything else is durable.
  */
 public final class Restore {
-  private static final String STAGED_CHECKPOINT = "checkpoint.restored";
 
   /** What a new volume, or a restore that was killed at its very start, contains. */
   private static final Set<String> IGNORED =
@@ -45,8 +43,15 @@ public final class Restore {
     /** Passes on the manifest and then all files. */
     void read(ArchiveReader.Listener out) throws IOException;
 
-    /** Runs when all files are durable, as the last step that can make the restore fail. */
-    default void finish(ByteBuffer checkpoint, MetaStore meta) throws IOException {}
+    /**
+     * Runs when all files are durable, as the last step that can make the restore fail.
+     *
+     * @return false if the files are out of date; they are then deleted, and the source is read
+     *     again
+     */
+    default boolean finish(ExtractedFiles files) throws IOException {
+      return true;
+    }
 
     /** Fails at once if the stream is not an archive. */
     static Source of(InputStream archive) throws IOException {
@@ -102,7 +107,9 @@ public final class Restore {
       try {
         deleteExtracted();
         AtomicFile.replace(disk, LogFiles.checkpoint(data), placeholder());
-        extract(source, progress);
+        while (!extract(source, progress)) {
+          deleteExtracted();
+        }
       } catch (IOException | RuntimeException e) {
         rollBack(e);
         throw e;
@@ -123,17 +130,13 @@ public final class Restore {
     }
   }
 
-  private void extract(Source source, ArchiveReader.Listener... progress) throws IOException {
+  private boolean extract(Source source, ArchiveReader.Listener... progress) throws IOException {
     try (Extractor extractor = new Extractor()) {
       source.read(new Listeners(Stream.concat(Stream.of(extractor), Stream.of(progress)).toList()));
       extractor.finish();
     }
     markRestored();
-    // The first start reads the format version from the checkpoint, and has no use for a reserve.
-    Reserve none = new Reserve(disk, LogFiles.reserve(data));
-    source.finish(
-        AtomicFile.read(disk, data.resolve(STAGED_CHECKPOINT)).orElseThrow(),
-        new LocalMeta(disk, LogFiles.meta(data), none, (_, _) -> {}, _ -> {}));
+    return source.finish(new ExtractedFiles(disk, data));
   }
 
   /** Tells the first start to remove group members and fence producers. Archives may lack it. */
@@ -171,7 +174,7 @@ public final class Restore {
 
   private static boolean isExtracted(String name) {
     return name.equals("meta")
-        || name.equals(STAGED_CHECKPOINT)
+        || name.startsWith(STAGED_CHECKPOINT)
         || LogFiles.topicId(name).isPresent();
   }
 
@@ -205,6 +208,11 @@ public final class Restore {
     public void onProblem(Backup.Problem problem) {
       all.forEach(listener -> listener.onProblem(problem));
     }
+
+    @Override
+    public void onWarning(String message) {
+      all.forEach(listener -> listener.onWarning(message));
+    }
   }
 
   private final class Extractor implements ArchiveReader.Listener, Closeable {
@@ -227,7 +235,7 @@ public final class Restore {
         throw new IOException("the backup is corrupt: invalid path '%.200s'".formatted(path));
       }
       finishFile();
-      Path file = data.resolve(path.equals("checkpoint") ? STAGED_CHECKPOINT : path);
+      Path file = new ExtractedFiles(disk, data).resolve(path);
       Path parent = Objects.requireNonNull(file.getParent());
       if (!parent.equals(directory)) {
         disk.forceDirectory(directory);

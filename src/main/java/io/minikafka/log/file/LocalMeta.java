@@ -214,7 +214,8 @@ public final class LocalMeta implements MetaStore {
     return directory.resolve(name);
   }
 
-  private static Versioned decode(Path file, ByteBuffer content) throws IOException {
+  /** Reads the bytes of a value's file. */
+  public static Versioned decode(Path file, ByteBuffer content) throws IOException {
     try {
       return BODY.readAll(ENVELOPE.decode(file, content).body());
     } catch (MalformedException e) {

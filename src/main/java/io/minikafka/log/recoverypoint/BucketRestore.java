@@ -1,46 +1,37 @@
 package io.minikafka.log.recoverypoint;
 
 import io.minikafka.Counted;
-import io.minikafka.PartitionId;
 import io.minikafka.bucket.Bucket;
-import io.minikafka.bucket.BucketException;
 import io.minikafka.disk.Disk;
 import io.minikafka.log.backup.ArchiveReader;
 import io.minikafka.log.backup.Restore;
-import io.minikafka.log.file.Checkpoint;
-import io.minikafka.log.file.CheckpointEntry;
 import io.minikafka.partition.Backup;
 import io.minikafka.partition.LeaderEpochs;
-import io.minikafka.partition.MetaStore;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Restores the latest recovery point of a prefix, without any remote segment.
+ * Restores a recovery point of a prefix, without downloading any remote segment.
  *
  * <ol>
- *   <li>Read the highest head and its recovery point, and download the files.
+ *   <li>Read the highest head, select a point from its history, and download the files.
+ *   <li>Check that the bucket has every remote part. Fail if records are missing, unless the
+ *       operator accepts that.
+ *   <li>Start again if the old owner has stored a newer point meanwhile.
  *   <li>Start a new {@link LeaderEpochs epoch}, and claim the prefix with it as the generation. A
  *       second restore of the same point thus gets a higher epoch.
  *   <li>Let {@link Restore} complete the directory.
  * </ol>
  *
- * <p>The bucket is unchanged until step 2, and the new head names the same point. An interrupted
- * restore can therefore be repeated.
+ * <p>No head changes until step 4, and the new head keeps the whole history. It names the same
+ * point, or a copy with the restore's changes. An interrupted restore can therefore be repeated.
  */
 public final class BucketRestore {
-  /** More than the log epochs that a broker can use up after its last recovery point. */
-  private static final int EPOCH_STEP = 1000;
 
   private static final System.Logger LOG = System.getLogger(BucketRestore.class.getName());
 
@@ -48,11 +39,27 @@ public final class BucketRestore {
   private final Executor executor;
   private final LongSupplier nanoTime;
 
+  /**
+   * @param claim false leaves the bucket to its owner; the restored broker then only reads it
+   * @param at selects the newest point that is not later, and pauses retention
+   * @param acceptLoss whether a point that lacks records is restored without them
+   */
+  public record Options(boolean claim, Optional<Instant> at, boolean acceptLoss) {}
+
+  /** The point lacks records, and can be restored without them. */
+  public static final class IncompletePointException extends IOException {
+    private static final long serialVersionUID = 1;
+
+    IncompletePointException(String message) {
+      super(message);
+    }
+  }
+
   /** The prefix has no recovery point. */
   public static final class NoRecoveryPointException extends IOException {
     private static final long serialVersionUID = 1;
 
-    private NoRecoveryPointException(Bucket bucket) {
+    NoRecoveryPointException(Bucket bucket) {
       super(
           "%s has no recovery point, and nothing was restored; check the bucket, prefix and endpoint"
               .formatted(bucket));
@@ -72,28 +79,38 @@ public final class BucketRestore {
     this.nanoTime = nanoTime;
   }
 
+  /** Accepts no loss. */
+  public boolean runIfEmpty(Disk disk, Path data) throws IOException {
+    return runIfEmpty(disk, data, false);
+  }
+
   /**
    * For a broker's startup: restores unless the directory has a broker's data.
    *
    * @return whether it restored
    * @throws IOException one line for the operator; the next call repeats the restore
    */
-  public boolean runIfEmpty(Disk disk, Path data) throws IOException {
+  public boolean runIfEmpty(Disk disk, Path data, boolean acceptLoss) throws IOException {
     Restore restore = new Restore(disk, data);
     if (restore.hasData()) {
       return false;
     }
     try {
-      Source source = latest(true);
-      restore.run(source);
-      Backup.Manifest manifest = source.point.manifest();
+      LogReport report = new LogReport();
+      restore.run(open(new Options(true, Optional.empty(), acceptLoss)), report);
+      Backup.Manifest manifest = report.manifest;
       LOG.log(
           Level.INFO,
           "Restored {0} from {1} as of {2}",
           Counted.of(manifest.topics(), "topic"),
           prefix.bucket(),
-          Instant.ofEpochMilli(source.head.timeMs()));
+          Instant.ofEpochMilli(manifest.createdMs()));
       return true;
+    } catch (IncompletePointException e) {
+      throw new IOException(
+          "cannot restore from %s: %s; to start without those records, set minikafka.bucket.restore-accept-loss=true"
+              .formatted(prefix.bucket(), e.getMessage()),
+          e);
     } catch (NoRecoveryPointException e) {
       throw new IOException(
           e.getMessage()
@@ -105,100 +122,31 @@ public final class BucketRestore {
     }
   }
 
-  /**
-   * Finds the latest recovery point.
-   *
-   * @param claim false leaves the bucket to its owner; the restored broker then only reads it
-   */
+  /** Finds the latest recovery point, and accepts no loss. */
   public Restore.Source open(boolean claim) throws IOException {
-    return latest(claim);
+    return open(new Options(claim, Optional.empty(), false));
   }
 
-  private Source latest(boolean claim) throws IOException {
-    long startNanos = nanoTime.getAsLong();
-    List<OwnerKey> heads = prefix.heads();
-    while (!heads.isEmpty()) {
-      OwnerKey key = heads.getLast();
-      try {
-        Head head = prefix.readHead(key);
-        return new Source(key, head, prefix.readPoint(head.point()), claim, startNanos);
-      } catch (BucketException e) {
-        // A running owner deletes its old heads.
-        heads = e.isMissing() ? prefix.heads() : heads;
-        if (!heads.isEmpty() && heads.getLast().equals(key)) {
-          throw e;
-        }
-      }
-    }
-    throw new NoRecoveryPointException(prefix.bucket());
+  public Restore.Source open(Options options) throws IOException {
+    return new RestoreSource(prefix, executor, nanoTime, options);
   }
 
-  private final class Source implements Restore.Source {
-    private final OwnerKey key;
-    private final Head head;
-    private final RecoveryPoint point;
-    private final boolean claim;
-    private final long startNanos;
+  private static final class LogReport implements ArchiveReader.Listener {
+    private Backup.Manifest manifest = new Backup.Manifest(0, 0, 0, 0, 0);
 
-    Source(OwnerKey key, Head head, RecoveryPoint point, boolean claim, long startNanos) {
-      this.key = key;
-      this.head = head;
-      this.point = point;
-      this.claim = claim;
-      this.startNanos = startNanos;
+    @Override
+    public void onManifest(Backup.Manifest read) {
+      manifest = read;
     }
 
     @Override
-    public void read(ArchiveReader.Listener out) throws IOException {
-      Backup.Manifest first = point.manifest();
-      out.onManifest(
-          new Backup.Manifest(
-              first.formatVersion(),
-              head.timeMs(),
-              first.topics(),
-              first.partitions(),
-              first.bytes()));
-      point.problems().forEach(out::onProblem);
-      new PointDownload(prefix.bucket(), executor, out).run(point);
+    public void onProblem(Backup.Problem problem) {
+      onWarning(TopicNames.describe(problem));
     }
 
     @Override
-    public void finish(ByteBuffer checkpoint, MetaStore meta) throws IOException {
-      OwnerKey current = currentHead();
-      long elapsedMs = TimeUnit.NANOSECONDS.toMillis(nanoTime.getAsLong() - startNanos);
-      if (claim && !current.equals(key) && elapsedMs > head.deleteDelayMs() / 2) {
-        throw new IOException(
-            "another broker still writes to %s, and may have deleted what this recovery point needs; stop it, and restore again"
-                .formatted(prefix.bucket()));
-      }
-      LeaderEpochs epochs = LeaderEpochs.load(meta).orElse(LeaderEpochs.INITIAL);
-      int highest = Math.max(current.generation(), epochs.current());
-      Map<PartitionId, Long> ends = new HashMap<>();
-      for (CheckpointEntry entry : Checkpoint.decode(Path.of("checkpoint"), checkpoint).entries()) {
-        highest = Math.max(highest, entry.logEpoch());
-        ends.put(entry.id(), entry.end());
-      }
-      int epoch = Math.addExact(highest, EPOCH_STEP);
-      epochs.storeRestore(meta, epoch, ends);
-      if (claim) {
-        Ownership ownership = new Ownership(prefix, meta);
-        ownership.claim(
-            Optional.of(current),
-            epoch,
-            new Head(head.point(), head.timeMs(), true, head.deleteDelayMs(), head.history()));
-        if (!ownership.owns(currentHead())) {
-          throw new IOException(
-              "another restore or claim of %s ran at the same time".formatted(prefix.bucket()));
-        }
-      }
-    }
-
-    private OwnerKey currentHead() throws IOException {
-      List<OwnerKey> heads = prefix.heads();
-      if (heads.isEmpty()) {
-        throw new NoRecoveryPointException(prefix.bucket());
-      }
-      return heads.getLast();
+    public void onWarning(String message) {
+      LOG.log(Level.WARNING, "Restore: {0}", message);
     }
   }
 }

@@ -1,6 +1,7 @@
 package io.minikafka.log.recoverypoint;
 
 import io.minikafka.bucket.Bucket;
+import io.minikafka.bucket.BucketException;
 import io.minikafka.log.backup.ArchiveReader;
 import io.minikafka.log.recoverypoint.RecoveryPoint.Extent;
 import java.io.IOException;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Downloads a recovery point and presents its files in order, as an archive does. It works in
@@ -27,6 +29,7 @@ final class PointDownload {
   private final Bucket bucket;
   private final Executor executor;
   private final ArchiveReader.Listener out;
+  private final LossHandler losses;
 
   // The batch that is being planned.
   private final List<Range> ranges = new ArrayList<>();
@@ -34,12 +37,18 @@ final class PointDownload {
   private List<Requests.Task> steps = new ArrayList<>();
   private long batchBytes;
 
+  /** Is told of each extent that is missing or corrupt. Unless it throws, zeros take its place. */
+  interface LossHandler {
+    void onLost(String path, Pack pack, IOException cause) throws IOException;
+  }
+
   /** The bytes of one request. */
   private static final class Range {
     final Pack pack;
     final int from;
     int to;
     ByteBuffer content = ByteBuffer.allocate(0);
+    @Nullable BucketException missing;
 
     Range(Pack pack, int from) {
       this.pack = pack;
@@ -49,9 +58,20 @@ final class PointDownload {
   }
 
   PointDownload(Bucket bucket, Executor executor, ArchiveReader.Listener out) {
+    this(
+        bucket,
+        executor,
+        out,
+        (_, _, cause) -> {
+          throw cause;
+        });
+  }
+
+  PointDownload(Bucket bucket, Executor executor, ArchiveReader.Listener out, LossHandler losses) {
     this.bucket = bucket;
     this.executor = executor;
     this.out = out;
+    this.losses = losses;
   }
 
   void run(RecoveryPoint point) throws IOException {
@@ -120,8 +140,15 @@ final class PointDownload {
         () -> {
           ByteBuffer content = ByteBuffer.allocate(range.to - range.from);
           String key = Prefix.recoveryKey(range.pack.id());
-          bucket.get(key, range.from, content.capacity(), (bytes, _) -> content.put(bytes));
-          range.content = content.flip();
+          try {
+            bucket.get(key, range.from, content.capacity(), (bytes, _) -> content.put(bytes));
+            range.content = content.flip();
+          } catch (BucketException e) {
+            if (!e.isMissing()) {
+              throw e;
+            }
+            range.missing = e;
+          }
         },
         () -> {});
   }
@@ -135,15 +162,21 @@ final class PointDownload {
   private void emit(RecoveryPoint.File file, Extent extent, Range range) throws IOException {
     int start = extent.position() - range.from;
     int end = start + extent.length();
+    ByteBuffer content = range.content;
     if (end > range.content.limit()
         || new ExtentChecksum().update(range.content.slice(start, extent.length())).value()
             != extent.checksum()) {
-      throw new IOException(
+      String message =
           "%s/%s is corrupt: checksum mismatch in its bytes of %s"
-              .formatted(bucket, Prefix.recoveryKey(range.pack.id()), file.path()));
+              .formatted(bucket, Prefix.recoveryKey(range.pack.id()), file.path());
+      losses.onLost(
+          file.path(),
+          range.pack,
+          range.missing == null ? new IOException(message) : range.missing);
+      content = ByteBuffer.allocate(end);
     }
     for (int at = start; at < end; at += BLOCK_BYTES) {
-      out.onData(range.content.slice(at, Math.min(BLOCK_BYTES, end - at)));
+      out.onData(content.slice(at, Math.min(BLOCK_BYTES, end - at)));
     }
   }
 }
