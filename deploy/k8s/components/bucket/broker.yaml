@@ -5,6 +5,8 @@ metadata:
 spec:
   template:
     spec:
+      # Includes the time for the last recovery point.
+      terminationGracePeriodSeconds: 90
       containers:
         - name: minikafka
           volumeMounts:

@@ -5,8 +5,8 @@ metadata:
 spec:
   template:
     spec:
-      # The broker drains, fsyncs and then uploads its last recovery point.
-      terminationGracePeriodSeconds: 120
+      # The broker drains, uploads its last recovery point and then fsyncs.
+      terminationGracePeriodSeconds: 180
       containers:
         - name: minikafka
           resources:

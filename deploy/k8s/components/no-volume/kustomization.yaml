@@ -7,6 +7,9 @@ configMapGenerator:
     behavior: merge
     literals:
       - MINIKAFKA_BUCKET_RESTORE=true
+      - MINIKAFKA_BUCKET_REQUIRE_OWNERSHIP=true
+      # Also how long the last recovery point is retried. The grace period must hold it twice.
+      - MINIKAFKA_SHUTDOWN_FLUSH_TIMEOUT_MS=60000
       # The default is derived from the node's disk, not from the pod's request.
       - MINIKAFKA_BUCKET_CACHE_BYTES=2GiB
 patches:

@@ -213,7 +213,12 @@ final class Assembly {
   /** Keeps the data on a cluster's disk, and serves the data port only with its lease. */
   void useCluster(Disk replicated, BooleanSupplier lease) {
     disk = replicated;
-    guard = protocol -> new LeasedProtocol(protocol, lease);
+    serveOnlyWhile(lease);
+  }
+
+  /** Closes data connections while the condition is false. Call before {@link #makeServer}. */
+  void serveOnlyWhile(BooleanSupplier condition) {
+    guard = protocol -> new LeasedProtocol(protocol, condition);
   }
 
   /** Call once all parts are made. */

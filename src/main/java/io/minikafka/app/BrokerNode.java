@@ -269,6 +269,17 @@ public class BrokerNode implements NodeStatus, BrokerAccess {
 
   void stop(@Observes ShutdownEvent event) {
     stopEngine();
+    Optional<String> unstored = engine.flatMap(Engine::lastPointFailure);
+    if (unstored.isPresent() && FatalExit.reason().isEmpty()) {
+      LOG.log(
+          Level.ERROR,
+          "minikafka {0} stopped without a last recovery point, so its latest writes are only in {1}: {2}",
+          version,
+          settings.dataDir().toAbsolutePath().normalize(),
+          unstored.get());
+      // After a signal, only a halt changes the exit code.
+      FatalExit.now();
+    }
     if (httpOpened.isDone() && FatalExit.reason().isEmpty()) {
       engine.ifPresent(
           stopped ->
@@ -287,7 +298,13 @@ public class BrokerNode implements NodeStatus, BrokerAccess {
 
   @Override
   public boolean holdsLease() {
-    return cluster.map(ClusterMember::holdsLease).orElse(true);
+    return cluster.map(ClusterMember::holdsLease).orElse(true)
+        && engine.filter(Engine::hasBegunLastPoint).isEmpty();
+  }
+
+  @Override
+  public Optional<String> whyFenced() {
+    return engine.flatMap(Engine::whyFenced);
   }
 
   @Override

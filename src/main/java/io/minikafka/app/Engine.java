@@ -22,6 +22,7 @@ import io.minikafka.coordinator.Status;
 import io.minikafka.disk.Disk;
 import io.minikafka.log.LogDirectory;
 import io.minikafka.log.backup.DirectorySnapshot;
+import io.minikafka.log.recoverypoint.CleanStop;
 import io.minikafka.monitoring.EngineGauges;
 import io.minikafka.monitoring.NodeState;
 import io.minikafka.net.DataServer;
@@ -86,6 +87,9 @@ final class Engine {
 
   /** Why the storage can no longer be trusted; set once. */
   private volatile Optional<String> failure = Optional.empty();
+
+  private volatile boolean lastPointBegun;
+  private volatile Optional<String> lastPointFailure = Optional.empty();
 
   /** Guarded by {@link #assembly}. */
   private boolean takenDown;
@@ -158,6 +162,7 @@ final class Engine {
     logs = Optional.of(openedLogs);
     openedLogs.gateFormats(formats);
     warnOfDroppedBucket(openedLogs);
+    continueFromCleanStop(openedLogs);
     assembly.loadSecurity(openedLogs);
     Topics madeTopics = assembly.makeTopics(openedLogs);
     topics = Optional.of(madeTopics);
@@ -195,6 +200,39 @@ final class Engine {
       }
     } catch (IOException e) {
       LOG.log(Level.WARNING, "Cannot tell whether this data had a bucket: {0}", e.getMessage());
+    }
+  }
+
+  /** Decides whether group members and transactions continue; see {@link CleanStop}. */
+  private void continueFromCleanStop(LogDirectory opened) {
+    if (!hasCleanStopState(opened)) {
+      return;
+    }
+    if (opened.hasNewLeaderEpoch()
+        && CleanStop.wasLossless(opened.meta(), opened.leaderEpochs().orElseThrow().current())) {
+      opened.treatRestoreAsRestart();
+      LOG.log(Level.INFO, "The restore has lost nothing, so groups and transactions continue");
+    } else if (CleanStop.isPublished(opened.meta())) {
+      Optional<String> error =
+          bucket == null
+              ? Optional.of("no bucket is set")
+              : bucket.handover().revokeCleanStop(opened.meta());
+      if (error.isPresent()) {
+        opened.treatRestartAsRestore();
+        LOG.log(
+            Level.WARNING,
+            "Fencing transactional producers and group members, because this start cannot be recorded in the bucket: {0}",
+            error.get());
+      }
+    }
+  }
+
+  /** Keeps a broker that never had a bucket from loading the bucket's classes. */
+  private static boolean hasCleanStopState(LogDirectory opened) {
+    try {
+      return opened.meta().read(CleanStop.META_NAME).isPresent();
+    } catch (IOException corrupt) {
+      return true;
     }
   }
 
@@ -256,11 +294,12 @@ final class Engine {
   private static void clearRestoredFlag(LogDirectory directory) {
     try {
       directory.clearRestoredFlag();
+      if (hasCleanStopState(directory) && CleanStop.isPublished(directory.meta())) {
+        CleanStop.forget(directory.meta());
+      }
     } catch (IOException e) {
       LOG.log(
-          Level.WARNING,
-          "Cannot delete restored.flag; the next start fences transactional producers again",
-          e);
+          Level.WARNING, "The next start may fence transactional producers: {0}", e.getMessage());
     }
   }
 
@@ -288,6 +327,12 @@ final class Engine {
   }
 
   private boolean openPort(Topics made) {
+    if (bucket != null && settings.bucket().requireOwnership()) {
+      bucket
+          .handover()
+          .watchOwnership(logs.orElseThrow().meta(), made, assembly.threads().timers());
+      assembly.serveOnlyWhile(bucket.handover()::mayServe);
+    }
     TopicAdministration madeAdministration = assembly.makeAdministration(made);
     Coordinator madeCoordinator = coordinator.orElseThrow();
     DataServer madeServer =
@@ -357,9 +402,13 @@ final class Engine {
       takenDown = true;
       enter(Phase.DRAINING);
       long drainMs = settings.shutdown().drainTimeoutMs();
-      server.ifPresent(s -> await("the data port", s.stop(drainMs), drainMs + GRACE_MS));
-      coordinator.ifPresent(c -> await("the group coordinator", c.stop(), drainMs + GRACE_MS));
-      stopBucket();
+      boolean drained =
+          server.map(s -> await("the data port", s.stop(drainMs), drainMs + GRACE_MS)).orElse(true);
+      drained &=
+          coordinator
+              .map(c -> await("the group coordinator", c.stop(), drainMs + GRACE_MS))
+              .orElse(true);
+      stopBucket(drained);
       flush();
       assembly.threads().close();
       if (bucket != null) {
@@ -373,17 +422,25 @@ final class Engine {
    * A single broker may lose its volume with its pod, so it writes a last recovery point. A
    * cluster's leader leaves that to its successor, whose takeover must not wait for the bucket.
    */
-  private void stopBucket() {
+  private void stopBucket(boolean drained) {
     if (bucket != null
         && controls.isPresent()
         && failure.isEmpty()
         && settings.cluster().peers().isEmpty()) {
-      await("the bucket", bucket.writeLastRecoveryPoint(), settings.shutdown().flushTimeoutMs());
+      lastPointBegun = true;
+      // A coordinator that never served has not aborted what a crash or restore left incomplete.
+      boolean mayResume = drained && coordinator.orElseThrow().hasServed();
+      lastPointFailure =
+          bucket
+              .handover()
+              .writeLastPoint(
+                  logs.orElseThrow().meta(), mayResume, settings.shutdown().flushTimeoutMs());
     }
     abortBucket();
   }
 
-  private void abortBucket() {
+  /** Ends all use of the bucket, so no further recovery point is written. */
+  void abortBucket() {
     if (bucket != null) {
       bucket.abort();
     }
@@ -524,6 +581,25 @@ final class Engine {
   /** Whether the next start can rely on what this one left: once it has stopped. */
   boolean hasEndedClean() {
     return logs.map(LogDirectory::hasEndedClean).orElse(true);
+  }
+
+  /** Why the shutdown has not stored the last recovery point that it should have. */
+  Optional<String> lastPointFailure() {
+    return lastPointFailure;
+  }
+
+  /** Whether a change that completes now may be missing from the last recovery point. */
+  boolean hasBegunLastPoint() {
+    return lastPointBegun;
+  }
+
+  /** Present while a broker that requires its bucket's ownership lacks it. */
+  Optional<String> whyFenced() {
+    return bucket == null || bucket.handover().mayServe()
+        ? Optional.empty()
+        : Optional.of(
+            "this broker does not own %s, and minikafka.bucket.require-ownership is true; see 'minikafka bucket status'"
+                .formatted(settings.bucket().url().orElseThrow()));
   }
 
   /** What was brought back, once it was. */

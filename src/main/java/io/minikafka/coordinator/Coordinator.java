@@ -106,6 +106,10 @@ public final class Coordinator {
     return runner.hasServed();
   }
 
+  public RemovedMembers removedByRestore() {
+    return runner.removedMembers();
+  }
+
   /** Events that wait, or are being handled. */
   public int mailboxDepth() {
     return mailbox.depth();

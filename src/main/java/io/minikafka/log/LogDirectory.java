@@ -112,7 +112,8 @@ public final class LogDirectory implements PartitionStores {
   private final UnrecognizedFiles strangers;
   private final LogRecovery recoverer;
   private final CleanEnd cleanEnd;
-  private final boolean restored;
+  private volatile boolean restored;
+  private volatile boolean losslessRestore;
   private final Optional<LeaderEpochs> leaderEpochs;
   private final boolean newLeaderEpoch;
   private volatile BooleanSupplier transactionsRecovered;
@@ -405,13 +406,13 @@ public final class LogDirectory implements PartitionStores {
       ProducerReplay.run(open);
       boolean commits =
           storeSettings.flushPolicy() == FlushPolicy.COMMIT || context.mode().requiresFsync();
-      if (!cleanEnd.holdsFor(id) && !commits) {
+      if (!cleanEnd.holdsFor(id) && !commits && !losslessRestore) {
         // A power failure may have lost acknowledged batches, which producers cannot resend.
         open.producers().allowGaps();
         open.transactions().noteLostWrites();
         context.producers().changed();
       }
-      if (restored) {
+      if (restored && !losslessRestore) {
         open.transactions().noteLostWrites();
       }
       PartitionLog log =
@@ -512,9 +513,19 @@ public final class LogDirectory implements PartitionStores {
     return leaderEpochs;
   }
 
-  /** Whether this is the first start since a restore from a bucket. */
+  /** Whether this is the first start since a restore from a bucket that may have lost records. */
   public boolean hasNewLeaderEpoch() {
-    return leaderEpochs.isPresent() && newLeaderEpoch;
+    return leaderEpochs.isPresent() && newLeaderEpoch && !losslessRestore;
+  }
+
+  /** Keeps group members and transactions, because nothing was lost. Call before any log opens. */
+  public void treatRestoreAsRestart() {
+    losslessRestore = true;
+  }
+
+  /** Has this start fence group members and transactional producers. Call before any log opens. */
+  public void treatRestartAsRestore() {
+    restored = true;
   }
 
   /** A broker that was lost may have used the log epochs below this. */

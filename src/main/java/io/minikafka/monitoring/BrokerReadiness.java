@@ -3,6 +3,7 @@ package io.minikafka.monitoring;
 import io.minikafka.coordinator.Status;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import org.eclipse.microprofile.health.HealthCheck;
 import org.eclipse.microprofile.health.HealthCheckResponse;
@@ -22,6 +23,10 @@ class BrokerReadiness implements HealthCheck {
   @Override
   public HealthCheckResponse call() {
     HealthCheckResponseBuilder answer = HealthCheckResponse.named("broker-ready");
+    Optional<String> fenced = node.whyFenced();
+    if (fenced.isPresent()) {
+      return answer.down().withData("reason", fenced.get()).build();
+    }
     return switch (node.nodeState()) {
       case NodeState.Starting s -> answer.down().withData("reason", "starting").build();
       case NodeState.Recovering recovering -> down(answer, recovering);

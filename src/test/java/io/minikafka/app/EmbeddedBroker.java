@@ -72,6 +72,12 @@ public final class EmbeddedBroker implements AutoCloseable {
     }
   }
 
+  /** Leaves the bucket as a crash would, and does not wait for a bucket that is down. */
+  public void stopWithoutRecoveryPoint() {
+    engine.abortBucket();
+    engine.stop();
+  }
+
   public void restart(String... changedSettings) {
     stop();
     settings.addAll(List.of(changedSettings));

@@ -1,5 +1,9 @@
 package io.minikafka.app;
 
+import org.apache.kafka.common.message.MetadataRequestData;
+import io.minikafka.frontend.kafka.KafkaWire;
+import io.minikafka.bucket.RequestCounters.Operation;
+import java.io.IOException;
 import static io.minikafka.app.EngineBench.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -64,6 +68,40 @@ class EngineBucketTest {
   }
 
   @Test
+  void aLastHeadThatArrivesAfterARestoreIsNotACleanStop() throws Exception {
+    Engine first = healthy("first");
+    hook =
+        (operation, key) -> {
+          if (operation == Operation.PUT && key.startsWith("owner/")) {
+            hook = (_, _) -> Fault.NONE;
+            bench.started(settings("second", "bucket.restore", "true"));
+          }
+          return Fault.NONE;
+        };
+
+    first.stop();
+
+    assertTrue(first.lastPointFailure().orElseThrow().contains("does not own"));
+  }
+
+  @Test
+  void onlyABrokerThatRequiresTheOwnershipIsFencedWithoutIt() throws Exception {
+    healthy("owner");
+    Engine drill = bench.started(settings("drill"));
+    Engine pod = bench.started(settings("pod", "bucket.require-ownership", "true"));
+    assertTrue(pod.whyFenced().isPresent());
+    try (var wire = new KafkaWire(pod.port())) {
+      assertThrows(IOException.class, () -> wire.call(new MetadataRequestData(), 9));
+    }
+
+    drill.stop();
+    pod.stop();
+
+    assertEquals(Optional.empty(), drill.whyFenced().or(drill::lastPointFailure));
+    assertTrue(pod.lastPointFailure().isPresent());
+  }
+
+  @Test
   void aDroppedBucketSettingIsLogged() throws Exception {
     healthy("a").stop();
     bench.buckets = Optional.empty();
@@ -98,6 +136,7 @@ class EngineBucketTest {
 
     release.countDown();
     await(engine::hasEndedClean);
+    assertTrue(engine.lastPointFailure().isPresent());
   }
 
   @Test

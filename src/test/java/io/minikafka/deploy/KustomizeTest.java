@@ -246,6 +246,11 @@ class KustomizeTest {
     assertEquals(List.of(), set.getSpec().getVolumeClaimTemplates());
     assertNull(volume(set, "data").getEmptyDir().getSizeLimit());
     assertEquals("true", settings(broker(resources), resources).get("MINIKAFKA_BUCKET_RESTORE"));
+    var settings = settings(broker(resources), resources);
+    assertEquals("true", settings.get("MINIKAFKA_BUCKET_REQUIRE_OWNERSHIP"));
+    // The base's 60 s are enough for the other steps of a shutdown.
+    long flushS = Long.parseLong(settings.get("MINIKAFKA_SHUTDOWN_FLUSH_TIMEOUT_MS")) / 1000;
+    assertTrue(pod(set).getTerminationGracePeriodSeconds() >= 60 + 2 * flushS);
   }
 
   @Test

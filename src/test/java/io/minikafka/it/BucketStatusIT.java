@@ -43,8 +43,8 @@ class BucketStatusIT {
         assertEquals(1, outage.exitCode(), outage::toString);
         assertContains(outage.out(), "the bucket cannot be used");
         assertEquals(200, broker.status("/q/health/ready"));
-        broker.terminate();
-        assertContains(broker.output(), "The last recovery point was not written");
+        assertEquals(1, broker.terminate());
+        assertContains(broker.output(), "stopped without a last recovery point");
       }
 
       Map<String, String> wrongKey = new HashMap<>(garage.environment());
@@ -108,6 +108,7 @@ class BucketStatusIT {
         S3Server.env(environment),
         data,
         "--bucket=" + URL,
+        "-Dminikafka.shutdown.flush-timeout-ms=3s",
         "-Dminikafka.bucket.recovery-point-interval-ms=1s",
         "-Dminikafka.topics=events:1:segment.bytes=65536");
   }

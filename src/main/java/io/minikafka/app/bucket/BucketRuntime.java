@@ -30,11 +30,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+
 import java.util.concurrent.ExecutorService;
 
 /**
- * Starts and stops everything that uses a broker's bucket. Only {@link #restoreIfEmpty} waits for
- * the bucket. Its threads start on demand, and none of them is needed for an append:
+ * Starts and stops everything that uses a broker's bucket. Only {@link #restoreIfEmpty} and the
+ * {@link BucketHandover} wait for the bucket. Its threads start on demand, and none of them is
+ * needed for an append:
  *
  * <ul>
  *   <li>{@code minikafka-offload-n}: uploads segments
@@ -48,6 +50,7 @@ public final class BucketRuntime implements AutoCloseable {
 
   private final BucketSettings settings;
   private final Bucket bucket;
+  private final BucketHandover handover;
   private final ExecutorService offloads = NodeThreads.pool("minikafka-offload-", OFFLOAD_THREADS);
   private final ExecutorService downloads =
       NodeThreads.pool("minikafka-download-", RemoteStore.THREADS);
@@ -62,6 +65,7 @@ public final class BucketRuntime implements AutoCloseable {
   public BucketRuntime(BucketSettings settings, Bucket bucket) {
     this.settings = settings;
     this.bucket = bucket;
+    this.handover = new BucketHandover(bucket, backups, () -> backup);
   }
 
   /**
@@ -156,11 +160,9 @@ public final class BucketRuntime implements AutoCloseable {
     }
   }
 
-  /** Call after the last append, and before the partitions are closed. */
-  public CompletableFuture<Void> writeLastRecoveryPoint() {
-    return backup
-        .map(started -> started.stop().thenRun(() -> {}))
-        .orElseGet(() -> CompletableFuture.completedFuture(null));
+
+  public BucketHandover handover() {
+    return handover;
   }
 
   /** Writes no further recovery point, and fails the requests in flight. Does not block. */

@@ -29,6 +29,14 @@ public interface BucketSettings {
   @WithConverter(TrueOrFalse.class)
   boolean restoreAcceptLoss();
 
+  /**
+   * Stop serving clients while another data directory owns the prefix. Set it for a broker without
+   * a persistent volume. Not for a cluster.
+   */
+  @WithDefault("false")
+  @WithConverter(TrueOrFalse.class)
+  boolean requireOwnership();
+
   /** Time between recovery points, and so about the writes that a lost disk loses. */
   @WithDefault("60000")
   @Range(min = 100, max = 600_000)

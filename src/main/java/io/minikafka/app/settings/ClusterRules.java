@@ -48,6 +48,9 @@ final class ClusterRules {
       found.add(
           "minikafka.cluster.tls-cert-file, tls-key-file (for a store, tls-password-file) and tls-ca-file must be set together");
     }
+    if (settings.bucket().requireOwnership()) {
+      found.add("minikafka.bucket.require-ownership is not supported in a cluster");
+    }
     if (settings.bucket().restore()) {
       found.add(
           "minikafka.bucket.restore is not supported in a cluster; use 'backup restore --bucket URL --cluster PEERS'");

@@ -63,6 +63,10 @@ public final class SettingBounds {
   }
 
   private static Optional<String> bucketError(BucketSettings bucket) {
+    if (bucket.url().isEmpty() && bucket.requireOwnership()) {
+      return Optional.of(
+          "minikafka.bucket.require-ownership is true, but there is no bucket; add --bucket");
+    }
     if (bucket.url().isEmpty()) {
       return bucket.restore()
           ? Optional.of("minikafka.bucket.restore is true, but there is no bucket; add --bucket")

@@ -18,7 +18,7 @@ public interface ShutdownSettings {
 
   /**
    * Time allowed for the final fsync and checkpoint. If it expires, the next start runs recovery.
-   * With a bucket, the last recovery point may take as long again.
+   * With a bucket, the last recovery point is retried for as long again.
    */
   @WithDefault("20000")
   @Range(min = 0, max = DAY_MS)

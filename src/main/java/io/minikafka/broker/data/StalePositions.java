@@ -5,6 +5,7 @@ import io.minikafka.Timers;
 import io.minikafka.partition.LeaderEpochs;
 import io.minikafka.partition.Partition;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -33,6 +34,10 @@ public final class StalePositions {
   private final Timers timers;
   private final long startNanos;
   private final Set<Known> known = ConcurrentHashMap.newKeySet();
+
+  /** How many consumers are about to apply auto.offset.reset; they can share a client ID. */
+  private final Map<Known, Integer> resetting = new ConcurrentHashMap<>();
+
   private volatile boolean watching;
 
   /**
@@ -77,9 +82,11 @@ public final class StalePositions {
   /** Whether {@link #accepts} can return false. */
   public boolean isWatching() {
     if (watching
-        && (timers.nanoTime() - startNanos > WATCH_TIME.toNanos() || known.size() > MAX_KNOWN)) {
+        && (timers.nanoTime() - startNanos > WATCH_TIME.toNanos()
+            || known.size() + resetting.size() > MAX_KNOWN)) {
       watching = false;
       known.clear();
+      resetting.clear();
     }
     return watching;
   }
@@ -102,14 +109,32 @@ public final class StalePositions {
     return true;
   }
 
+  /** Notes that a member that the restore removed has found no commit to resume from. */
+  public void onMissingCommit(Session session, String clientId, PartitionId id) {
+    if (isWatching()) {
+      resetting.merge(position(session, clientId, id, REFUSED), 1, Integer::sum);
+    }
+  }
+
   /**
-   * The end offset to report to a client. One that was just refused is applying {@code
-   * auto.offset.reset=latest}, and must continue at the restored end instead.
+   * The end offset to report to a client. One that was just refused, or has found no commit, is
+   * applying {@code auto.offset.reset=latest}, and must continue at the restored end instead.
    */
-  public long latest(Session session, Partition partition, long end) {
-    return isWatching() && session.validPositions.remove(partition.id(), REFUSED)
+  public long latest(Session session, String clientId, Partition partition, long end) {
+    return isWatching()
+            && (session.validPositions.remove(partition.id(), REFUSED)
+                || resetting.containsKey(position(session, clientId, partition.id(), REFUSED)))
         ? Math.min(end, Math.max(epochs.restoredEnd(partition.id()), partition.snapshot().start()))
         : end;
+  }
+
+  /** Notes a result of ListOffsets, which ends a reset. */
+  public void onListed(Session session, String clientId, PartitionId id, long offset) {
+    if (isWatching()) {
+      resetting.computeIfPresent(
+          position(session, clientId, id, REFUSED), (_, count) -> count > 1 ? count - 1 : null);
+      onLookup(session, clientId, id, offset);
+    }
   }
 
   /** Notes an offset that a Kafka client has looked up, and may fetch from. */

@@ -21,9 +21,17 @@ public interface BrokerAccess {
     return state() instanceof State.Serving(ControlPlane controls) && controls.security().enabled();
   }
 
-  /** False if another broker of the cluster may be the leader. Never blocks. */
+  /**
+   * False if another broker of the cluster may be the leader, or once the last recovery point has
+   * begun. Never blocks.
+   */
   default boolean holdsLease() {
     return true;
+  }
+
+  /** Why a running broker takes no writes: it has lost a bucket that it must own. */
+  default Optional<String> whyFenced() {
+    return Optional.empty();
   }
 
   /** Present in cluster mode, whether or not this broker leads. */

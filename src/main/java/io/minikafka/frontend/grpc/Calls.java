@@ -21,6 +21,7 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
 
 /**
  * Call handling shared by all services: finds the broker, invokes it for the caller, enforces the
@@ -29,6 +30,11 @@ import java.util.function.UnaryOperator;
  */
 final class Calls {
   private static final System.Logger LOG = System.getLogger(Calls.class.getName());
+
+  /** Reads, and what an operator needs to save the data or to take the bucket back. */
+  private static final Pattern WHILE_FENCED =
+      Pattern.compile(
+          "(.*Service(List|Describe|Read|Search|Tail|Watch|Verify)|BackupService|BucketServiceClaim).*");
 
   private final String service;
   private final BrokerAccess broker;
@@ -50,6 +56,10 @@ final class Calls {
 
   private Entry enter() {
     CallContext.Call call = CallContext.current();
+    Optional<String> fenced = broker.whyFenced().filter(_ -> !worksWhileFenced(call));
+    if (fenced.isPresent()) {
+      return new Entry.Refused(Statuses.of(Refusal.of(BrokerError.NOT_POSSIBLE, fenced.get())));
+    }
     return switch (broker.state()) {
       case BrokerAccess.State.Unavailable unavailable ->
           new Entry.Refused(Statuses.of(unavailable));
@@ -60,6 +70,12 @@ final class Calls {
                   .<Entry>map(refusal -> new Entry.Refused(Statuses.of(refusal)))
                   .orElseGet(() -> new Entry.Admitted(controls, call));
     };
+  }
+
+  private static boolean worksWhileFenced(CallContext.Call call) {
+    var request = call.request().get();
+    return request != null
+        && WHILE_FENCED.matcher(request.getDescriptorForType().getName()).matches();
   }
 
   /**
@@ -174,7 +190,7 @@ final class Calls {
       throw Statuses.of(
           new BrokerAccess.State.Unavailable(
               BrokerAccess.Why.NOT_LEADER,
-              "this broker lost its lease during the call; a change may have been applied"));
+              "this broker stopped or lost its lease during the call; a change may have been applied"));
     }
     return result;
   }

@@ -129,6 +129,9 @@ final class RestoreSource implements Restore.Source {
       selected = currentHead();
       return false;
     }
+    if (options.at().isEmpty() && !restored.isAmended() && extracted.isComplete()) {
+      new CleanStop(prefix.bucket(), files.meta()).onRestored(current.key, epoch);
+    }
     return true;
   }
 

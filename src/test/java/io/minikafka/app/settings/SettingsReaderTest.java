@@ -214,6 +214,9 @@ class SettingsReaderTest {
     assertEquals(
         List.of("minikafka.bucket.restore is true, but there is no bucket; add --bucket"),
         refused("minikafka.bucket.restore", "true"));
+    assertEquals(
+        List.of("minikafka.bucket.require-ownership is true, but there is no bucket; add --bucket"),
+        refused("minikafka.bucket.require-ownership", "true"));
     System.setProperty("minikafka.bucket.url", "s3://logs/p");
     String problem = refused("minikafka.cluster.peers", "a,b,c").getFirst();
     assertTrue(problem.contains("not supported in a cluster"), problem);

@@ -2,8 +2,15 @@ package io.minikafka.interop.clients;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.minikafka.app.EmbeddedBroker;
+import io.minikafka.bucket.MemoryBucket;
+import io.minikafka.disk.Disk;
+import io.minikafka.disk.LocalDisk;
 import io.minikafka.suite.Interop;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 import org.apache.kafka.clients.admin.RemoveMembersFromConsumerGroupOptions;
 import org.junit.jupiter.api.Test;
 
@@ -26,6 +33,58 @@ class KafkaStreamsIT extends ClientFixture {
     assertEquals("-1", topicConfig("wordcount-words-repartition", "retention.ms"));
 
     broker.restart();
+    removeMembers();
+    writeValues("lines", 0, "a d");
+    start(wordCount.with(dir.resolve("empty-state").toString()));
+
+    // Lost state would restart the counts at 1; reprocessed input would repeat them.
+    awaitEquals(
+        List.of("a=1", "a=2", "a=3", "b=1", "b=2", "d=1", "d=2"), () -> sortedValues("counts"));
+  }
+
+  /** The step of the procedure for a lost disk, and what happens without it. */
+  @Test
+  void countsLostRecordsTwiceAfterARestoreUnlessItsStateIsDeleted() throws Exception {
+    Path data = dir.resolve("with-bucket");
+    var bucket = new AtomicReference<>(new MemoryBucket());
+    stopAll();
+    broker = EmbeddedBroker.start(data, () -> bucket.get().newClient());
+    admin = broker.admin();
+    broker.createTopic("lines", 1);
+    broker.createTopic("counts", 1);
+    Path state = dir.resolve("state");
+    Program wordCount =
+        Program.compile("streams", "WordCount", dir.resolve("classes"))
+            .with(broker.address(), state.toString());
+    assertEquals("a=1", countOneMore(wordCount));
+    broker.restart();
+    MemoryBucket point = bucket.get().copy();
+    assertEquals("a=2", countOneMore(wordCount));
+
+    List<String> resent = new ArrayList<>();
+    for (int attempt = 0; attempt < 2; attempt++) {
+      broker.stopWithoutRecoveryPoint();
+      Disk.deleteTree(new LocalDisk(), data);
+      bucket.set(point.copy());
+      broker.restart("bucket.restore", "true");
+      resent.add(countOneMore(wordCount));
+      Disk.deleteTree(new LocalDisk(), state);
+    }
+
+    assertEquals(List.of("a=3", "a=2"), resent);
+  }
+
+  private String countOneMore(Program wordCount) throws Exception {
+    int before = read("counts").size();
+    writeValues("lines", 0, "a");
+    ChildProcess running = start(wordCount);
+    awaitEquals(before + 1, () -> read("counts").size());
+    running.stop();
+    removeMembers();
+    return sortedValues("counts").getLast();
+  }
+
+  private void removeMembers() throws Exception {
     // Streams does not leave its group on close. Removing it saves the 45-second session timeout.
     if (!assignmentSizes("wordcount").isEmpty()) {
       admin
@@ -33,11 +92,5 @@ class KafkaStreamsIT extends ClientFixture {
           .all()
           .get();
     }
-    writeValues("lines", 0, "a d");
-    start(wordCount.with(dir.resolve("empty-state").toString()));
-
-    // Lost state would restart the counts at 1; reprocessed input would repeat them.
-    awaitEquals(
-        List.of("a=1", "a=2", "a=3", "b=1", "b=2", "d=1", "d=2"), () -> sortedValues("counts"));
   }
 }

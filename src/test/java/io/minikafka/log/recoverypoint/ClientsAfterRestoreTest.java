@@ -102,6 +102,7 @@ class ClientsAfterRestoreTest {
     while (!clients.isEmpty()) {
       clients.pop().close();
     }
+    outage = false;
     broker.close();
   }
 
@@ -130,13 +131,36 @@ class ClientsAfterRestoreTest {
   }
 
   @Test
+  void membersWithoutCommitsSkipNothingAndANewGroupStartsAtTheEnd() throws Exception {
+    produce("before the groups", 3, 3);
+    var member = addWithoutCommits("survivor");
+    // It fetches again only after it has lost its partitions and joined again.
+    member.pause(PARTITIONS);
+    takeLastRecoveryPoint();
+    loseTheDiskAndRestore();
+    Set<String> added = produce("new", 6, 2);
+
+    Set<String> values = new HashSet<>();
+    EngineBench.await(
+        () -> {
+          member.poll(POLL).forEach(record -> values.add(new String(record.value(), UTF_8)));
+          return member.assignment().size() == 2
+              && member.paused().isEmpty()
+              && member.position(PARTITIONS.get(0)) + member.position(PARTITIONS.get(1)) == 14;
+        });
+
+    assertEquals(added, values);
+    assertEquals(9, addWithoutCommits("later").position(PARTITIONS.getFirst()));
+  }
+
+  @Test
   void skippedRecordsWithoutLeaderEpochsAreFound() throws Exception {
     addAssigned("latest");
     addNative("native", consumer -> consumer.assign(nativePartitions()));
     readAll(produce("kept", 3, 3));
     takeLastRecoveryPoint();
     readAll(produce("lost", 4, 4));
-    broker.stop();
+    broker.stopWithoutRecoveryPoint();
     Path data = root.resolve("data");
     Disk.deleteTree(new LocalDisk(), data);
     new BucketRestore(bucket, Runnable::run, System::nanoTime).runIfEmpty(new LocalDisk(), data);
@@ -287,7 +311,7 @@ class ClientsAfterRestoreTest {
   }
 
   private void loseTheDiskAndRestore() throws IOException {
-    broker.stop();
+    broker.stopWithoutRecoveryPoint();
     Disk.deleteTree(new LocalDisk(), root.resolve("data"));
     outage = false;
     broker.restart("bucket.restore", "true");
@@ -394,6 +418,15 @@ class ClientsAfterRestoreTest {
         protocol,
         values ->
             consumer.poll(POLL).forEach(record -> values.add(new String(record.value(), UTF_8))));
+  }
+
+  private KafkaConsumer<byte[], byte[]> addWithoutCommits(String group) throws Exception {
+    var consumer =
+        consumer("group.id", group, "enable.auto.commit", "false", "heartbeat.interval.ms", "100");
+    consumer.subscribe(List.of("t"));
+    EngineBench.await(() -> consumer.poll(POLL).isEmpty() && !consumer.assignment().isEmpty());
+    PARTITIONS.forEach(consumer::position);
+    return consumer;
   }
 
   private void addShareGroup() throws Exception {

@@ -102,9 +102,10 @@ final class ListOffsetsHandler implements KafkaHandler<ListOffsetsRequestData> {
     if (query.located() instanceof Result.Done<Target>(var target)) {
       Partition partition = target.partition();
       if (query.time() == OffsetLookup.LATEST) {
-        result.setOffset(positions.latest(call.session(), partition, result.offset()));
+        result.setOffset(
+            positions.latest(call.session(), call.clientId(), partition, result.offset()));
       }
-      positions.onLookup(call.session(), call.clientId(), partition.id(), result.offset());
+      positions.onListed(call.session(), call.clientId(), partition.id(), result.offset());
       if (call.version() >= LEADER_EPOCH_SINCE) {
         result.setLeaderEpoch(positions.epochs().epochAt(partition.id(), result.offset()));
       }

@@ -101,6 +101,7 @@ final class OffsetFetchHandler {
               if (everything) {
                 response.setTopics(byTopic(offsets, unstable, call));
               } else {
+                noteMissingCommits(request.groupId(), offsets, call);
                 offsets.forEach(
                     one ->
                         fill(
@@ -122,6 +123,17 @@ final class OffsetFetchHandler {
           }
           return response;
         });
+  }
+
+  private void noteMissingCommits(String group, List<FetchedOffset> offsets, KafkaCall call) {
+    StalePositions positions = broker.data().positions();
+    if (positions.isWatching()
+        && broker.data().coordinator().removedByRestore().contains(group, call.clientId())) {
+      offsets.stream()
+          .filter(one -> one.commit().isEmpty())
+          .forEach(
+              one -> positions.onMissingCommit(call.session(), call.clientId(), one.partition()));
+    }
   }
 
   /** Replaces the offsets with an error if a KIP-848 member sent the wrong id or epoch. */
