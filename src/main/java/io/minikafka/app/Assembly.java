@@ -511,7 +511,7 @@ final class Assembly {
   }
 
   TopicAdministration makeAdministration(Topics topics) {
-    return new TopicAdministration(topics, threads.worker());
+    return new TopicAdministration(topics, threads.worker(), settings.deleteTopicEnable());
   }
 
   /**

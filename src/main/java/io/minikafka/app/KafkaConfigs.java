@@ -143,7 +143,7 @@ final class KafkaConfigs {
         replicas("default.replication.factor", 1),
         replicas("offsets.topic.replication.factor", (short) 1),
         fixed("offsets.topic.num.partitions", 1),
-        fixed("delete.topic.enable", true),
+        mapped("delete.topic.enable", "delete-topic-enable", settings.deleteTopicEnable()),
         fixed("log.cleaner.enable", true));
   }
 

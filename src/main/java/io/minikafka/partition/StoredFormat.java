@@ -7,7 +7,7 @@ public enum StoredFormat {
   /** See {@link FormatVersion}. */
   DIRECTORY(FormatVersion.LATEST),
   /** The topic catalog. */
-  CATALOG(4),
+  CATALOG(5),
   /** A cluster's root record and ledgers. */
   LEDGERS(1);
 

@@ -19,6 +19,8 @@ public enum BrokerError {
   /** No such topic, or no such partition of it. */
   UNKNOWN_TOPIC,
   TOPIC_EXISTS,
+  /** For all topics, or by the config of this one. */
+  TOPIC_DELETION_DISABLED,
   /** The client's metadata is out of date. */
   NOT_LEADER,
   OFFSET_OUT_OF_RANGE,

@@ -50,6 +50,7 @@ public final class BrokerConfigNames {
               REMOTE_LOG_COPY_DISABLE,
               REMOTE_LOG_DELETE_ON_DISABLE,
               ERRORS_DEADLETTERQUEUE_GROUP_ENABLE,
+              DELETION_PROTECTION_ENABLE,
               INTERNAL_SEGMENT_BYTES ->
               null;
         });

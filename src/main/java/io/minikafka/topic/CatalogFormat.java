@@ -28,7 +28,7 @@ import java.util.stream.Stream;
  *
  * <pre>
  *  0  u32 magic     "MKT1"
- *  4  u16 version   1; 2 with dynamic defaults; 3 and 4 with settings that earlier
+ *  4  u16 version   1; 2 with dynamic defaults; 3 to 5 with settings that earlier
  *                   versions reject
  *  6  u16 flags     0
  *  8  u32 crc32c    of all that follows
@@ -117,6 +117,9 @@ public final class CatalogFormat {
                 Stream.of(defaults.cluster(), defaults.node()))
             .flatMap(some -> some.own().entrySet().stream())
             .toList();
+    if (settings.stream().anyMatch(own -> own.getKey() == SettingKey.DELETION_PROTECTION_ENABLE)) {
+      return 5;
+    }
     if (!settings.stream().allMatch(own -> own.getKey().fitsCatalogVersion3(own.getValue()))) {
       return 4;
     }

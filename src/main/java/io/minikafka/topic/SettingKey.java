@@ -263,7 +263,16 @@ public enum SettingKey {
       Integer.MIN_VALUE,
       Integer.MAX_VALUE,
       "0",
-      "No effect.");
+      "No effect."),
+
+  // Needs catalog version 5.
+  DELETION_PROTECTION_ENABLE(
+      "deletion.protection.enable",
+      Unit.CHOICE,
+      0,
+      0,
+      "false",
+      "If true, the topic cannot be deleted. Retention and the deletion of records still apply.");
 
   /** What the value of a setting is. */
   public enum Unit {
@@ -423,6 +432,7 @@ public enum SettingKey {
           REMOTE_STORAGE_ENABLE,
           REMOTE_LOG_COPY_DISABLE,
           REMOTE_LOG_DELETE_ON_DISABLE,
+          DELETION_PROTECTION_ENABLE,
           ERRORS_DEADLETTERQUEUE_GROUP_ENABLE ->
           List.of("false", "true");
       default -> List.of();

@@ -187,6 +187,12 @@ final class TopicChanges {
     return withTopic(
         name,
         topic -> {
+          if (topic.entry().own().forbidsDeletion()) {
+            return Result.refusedFuture(
+                BrokerError.TOPIC_DELETION_DISABLED,
+                "topic '%s' is protected from deletion; first set its config deletion.protection.enable to false"
+                    .formatted(name));
+          }
           if (validateOnly) {
             CompletableFuture<Void> nothing = CompletableFuture.completedFuture(null);
             return now(Result.done(new Deleted(topic.entry(), nothing)));

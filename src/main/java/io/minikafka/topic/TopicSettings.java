@@ -160,6 +160,11 @@ public final class TopicSettings {
         number(SettingKey.LOCAL_RETENTION_BYTES, defaults));
   }
 
+  /** Whether deletion.protection.enable is set to true. */
+  public boolean forbidsDeletion() {
+    return Boolean.parseBoolean(values.get(SettingKey.DELETION_PROTECTION_ENABLE));
+  }
+
   /** Whether remote.storage.enable is set to true. */
   boolean requiresBucket() {
     return Boolean.parseBoolean(values.get(SettingKey.REMOTE_STORAGE_ENABLE));

@@ -1,7 +1,5 @@
 package io.minikafka.app;
 
-import java.util.Optional;
-import java.time.Instant;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -16,8 +14,10 @@ import io.minikafka.log.recoverypoint.BucketRestore;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
@@ -168,6 +168,8 @@ class PlannedReplacementTest {
   private void restoreByCommand(boolean claim, Optional<Instant> at) throws IOException {
     EngineBench.delete(dir.resolve("data"));
     new Restore(new LocalDisk(), dir.resolve("data"))
-        .run(new BucketRestore(bucket, Runnable::run, System::nanoTime).open(new BucketRestore.Options(claim, at, false)));
+        .run(
+            new BucketRestore(bucket, Runnable::run, System::nanoTime)
+                .open(new BucketRestore.Options(claim, at, false)));
   }
 }

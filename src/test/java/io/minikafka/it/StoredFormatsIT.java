@@ -59,6 +59,9 @@ class StoredFormatsIT {
 
       assertEquals("after upgrade\n", rig.ok("consume", "orders", "--group", "audit"));
       rig.ok("log", "verify");
+      if (fixture.getParent().endsWith("v2-catalog-5")) {
+        assertEquals(1, rig.run("topic", "delete", "orders", "--yes").exitCode());
+      }
       if (expected.contains("consume transactions")) {
         assertOpenTransactionTimesOut(rig);
       }

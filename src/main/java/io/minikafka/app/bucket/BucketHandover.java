@@ -54,7 +54,8 @@ public final class BucketHandover {
 
   /** Returns why the bucket may not know that this broker runs again; empty if it does. */
   public Optional<String> revokeCleanStop(MetaStore meta) {
-    return retry(new CleanStop(bucket, meta)::revoke, STARTUP_TIMEOUT_MS).map(e -> String.valueOf(e.getMessage()));
+    return retry(new CleanStop(bucket, meta)::revoke, STARTUP_TIMEOUT_MS)
+        .map(e -> String.valueOf(e.getMessage()));
   }
 
   /** Call before the data port opens, so that a deposed broker does not serve after a restart. */
@@ -106,7 +107,9 @@ public final class BucketHandover {
       return Optional.of(String.valueOf(e.getCause()));
     }
     long leftMs = timeoutMs - NANOSECONDS.toMillis(System.nanoTime() - startNanos);
-    return mayResume && running.status().problems() == 0 ? publishCleanStop(meta, leftMs) : Optional.empty();
+    return mayResume && running.status().problems() == 0
+        ? publishCleanStop(meta, leftMs)
+        : Optional.empty();
   }
 
   private Optional<String> publishCleanStop(MetaStore meta, long timeoutMs) {

@@ -29,8 +29,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
-
 import java.util.concurrent.ExecutorService;
 
 /**
@@ -159,7 +157,6 @@ public final class BucketRuntime implements AutoCloseable {
       return parts.checkAlso(segments);
     }
   }
-
 
   public BucketHandover handover() {
     return handover;

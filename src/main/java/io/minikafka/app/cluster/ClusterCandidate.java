@@ -43,7 +43,7 @@ public record ClusterCandidate(
       Pattern.compile(
           "minikafka\\.(security\\.(?!oauth-.*-file|.*-ms$).*"
               + "|tls\\.(cert|client-ca)-file|console\\.(enabled|read-only)|kafka\\.enabled"
-              + "|log\\.retention-.*|group\\..*offsets-retention.*"
+              + "|log\\.retention-.*|group\\..*offsets-retention.*|delete-topic-enable"
               + "|cluster\\.(replicas|ledgers-path)|bucket\\.url)");
 
   private static final Set<String> LISTS =

@@ -86,10 +86,6 @@ final class SecurityVariables {
                 || listeners.stream().anyMatch(one -> one.protocol().usesSasl()));
     reauthentication(listeners);
     listeners.forEach(this::refuseUnsupported);
-    if (!variables.flag("delete.topic.enable").orElse(true)) {
-      throw variables.refuse(
-          "delete.topic.enable", "is false, which minikafka cannot honour; use ACLs");
-    }
     return new KafkaSecurity(
         enabled, byName, Map.copyOf(users), principalRules, keyStore, trustStore);
   }

@@ -1,6 +1,7 @@
 package io.minikafka.app.settings;
 
 import io.smallrye.config.ConfigMapping;
+import io.smallrye.config.WithConverter;
 import io.smallrye.config.WithDefault;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -68,6 +69,12 @@ public interface BrokerSettings {
   /** Topics to create at startup if missing: {@code orders:3:retention.ms=7d,events}. */
   @WithDefault("")
   Optional<String> topics();
+
+  /** Whether topics can be deleted, through any protocol. */
+  @WithDefault("true")
+  @WithConverter(TrueOrFalse.class)
+  @KafkaProperty("delete.topic.enable")
+  boolean deleteTopicEnable();
 
   /** Cluster name reported to clients. It also separates clusters on shared storage nodes. */
   @WithDefault("minikafka")

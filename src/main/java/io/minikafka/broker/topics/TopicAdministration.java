@@ -41,8 +41,10 @@ public final class TopicAdministration {
 
   private final Topics topics;
   private final RecordDeletion recordDeletion;
+  private final boolean deletionEnabled;
 
-  public TopicAdministration(Topics topics, Executor worker) {
+  public TopicAdministration(Topics topics, Executor worker, boolean deletionEnabled) {
+    this.deletionEnabled = deletionEnabled;
     this.topics = topics;
     this.recordDeletion = new RecordDeletion(worker);
   }
@@ -123,6 +125,9 @@ public final class TopicAdministration {
    */
   public CompletableFuture<Result<TopicDescription>> delete(
       Caller caller, String name, boolean validateOnly) {
+    if (!deletionEnabled) {
+      return deletionDisabled();
+    }
     return unlessInternal(
         name,
         () -> audited(caller, "deleted", validateOnly, null, topics.delete(name, validateOnly)));
@@ -130,7 +135,15 @@ public final class TopicAdministration {
 
   /** Deletes a topic by id. Internal topics are reported as unknown. */
   public CompletableFuture<Result<TopicDescription>> delete(Caller caller, UUID id) {
-    return audited(caller, "deleted", false, null, topics.delete(id));
+    return deletionEnabled
+        ? audited(caller, "deleted", false, null, topics.delete(id))
+        : deletionDisabled();
+  }
+
+  private static <T> CompletableFuture<Result<T>> deletionDisabled() {
+    return Result.refusedFuture(
+        BrokerError.TOPIC_DELETION_DISABLED,
+        "topic deletion is disabled, because minikafka.delete-topic-enable is false");
   }
 
   /** Changes the defaults of existing and future topics, all or none. */

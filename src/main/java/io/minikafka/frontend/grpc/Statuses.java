@@ -127,6 +127,7 @@ public final class Statuses {
           NOT_DAMAGED,
           NOT_POSSIBLE,
           NO_REGISTRY,
+          TOPIC_DELETION_DISABLED,
           SECURITY_DISABLED ->
           Status.Code.FAILED_PRECONDITION;
       case WITHDRAWN, CANCELLED, BACKUP_STALLED -> Status.Code.ABORTED;

@@ -56,6 +56,7 @@ public final class KafkaErrors {
       case UNKNOWN_GROUP -> Errors.GROUP_ID_NOT_FOUND;
       case GROUP_IN_USE -> Errors.NON_EMPTY_GROUP;
       case UNKNOWN_USER -> Errors.RESOURCE_NOT_FOUND;
+      case TOPIC_DELETION_DISABLED -> Errors.TOPIC_DELETION_DISABLED;
       case SECURITY_DISABLED -> Errors.SECURITY_DISABLED;
       // No Kafka request causes these.
       case UNKNOWN_TRANSACTIONAL_ID,

@@ -54,6 +54,7 @@ public final class NativeErrors {
           REGISTRY_UNAVAILABLE,
           UNKNOWN_USER,
           USER_EXISTS,
+          TOPIC_DELETION_DISABLED,
           SECURITY_DISABLED ->
           ErrorCode.INVALID_REQUEST;
     };

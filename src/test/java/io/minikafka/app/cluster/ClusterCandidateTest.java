@@ -34,6 +34,7 @@ class ClusterCandidateTest {
     "listener-protocols=INNER:PLAINTEXT, listener INNER",
     "log.retention-ms=1h, minikafka.log.retention-ms",
     "group.strict-offsets-retention=true, minikafka.group.strict-offsets-retention",
+    "delete-topic-enable=false, minikafka.delete-topic-enable",
     "console.read-only=true, minikafka.console.read-only",
     "cluster.replicas=3, minikafka.cluster.replicas",
     "bucket.url=s3://logs/other, minikafka.bucket.url",
@@ -49,6 +50,7 @@ class ClusterCandidateTest {
   @ParameterizedTest
   @CsvSource({
     "security.enabled=TRUE",
+    "delete-topic-enable=TRUE",
     "security.acl-mode=STRICT",
     "security.super-users=b;a",
     "security.admin-password-file=/elsewhere",

@@ -94,6 +94,7 @@ class KafkaEnvTest {
           PORT=tcp://192.0.2.1:9092 & SERVICE_HOST=192.0.2.1 & PORT_9092_TCP_PORT=9092 | port=9092
           PORT=7 & ADVERTISED_HOST_NAME=kafka | port=7 & advertised-host=kafka & advertised-port=0
           CFG_NUM_PARTITIONS=4 & AUTO_CREATE_TOPICS_ENABLE='FALSE' | kafka.default-partitions=4 & kafka.auto-create-topics=false
+          DELETE_TOPIC_ENABLE=false | delete-topic-enable=false
           LOG_RETENTION_HOURS=1 | log.retention-ms=3600000
           LOG_RETENTION_HOURS=1 & LOG_RETENTION_MINUTES=2 | log.retention-ms=120000
           LOG_RETENTION_HOURS=1 & LOG_RETENTION_MINUTES=2 & LOG_RETENTION_MS=3 | log.retention-ms=3
@@ -152,7 +153,6 @@ class KafkaEnvTest {
           NUM_PARTITIONS=1 & CFG_NUM_PARTITIONS=2 | different values
           AUTO_CREATE_TOPICS_ENABLE=no | true or false
           LOG_CLEANUP_POLICY=compacted | KAFKA_LOG_CLEANUP_POLICY is invalid
-          DELETE_TOPIC_ENABLE=false | cannot honour
           CREATE_TOPIC_POLICY_CLASS_NAME=x | cannot honour
           AUTHORIZER_CLASS_NAME=org.example.Authorizer | KAFKA_AUTHORIZER_CLASS_NAME
           PRINCIPAL_BUILDER_CLASS=org.example.Builder | cannot honour

@@ -213,7 +213,7 @@ public class FakeBroker implements BrokerAccess {
     state =
         new State.Serving(
             new ControlPlane(
-                new TopicAdministration(topics, worker),
+                new TopicAdministration(topics, worker, true),
                 inspection,
                 new GroupDeletion(topics, coordinator),
                 new TransactionAdministration(topics, coordinator, () -> now),

@@ -69,8 +69,7 @@ final class Configs {
 
   List<Config> ofTopic(TopicSettings settings) {
     return Arrays.stream(SettingKey.values())
-        // As in Kafka, an internal config is listed only if it is set.
-        .filter(key -> key != SettingKey.INTERNAL_SEGMENT_BYTES || settings.own().containsKey(key))
+        .filter(key -> !isListedOnlyIfSet(key) || settings.own().containsKey(key))
         .map(
             key -> {
               List<DescribeConfigsSynonym> synonyms = synonyms(key, settings);
@@ -80,13 +79,18 @@ final class Configs {
         .toList();
   }
 
+  /** As Kafka lists its internal configs. */
+  private static boolean isListedOnlyIfSet(SettingKey key) {
+    return key == SettingKey.INTERNAL_SEGMENT_BYTES || key == SettingKey.DELETION_PROTECTION_ENABLE;
+  }
+
   /**
    * MirrorMaker skips read-only configs. If it copied one that Kafka rejects, the target topic
    * would get none of its configs. The flag is only reported: these configs can still be changed.
    */
   private static boolean kafkaRejects(SettingKey key, String value) {
     return switch (key) {
-      case FLUSH_POLICY, FLUSH_INTERVAL_MS -> true;
+      case FLUSH_POLICY, FLUSH_INTERVAL_MS, DELETION_PROTECTION_ENABLE -> true;
       case SEGMENT_BYTES -> Long.parseLong(value) < KAFKA_MIN_SEGMENT_BYTES;
       default -> false;
     };

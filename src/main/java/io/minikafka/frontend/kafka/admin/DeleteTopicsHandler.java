@@ -21,6 +21,8 @@ import org.apache.kafka.common.requests.ApiError;
 
 /** DeleteTopics, by name or by id. */
 record DeleteTopicsHandler(KafkaBroker broker) implements KafkaHandler<DeleteTopicsRequestData> {
+  private static final int DELETION_DISABLED_SINCE = 3;
+
   @Override
   public void handle(DeleteTopicsRequestData request, KafkaCall call) {
     List<DeleteTopicState> topics = new ArrayList<>(request.topics());
@@ -83,10 +85,12 @@ record DeleteTopicsHandler(KafkaBroker broker) implements KafkaHandler<DeleteTop
 
   private static DeletableTopicResult result(
       DeleteTopicState topic, ApiError error, KafkaCall call) {
+    boolean tooOld =
+        error.is(Errors.TOPIC_DELETION_DISABLED) && call.version() < DELETION_DISABLED_SINCE;
     return new DeletableTopicResult()
         .setName(topic.name())
         .setTopicId(topic.topicId())
-        .setErrorCode(call.noteError(error.error()))
+        .setErrorCode(call.noteError(tooOld ? Errors.INVALID_REQUEST : error.error()))
         .setErrorMessage(error.message());
   }
 }
