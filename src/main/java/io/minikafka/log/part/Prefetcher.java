@@ -1,5 +1,6 @@
 package io.minikafka.log.part;
 
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
 import io.minikafka.Timers;
@@ -34,7 +35,8 @@ import org.jspecify.annotations.Nullable;
  * reader with the fewest parts goes first, and the last quarter of the cache is for readers with
  * almost none, so one consumer cannot stall the others.
  *
- * <p>Requests and protection expire, because a client does not say that it has lost interest.
+ * <p>Requests and protection expire, because a client does not say that it has lost interest. While
+ * a request waits for space, the parts of paused partitions lose their protection much sooner.
  *
  * <p>Any thread; never blocks. Tasks and callbacks run outside the lock.
  */
@@ -53,12 +55,16 @@ public final class Prefetcher {
   /** A reader with fewer parts may use the whole cache. */
   private static final int FEW_PARTS = 2;
 
-  private static final long TICK_NANOS = SECONDS.toNanos(1);
+  private static final long TICK_NANOS = MILLISECONDS.toNanos(200);
+  private static final long RETRY_NANOS = SECONDS.toNanos(1);
   private static final long REQUEST_IDLE_NANOS = SECONDS.toNanos(5);
   private static final long READER_IDLE_NANOS = SECONDS.toNanos(30);
 
   /** A slow consumer of many partitions takes minutes to return to one of them. */
   private static final long PART_IDLE_NANOS = SECONDS.toNanos(300);
+
+  /** A part that is unused for this long yields to a reader that has none. */
+  private static final long YIELD_NANOS = SECONDS.toNanos(1);
 
   private static final long OUTAGE_NANOS = SECONDS.toNanos(60);
 
@@ -88,6 +94,22 @@ public final class Prefetcher {
     int parts;
 
     long progressNanos;
+
+    /**
+     * When it first asked for more after a tick without progress; until then, the progress time.
+     */
+    long waitingNanos;
+
+    void onRequest(long nowNanos) {
+      if (waitingNanos == progressNanos && nowNanos - progressNanos >= TICK_NANOS) {
+        waitingNanos = nowNanos;
+      }
+    }
+
+    /** Whether it fetches without reading any of its parts. A reader that is only slow does not. */
+    boolean skipsItsParts(long nowNanos) {
+      return waitingNanos != progressNanos && nowNanos - waitingNanos >= TICK_NANOS;
+    }
   }
 
   private static final class Request {
@@ -245,6 +267,7 @@ public final class Prefetcher {
     if (priority != Priority.READ_AHEAD) {
       request.scope = scope;
       request.reader = reader(scope);
+      request.reader.onRequest(request.askedNanos);
     }
     boolean promoted = priority.compareTo(request.priority) < 0;
     if (promoted) {
@@ -286,6 +309,7 @@ public final class Prefetcher {
     heldBytes += range.bytes();
     reader.parts += ahead ? 0 : 1;
     reader.progressNanos = nowNanos;
+    reader.waitingNanos = nowNanos;
   }
 
   private int unhold(ObjectRange range) {
@@ -347,7 +371,7 @@ public final class Prefetcher {
     for (Request request : requests.values()) {
       boolean ready =
           !request.running
-              && (request.failure == null || nowNanos - request.failedNanos >= TICK_NANOS)
+              && (request.failure == null || nowNanos - request.failedNanos >= RETRY_NANOS)
               && switch (request.priority) {
                 case URGENT -> true;
                 case DEMAND ->
@@ -426,6 +450,7 @@ public final class Prefetcher {
               unhold(range);
             }
           });
+      releasePausedParts(nowNanos, callbacks);
       readers.clear();
       requests.values().forEach(request -> readers.put(request.scope.reader(), request.reader));
       holds.values().forEach(hold -> readers.put(hold.client, hold.reader));
@@ -433,6 +458,42 @@ public final class Prefetcher {
     }
     callbacks.forEach(Runnable::run);
     startDownloads();
+  }
+
+  /** Makes space for waiting requests. A released part stays cached until it is evicted. */
+  private void releasePausedParts(long nowNanos, List<Runnable> callbacks) {
+    if (running == MAX_DOWNLOADS || choose() != null) {
+      return;
+    }
+    Map<Reader, Request> waiting = new LinkedHashMap<>();
+    for (Request request : requests.values()) {
+      if (request.priority == Priority.DEMAND && !request.running && request.failure == null) {
+        waiting.merge(request.reader, request, (a, b) -> b.askedNanos - a.askedNanos > 0 ? b : a);
+      }
+    }
+    long withoutParts = waiting.keySet().stream().filter(reader -> reader.parts == 0).count();
+    long targetBytes = heldBytes - withoutParts * partBytes;
+    holds.forEach(
+        (range, hold) -> {
+          if (waiting.containsKey(hold.reader) && hold.reader.skipsItsParts(nowNanos)) {
+            unhold(range);
+          }
+        });
+    if (heldBytes > targetBytes) {
+      releaseUnusedTo(targetBytes, nowNanos);
+    }
+    // A parked fetch then asks again, which shows that its reader is waiting.
+    waiting.values().forEach(request -> callbacks.add(request.scope.onDownload()));
+  }
+
+  private void releaseUnusedTo(long targetBytes, long nowNanos) {
+    List<Map.Entry<ObjectRange, Hold>> oldestFirst = new ArrayList<>(holds.entrySet());
+    oldestFirst.sort(Comparator.comparingLong(entry -> entry.getValue().usedNanos - nowNanos));
+    for (var entry : oldestFirst) {
+      if (heldBytes > targetBytes && nowNanos - entry.getValue().usedNanos >= YIELD_NANOS) {
+        unhold(entry.getKey());
+      }
+    }
   }
 
   synchronized void close() {

@@ -246,6 +246,47 @@ class RemoteReadTest {
     assertEquals(1, advance(other, logs.get(19), 0, 100));
   }
 
+  /** As a Streams join does. Its fetch is a long poll, which is repeated only after a wakeup. */
+  @Test
+  void pausedPartitionsDoNotStallTheOthersOfTheirReader() throws IOException {
+    List<PartitionStore> waiting = coldPartitions(20);
+    int seenWakeups = -1;
+    for (int ms = 0; !waiting.isEmpty(); ms += 50) {
+      assertTrue(ms < 3000, waiting.size() + " partitions have delivered nothing");
+      if (seenWakeups != wakeups.get()) {
+        seenWakeups = wakeups.get();
+        for (PartitionStore log : List.copyOf(waiting)) {
+          if (advance(reader, log, 0, 100) > 0) {
+            waiting.remove(log);
+          }
+        }
+      }
+      bench.logs.timers.advanceMs(50);
+    }
+    assertEquals(2 * 20, bench.gets(), "a footer and a part each");
+  }
+
+  @Test
+  void pausedReadersDoNotStallANewOne() throws IOException {
+    for (PartitionStore log : coldPartitions(20)) {
+      NonBlockingReader next = new NonBlockingReader();
+      for (int ms = 0; advance(next, log, 0, 100) == 0; ms += 50) {
+        assertTrue(ms < 1500, "stalled");
+        bench.logs.timers.advanceMs(50);
+      }
+    }
+  }
+
+  private List<PartitionStore> coldPartitions(int count) throws IOException {
+    bench = new RemoteBench(data, 8);
+    List<PartitionStore> logs = new ArrayList<>();
+    for (int i = 0; i < count; i++) {
+      logs.add(written(i, 2));
+      bench.offloadCold(logs.getLast());
+    }
+    return logs;
+  }
+
   @Test
   void readAheadGrowsWithSequentialReading() throws IOException {
     bench = new RemoteBench(data, 64);
