@@ -4,6 +4,7 @@ import io.minikafka.Timers;
 import io.minikafka.log.state.LogContext;
 import io.minikafka.log.state.OpenLog;
 import java.io.IOException;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -20,20 +21,47 @@ final class ActiveSegmentLimit {
   private static final long INTERVAL_MS = 1000;
   private static final int EARLY_ROLL_BYTES = 8 << 20;
 
+  /** Each rolled segment costs a PUT, so smaller ones are rolled only for the limit of all. */
+  private static final int LARGE_BYTES = 1 << 20;
+
+  /** Active segments cannot be offloaded, and a restore from the bucket must download them. */
+  private static final long MAX_RESTORED_BYTES = 256 << 20;
+
+  /**
+   * @param allBytes of all active segments together
+   * @param largeBytes of those with at least 1 MiB
+   */
+  record Limits(long allBytes, long largeBytes) {
+    static Limits ofCluster(long bytes) {
+      return new Limits(bytes, bytes);
+    }
+
+    static Limits ofVolume(long volumeBytes) {
+      return new Limits(volumeBytes / 8, MAX_RESTORED_BYTES);
+    }
+
+    /** How many bytes must be rolled, largest segments first. */
+    long excess(int[] sizes) {
+      long all = Arrays.stream(sizes).asLongStream().sum();
+      long large = Arrays.stream(sizes).filter(size -> size >= LARGE_BYTES).asLongStream().sum();
+      return Math.max(all - allBytes, large - largeBytes);
+    }
+  }
+
   private record Active(PartitionLog log, int bytes) {}
 
   private final LogContext context;
   private final Supplier<Collection<PartitionLog>> logs;
-  private final long maxBytes;
+  private final Limits limits;
 
   // Guarded by this.
   private boolean ended;
   private Timers.Timer timer = () -> {};
 
-  ActiveSegmentLimit(LogContext context, Supplier<Collection<PartitionLog>> logs, long maxBytes) {
+  ActiveSegmentLimit(LogContext context, Supplier<Collection<PartitionLog>> logs, Limits limits) {
     this.context = context;
     this.logs = logs;
-    this.maxBytes = maxBytes;
+    this.limits = limits;
   }
 
   synchronized void start() {
@@ -61,7 +89,7 @@ final class ActiveSegmentLimit {
             .map(log -> new Active(log, log.openLog().state().content().endPosition()))
             .sorted(Comparator.comparingInt(Active::bytes).reversed())
             .toList();
-    long excess = largestFirst.stream().mapToLong(Active::bytes).sum() - maxBytes;
+    long excess = limits.excess(largestFirst.stream().mapToInt(Active::bytes).toArray());
     for (Active active : largestFirst) {
       if (excess <= 0 && !rollsEarly(active)) {
         continue;

@@ -93,9 +93,6 @@ import java.util.function.Consumer;
  */
 public final class LogDirectory implements PartitionStores {
 
-  /** Active segments cannot be offloaded, and a restore from the bucket must download them. */
-  private static final long MAX_OFFLOADED_ACTIVE_BYTES = 256 << 20;
-
   private static final String AFTER_A_FAILED_FORCE = "an fsync failed; restart the broker";
 
   private final Path data;
@@ -331,15 +328,16 @@ public final class LogDirectory implements PartitionStores {
         replication.isPresent()
             ? new ReplicationCommitter(context, committer, replication.get())
             : journal;
-    long maxActiveBytes =
-        bucket.isEmpty() ? 0 : Math.min(MAX_OFFLOADED_ACTIVE_BYTES, localDisk.totalBytes(data) / 8);
+    var onVolume =
+        ActiveSegmentLimit.Limits.ofVolume(bucket.isEmpty() ? 0 : localDisk.totalBytes(data));
     this.activeLimit =
         replication
-            .map(r -> new ActiveSegmentLimit(context, logs::values, r.maxActiveBytes()))
+            .map(r -> ActiveSegmentLimit.Limits.ofCluster(r.maxActiveBytes()))
+            .map(limits -> new ActiveSegmentLimit(context, logs::values, limits))
             .or(
                 () ->
                     bucket.map(
-                        _ -> new ActiveSegmentLimit(context, this::offloadedLogs, maxActiveBytes)));
+                        _ -> new ActiveSegmentLimit(context, this::offloadedLogs, onVolume)));
   }
 
   private Map<PartitionId, String> replayJournal() throws IOException {
