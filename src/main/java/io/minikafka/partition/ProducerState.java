@@ -38,6 +38,14 @@ public record ProducerState(
     batches = List.copyOf(batches);
   }
 
+  /**
+   * False if its only batch has failed. A transaction marker that raised the epoch leaves no
+   * batches, but it leaves its timestamp.
+   */
+  public boolean hasWritten() {
+    return !batches.isEmpty() || lastTimestamp >= 0;
+  }
+
   static ProducerState after(List<Batch> earlier, BatchMarker header) {
     List<Batch> batches = new ArrayList<>(RETAINED_BATCHES);
     batches.addAll(earlier.subList(earlier.size() < RETAINED_BATCHES ? 0 : 1, earlier.size()));

@@ -60,7 +60,7 @@ record DescribeProducersHandler(KafkaBroker broker)
     }
     return result.setActiveProducers(
         found.get().producers().stream()
-            .filter(state -> !state.batches().isEmpty())
+            .filter(ProducerState::hasWritten)
             .map(
                 state ->
                     producer(state)
@@ -78,7 +78,8 @@ record DescribeProducersHandler(KafkaBroker broker)
     return new DescribeProducersResponseData.ProducerState()
         .setProducerId(state.id())
         .setProducerEpoch(state.epoch())
-        .setLastSequence((state.nextSequence() - 1) & Integer.MAX_VALUE)
+        .setLastSequence(
+            state.batches().isEmpty() ? -1 : (state.nextSequence() - 1) & Integer.MAX_VALUE)
         .setLastTimestamp(state.lastTimestamp())
         .setCoordinatorEpoch(-1);
   }

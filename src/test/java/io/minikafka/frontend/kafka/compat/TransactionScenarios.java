@@ -1,6 +1,7 @@
 package io.minikafka.frontend.kafka.compat;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.time.Duration;
@@ -198,6 +199,24 @@ abstract class TransactionScenarios extends Scenarios {
         session.add(0, 9));
     session.producerId++;
     assertEquals(Map.of(0, Errors.INVALID_PRODUCER_ID_MAPPING), session.add(0));
+  }
+
+  @Test
+  void producerIsDescribedAfterItsCommitRaisedTheEpoch() throws Exception {
+    var producer = producer("transactional.id=" + session.id);
+    producer.initTransactions();
+    producer.beginTransaction();
+    producer.send(new ProducerRecord<>(topic, 0, null, "a")).get();
+    producer.commitTransaction();
+    settles(2L, this::stableOffset);
+
+    var producers = admin.describeProducers(List.of(partition)).partitionResult(partition).get();
+    assertEquals(1, producers.activeProducers().size());
+    var state = producers.activeProducers().getFirst();
+    assertEquals(session.describe().producerId(), state.producerId());
+    assertEquals(session.describe().producerEpoch(), state.producerEpoch());
+    assertEquals(-1, state.lastSequence());
+    assertTrue(state.currentTransactionStartOffset().isEmpty());
   }
 
   @Test
