@@ -80,6 +80,17 @@ async function admin(created, deleted) {
   await client.disconnect()
 }
 
-const commands = { produce, consume, offsets, admin }
+async function reset(topic, groupId) {
+  const client = kafka.admin()
+  await client.connect()
+  for (const earliest of [false, true]) {
+    await client.resetOffsets({ groupId, topic, earliest })
+    const [{ partitions }] = await client.fetchOffsets({ groupId, topics: [topic], resolveOffsets: true })
+    console.log(partitions[0].offset)
+  }
+  await client.disconnect()
+}
+
+const commands = { produce, consume, offsets, admin, reset }
 // After a reconnect, disconnect() can leave a socket open, which would keep Node.js running.
 commands[command](...args).then(() => process.exit())

@@ -266,6 +266,7 @@ final class Runner implements Mailbox.Handler<Mail> {
       case INITIAL -> FormatVersion.INITIAL;
       case KAFKA -> FormatVersion.KAFKA;
       case KAFKA_4_GROUPS -> FormatVersion.KAFKA_4_GROUPS;
+      case NEGATIVE_OFFSETS -> FormatVersion.HISTORY;
     };
   }
 

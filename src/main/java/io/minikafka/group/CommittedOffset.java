@@ -5,7 +5,7 @@ import java.util.List;
 /**
  * What a group committed for a partition.
  *
- * @param offset the next to read
+ * @param offset the next to read; see {@link #isPosition}
  * @param epoch the log epoch of the last record read; 0 unknown
  * @param committedAtMs wall clock, ms since the epoch
  * @param metadata the client's own words, at most 4 KiB
@@ -28,6 +28,13 @@ public record CommittedOffset(
   public CommittedOffset(
       long offset, int epoch, long committedAtMs, String metadata, int leaderEpoch) {
     this(offset, epoch, committedAtMs, metadata, leaderEpoch, List.of());
+  }
+
+  /**
+   * False for a negative offset, which means something only to the Kafka client that committed it.
+   */
+  public boolean isPosition() {
+    return offset >= 0;
   }
 
   /** How many of these offsets a share group has finished above its committed offset. */

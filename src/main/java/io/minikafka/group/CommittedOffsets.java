@@ -6,14 +6,19 @@ import io.minikafka.group.GroupRecord.ResetKey;
 import io.minikafka.group.GroupResult.FetchedOffset;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
-/** The committed offsets of one group and the undo data of its last reset. It knows no members. */
+/**
+ * The committed offsets of one group and the undo data of its last reset. It knows no members.
+ * Unless a method says otherwise, a negative offset counts as no commit.
+ */
 public final class CommittedOffsets {
   // Written by apply only.
   final Map<PartitionId, CommittedOffset> commits = new TreeMap<>(CommittedOffsets::compare);
@@ -61,14 +66,14 @@ public final class CommittedOffsets {
     return growth;
   }
 
-  /** The number of partitions with a committed offset. */
+  /** The number of partitions with a committed offset, even a negative one. */
   public int size() {
     return commits.size();
   }
 
   /** The topics with a committed offset. */
   public List<UUID> topicIds() {
-    return commits.keySet().stream().map(PartitionId::topicId).distinct().toList();
+    return positioned().map(PartitionId::topicId).distinct().toList();
   }
 
   /** The undo data of the last reset, in partition order. */
@@ -88,7 +93,29 @@ public final class CommittedOffsets {
   }
 
   public Optional<CommittedOffset> get(PartitionId partition) {
+    return stored(partition).filter(CommittedOffset::isPosition);
+  }
+
+  /** Also returns a negative offset. */
+  public Optional<CommittedOffset> stored(PartitionId partition) {
     return Optional.ofNullable(commits.get(partition));
+  }
+
+  private Stream<PartitionId> positioned() {
+    return commits.entrySet().stream()
+        .filter(one -> one.getValue().isPosition())
+        .map(Map.Entry::getKey);
+  }
+
+  Map<PartitionId, CommittedOffset> positions() {
+    Map<PartitionId, CommittedOffset> positions = new LinkedHashMap<>(commits);
+    positions.values().removeIf(commit -> !commit.isPosition());
+    return positions;
+  }
+
+  /** The given partitions, or all with a stored offset, even a negative one, if none is given. */
+  List<PartitionId> select(List<PartitionId> partitions) {
+    return partitions.isEmpty() ? List.copyOf(commits.keySet()) : partitions;
   }
 
   public List<FetchedOffset> fetch(Collection<PartitionId> partitions) {
@@ -96,7 +123,7 @@ public final class CommittedOffsets {
   }
 
   List<FetchedOffset> fetchAll() {
-    return fetch(commits.keySet());
+    return fetch(positioned().toList());
   }
 
   public void commit(Turn turn, PartitionId partition, long offset, int epoch, String metadata) {

@@ -27,9 +27,9 @@ final class DeletionRules {
             ? group.offsets.fetchAll()
             : group.offsets.fetch(delete.partitions());
     if (!delete.validateOnly()) {
-      previous.stream()
-          .filter(one -> one.commit().isPresent())
-          .forEach(one -> group.offsets.delete(turn, one.partition()));
+      group.offsets.select(delete.partitions()).stream()
+          .filter(id -> group.offsets.stored(id).isPresent())
+          .forEach(id -> group.offsets.delete(turn, id));
     }
     turn.answer(delete.ticket(), new GroupResult.OffsetsSet(group.generation(), previous));
   }
@@ -58,7 +58,7 @@ final class DeletionRules {
         continue;
       }
       for (PartitionId partition : List.copyOf(group.offsets.commits.keySet())) {
-        CommittedOffset commit = group.offsets.get(partition).orElseThrow();
+        CommittedOffset commit = group.offsets.stored(partition).orElseThrow();
         long sinceMs = Math.max(group.saved.emptySinceMs(), commit.committedAtMs());
         if (turn.wallMs - sinceMs >= limits.offsetsRetentionMs()
             && (limits.strictRetention() || isOfNothing(commit.offset(), partition, sweep))) {

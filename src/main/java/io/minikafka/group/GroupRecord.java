@@ -21,7 +21,8 @@ public sealed interface GroupRecord {
   enum Format {
     INITIAL,
     KAFKA,
-    KAFKA_4_GROUPS
+    KAFKA_4_GROUPS,
+    NEGATIVE_OFFSETS
   }
 
   /** The oldest format that has this record. The directory is raised to it before the append. */
@@ -29,6 +30,9 @@ public sealed interface GroupRecord {
     // Deliveries need no check: only a share group has them, and its record comes first.
     if (this instanceof Group group && group.kind == Group.SHARE) {
       return Format.KAFKA_4_GROUPS;
+    }
+    if (this instanceof Commit commit && !commit.value.isPosition()) {
+      return Format.NEGATIVE_OFFSETS;
     }
     boolean isKafka =
         (this instanceof Group group && group.kind != Group.NATIVE)

@@ -42,7 +42,7 @@ import java.util.Optional;
  *  10 transaction  str id; the value is in TransactionCodec
  *  20 config   str group
  * value  of
- *   1 commit   u64 offset, u32 epoch, i64 commitTime, str metadata, optional u32 leaderEpoch
+ *   1 commit   i64 offset, u32 epoch, i64 commitTime, str metadata, optional u32 leaderEpoch
  *              or, in a share group, i32 -1 and deliveries
  *   2 group    u8 kind, u64 generation, str assignor, i64 emptySince; kind 1: GroupMetadataCodec
  *   3 member   NativeMemberRecord
@@ -99,7 +99,7 @@ public final class GroupRecordCodec {
   private static final Codec<CommittedOffset> COMMIT_VALUE =
       Messages.of(
           CommittedOffset::new,
-          field("offset", U64, CommittedOffset::offset),
+          field("offset", I64, CommittedOffset::offset),
           field("epoch", U32, CommittedOffset::epoch),
           field("commitTime", I64, CommittedOffset::committedAtMs),
           field("metadata", STR, CommittedOffset::metadata));
@@ -133,7 +133,6 @@ public final class GroupRecordCodec {
   private static ResetOffset reset(long resetAtMs, long offset, List<CommittedOffset> previous) {
     check(offset, offset >= 0, "offset");
     check(previous, previous.size() <= 1, "previous");
-    check(previous, previous.stream().allMatch(one -> one.offset() >= 0), "previous");
     return new ResetOffset(resetAtMs, offset, previous.stream().findFirst());
   }
 
@@ -253,7 +252,7 @@ public final class GroupRecordCodec {
             check(value, value.leaderEpoch() >= 0 && !in.hasRemaining(), "leaderEpoch");
           }
         }
-        yield new GroupRecord.Commit(commit, check(value, value.offset() >= 0, "offset"));
+        yield new GroupRecord.Commit(commit, value);
       }
       case GroupKey group -> {
         GroupValue value = GROUP_VALUE.read(in);
@@ -283,7 +282,7 @@ public final class GroupRecordCodec {
 
   private static CommittedOffset readDeliveries(CommittedOffset commit, ByteBuffer in) {
     List<DeliveredRange> ranges = DELIVERIES.readAll(in);
-    long lowest = commit.offset();
+    long lowest = check(commit, commit.isPosition(), "offset").offset();
     for (DeliveredRange range : ranges) {
       check(
           range,

@@ -253,7 +253,8 @@ public final class Groups {
   private static GroupPositions positionsOf(Group group) {
     Set<String> topics = new HashSet<>();
     group.describeMembers(0).forEach(member -> topics.addAll(member.topics()));
-    return new GroupPositions(group.summary(), group.memberIds(), topics, group.offsets.commits);
+    return new GroupPositions(
+        group.summary(), group.memberIds(), topics, group.offsets.positions());
   }
 
   private static GroupDescription description(Group group, long nowMs) {

@@ -153,8 +153,9 @@ final class KafkaCommits {
   void store(Collection<PartitionOffset> changes) {
     Group group = existing == null ? create() : existing;
     for (PartitionOffset offset : changes) {
-      if (offset.offset() < 0) {
-        group.offsets.delete(turn, offset.partition()); // Clients read -1 as "no offset".
+      if (offset.offset() == -1 && offset.metadata().isEmpty()) {
+        // OffsetFetch returns just this for "no offset", and a deletion needs no newer format.
+        group.offsets.delete(turn, offset.partition());
       } else {
         group.offsets.commit(
             turn,
@@ -189,7 +190,7 @@ final class KafkaCommits {
     for (PartitionId partition : partitions) {
       boolean inUse = subscribed.contains(table.topics.nameOf(partition));
       errors.add(inUse ? CoordinatorError.GROUP_SUBSCRIBED_TO_TOPIC : CoordinatorError.NONE);
-      if (!inUse && existing.offsets.get(partition).isPresent()) {
+      if (!inUse && existing.offsets.stored(partition).isPresent()) {
         existing.offsets.delete(turn, partition);
       }
     }

@@ -144,8 +144,6 @@ class GroupRecordCodecTest {
     refused(ByteBuffer.wrap(new byte[] {4, 1}), GroupRecordCodec.value(OPENING).orElseThrow());
     ByteBuffer member = GroupRecordCodec.value(MEMBER).orElseThrow();
     refused(GroupRecordCodec.key(MEMBER), member.put(0, (byte) 3));
-    ByteBuffer commit = GroupRecordCodec.value(COMMIT).orElseThrow();
-    refused(GroupRecordCodec.key(COMMIT), commit.put(7, (byte) 0x80));
     ByteBuffer reset = GroupRecordCodec.value(RESET).orElseThrow();
     refused(GroupRecordCodec.key(RESET), reset.duplicate().put(15, (byte) 0x80));
   }

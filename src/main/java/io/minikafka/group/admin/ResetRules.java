@@ -20,6 +20,7 @@ import io.minikafka.group.admin.AdminEvent.OffsetChange;
 import io.minikafka.result.BrokerError;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -82,7 +83,10 @@ final class ResetRules {
           new ResetOffset(
               turn.wallMs,
               change.offset(),
-              change.expected().map(old -> old.withLeaderEpoch(CommittedOffset.NO_LEADER_EPOCH)));
+              group
+                  .offsets
+                  .stored(partition)
+                  .map(old -> old.withLeaderEpoch(CommittedOffset.NO_LEADER_EPOCH)));
       group.offsets.saveReset(turn, partition, undo);
       group.offsets.commit(turn, partition, change.offset(), change.epoch(), change.metadata());
     }
@@ -141,7 +145,7 @@ final class ResetRules {
     long growth = -current.resets().values().stream().mapToLong(Footprint::of).sum();
     long written = 0;
     for (OffsetChange change : set.changes()) {
-      String old = current.get(change.partition()).map(CommittedOffset::metadata).orElse("");
+      String old = current.stored(change.partition()).map(CommittedOffset::metadata).orElse("");
       written += Checks.written(set.group(), change.metadata()) + Checks.written(set.group(), old);
       written +=
           Footprint.ofDeliveries(change.expected().map(one -> one.deliveries().size()).orElse(0));
@@ -193,13 +197,17 @@ final class ResetRules {
         .resets()
         .forEach(
             (partition, reset) ->
-                undone.add(new UndoneOffset(partition, reset.offset(), reset.previous())));
+                undone.add(
+                    new UndoneOffset(
+                        partition,
+                        reset.offset(),
+                        reset.previous().filter(CommittedOffset::isPosition))));
     long resetAtMs = group.offsets.resets().values().iterator().next().resetAtMs();
     long generation = generationAfter(group, 1);
-    boolean deleted = deletesGroup(group, undone);
+    boolean deleted = deletesGroup(group);
     if (!undo.validateOnly()) {
       offsets.fence(group, partitions, "a reset of %s was undone");
-      undone.forEach(one -> restore(group, one));
+      new LinkedHashMap<>(group.offsets.resets()).forEach((id, reset) -> restore(group, id, reset));
       if (deleted) {
         turn.delete(group.saved.key());
       }
@@ -252,17 +260,16 @@ final class ResetRules {
    * Whether the undo deletes the group. A group that has had members is kept, so that their late
    * requests are still fenced.
    */
-  private static boolean deletesGroup(Group group, List<UndoneOffset> undone) {
+  private static boolean deletesGroup(Group group) {
     return group.generation() == 0
         && !group.isInUse()
-        && group.offsets.size() == undone.size()
-        && undone.stream().allMatch(one -> one.now().isEmpty());
+        && group.offsets.size() == group.offsets.resets().size()
+        && group.offsets.resets().values().stream().allMatch(one -> one.previous().isEmpty());
   }
 
-  private void restore(Group group, UndoneOffset undone) {
-    PartitionId partition = undone.partition();
-    undone
-        .now()
+  private void restore(Group group, PartitionId partition, ResetOffset reset) {
+    reset
+        .previous()
         .ifPresentOrElse(
             old -> group.offsets.commit(turn, partition, old.recommitted(turn.wallMs)),
             () -> group.offsets.delete(turn, partition));

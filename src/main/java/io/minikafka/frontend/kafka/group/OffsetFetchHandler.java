@@ -13,6 +13,7 @@ import io.minikafka.group.CommittedOffset;
 import io.minikafka.group.GroupEvent;
 import io.minikafka.group.GroupResult;
 import io.minikafka.group.GroupResult.FetchedOffset;
+import io.minikafka.group.KafkaOffsetFetch;
 import io.minikafka.partition.LeaderEpochs;
 import io.minikafka.topic.Topic;
 import java.nio.charset.StandardCharsets;
@@ -89,8 +90,8 @@ final class OffsetFetchHandler {
     call.session()
         .<GroupResult.Offsets>ask(
             ticket ->
-                new GroupEvent.FetchOffsets(
-                    ticket, request.groupId(), List.copyOf(wanted.keySet())),
+                new GroupEvent.Kafka(
+                    ticket, request.groupId(), new KafkaOffsetFetch(List.copyOf(wanted.keySet()))),
             done::complete,
             result -> Reply.answer((GroupResult.Offsets) result));
     return done.thenApply(

@@ -1,6 +1,7 @@
 package io.minikafka.frontend.kafka.compat;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -9,6 +10,7 @@ import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.GroupState;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.OffsetFetchRequestData;
@@ -40,6 +42,26 @@ abstract class CommitScenarios extends Scenarios {
       assertEquals(List.of(Errors.NONE), commit(commitRequest(offset)));
       assertEquals(offset, committed(7).getFirst());
     }
+  }
+
+  /** KafkaJS resets a group to the earliest offset by committing -2, and resolves that later. */
+  @Test
+  void negativeCommitIsReturnedAndJavaClientsTakeItForNone() throws Exception {
+    createTopic(2);
+    producer().send(new ProducerRecord<>(topic, 0, null, "a")).get();
+    commit(commitRequest(1, 1));
+    assertEquals(List.of(Errors.NONE, Errors.NONE), commit(commitRequest(EARLIEST, -1001)));
+    for (int version = 1; version <= 7; version++) {
+      assertEquals(List.of(EARLIEST, -1001L, -1L), committed(version));
+    }
+    assertTrue(all(group).containsKey(partition));
+    assertNull(all(group).get(partition));
+    var consumer = consumer("group.id=" + group, "enable.auto.commit=false");
+    consumer.assign(List.of(partition));
+    assertEquals("a", poll(consumer, 1).getFirst().value());
+
+    admin.deleteConsumerGroupOffsets(group, Set.of(partition)).all().get();
+    assertEquals(List.of(-1L, -1001L, -1L), committed(7));
   }
 
   @Test

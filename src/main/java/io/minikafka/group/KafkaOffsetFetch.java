@@ -1,0 +1,24 @@
+package io.minikafka.group;
+
+import io.minikafka.PartitionId;
+import io.minikafka.group.GroupResult.FetchedOffset;
+import java.util.List;
+
+/** Kafka's OffsetFetch, which also returns negative offsets. No partitions means all. */
+public record KafkaOffsetFetch(List<PartitionId> partitions) implements KafkaRequest {
+  @Override
+  public void handle(Turn turn, long ticket, String group) {
+    CommittedOffsets offsets = turn.table.offsets(group);
+    List<FetchedOffset> found =
+        offsets.select(partitions).stream()
+            .map(id -> new FetchedOffset(id, offsets.stored(id)))
+            .toList();
+    turn.answer(
+        ticket, new GroupResult.Offsets(found, turn.table.transactions.pendingOffsets(group)));
+  }
+
+  @Override
+  public GroupEvent.Effect effect() {
+    return GroupEvent.Effect.READ;
+  }
+}

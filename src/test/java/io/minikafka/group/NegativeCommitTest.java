@@ -1,0 +1,101 @@
+package io.minikafka.group;
+
+import static io.minikafka.group.ClassicDriver.PARTITION;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.minikafka.group.GroupResult.FetchedOffset;
+import io.minikafka.group.admin.AdminEvent;
+import io.minikafka.transaction.PartitionOffset;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.LongFunction;
+import org.junit.jupiter.api.Test;
+
+class NegativeCommitTest {
+  private static final GroupEvent.LogStarts STARTS = _ -> OptionalLong.of(0);
+  private static final GroupEvent.LogEnds ENDS = _ -> OptionalLong.of(100);
+
+  private final ClassicDriver driver = new ClassicDriver();
+
+  @Test
+  void onlyKafkaClientsSeeItAlsoAfterARestart() {
+    commit(40);
+    commit(-2);
+    driver.restart();
+    driver.tell(new GroupEvent.PartitionOpened(PARTITION, _ -> 10));
+
+    assertEquals(List.of(-2L), stored());
+    assertEquals(List.of(), fetch(ticket -> new GroupEvent.FetchOffsets(ticket, "g", List.of())));
+    assertEquals(
+        List.of(new FetchedOffset(PARTITION, Optional.empty())),
+        fetch(ticket -> new GroupEvent.FetchOffsets(ticket, "g", List.of(PARTITION))));
+    assertEquals(Map.of(), driver.groups.positions("g").orElseThrow().commits());
+    assertEquals(List.of(), driver.groups.describe("g", 0).orElseThrow().commits());
+  }
+
+  @Test
+  void minusOneNeedsNoNewerFormat() {
+    commit(40);
+    commit(-1);
+    assertEquals(List.of(), stored());
+    assertEquals(GroupRecord.Format.INITIAL, driver.log.getLast().format());
+    commit(-2);
+    assertEquals(GroupRecord.Format.NEGATIVE_OFFSETS, driver.log.getLast().format());
+  }
+
+  @Test
+  void undoingAResetBringsItBack() {
+    commit(-2);
+    var changes = List.of(new AdminEvent.OffsetChange(PARTITION, Optional.empty(), 7, 0, ""));
+    ask(
+        ticket ->
+            new AdminEvent.SetOffsets(
+                ticket, "g", changes, false, false, OptionalLong.empty(), STARTS, ENDS));
+    assertEquals(List.of(7L), stored());
+    driver.restart();
+
+    var undone =
+        (GroupResult.Undone)
+            ask(ticket -> new AdminEvent.UndoReset(ticket, "g", false, false, ENDS));
+
+    assertEquals(Optional.empty(), undone.offsets().getFirst().now());
+    assertEquals(List.of(-2L), stored());
+  }
+
+  @Test
+  void itCanBeDeletedAndExpires() {
+    commit(-2);
+    ask(ticket -> new GroupEvent.DeleteOffsets(ticket, "g", List.of(), false));
+    assertEquals(List.of(), stored());
+
+    commit(-2);
+    driver.tell(new GroupEvent.Sweep(STARTS, ENDS));
+    assertEquals(List.of(-2L), stored());
+    driver.advance(ClassicDriver.LIMITS.offsetsRetentionMs());
+    driver.tell(new GroupEvent.Sweep(STARTS, ENDS));
+    assertEquals(List.of(), stored());
+  }
+
+  private void commit(long offset) {
+    var offsets = List.of(new PartitionOffset(PARTITION, offset, -1, ""));
+    var commit = new KafkaCommit(new MemberIdentity("", ""), -1, offsets);
+    ask(ticket -> new GroupEvent.Kafka(ticket, "g", commit));
+  }
+
+  private List<Long> stored() {
+    return fetch(ticket -> new GroupEvent.Kafka(ticket, "g", new KafkaOffsetFetch(List.of())))
+        .stream()
+        .map(one -> one.commit().orElseThrow().offset())
+        .toList();
+  }
+
+  private List<FetchedOffset> fetch(LongFunction<GroupEvent> request) {
+    return ((GroupResult.Offsets) ask(request)).offsets();
+  }
+
+  private Object ask(LongFunction<GroupEvent> request) {
+    return driver.ask(request).resultNow();
+  }
+}
