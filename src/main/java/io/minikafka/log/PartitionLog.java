@@ -26,6 +26,7 @@ import io.minikafka.log.state.OpenLog;
 import io.minikafka.log.write.KafkaBatchFlag;
 import io.minikafka.log.write.LogTrimmer;
 import io.minikafka.log.write.LogWriter;
+import io.minikafka.log.write.RemoteRetention;
 import io.minikafka.partition.AppendTimeLookup;
 import io.minikafka.partition.FlushPolicy;
 import io.minikafka.partition.MetaStore;
@@ -72,6 +73,7 @@ public final class PartitionLog implements PartitionStore, LogMaintenance {
   private final LogReader reader;
   private final LogTimes times;
   private final LogTrimmer trimmer;
+  private final RemoteRetention remoteRetention;
   private final LogCompactor compactor;
   private final LogCleaner cleaner;
   private final LogRepair repair;
@@ -101,6 +103,7 @@ public final class PartitionLog implements PartitionStore, LogMaintenance {
     this.reader = new LogReader(log);
     this.times = new LogTimes(log);
     this.trimmer = new LogTrimmer(log);
+    this.remoteRetention = new RemoteRetention(log, trimmer, times);
     this.onClosed = onClosed;
     this.mode = log.context().mode();
     log.transactions().load(kafkaBatches.isSet(), new TransactionReplay(log));
@@ -221,6 +224,7 @@ public final class PartitionLog implements PartitionStore, LogMaintenance {
     }
     compactSoon();
     retainIfDue();
+    remoteRetention.startIfDue();
   }
 
   private void retainIfDue() {
@@ -364,7 +368,11 @@ public final class PartitionLog implements PartitionStore, LogMaintenance {
       flusher.request(1);
     }
     log.state().content().sealed().forEach(segment -> segment.hotBlocks().releaseIfCold());
-    return trimmer.announce(nowMs);
+    boolean announced = trimmer.announce(nowMs);
+    if (!announced) {
+      remoteRetention.startIfDue();
+    }
+    return announced;
   }
 
   /** Seals the active segment, unless it is empty. Blocks. */
@@ -386,6 +394,7 @@ public final class PartitionLog implements PartitionStore, LogMaintenance {
 
   void applyTrim() throws IOException {
     trimmer.apply();
+    remoteRetention.startIfDue();
   }
 
   @Override
@@ -397,13 +406,11 @@ public final class PartitionLog implements PartitionStore, LogMaintenance {
   public Optional<LogStats> stats() {
     LogState now = log.state();
     LogState.Content content = now.content();
+    long bytes = content.bytes() - remoteRetention.deletedBytes(now);
     return now.snapshot().readable()
         ? Optional.of(
             new LogStats(
-                content.bytes(),
-                content.segments(),
-                content.bytes() - content.localBytes(),
-                content.remoteEnd()))
+                bytes, content.segments(), bytes - content.localBytes(), content.remoteEnd()))
         : Optional.empty();
   }
 

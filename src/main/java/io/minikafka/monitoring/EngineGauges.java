@@ -83,7 +83,8 @@ public record EngineGauges(
 
   private static long usedBytes(List<Topic> topics) {
     return partitions(topics)
-        .mapToLong(partition -> partition.maintenance().stats().map(LogStats::bytes).orElse(0L))
+        .mapToLong(
+            partition -> partition.maintenance().stats().map(LogStats::localBytes).orElse(0L))
         .sum();
   }
 

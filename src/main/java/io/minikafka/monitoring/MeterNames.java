@@ -124,7 +124,11 @@ public enum MeterNames {
       "",
       "Offline partitions; the broker's log gives the reason."),
   DISK_USED_BYTES(
-      "disk.used", Kind.GAUGE, "bytes", "Bytes of all logs in one data directory.", "directory"),
+      "disk.used",
+      Kind.GAUGE,
+      "bytes",
+      "Bytes of all local segments in one data directory.",
+      "directory"),
   DISK_USABLE_BYTES(
       "disk.usable",
       Kind.GAUGE,
@@ -481,7 +485,12 @@ public enum MeterNames {
       "allocated", Kind.COUNTER, "bytes", "Heap bytes allocated since the process started."),
 
   LOG_SIZE_BYTES(
-      "log.size", Kind.GAUGE, "bytes", "Bytes of a partition's log.", "topic", "partition"),
+      "log.size",
+      Kind.GAUGE,
+      "bytes",
+      "Bytes of a partition's log, local and in the bucket.",
+      "topic",
+      "partition"),
   SEGMENTS("segments", Kind.GAUGE, "", "Segments of a partition's log.", "topic", "partition"),
   LOG_START_OFFSET(
       "log.start.offset",

@@ -101,6 +101,11 @@ class BucketStatusIT {
     assertEquals(1, metric(broker, "owner"));
     assertTrue(metric(broker, "requests_total{operation=\"put\"}") > 0);
     assertContains(broker.body("/ui/bucket"), URL);
+    assertContains(run(broker, "topic", "describe", "events").out(), " local, ");
+    assertContains(
+        run(broker, "topic", "describe", "events", "--output=json").out(), "remoteBytes");
+    assertContains(broker.body("/ui/topics"), "Local");
+    assertContains(broker.body("/ui/topics/events"), "of it in the bucket");
   }
 
   private static BrokerProcess start(Map<String, String> environment, Path data) throws Exception {

@@ -90,6 +90,11 @@ final class TopicDescribeCommand extends AdminCommand {
           Formats.orDash(partition.hasExactRecordCount(), partition.getExactRecordCount()));
     }
     partitions.print(out);
+    long remote = answer.getPartitionsList().stream().mapToLong(Partition::getRemoteBytes).sum();
+    if (remote > 0) {
+      long all = answer.getPartitionsList().stream().mapToLong(Partition::getSizeBytes).sum();
+      out.printf("%s local, %s in the bucket%n", Formats.size(all - remote), Formats.size(remote));
+    }
     for (Partition partition : answer.getPartitionsList()) {
       partition
           .getDamageList()

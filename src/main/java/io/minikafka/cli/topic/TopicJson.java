@@ -47,6 +47,7 @@ final class TopicJson {
         .put("highWatermark", partition.getHighWatermark())
         .put("logEndOffset", partition.getLogEndOffset())
         .putIf(partition.hasSizeBytes(), "sizeBytes", partition.getSizeBytes())
+        .putIf(partition.getRemoteBytes() > 0, "remoteBytes", partition.getRemoteBytes())
         .putIf(partition.hasSegmentCount(), "segmentCount", partition.getSegmentCount())
         .putIf(partition.hasExactRecordCount(), "exactRecordCount", partition.getExactRecordCount())
         .putNonEmpty("offlineReason", partition.getOfflineReason())

@@ -78,20 +78,27 @@ public final class TopicViews {
     if (request.access().allowsCluster(CREATE) || request.access().allowsAny(CREATE, TOPIC)) {
       page.action(Link.action("Create topic", Url.of("topics/~create")).primary());
     }
-    return page.refreshing()
-        .add(
-            new Table<>("topics", all(request))
-                .text("Name", topic -> Urls.topicLink(topic.getName()))
-                .text("Status", TopicViews::status)
-                .minor()
-                .number("Partitions", topic -> Cell.count(topic.getPartitionCount()))
-                .number("Segments", topic -> Cell.count(topic.getUsage().getSegmentCount()))
-                .minor()
-                .number("Offsets", topic -> Cell.count(topic.getUsage().getRecordCount()))
-                .minor()
-                .number("Size", topic -> Cell.bytes(topic.getUsage().getSizeBytes()))
-                .ifEmpty("Create one, or produce to one with a Kafka client.")
-                .paged(request.url()));
+    List<Topic> topics = all(request);
+    Table<Topic> table =
+        new Table<>("topics", topics)
+            .text("Name", topic -> Urls.topicLink(topic.getName()))
+            .text("Status", TopicViews::status)
+            .minor()
+            .number("Partitions", topic -> Cell.count(topic.getPartitionCount()))
+            .number("Segments", topic -> Cell.count(topic.getUsage().getSegmentCount()))
+            .minor()
+            .number("Offsets", topic -> Cell.count(topic.getUsage().getRecordCount()))
+            .minor()
+            .number("Size", topic -> Cell.bytes(topic.getUsage().getSizeBytes()))
+            .ifEmpty("Create one, or produce to one with a Kafka client.");
+    if (topics.stream().anyMatch(topic -> topic.getUsage().getRemoteBytes() > 0)) {
+      table.number("Local", TopicViews::localSize).minor();
+    }
+    return page.refreshing().add(table.paged(request.url()));
+  }
+
+  private static Cell localSize(Topic topic) {
+    return Cell.bytes(topic.getUsage().getSizeBytes() - topic.getUsage().getRemoteBytes());
   }
 
   private static Cell status(Topic topic) {
@@ -140,13 +147,17 @@ public final class TopicViews {
     List<Partition> partitions = topic.getPartitionsList();
     RecordCount records = RecordCount.of(partitions);
     Url segments = Urls.topic(name, "/segments");
+    long remote = partitions.stream().mapToLong(Partition::getRemoteBytes).sum();
     return page(request)
         .refreshing()
         .add(
             Facts.tiles()
                 .add("Partitions", Cell.count(partitions.size()))
                 .add("Records", records.cell(), records.exact() ? "" : "estimated from offsets")
-                .add("Size", Cell.bytes(bytes(partitions)))
+                .add(
+                    "Size",
+                    Cell.bytes(bytes(partitions)),
+                    remote == 0 ? "" : Cell.bytes(remote).label() + " of it in the bucket")
                 .add("Retention", setting(topic, "retention.ms"))
                 .add("Cleanup", setting(topic, "cleanup.policy")))
         .add(Region.stack("problems", problems(partitions, VerifyViews.mayRepair(request))))

@@ -40,6 +40,7 @@ final class TopicMessages {
           .ifPresent(
               stats ->
                   sum.setSizeBytes(sum.getSizeBytes() + stats.bytes())
+                      .setRemoteBytes(sum.getRemoteBytes() + stats.remoteBytes())
                       .setSegmentCount(sum.getSegmentCount() + stats.segments()));
       sum.setRecordCount(sum.getRecordCount() + one.highWatermark() - one.logStart())
           .setOfflinePartitionCount(
@@ -87,7 +88,12 @@ final class TopicMessages {
         .forEach(range -> message.addDamage(LogMessages.range(range)));
     partition
         .stats()
-        .ifPresent(stats -> message.setSizeBytes(stats.bytes()).setSegmentCount(stats.segments()));
+        .ifPresent(
+            stats ->
+                message
+                    .setSizeBytes(stats.bytes())
+                    .setRemoteBytes(stats.remoteBytes())
+                    .setSegmentCount(stats.segments()));
     return message.build();
   }
 

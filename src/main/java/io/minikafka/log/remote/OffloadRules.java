@@ -20,7 +20,7 @@ final class OffloadRules {
   /** Each is open during the upload. Small segments share the requests and fsyncs of one. */
   private static final int MAX_UPLOAD_SEGMENTS = 64;
 
-  /** Retention deletes whole segments, so records can outlive it by this fraction. */
+  /** Objects are deleted by whole segments, so they can outlive retention by this fraction. */
   private static final int RETENTION_FRACTION = 8;
 
   /**

@@ -141,6 +141,29 @@ record Footer(List<Part> parts, OffsetIndex offsets, TimeIndex times) {
     return new Footer(parts, merged, kept);
   }
 
+  /** From an offset to where a segment with these limits would have rolled. */
+  Section sectionFrom(long offset, int maxBytes, long maxMs) {
+    int last = ordinalByOffset(offset);
+    int position = parts.get(last).position();
+    while (last + 1 < parts.size() && parts.get(last + 1).end() - position <= maxBytes) {
+      last++;
+    }
+    long next = parts.get(last).nextOffset();
+    int first = Math.max(0, times.floorByOffset(offset));
+    for (int i = first + 1; i < times.count() && times.offset(i) < next; i++) {
+      if (times.appendTime(i) - times.appendTime(first) >= maxMs) {
+        next = times.offset(i);
+      }
+    }
+    int floor = times.floorByOffset(next - 1);
+    return new Section(
+        next,
+        position,
+        partByOffset(next - 1).end(),
+        floor < 0 ? Long.MIN_VALUE : times.appendTime(floor),
+        floor + 1 < times.count() ? times.appendTime(floor + 1) : Long.MAX_VALUE);
+  }
+
   int ordinalByOffset(long offset) {
     return Floor.ordinal(parts.size(), i -> parts.get(i).firstOffset(), offset);
   }

@@ -138,6 +138,11 @@ public final class OffloadedSegment extends SealedSegment {
     throw prefetcher.request(key(offset), priority, scope, () -> download(offset));
   }
 
+  /** From an offset to where a local segment with these limits would have rolled. May block. */
+  public Section sectionFrom(long offset, int maxBytes, long maxMs) throws IOException {
+    return footer().sectionFrom(offset, maxBytes, maxMs);
+  }
+
   private ObjectRange download(long offset) throws IOException {
     ObjectRange range = footer().partByOffset(offset).range();
     store.cache().open(remote.id(), range).close();

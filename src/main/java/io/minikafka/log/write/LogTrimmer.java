@@ -1,6 +1,7 @@
 package io.minikafka.log.write;
 
 import io.minikafka.log.segment.ActiveSegment;
+import io.minikafka.log.segment.OffloadedSegment;
 import io.minikafka.log.segment.SealedSegment;
 import io.minikafka.log.state.LogState;
 import io.minikafka.log.state.OpenLog;
@@ -68,6 +69,24 @@ public final class LogTrimmer {
     List<SealedSegment> sealed = now.content().sealed();
     return log.checkpoint().pendingStart() > now.start()
         || (!sealed.isEmpty() && sealed.getFirst().nextOffset() <= now.start());
+  }
+
+  boolean mayDelete(LogState state, StoreSettings settings) {
+    return !log.isClosed() && !state.isOffline() && deletes(settings);
+  }
+
+  /** Moves the start. Returns false if the state or settings that it was chosen by are outdated. */
+  boolean retainFrom(long start, LogState seen, StoreSettings settings) throws IOException {
+    if (!settings.equals(log.settings())
+        || !mayDelete(log.state(), settings)
+        || !announceStart(seen, start)) {
+      return false;
+    }
+    if (start > seen.start()) {
+      log.context().checkpoints().write();
+      apply();
+    }
+    return true;
   }
 
   /** Whether size retention can delete the oldest segment now. */
@@ -212,14 +231,14 @@ public final class LogTrimmer {
       return DeletionOutlook.NONE;
     }
     return new DeletionOutlook(
-        settings.retentionMs() < 0 ? OptionalLong.empty() : expiry(now, ordinal, settings),
+        settings.retentionMs() < 0 ? OptionalLong.empty() : expiry(now, ordinal, offset, settings),
         settings.retentionBytes() < 0
             ? OptionalLong.empty()
-            : OptionalLong.of(bytesLeft(now, ordinal, settings.retentionBytes())));
+            : OptionalLong.of(bytesLeft(now, ordinal, offset, settings)));
   }
 
   /** When the segment has expired, as far as can be told; it goes with those before it. */
-  private static OptionalLong expiry(LogState now, int ordinal, StoreSettings settings)
+  private static OptionalLong expiry(LogState now, int ordinal, long offset, StoreSettings settings)
       throws IOException {
     for (int i = 0; i < ordinal; i++) {
       // A damaged segment of unknown age is kept, and so is all behind it.
@@ -230,6 +249,8 @@ public final class LogTrimmer {
       }
     }
     return switch (now.view(ordinal).segment()) {
+      case OffloadedSegment remote when RemoteRetention.hasSections(remote, settings) ->
+          OptionalLong.of(expiry(remote.estimateAppendTime(offset), settings));
       case SealedSegment sealed -> {
         long last = sealed.lastAppendTime();
         yield last == SealedSegment.TIME_NOT_KNOWN
@@ -252,8 +273,13 @@ public final class LogTrimmer {
   }
 
   /** What remains behind the segment must reach the bound before it goes. */
-  private static long bytesLeft(LogState now, int ordinal, long retentionBytes) {
+  private static long bytesLeft(LogState now, int ordinal, long offset, StoreSettings settings) {
     long behind = now.views().skip(ordinal + 1L).mapToLong(LogState.View::bytes).sum();
-    return Math.max(0, retentionBytes - behind);
+    if (now.view(ordinal).segment() instanceof OffloadedSegment remote
+        && RemoteRetention.hasSections(remote, settings)) {
+      long offsets = remote.nextOffset() - remote.baseOffset();
+      behind += remote.bytes() * Math.max(0, remote.nextOffset() - offset - 1) / offsets;
+    }
+    return Math.max(0, settings.retentionBytes() - behind);
   }
 }

@@ -54,7 +54,7 @@ record DescribeLogDirsHandler(KafkaBroker broker)
                       new DescribeLogDirsPartition()
                           .setPartitionIndex(partition.id().partition())
                           .setPartitionSize(
-                              partition.maintenance().stats().map(LogStats::bytes).orElse(0L)))
+                              partition.maintenance().stats().map(LogStats::localBytes).orElse(0L)))
               .toList();
       if (!sizes.isEmpty() && access.seesTopic(topic.name())) {
         result.topics().add(new DescribeLogDirsTopic().setName(topic.name()).setPartitions(sizes));
