@@ -56,13 +56,18 @@ public final class LogBench implements AutoCloseable {
   public LogDirectory directory;
 
   /** For the next {@link #openDirectory}. */
-  public Optional<BucketSetup> bucket = Optional.empty();
+  public Optional<BucketSetup> bucket;
 
   public LogBench(Path data) throws IOException {
     this(data, new LocalDisk());
   }
 
   public LogBench(Path data, Disk below) throws IOException {
+    this(data, below, Optional.empty());
+  }
+
+  public LogBench(Path data, Disk below, Optional<BucketSetup> bucket) throws IOException {
+    this.bucket = bucket;
     this.data = data;
     this.disk = new WatchedDisk(below);
     this.directory = openDirectory();
