@@ -100,6 +100,11 @@
             <include>io/minikafka/cli/storage/*.java</include>
             <include>io/minikafka/cluster/format/Root.java</include>
             <include>io/minikafka/codec/MalformedException.java</include>
+            <include>io/minikafka/membership/Certificates.java</include>
+            <include>io/minikafka/membership/ClockSample.java</include>
+            <include>io/minikafka/membership/NodeReport.java</include>
+            <include>io/minikafka/membership/RoleWatch.java</include>
+            <include>io/minikafka/membership/StorageRoles.java</include>
             <include>io/minikafka/protocol/KeyStoreFile.java</include>
             <include>io/minikafka/protocol/Pem.java</include>
             <include>io/minikafka/protocol/PemAlternative.java</include>

@@ -1,6 +1,8 @@
 package io.minikafka.storagenode;
 
+import io.minikafka.bookkeeper.peer.PeerTls;
 import io.minikafka.bookkeeper.peer.ZooKeeperSession;
+import io.minikafka.membership.StorageRoles;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -59,7 +61,9 @@ final class Bookie {
       WriteCounter counter,
       Consent consent,
       PeerWait peerWait,
-      WriteStats writes) {}
+      WriteStats writes,
+      StorageRoles roles,
+      Optional<PeerTls> tls) {}
 
   /** The ledgers on this bookie, and those that it has yet to check. */
   record Usage(int ledgers, int unchecked) {}
@@ -72,6 +76,7 @@ final class Bookie {
   private final NodeZnodes znodes;
   private final LedgerStorage storage;
   private final AutoRecovery autoRecovery;
+  private final List<RoleProbe> probes;
   private volatile boolean refilling;
 
   /** Starts the bookie. If it may lack entries, it refills in the background. */
@@ -123,19 +128,19 @@ final class Bookie {
     BookieServiceInfo info = BookieServiceInfoUtils.buildLegacyBookieServiceInfo(id.toString());
     Optional<JournalBypass> bypass = ((NodeStorage) storage).entryStore().map(JournalBypass::new);
     bypass.ifPresent(writer -> writer.start(failed));
+    new NodeReporter(znodes, node.roles, node.tls).start();
+    var bookie =
+        new GuardedBookie(
+            conf,
+            registration,
+            new GuardedBookie.Parts(storage, disks, dirs, indexDirs, allocator, bypass),
+            info,
+            refill::isUnchecked,
+            node.writes,
+            node.roles);
     service =
         new BookieService(
-            new BookieConfiguration(conf),
-            new GuardedBookie(
-                conf,
-                registration,
-                new GuardedBookie.Parts(storage, disks, dirs, indexDirs, allocator, bypass),
-                info,
-                refill::isUnchecked,
-                node.writes),
-            NullStatsLogger.INSTANCE,
-            allocator,
-            shutdown);
+            new BookieConfiguration(conf), bookie, NullStatsLogger.INSTANCE, allocator, shutdown);
     service.setExceptionHandler(
         (_, e) -> failed.accept("the bookie failed: " + NodeLog.rootCause(e)));
     service.start();
@@ -144,6 +149,18 @@ final class Bookie {
     }
     Thread.ofPlatform().daemon().name("minikafka-refill").start(() -> refill(failed));
     Thread.ofPlatform().daemon().name("minikafka-counter").start(() -> countWrites(failed));
+    probes =
+        List.of(
+            new RoleProbe("write", node.roles.writes(), () -> probeWrite(bookie)),
+            new RoleProbe("read", node.roles.reads(), bookie::probeRead));
+    probes.forEach(RoleProbe::start);
+  }
+
+  /** Waits for everything that a write depends on. A real entry would need a ledger and space. */
+  private void probeWrite(GuardedBookie bookie) throws IOException, InterruptedException {
+    node.counter.rewrite();
+    bookie.probeJournal();
+    ((NodeStorage) storage).entryStore().ifPresent(EntryStore::awaitFlush);
   }
 
   /** Whether this node has joined before, and its disk is empty or went back in time. */
@@ -277,6 +294,7 @@ final class Bookie {
 
   void stop() {
     autoRecovery.stop();
+    probes.forEach(RoleProbe::stop);
     try {
       // A refill would write to the closed storage. After an abrupt end, it runs again.
       if (!refilling) {

@@ -117,6 +117,13 @@ final class EntryStore extends SingleDirectoryDbLedgerStorage {
     }
   }
 
+  /** Waits for a write to the entry log that is in flight. */
+  @SuppressWarnings("LockNotBeforeTry") // Nothing runs under the lock.
+  void awaitFlush() {
+    flushMutex.lock();
+    flushMutex.unlock();
+  }
+
   /** BookKeeper assumes that an entry in the write cache is newer than all in the entry logs. */
   @Override
   public ByteBuf getLastEntry(long ledger) throws IOException, BookieException {

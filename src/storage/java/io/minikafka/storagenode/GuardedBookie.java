@@ -1,9 +1,11 @@
 package io.minikafka.storagenode;
 
+import io.minikafka.membership.StorageRoles;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import java.io.IOException;
 import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
 import java.util.function.IntConsumer;
 import java.util.function.LongPredicate;
 import org.apache.bookkeeper.bookie.BookieException;
@@ -37,9 +39,13 @@ final class GuardedBookie extends BookieImpl {
       ByteBufAllocator allocator,
       Optional<JournalBypass> bypass) {}
 
+  private record Position(long ledger, long entry) {}
+
   private final LongPredicate unchecked;
   private final WriteStats writes;
   private final Optional<JournalBypass> bypass;
+  private final StorageRoles roles;
+  private volatile Position lastWritten = new Position(0, 0);
 
   GuardedBookie(
       ServerConfiguration conf,
@@ -47,7 +53,8 @@ final class GuardedBookie extends BookieImpl {
       Parts parts,
       BookieServiceInfo info,
       LongPredicate unchecked,
-      WriteStats writes)
+      WriteStats writes,
+      StorageRoles roles)
       throws IOException, InterruptedException, BookieException {
     super(
         conf,
@@ -61,6 +68,7 @@ final class GuardedBookie extends BookieImpl {
         () -> info);
     this.unchecked = unchecked;
     this.writes = writes;
+    this.roles = roles;
     this.bypass = parts.bypass;
   }
 
@@ -69,13 +77,32 @@ final class GuardedBookie extends BookieImpl {
     // Asked first: the refill may copy the entry and finish during the read.
     boolean mayLackEntries = unchecked.test(ledger);
     try {
-      return super.readEntry(ledger, entry);
+      ByteBuf found = super.readEntry(ledger, entry);
+      roles.reads().performed();
+      return found;
     } catch (NoLedgerException | NoEntryException e) {
       if (mayLackEntries) {
         throw new BookieException.DataUnknownException(e);
       }
       throw e;
     }
+  }
+
+  /** Reads the entry that was written last. */
+  void probeRead() throws IOException, BookieException {
+    Position last = lastWritten;
+    try {
+      readEntry(last.ledger, last.entry).release();
+    } catch (NoLedgerException | NoEntryException | BookieException.DataUnknownException _) {
+      // It has been deleted, or nothing has been written since the start.
+    }
+  }
+
+  /** Passes a request through the journal's threads and their fsync. It stores nothing. */
+  void probeJournal() throws InterruptedException {
+    CountDownLatch synced = new CountDownLatch(1);
+    forceLedger(0, (_, _, _, _, _) -> synced.countDown(), null);
+    synced.await();
   }
 
   @Override
@@ -123,6 +150,8 @@ final class GuardedBookie extends BookieImpl {
     return (code, ledger, id, bookie, context) -> {
       if (code == BookieProtocol.EOK) {
         writes.add(bytes, System.nanoTime() - began);
+        roles.writes().performed();
+        lastWritten = new Position(ledger, id);
       }
       done.writeComplete(code, ledger, id, bookie, context);
     };

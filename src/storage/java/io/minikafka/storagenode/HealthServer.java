@@ -43,7 +43,8 @@ final class HealthServer {
     server.start();
   }
 
-  void report(boolean hasQuorum, boolean refilling, boolean readOnly) {
+  void report(
+      boolean hasQuorum, boolean refilling, boolean readOnly, Optional<String> roleProblem) {
     if (!hasQuorum) {
       problem = Optional.of("ZooKeeper has no quorum");
     } else if (refilling) {
@@ -51,7 +52,7 @@ final class HealthServer {
     } else if (readOnly) {
       problem = Optional.of("the bookie is read-only");
     } else {
-      problem = Optional.empty();
+      problem = roleProblem.map(phrase -> "this node " + phrase);
     }
   }
 

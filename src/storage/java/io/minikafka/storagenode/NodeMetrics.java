@@ -1,7 +1,10 @@
 package io.minikafka.storagenode;
 
+import io.minikafka.bookkeeper.peer.PeerTls;
 import java.io.File;
 import java.nio.file.Path;
+import java.util.Collections;
+import java.util.Optional;
 
 /** A storage node's metrics in Prometheus's text format. */
 final class NodeMetrics {
@@ -14,7 +17,8 @@ final class NodeMetrics {
 
   private NodeMetrics() {}
 
-  static String of(State state, Bookie.Usage usage, WriteStats writes, Path dataDir) {
+  static String of(
+      State state, Bookie.Usage usage, WriteStats writes, Path dataDir, Optional<PeerTls> tls) {
     File volume = dataDir.toFile();
     NodeMetrics out = new NodeMetrics();
     out.flag("ready", "1 while /q/health/ready is up", state.ready);
@@ -25,6 +29,12 @@ final class NodeMetrics {
     out.gauge("ledgers", "Ledgers on this node", usage.ledgers());
     out.gauge("disk_free_bytes", "Free space on its volume", volume.getUsableSpace());
     out.gauge("disk_total_bytes", "Size of its volume", volume.getTotalSpace());
+    if (tls.isPresent()) {
+      out.gauge(
+          "certificate_expiry_timestamp_seconds",
+          "Unix time at which its certificate or the CA of that expires",
+          Collections.min(tls.get().certificates().values()).getEpochSecond());
+    }
     out.family(PREFIX + "written_bytes_total", "counter", "Bytes of entries received")
         .sample(PREFIX + "written_bytes_total", writes.bytes().sum());
     out.family(PREFIX + "write_seconds", "summary", "Time from receiving an entry to its fsync")

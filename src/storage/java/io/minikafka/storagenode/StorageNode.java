@@ -2,6 +2,7 @@ package io.minikafka.storagenode;
 
 import io.minikafka.bookkeeper.peer.Peer;
 import io.minikafka.bookkeeper.peer.PeerTls;
+import io.minikafka.membership.StorageRoles;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.lang.ref.Reference;
@@ -9,6 +10,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.function.Consumer;
 import org.apache.bookkeeper.conf.ServerConfiguration;
 import org.jspecify.annotations.Nullable;
@@ -16,7 +18,6 @@ import org.jspecify.annotations.Nullable;
 /** Starts the parts of a storage node in order, and logs how their state changes. */
 final class StorageNode {
   private static final System.Logger LOG = System.getLogger(StorageNode.class.getName());
-  private static final Duration WATCH_INTERVAL = Duration.ofMillis(500);
   private static final Duration AUTO_RECOVERY_RETRY = Duration.ofSeconds(5);
 
   /** Without a quorum the bookie cannot unregister. Its journal makes an abrupt end safe. */
@@ -28,14 +29,20 @@ final class StorageNode {
   private final HealthServer health = new HealthServer();
   private final WriteStats writes = new WriteStats();
   private final Consent consent;
+  private final StorageRoles roles;
+  private volatile Optional<PeerTls> tls = Optional.empty();
   private volatile @Nullable Bookie bookie;
   private volatile boolean stopping;
+
+  // Touched only by the main thread.
+  private OptionalInt loggedTransactions = OptionalInt.empty();
 
   /**
    * @param failed told, on any thread, why the process must end
    */
   StorageNode(NodeConfig config, Consumer<String> failed) {
     this.config = config;
+    roles = new StorageRoles(config.isVoter());
     consent = new Consent(config.dataDir());
     this.failed =
         reason -> {
@@ -51,7 +58,7 @@ final class StorageNode {
     NodeDirectory directory = openDirectory();
     requireFreePorts(listen);
     config.httpPort().ifPresent(port -> health.start(listen, port, this::metrics));
-    Optional<PeerTls> tls = installTls(directory);
+    tls = installTls(directory);
     ServerConfiguration settings = BookieSettings.of(config, directory, listen, tls);
     WriteCounter counter = new WriteCounter(directory);
     PeerWait peerWait = new PeerWait(counter.isCopy());
@@ -71,7 +78,9 @@ final class StorageNode {
     }
     Bookie started =
         new Bookie(
-            settings, new Bookie.Node(directory, counter, consent, peerWait, writes), failed);
+            settings,
+            new Bookie.Node(directory, counter, consent, peerWait, writes, roles, tls),
+            failed);
     bookie = started;
     directory.fsyncStartupFiles();
     ready.run();
@@ -150,9 +159,31 @@ final class StorageNode {
                 ? "The bookie is read-only; free space in " + config.dataDir()
                 : "The bookie is writable again");
       }
+      checkRoles();
       health.report(
-          started.hasQuorum() && !role.contains("no quorum"), started.isRefilling(), readOnly);
-      Thread.sleep(WATCH_INTERVAL);
+          started.hasQuorum() && !role.contains("no quorum"),
+          started.isRefilling(),
+          readOnly,
+          roles.problem());
+      Thread.sleep(StorageRoles.CHECK_INTERVAL);
+    }
+  }
+
+  private void checkRoles() {
+    OptionalInt logged = zooKeeper.loggedTransactions();
+    if (logged.isPresent()
+        && loggedTransactions.isPresent()
+        && !logged.equals(loggedTransactions)) {
+      roles.votes().performed();
+    }
+    loggedTransactions = logged;
+    Optional<String> before = roles.problem();
+    roles.check(logged.isPresent());
+    Optional<String> problem = roles.problem();
+    if (!problem.equals(before) && !stopping) {
+      LOG.log(
+          problem.isPresent() ? Level.WARNING : Level.INFO,
+          "This node " + problem.orElse("performs all its roles"));
     }
   }
 
@@ -166,7 +197,8 @@ final class StorageNode {
             consent.request().isPresent() || started.filter(Bookie::hasLostData).isPresent()),
         started.map(Bookie::usage).orElse(new Bookie.Usage(0, 0)),
         writes,
-        config.dataDir());
+        config.dataDir(),
+        tls);
   }
 
   /** Any thread. ZooKeeper goes last, because the bookie needs it. */

@@ -68,6 +68,12 @@ final class WriteCounter {
     }
   }
 
+  /** Tests the disk without needing space. Fails if the directory has been emptied. */
+  synchronized void rewrite() throws IOException {
+    var _ = directory.identityChangedS();
+    store();
+  }
+
   private void store() throws IOException {
     ByteBuffer bytes = ByteBuffer.allocate(BYTES).putLong(value).putLong(identityChangedS);
     bytes.putInt(checksum(bytes)).flip();

@@ -7,10 +7,12 @@ import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Objects;
+import java.util.OptionalInt;
 import java.util.Properties;
 import java.util.function.Consumer;
 import javax.security.sasl.SaslException;
 import org.apache.zookeeper.server.DatadirCleanupManager;
+import org.apache.zookeeper.server.ZooKeeperServer;
 import org.apache.zookeeper.server.admin.AdminServer.AdminServerException;
 import org.apache.zookeeper.server.persistence.FileTxnLog;
 import org.apache.zookeeper.server.persistence.Util;
@@ -133,6 +135,21 @@ final class ZooKeeperPeer extends QuorumPeerMain {
     QuorumPeer created = super.getQuorumPeer();
     peer = created;
     return created;
+  }
+
+  /**
+   * A number that changes whenever this peer logs a transaction. The same thread fsyncs the log, so
+   * the number stays the same if that hangs. Empty unless the peer is part of a quorum.
+   */
+  OptionalInt loggedTransactions() {
+    QuorumPeer current = peer;
+    if (current == null || current.getZabState() != QuorumPeer.ZabState.BROADCAST) {
+      return OptionalInt.empty();
+    }
+    ZooKeeperServer server = current.getActiveServer();
+    return server != null && server.isRunning()
+        ? OptionalInt.of(server.getZKDatabase().getTxnCount())
+        : OptionalInt.empty();
   }
 
   /** For the log. */

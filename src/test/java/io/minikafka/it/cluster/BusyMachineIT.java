@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.minikafka.FreePorts;
 import io.minikafka.it.cluster.TestCluster.Broker;
 import io.minikafka.suite.Chaos;
 import java.nio.file.Path;
@@ -19,7 +20,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** With the timeouts of production, a leader that is only busy keeps its place. */
+/**
+ * With the timeouts of production, a leader that is only busy keeps its place, and every node stays
+ * ready.
+ */
 @Chaos
 class BusyMachineIT {
   private static final int BUSY_S = 60;
@@ -35,11 +39,21 @@ class BusyMachineIT {
 
   @Test
   void saturatedCoresAndAProducerAtFullSpeedCauseNoFailover() throws Exception {
-    try (TestCluster cluster = new TestCluster(root).bootstrap()) {
+    try (TestCluster cluster = new TestCluster(root)) {
+      List<Operator> probes = new ArrayList<>();
+      for (int i = 0; i < 3; i++) {
+        int port = FreePorts.next();
+        cluster.addStorage().start("--bootstrap", "--http-port=" + port);
+        probes.add(new Operator("127.0.0.1:" + port));
+      }
+      for (Node node : cluster.storage()) {
+        node.awaitOutput(" serves: ");
+      }
       Broker leader = cluster.addBroker();
       Broker standby = cluster.addBroker();
       leader.node().start().awaitOutput(" serves: ");
       standby.node().start().awaitOutput(" stands by: ");
+      probes.add(new Operator(standby.adminAddress()));
       Operator operator = new Operator(leader.adminAddress());
       long failovers = operator.awaitHealthy().getFailoverCount();
       operator.run(0, "topic create flood --config retention.bytes=268435456");
@@ -54,6 +68,10 @@ class BusyMachineIT {
           load.forEach(Background::check);
           assertTrue(leader.node().isAlive(), "the leader has ended");
           assertFalse(standby.hasTakenOver(), "the standby has taken over");
+          for (Operator probe : probes) {
+            assertTrue(probe.isReady(), probe + " is not ready");
+          }
+          assertEquals(List.of(), operator.status().getWarningsList());
           traffic.awaitProgress();
         }
         stopLoad();

@@ -13,6 +13,7 @@ import io.minikafka.admin.v1.ClusterServiceDescribeResponse;
 import io.minikafka.admin.v1.ClusterServiceGrpc;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.HttpURLConnection;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -84,6 +85,17 @@ public record Operator(String adminAddress) {
     } finally {
       process.destroyForcibly();
       Files.delete(out);
+    }
+  }
+
+  /** Asks the readiness probe of a broker or a storage node. */
+  public boolean isReady() throws IOException {
+    var url = URI.create("http://" + adminAddress + "/q/health/ready").toURL();
+    var connection = (HttpURLConnection) url.openConnection();
+    try {
+      return connection.getResponseCode() == 200;
+    } finally {
+      connection.disconnect();
     }
   }
 
