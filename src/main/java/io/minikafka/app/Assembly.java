@@ -181,7 +181,7 @@ final class Assembly {
         MemoryBudget.ofEngine(settings.cluster().peers().isPresent(), around.bucket.isPresent());
     this.bucket =
         around.bucket.isPresent()
-            ? new BucketRuntime(settings.bucket(), around.bucket.get())
+            ? new BucketRuntime(settings.bucket(), around.bucket.get(), around.clock)
             : null;
     this.threads = new NodeThreads(settings.storage().workers(), settings.storage().forcers());
     this.schemaRegistry = SchemaRegistrySetup.load(settings.schemaRegistry(), budget, threads);

@@ -18,6 +18,7 @@ import io.minikafka.result.Result;
 import io.minikafka.topic.Topics;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -39,7 +40,8 @@ final class BucketMonitor implements BucketAdministration {
   private final long intervalMs;
   private final Executor executor;
   private final BucketHistory history;
-  private final long startedMs = System.currentTimeMillis();
+  private final InstantSource clock;
+  private final long startedMs;
 
   /** The probe that all callers share while it is in flight. Guarded by this. */
   private CompletableFuture<String> probe = CompletableFuture.completedFuture("");
@@ -51,7 +53,8 @@ final class BucketMonitor implements BucketAdministration {
       Topics topics,
       LogDirectory logs,
       long intervalMs,
-      Executor executor) {
+      Executor executor,
+      InstantSource clock) {
     this.bucket = bucket;
     this.backup = backup;
     this.parts = parts;
@@ -59,6 +62,8 @@ final class BucketMonitor implements BucketAdministration {
     this.logs = logs;
     this.intervalMs = intervalMs;
     this.executor = executor;
+    this.clock = clock;
+    this.startedMs = clock.millis();
     this.history = new HistoryAdministration(bucket, backup, executor);
   }
 
@@ -75,7 +80,7 @@ final class BucketMonitor implements BucketAdministration {
   private BucketStatus status(String probeError) {
     BucketBackup.Status point = backup.status();
     OffloadStats offload = logs.offloadStats().orElseThrow();
-    long ageMs = System.currentTimeMillis() - point.recoveryPointMs().orElse(startedMs);
+    long ageMs = clock.millis() - point.recoveryPointMs().orElse(startedMs);
     return new BucketStatus(
         bucket.toString(),
         switch (point.state()) {

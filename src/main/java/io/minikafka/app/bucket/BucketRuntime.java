@@ -48,6 +48,7 @@ public final class BucketRuntime implements AutoCloseable {
 
   private final BucketSettings settings;
   private final Bucket bucket;
+  private final InstantSource clock;
   private final BucketHandover handover;
   private final ExecutorService offloads = NodeThreads.pool("minikafka-offload-", OFFLOAD_THREADS);
   private final ExecutorService downloads =
@@ -60,9 +61,10 @@ public final class BucketRuntime implements AutoCloseable {
   private volatile Optional<PartMonitor> partMonitor = Optional.empty();
 
   /** Takes ownership of the client. */
-  public BucketRuntime(BucketSettings settings, Bucket bucket) {
+  public BucketRuntime(BucketSettings settings, Bucket bucket, InstantSource clock) {
     this.settings = settings;
     this.bucket = bucket;
+    this.clock = clock;
     this.handover = new BucketHandover(bucket, backups, () -> backup);
   }
 
@@ -134,7 +136,7 @@ public final class BucketRuntime implements AutoCloseable {
             new LogSegments(logs, parts),
             new BucketBackup.Settings(
                 settings.recoveryPointIntervalMs(), settings.deleteDelayMs(), settings.historyMs()),
-            new BucketBackup.Surroundings(InstantSource.system(), timers, backups));
+            new BucketBackup.Surroundings(clock, timers, backups));
     backup = Optional.of(started);
     started.start();
     logs.startOffloading(started::ownsBucket);
@@ -142,7 +144,7 @@ public final class BucketRuntime implements AutoCloseable {
     partMonitor = Optional.of(parts);
     parts.start();
     return new BucketMonitor(
-        bucket, started, parts, topics, logs, settings.recoveryPointIntervalMs(), backups);
+        bucket, started, parts, topics, logs, settings.recoveryPointIntervalMs(), backups, clock);
   }
 
   private record LogSegments(LogDirectory logs, PartMonitor parts)
