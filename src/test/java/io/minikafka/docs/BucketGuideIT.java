@@ -20,16 +20,17 @@ import java.util.Map;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.FieldSource;
 
 /**
- * Runs the {@code console} blocks of docs/BUCKET.md against Garage. Recovery points are more
- * frequent than the reader's, and the test waits for a condition wherever the reader waits.
+ * Runs the {@code console} blocks of the pages about the bucket against Garage. Recovery points are
+ * more frequent than the reader's, and the test waits for a condition wherever the reader waits.
  */
 @Interop
 class BucketGuideIT {
-  static final Path PAGE = Path.of("docs/BUCKET.md");
+  static final List<Path> PAGES = List.of(Path.of("docs/BUCKET.md"), Path.of("docs/HISTORY.md"));
 
   private static final Duration LIMIT = Duration.ofMinutes(2);
 
@@ -38,15 +39,21 @@ class BucketGuideIT {
 
   @TempDir Path dir;
 
-  @Test
-  void theRecordsAndTheGroupOutliveTheDisk() throws Exception {
-    String page = Files.readString(PAGE).replace("my-bucket", S3Server.BUCKET);
+  @ParameterizedTest
+  @FieldSource("PAGES")
+  void theCommandsPrintWhatThePageShows(Path file) throws Exception {
+    String page = Files.readString(file).replace("my-bucket", S3Server.BUCKET);
     Likeness likeness = new Likeness();
     List<String> different = new ArrayList<>();
     try (Garage garage = Garage.start(dir.resolve("garage"));
         PageShell shell = new PageShell(dir, port, httpPort, environment(garage))) {
       for (Step step : new Transcript(page).steps()) {
         if (step.line().startsWith("sleep ")) {
+          if (file.endsWith("BUCKET.md")) {
+            await(
+                metrics ->
+                    value(metrics, "remote_bytes") > 0 && value(metrics, "offload_lag_bytes") == 0);
+          }
           awaitNextRecoveryPoint();
           continue;
         }
@@ -74,8 +81,7 @@ class BucketGuideIT {
   }
 
   private void awaitNextRecoveryPoint() throws Exception {
-    await(
-        metrics -> value(metrics, "remote_bytes") > 0 && value(metrics, "offload_lag_bytes") == 0);
+
     long startNanos = System.nanoTime();
     await(
         metrics ->

@@ -70,7 +70,7 @@ class OperationsIT {
     }
     assertTrue(pages.contains(Path.of("docs/ADMIN.md")), pages::toString);
     // It starts its own brokers; see BucketGuideIT.
-    pages.remove(BucketGuideIT.PAGE);
+    pages.removeAll(BucketGuideIT.PAGES);
     String only = System.getProperty("page");
     pages.removeIf(page -> only != null && !page.endsWith(only + ".md"));
     return pages;

@@ -44,7 +44,7 @@ public record ClusterCandidate(
           "minikafka\\.(security\\.(?!oauth-.*-file|.*-ms$).*"
               + "|tls\\.(cert|client-ca)-file|console\\.(enabled|read-only)|kafka\\.enabled"
               + "|log\\.retention-.*|group\\..*offsets-retention.*|delete-topic-enable"
-              + "|cluster\\.(replicas|ledgers-path)|bucket\\.url)");
+              + "|cluster\\.(replicas|ledgers-path)|bucket\\.(url|history-ms))");
 
   private static final Set<String> LISTS =
       Set.of("minikafka.security.super-users", "minikafka.security.oauth-audience");
