@@ -444,7 +444,7 @@ final class Assembly {
     if (bucket == null) {
       return Optional.empty();
     }
-    BucketAdministration started = bucket.start(logs, topics, threads.timers());
+    BucketAdministration started = bucket.start(logs, budget, topics, threads.timers());
     new BucketMeters(started::status).register(around.registry);
     return Optional.of(started);
   }

@@ -47,6 +47,7 @@ public record BucketStatus(
       long intervalMs,
       long bytes,
       int partitionProblems,
+      String firstProblem,
       String error,
       long failures) {}
 
@@ -135,8 +136,10 @@ public record BucketStatus(
 
     if (recoveryPoint.partitionProblems > 0) {
       found.add(
-          "the recovery point has %s with offline or corrupt partitions; run 'minikafka log verify'"
-              .formatted(Counted.of(recoveryPoint.partitionProblems, "problem")));
+          "the recovery point has %s, starting with %s; 'minikafka log verify' lists corrupt records"
+              .formatted(
+                  Counted.of(recoveryPoint.partitionProblems, "problem"),
+                  recoveryPoint.firstProblem));
     }
   }
 

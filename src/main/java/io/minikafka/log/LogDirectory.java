@@ -499,11 +499,20 @@ public final class LogDirectory implements PartitionStores {
   /** Like {@link #backup}, for a recovery point. At most one may be open. */
   public IncrementalSnapshot recoverySnapshot(
       Map<UUID, String> topics, IncrementalSnapshot.Baseline baseline) throws IOException {
+    return recoverySnapshot(topics, baseline, Long.MAX_VALUE);
+  }
+
+  /**
+   * @param heapBytes for the list of sealed segments; the snapshot reports those that do not fit
+   */
+  public IncrementalSnapshot recoverySnapshot(
+      Map<UUID, String> topics, IncrementalSnapshot.Baseline baseline, long heapBytes)
+      throws IOException {
     if (context.failure().hasOccurred()) {
       throw new IOException(AFTER_A_FAILED_FORCE);
     }
     return new DirectorySnapshot(context, topics, checkpointer::entry)
-        .takeIncremental(openLogs(), meta, baseline);
+        .takeIncremental(openLogs(), meta, baseline, heapBytes);
   }
 
   /** Empty if the data was never restored from a bucket. */

@@ -31,7 +31,8 @@ public final class BucketStatuses {
 
   /** The interval is a minute. */
   static RecoveryPoint point(long ageMs, int partitionProblems, String error) {
-    return new RecoveryPoint(OptionalLong.of(1), ageMs, 60_000, 5, partitionProblems, error, 0);
+    return new RecoveryPoint(
+        OptionalLong.of(1), ageMs, 60_000, 5, partitionProblems, "t-0: offline", error, 0);
   }
 
   /** The limit is 10 segments. */

@@ -94,6 +94,10 @@ final class BucketMonitor implements BucketAdministration {
             intervalMs,
             point.recoveryPointBytes(),
             point.problems() - point.losses().size(),
+            point
+                .firstProblem()
+                .map(one -> "%s-%d: %s".formatted(one.topic(), one.partition(), one.message()))
+                .orElse(""),
             point.error(),
             point.failures()),
         new BucketStatus.Offload(

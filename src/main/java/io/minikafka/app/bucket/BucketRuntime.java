@@ -124,7 +124,8 @@ public final class BucketRuntime implements AutoCloseable {
   }
 
   /** Starts the recovery points and the offload. Call once, when all partitions are open. */
-  public BucketAdministration start(LogDirectory logs, Topics topics, Timers timers) {
+  public BucketAdministration start(
+      LogDirectory logs, MemoryBudget budget, Topics topics, Timers timers) {
     var parts =
         new PartMonitor(
             bucket, logs::remoteLogs, timers, backups, settings.recoveryPointIntervalMs());
@@ -132,7 +133,9 @@ public final class BucketRuntime implements AutoCloseable {
         new BucketBackup(
             bucket,
             logs.meta(),
-            baseline -> topics.betweenChanges(names -> logs.recoverySnapshot(names, baseline)),
+            baseline ->
+                topics.betweenChanges(
+                    names -> logs.recoverySnapshot(names, baseline, budget.recoveryPointBytes())),
             new LogSegments(logs, parts),
             new BucketBackup.Settings(
                 settings.recoveryPointIntervalMs(), settings.deleteDelayMs(), settings.historyMs()),

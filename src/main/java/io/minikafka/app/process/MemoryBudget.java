@@ -158,6 +158,15 @@ public final class MemoryBudget {
     return () -> Math.min(limit, withLoan(Share.COMPACTION, unusedBytes() - forSearches));
   }
 
+  /**
+   * The heap for a recovery point's list of local segments: a fixed part, which the bucket's
+   * buffers and the margin cover, and what the other borrowers cannot take.
+   */
+  public long recoveryPointBytes() {
+    long forOthers = percent(Share.SEARCHES.maxLoanPercent + Share.COMPACTION.maxLoanPercent);
+    return heapBytes / 25 + Math.max(0, unusedBytes() - forOthers);
+  }
+
   private long withLoan(Share share, long availableBytes) {
     return bytes(share) + Math.clamp(availableBytes, 0, percent(share.maxLoanPercent));
   }

@@ -58,13 +58,18 @@ final class ArchiveFiles implements DirectorySnapshot.Collector, Closeable {
   }
 
   @Override
-  public boolean add(SnapshotFile.@Nullable Owner owner, Path file, @Nullable Object version)
+  public boolean add(@Nullable FileOrigin origin, Path file, @Nullable Object version)
       throws IOException {
     Optional<Path> link = links.add(file);
     if (link.isPresent()) {
       long bytes = disk().size(link.get());
       files.add(
-          new SnapshotFile(owner, path(file), bytes, null, new SnapshotFile.Linked(link.get())));
+          new SnapshotFile(
+              origin == null ? null : origin.owner,
+              path(file),
+              bytes,
+              null,
+              new SnapshotFile.Linked(link.get())));
     }
     return link.isPresent();
   }

@@ -3,7 +3,10 @@ package io.minikafka.log.backup;
 import io.minikafka.disk.AtomicFile;
 import io.minikafka.disk.Disk;
 import io.minikafka.log.backup.IncrementalSnapshot.File;
+import io.minikafka.log.file.LocalMeta;
 import io.minikafka.log.file.LogFiles;
+import io.minikafka.log.part.RemoteManifest;
+import io.minikafka.log.part.RemoteSegment;
 import io.minikafka.log.segment.SegmentFile;
 import io.minikafka.log.state.LogContext;
 import io.minikafka.log.state.LogState;
@@ -15,20 +18,14 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Collects an {@link IncrementalSnapshot}. A missing file of an online log fails it: a directory
- * that is being lost must not replace the last good recovery point.
- */
+/** Collects an {@link IncrementalSnapshot}. Its files are verified later, outside the locks. */
 final class ChangedFiles implements DirectorySnapshot.Collector {
   /** A larger file without a version is linked, and compared after the cut. */
   private static final int MAX_COMPARED_BYTES = 256 << 10;
-
-  /** Caches that change on an idle broker. */
-  private static final Set<String> OMITTED = Set.of("meta/scrub", "meta/oauth-keys");
 
   private final LogContext context;
   private final Disk disk;
@@ -57,40 +54,61 @@ final class ChangedFiles implements DirectorySnapshot.Collector {
       throws IOException {
     Path file = view.segment().file().path();
     var version = new SegmentVersion(view.segment().file(), state.epoch().number());
-    Path link = null;
-    if (!baseline.hasVersion(path(file), view.bytes(), version)) {
-      link = links.add(file).orElseThrow(() -> missing(file));
-    } else if (view.segment() == state.content().active() && !disk.isRegularFile(file)) {
-      throw missing(file);
+    String path = path(file);
+    if (baseline.hasVersion(path, view.bytes(), version)) {
+      files.add(new File(path, view.bytes(), null, null, null, null));
+      return view.segment() != state.content().active() || disk.isRegularFile(file);
     }
-    files.add(new File(path(file), view.bytes(), version, link, null, null));
-    return true;
+    // The upload reports a missing file if it needs any of its bytes.
+    boolean linked = links.add(file).isPresent();
+    var origin = new FileOrigin(owner, FileOrigin.Kind.SEGMENT, view);
+    files.add(new File(path, view.bytes(), version, links.directory(), null, origin));
+    return linked || view.bytes() > 0;
   }
 
+  /** The list comes from the log's state, so that no damage to its file reaches the bucket. */
   @Override
   public void addRemote(SnapshotFile.Owner owner, LogState state) throws IOException {
-    Path file = LogFiles.remote(LogFiles.partition(context.data(), owner.id()));
-    if (!add(owner, file, null) && state.views().anyMatch(DirectorySnapshot::isRemote)) {
-      throw missing(file);
+    Path file = LogFiles.remote(owner.log().directory());
+    if (state.isOffline()) {
+      add(new FileOrigin(owner, FileOrigin.Kind.UNVERIFIED, null), file, null);
+    } else if (state.content().remoteCount() > 0) {
+      List<RemoteSegment> segments =
+          state.content().remote().stream()
+              .map(one -> Objects.requireNonNull(one.remote()))
+              .toList();
+      addGenerated(file, new RemoteManifest(state.epoch().number(), segments).encode());
     }
-  }
-
-  private static IOException missing(Path file) {
-    return new IOException(file + " is missing");
   }
 
   @Override
-  public boolean add(SnapshotFile.@Nullable Owner owner, Path file, @Nullable Object version)
+  public boolean had(Path file) {
+    return baseline.storedPath(path(file)).isPresent();
+  }
+
+  @Override
+  public void addMetadata(Path file, ByteBuffer content, LocalMeta.Stamp stamp) {
+    files.add(new File(path(file), stamp.bytes(), stamp, null, content, null));
+  }
+
+  @Override
+  public boolean keepMetadata(Path file, LocalMeta.Stamp stamp) {
+    return baseline.canKeep(path(file), stamp)
+        && files.add(new File(path(file), stamp.bytes(), null, null, null, null));
+  }
+
+  @Override
+  public boolean add(@Nullable FileOrigin origin, Path file, @Nullable Object version)
       throws IOException {
     String path = path(file);
-    if (OMITTED.contains(path) || !disk.isRegularFile(file)) {
+    if (MetadataFiles.CACHES.contains(file.getFileName().toString()) || !disk.isRegularFile(file)) {
       return false;
     }
-    Backup.Problem offline = owner != null && owner.offline() ? owner.problem("") : null;
+
     try {
       long bytes = disk.size(file);
       if (isUnchanged(file, bytes, version)) {
-        files.add(new File(path, bytes, null, null, null, offline));
+        files.add(new File(path, bytes, null, null, null, null));
         return true;
       }
     } catch (NoSuchFileException e) {
@@ -100,7 +118,7 @@ final class ChangedFiles implements DirectorySnapshot.Collector {
     if (link.isPresent()) {
       long bytes = disk.size(link.get());
       Object sized = version == null ? null : new SizedVersion(version, bytes);
-      files.add(new File(path, bytes, sized, link.get(), null, offline));
+      files.add(new File(path, bytes, sized, links.directory(), null, origin));
     }
     return link.isPresent();
   }
@@ -109,19 +127,26 @@ final class ChangedFiles implements DirectorySnapshot.Collector {
     if (version != null) {
       return baseline.hasVersion(path(file), bytes, new SizedVersion(version, bytes));
     }
-    return bytes <= MAX_COMPARED_BYTES
-        && AtomicFile.read(disk, file)
-            .filter(content -> baseline.hasContent(path(file), content))
-            .isPresent();
+    try {
+      return bytes <= MAX_COMPARED_BYTES
+          && AtomicFile.read(disk, file)
+              .filter(content -> baseline.hasContent(path(file), content))
+              .isPresent();
+    } catch (IOException leftToTheUpload) {
+      return false;
+    }
   }
 
   @Override
   public void addGenerated(Path file, ByteBuffer content) {
-    files.add(new File(path(file), content.remaining(), null, null, content, null));
+    String path = path(file);
+    ByteBuffer changed = baseline.hasContent(path, content) ? null : content;
+    files.add(new File(path, content.remaining(), null, null, changed, null));
   }
 
   private String path(Path file) {
-    return context.data().relativize(file).toString();
+    String path = context.data().relativize(file).toString();
+    return baseline.storedPath(path).orElse(path);
   }
 
   @Override

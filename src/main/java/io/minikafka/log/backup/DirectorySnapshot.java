@@ -2,20 +2,24 @@ package io.minikafka.log.backup;
 
 import io.minikafka.PartitionId;
 import io.minikafka.disk.Disk;
+import io.minikafka.log.backup.FileOrigin.Kind;
 import io.minikafka.log.file.Checkpoint;
 import io.minikafka.log.file.CheckpointEntry;
+import io.minikafka.log.file.LocalMeta;
 import io.minikafka.log.file.LogFiles;
 import io.minikafka.log.file.ProducerSnapshotFile;
+import io.minikafka.log.file.TransactionFiles;
 import io.minikafka.log.segment.SealedSegment;
 import io.minikafka.log.state.LogContext;
 import io.minikafka.log.state.LogState;
 import io.minikafka.log.state.OpenLog;
 import io.minikafka.partition.Backup;
 import io.minikafka.partition.FormatVersion;
-import io.minikafka.partition.MetaStore;
 import io.minikafka.partition.ProducerStates;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -45,6 +49,8 @@ public final class DirectorySnapshot {
   private final List<CheckpointEntry> checkpoint = new ArrayList<>();
   private final List<ProducerSnapshotFile.Entry> producers = new ArrayList<>();
 
+  private SegmentAllowance allowance = SegmentAllowance.UNLIMITED;
+
   /** Preserves the files. Those of a log are added while they cannot be replaced or deleted. */
   interface Collector {
     /** Returns false if the segment's file is missing. */
@@ -59,10 +65,24 @@ public final class DirectorySnapshot {
      *
      * @param version if present, the file is unchanged while this and its size are
      */
-    boolean add(SnapshotFile.@Nullable Owner owner, Path file, @Nullable Object version)
+    boolean add(@Nullable FileOrigin origin, Path file, @Nullable Object version)
         throws IOException;
 
     void addGenerated(Path file, ByteBuffer content);
+
+    default void addMetadata(Path file, ByteBuffer content, LocalMeta.Stamp stamp) {
+      addGenerated(file, content);
+    }
+
+    /** Uses the previous snapshot's copy, if that has this stamp. */
+    default boolean keepMetadata(Path file, LocalMeta.Stamp stamp) {
+      return false;
+    }
+
+    /** Whether the previous snapshot had the file. */
+    default boolean had(Path file) {
+      return false;
+    }
 
     long bytes();
   }
@@ -90,7 +110,7 @@ public final class DirectorySnapshot {
   }
 
   /** A full backup. Call it only after the previous one was closed. */
-  public Backup take(Collection<OpenLog> open, MetaStore meta) throws IOException {
+  public Backup take(Collection<OpenLog> open, LocalMeta meta) throws IOException {
     ArchiveFiles files = new ArchiveFiles(context, problems);
     try {
       return new SnapshotArchiver(files, collect(open, meta, files), problems);
@@ -102,8 +122,12 @@ public final class DirectorySnapshot {
 
   /** The local files, for a recovery point. Call it only after the previous one was closed. */
   public IncrementalSnapshot takeIncremental(
-      Collection<OpenLog> open, MetaStore meta, IncrementalSnapshot.Baseline baseline)
+      Collection<OpenLog> open,
+      LocalMeta meta,
+      IncrementalSnapshot.Baseline baseline,
+      long heapBytes)
       throws IOException {
+    allowance = SegmentAllowance.of(open, heapBytes);
     ChangedFiles files = new ChangedFiles(context, baseline);
     try {
       return files.toSnapshot(collect(open, meta, files), problems, summaries);
@@ -113,14 +137,14 @@ public final class DirectorySnapshot {
     }
   }
 
-  private Backup.Manifest collect(Collection<OpenLog> open, MetaStore meta, Collector files)
+  private Backup.Manifest collect(Collection<OpenLog> open, LocalMeta meta, Collector files)
       throws IOException {
     List<OpenLog> logs =
         open.stream().filter(log -> topics.containsKey(log.id().topicId())).toList();
     long createdMs = context.wallClock().millis();
     ConsistentCut.take(logs, position -> addLog(position, files));
     // After the cut, so that the format version and the producer ids cover every batch in it.
-    addMetadata(files);
+    addMetadata(meta, files);
     int format = meta.formatVersion();
     if (format >= FormatVersion.KAFKA) {
       // A transaction that is open in the cut may write more, so the restored broker must abort it.
@@ -137,11 +161,13 @@ public final class DirectorySnapshot {
     var owner =
         new SnapshotFile.Owner(
             Objects.requireNonNull(topics.get(log.id().topicId())),
-            log.id(),
+            log,
+            state.epoch().number(),
             log.rules(),
             state.start(),
             state.damageInReach(),
-            state.isOffline());
+            state.isOffline(),
+            !state.isOffline() && hasFlag(log, LogFiles.kafkaBatches(log.directory()), files));
     summaries.add(LogSummary.of(owner.topic(), log, state));
     owner.knownCorruption().forEach(range -> problems.add(owner.corrupt(range)));
     if (state.isOffline()) {
@@ -149,12 +175,12 @@ public final class DirectorySnapshot {
       addOfflineFiles(owner, log.directory(), state, files);
       log.checkpoint().entry().or(() -> lastCheckpoint.apply(log.id())).ifPresent(checkpoint::add);
     } else {
-      if (log.transactions().inUse()) {
-        for (Path file : log.transactions().files().list()) {
-          addIfPresent(owner, file, null, files);
-        }
+      try {
+        addSegments(owner, log.directory(), state, files);
+        addKafkaFiles(owner, files);
+      } catch (NoSuchFileException | AccessDeniedException e) {
+        problems.add(owner.problem("not all files were copied: cannot read " + e.getFile()));
       }
-      addSegments(owner, log.directory(), state, files);
       log.checkpoint().entry().ifPresent(_ -> checkpoint.add(durableEntry(log.id(), state)));
     }
     // A producer that outlives the restore has sent later batches and must be able to continue.
@@ -164,6 +190,44 @@ public final class DirectorySnapshot {
     producers.add(
         new ProducerSnapshotFile.Entry(
             log.id(), position.producers().end(), states.snapshot().producers()));
+  }
+
+  /** A flag is never removed. Without one, a restored broker would serve aborted records. */
+  private boolean hasFlag(OpenLog log, Path flag, Collector files) throws IOException {
+    return log.transactions().inUse() || files.had(flag) || disk.isRegularFile(flag);
+  }
+
+  private void addKafkaFiles(SnapshotFile.Owner owner, Collector files) throws IOException {
+    if (!owner.hasKafkaFlag()) {
+      return;
+    }
+    OpenLog log = owner.log();
+    TransactionFiles index = log.transactions().files();
+    files.addGenerated(LogFiles.kafkaBatches(log.directory()), ByteBuffer.allocate(0));
+    if (hasFlag(log, index.flag(), files) || index.hasSnapshot()) {
+      files.addGenerated(index.flag(), ByteBuffer.allocate(0));
+    }
+    if (log.transactions().inUse()) {
+      for (Path file : index.list()) {
+        if (!file.equals(index.flag())) {
+          files.add(new FileOrigin(owner, Kind.DERIVED, null), file, null);
+        }
+      }
+    }
+  }
+
+  /** Reports the segments that do not fit, and returns the offset after them. */
+  private long omitOldest(SnapshotFile.Owner owner, LogState state) {
+    List<SealedSegment> omitted = allowance.omitted(state);
+    if (omitted.isEmpty()) {
+      return 0;
+    }
+    long end = omitted.getLast().nextOffset();
+    problems.add(
+        owner.problem(
+            "offsets %d to %d are not backed up, because the broker has too many local segments for its memory; let them move to the bucket, add memory or raise segment.bytes"
+                .formatted(omitted.getFirst().baseOffset(), end - 1)));
+    return end;
   }
 
   /** Restore fsyncs everything, so a shorter log is corrupt and must not pass as a torn write. */
@@ -183,18 +247,28 @@ public final class DirectorySnapshot {
       SnapshotFile.Owner owner, Path directory, LogState state, Collector files)
       throws IOException {
     files.addRemote(owner, state);
-    files.add(owner, LogFiles.compaction(directory), null);
-    files.add(owner, LogFiles.damage(directory), null);
-    files.add(owner, LogFiles.kafkaBatches(directory), null);
-    for (LogState.View view : state.views().filter(one -> !isRemote(one)).toList()) {
+    files.add(new FileOrigin(owner, Kind.DERIVED, null), LogFiles.compaction(directory), null);
+    files.add(new FileOrigin(owner, Kind.UNVERIFIED, null), LogFiles.damage(directory), null);
+    long from = omitOldest(owner, state);
+    for (LogState.View view :
+        state
+            .views()
+            .filter(one -> !isRemote(one) && one.segment().baseOffset() >= from)
+            .toList()) {
       long base = view.segment().baseOffset();
       if (!files.addSegment(owner, state, view)) {
         problems.add(owner.problem(LogFiles.logName(base) + " is missing"));
       }
-      if (view.segment() instanceof SealedSegment sealed) {
+      if (allowance.includesIndexes() && view.segment() instanceof SealedSegment sealed) {
         // Without its indexes, the first start would have to scan the segment.
-        files.add(owner, LogFiles.offsetIndex(directory, base), sealed.file());
-        files.add(owner, LogFiles.timeIndex(directory, base), sealed.file());
+        files.add(
+            new FileOrigin(owner, Kind.OFFSET_INDEX, view),
+            LogFiles.offsetIndex(directory, base),
+            sealed.file());
+        files.add(
+            new FileOrigin(owner, Kind.TIME_INDEX, view),
+            LogFiles.timeIndex(directory, base),
+            sealed.file());
       }
     }
   }
@@ -203,17 +277,26 @@ public final class DirectorySnapshot {
     return view.segment() instanceof SealedSegment sealed && sealed.remote() != null;
   }
 
-  /** The state of an offline log may not describe its files, so recovery gets them as they are. */
+  /**
+   * The state of an offline log may not describe its files, so recovery gets them as they are, and
+   * rebuilds the indexes.
+   */
   private void addOfflineFiles(
       SnapshotFile.Owner owner, Path directory, LogState state, Collector files) {
+    var origin = new FileOrigin(owner, Kind.UNVERIFIED, null);
+    long from = omitOldest(owner, state);
     try {
       for (String name : disk.list(directory)) {
+        if (LogFiles.isSegmentOrIndex(name)
+            && LogFiles.baseOffset(name, LogFiles.LOG).orElse(-1) < from) {
+          continue;
+        }
         Path file = directory.resolve(name);
         try {
           if (file.equals(LogFiles.remote(directory))) {
             files.addRemote(owner, state);
-          } else {
-            addIfPresent(owner, file, state, files);
+          } else if (mayInclude(context, file)) {
+            files.add(origin, file, state);
           }
         } catch (IOException e) {
           problems.add(owner.problem("%s was not copied: %s".formatted(name, e.getMessage())));
@@ -224,28 +307,20 @@ public final class DirectorySnapshot {
     }
   }
 
-  private void addMetadata(Collector files) throws IOException {
+  private void addMetadata(LocalMeta meta, Collector files) throws IOException {
     Path directory = LogFiles.meta(context.data());
     Path liveProducers = new ProducerSnapshotFile(disk, context.data()).path();
     List<Path> omitted =
         List.of(liveProducers, LogFiles.restored(context.data()), directory.resolve(OWNER_KEYS));
-    for (String name : disk.list(directory)) {
-      if (!omitted.contains(directory.resolve(name))) {
-        addIfPresent(null, directory.resolve(name), null, files);
-      }
-    }
+    new MetadataFiles(context, meta, files).addAllExcept(omitted);
     if (context.producers().hasSnapshot()) {
       files.addGenerated(liveProducers, ProducerSnapshotFile.encode(producers));
     }
   }
 
   /** For a name from a directory listing, which can be anything. */
-  private void addIfPresent(
-      SnapshotFile.@Nullable Owner owner, Path file, @Nullable Object version, Collector files)
-      throws IOException {
+  static boolean mayInclude(LogContext context, Path file) {
     String path = context.data().relativize(file).toString();
-    if (ArchiveFormat.isValidPath(path) && !path.endsWith(".tmp")) {
-      files.add(owner, file, version);
-    }
+    return ArchiveFormat.isValidPath(path) && !path.endsWith(".tmp");
   }
 }

@@ -19,11 +19,15 @@ record HardLinks(LogContext context, Path directory) {
     return new HardLinks(context, directory);
   }
 
+  /** Partitions share one directory, because creating a directory costs an fsync. */
+  static Path pathOf(Path directory, String path) {
+    return directory.resolve(path.replace('/', '_'));
+  }
+
   /** Empty if there is no such file. */
   Optional<Path> add(Path file) throws IOException {
     Disk disk = context.disk();
-    // Partitions share one directory, because creating a directory costs an fsync.
-    Path link = directory.resolve(context.data().relativize(file).toString().replace('/', '_'));
+    Path link = pathOf(directory, context.data().relativize(file).toString());
     while (disk.isRegularFile(file)) {
       try {
         context.reserve().runMakingRoom(() -> disk.link(file, link));

@@ -10,6 +10,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,27 +31,38 @@ public record IncrementalSnapshot(
 
   /** What the caller already has. Called with a log's segments lock held; must not block. */
   public interface Baseline {
+    /** Empty if it has no such file. Sharing the string saves a third of the heap for a file. */
+    Optional<String> storedPath(String path);
+
+    /** Whether {@link #hasVersion} holds, or would if the file were not due for another upload. */
+    boolean canKeep(String path, Object version);
+
     boolean hasVersion(String path, long bytes, Object version);
 
     boolean hasContent(String path, ByteBuffer content);
   }
 
   /**
-   * One file. Without a link or content, the baseline has it.
+   * One file. Without a link or content, the baseline has it. The link of a lost file is missing.
    *
    * @param path as in an archive
    * @param version if present and equal for two files of one path, one is a prefix of the other
-   * @param offline present if the file belongs to an offline partition
+   * @param links the directory of its link
+   * @param origin present for a linked file of a partition
    */
   public record File(
       String path,
       long bytes,
       @Nullable Object version,
-      @Nullable Path link,
+      @Nullable Path links,
       @Nullable ByteBuffer content,
-      Backup.@Nullable Problem offline) {
+      @Nullable FileOrigin origin) {
     public boolean isUnchanged() {
-      return link == null && content == null;
+      return links == null && content == null;
+    }
+
+    Path link() {
+      return HardLinks.pathOf(Objects.requireNonNull(links), path);
     }
   }
 
@@ -60,7 +72,7 @@ public record IncrementalSnapshot(
       target.put(file.content.slice((int) position, target.remaining()));
       return;
     }
-    try (DiskFile in = disk.open(Objects.requireNonNull(file.link), Disk.Mode.READ)) {
+    try (DiskFile in = disk.open(file.link(), Disk.Mode.READ)) {
       in.read(target, position);
     }
     if (target.hasRemaining()) {
@@ -70,8 +82,8 @@ public record IncrementalSnapshot(
 
   /** Frees the space of a file that the log has deleted since the snapshot. */
   public void release(File file) throws IOException {
-    if (file.link != null) {
-      disk.delete(file.link);
+    if (file.links != null) {
+      disk.delete(file.link());
     }
   }
 

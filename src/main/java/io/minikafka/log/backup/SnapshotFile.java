@@ -1,10 +1,10 @@
 package io.minikafka.log.backup;
 
-import io.minikafka.PartitionId;
 import io.minikafka.log.file.DamageRange;
 import io.minikafka.log.file.OffsetRange;
 import io.minikafka.log.segment.LogRules;
 import io.minikafka.log.segment.SegmentFile;
+import io.minikafka.log.state.OpenLog;
 import io.minikafka.partition.Backup;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -38,13 +38,15 @@ record SnapshotFile(
   /** A partition at the time of the cut. */
   record Owner(
       String topic,
-      PartitionId id,
+      OpenLog log,
+      int epoch,
       LogRules rules,
       long start,
       List<DamageRange> knownCorruption,
-      boolean offline) {
+      boolean offline,
+      boolean hasKafkaFlag) {
     Backup.Problem problem(String message) {
-      return new Backup.Problem(topic, id.partition(), message);
+      return new Backup.Problem(topic, log.id().partition(), message);
     }
 
     Backup.Problem corrupt(DamageRange range) {

@@ -17,7 +17,9 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 
 /**
@@ -56,6 +58,19 @@ public final class LocalMeta implements MetaStore {
   private volatile int formatVersion = FormatVersion.INITIAL;
   private volatile FormatGate gate = FormatGate.OPEN;
 
+  private final Map<String, Stamp> stamps = new ConcurrentHashMap<>();
+
+  /** Identifies the content of a file. */
+  public record Stamp(long version, int bytes, int checksum) {
+    /** Throws if the content is corrupt. */
+    public static Stamp of(Path file, ByteBuffer content) throws IOException {
+      return new Stamp(
+          decode(file, content).version(),
+          content.remaining(),
+          content.slice().getInt(content.remaining() - TrailingCrc.BYTES));
+    }
+  }
+
   /** Durably rewrites the checkpoints with a format version. */
   public interface CheckpointFormat {
     void raise(int version) throws IOException;
@@ -82,7 +97,16 @@ public final class LocalMeta implements MetaStore {
   public Optional<Versioned> read(String name) throws IOException {
     Path file = file(name);
     Optional<ByteBuffer> content = AtomicFile.read(disk, file);
-    return content.isEmpty() ? Optional.empty() : Optional.of(decode(file, content.get()));
+    if (content.isEmpty()) {
+      return Optional.empty();
+    }
+    stamps.putIfAbsent(name, Stamp.of(file, content.get()));
+    return Optional.of(decode(file, content.get()));
+  }
+
+  /** What the files that this process has read or written should hold, by name. */
+  public Map<String, Stamp> stamps() {
+    return Map.copyOf(stamps);
   }
 
   @Override
@@ -121,6 +145,7 @@ public final class LocalMeta implements MetaStore {
     ByteBuffer content = ENVELOPE.withVersion(format).encode(0, BODY, value);
     try {
       way.run(() -> AtomicFile.replace(disk, file(name), content.duplicate()));
+      stamps.put(name, Stamp.of(file(name), content));
     } catch (FsyncFailedException e) {
       onForceFailure.accept(file(name).toString(), e);
       throw e;

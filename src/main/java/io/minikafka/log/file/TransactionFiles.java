@@ -104,15 +104,23 @@ public record TransactionFiles(Disk disk, Path directory) {
         .toList();
   }
 
+  public Path flag() {
+    return directory.resolve(FLAG);
+  }
+
   /** Tells a log without transactions from one that has lost its snapshot. */
   public boolean hasFlag() throws IOException {
-    return disk.exists(directory.resolve(FLAG));
+    return disk.exists(flag());
+  }
+
+  public boolean hasSnapshot() throws IOException {
+    return disk.exists(directory.resolve(SNAPSHOT));
   }
 
   /** Durable with the next {@link #write}. */
   public void createFlag() throws IOException {
     if (!hasFlag()) {
-      disk.open(directory.resolve(FLAG), Disk.Mode.CREATE).close();
+      disk.open(flag(), Disk.Mode.CREATE).close();
     }
   }
 

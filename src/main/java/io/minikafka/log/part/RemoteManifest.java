@@ -68,12 +68,16 @@ public record RemoteManifest(int logEpoch, List<RemoteSegment> segments) {
     }
   }
 
+  public ByteBuffer encode() {
+    return ENVELOPE.encode(0, BODY, this);
+  }
+
   /** Replaces or deletes the file atomically. The caller must then fsync the directory. */
   public void write(Disk disk, Path partition) throws IOException {
     if (segments.isEmpty()) {
       disk.delete(LogFiles.remote(partition));
     } else {
-      AtomicFile.replaceName(disk, LogFiles.remote(partition), ENVELOPE.encode(0, BODY, this));
+      AtomicFile.replaceName(disk, LogFiles.remote(partition), encode());
     }
   }
 

@@ -432,6 +432,7 @@ final class BackupRounds {
         pointMs,
         points.pointBytes(),
         points.problems().size(),
+        points.problems().stream().findFirst(),
         failure.isEmpty() && state == State.NOT_OWNER ? whyNotOwner : failure,
         failures,
         published,

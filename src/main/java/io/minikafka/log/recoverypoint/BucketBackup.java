@@ -103,6 +103,7 @@ public final class BucketBackup {
       OptionalLong recoveryPointMs,
       long recoveryPointBytes,
       int problems,
+      Optional<Backup.Problem> firstProblem,
       String error,
       long failures,
       PointHistory history,
@@ -129,7 +130,16 @@ public final class BucketBackup {
 
   private volatile Status status =
       new Status(
-          State.UNKNOWN, OptionalLong.empty(), 0, 0, "", 0, PointHistory.EMPTY, 0, List.of());
+          State.UNKNOWN,
+          OptionalLong.empty(),
+          0,
+          0,
+          Optional.empty(),
+          "",
+          0,
+          PointHistory.EMPTY,
+          0,
+          List.of());
   private volatile Timers.Timer timer = () -> {};
   private volatile boolean stopping;
 

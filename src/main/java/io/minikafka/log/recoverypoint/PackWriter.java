@@ -18,6 +18,9 @@ import java.util.concurrent.Executor;
 final class PackWriter implements AutoCloseable {
   private static final int PARALLEL_UPLOADS = 4;
 
+  /** Limits the heap for the packs in flight. */
+  private static final int MAX_RANGES = 4096;
+
   private final Prefix prefix;
   private final IncrementalSnapshot snapshot;
   private final Requests uploads;
@@ -27,7 +30,7 @@ final class PackWriter implements AutoCloseable {
   private NavigableMap<Integer, Range> ranges = new TreeMap<>();
   private List<Requests.Task> waiting = new ArrayList<>();
 
-  private record Range(File file, long position, int length) {}
+  private record Range(File file, long position, int length, long checksum) {}
 
   PackWriter(Prefix prefix, IncrementalSnapshot snapshot, Executor executor) {
     this.prefix = prefix;
@@ -38,7 +41,7 @@ final class PackWriter implements AutoCloseable {
 
   /** The largest range that {@link #add} takes next; at least 1. */
   int freeBytes() throws IOException {
-    if (pack.bytes() == Pack.MAX_BYTES) {
+    if (pack.bytes() == Pack.MAX_BYTES || ranges.size() == MAX_RANGES) {
       upload();
     }
     return Pack.MAX_BYTES - pack.bytes();
@@ -46,13 +49,17 @@ final class PackWriter implements AutoCloseable {
 
   Extent add(File file, long position, int length, long checksum) {
     int at = pack.grow(length);
-    ranges.put(at, new Range(file, position, length));
+    ranges.put(at, new Range(file, position, length, checksum));
     return new Extent(pack, at, length, checksum);
   }
 
   /** Runs a task on this thread once everything that was added so far is stored. */
   void whenStored(Requests.Task task) {
     waiting.add(task);
+  }
+
+  void releaseWhenStored(File file) {
+    whenStored(() -> snapshot.release(file));
   }
 
   /** Later ranges go into another pack. */
@@ -76,7 +83,7 @@ final class PackWriter implements AutoCloseable {
     uploads.submit(
         () -> {
           if (full.bytes() > 0) {
-            Bucket.Source source = (target, position) -> read(content, target, (int) position);
+            Bucket.Source source = new PackSource(content);
             prefix.bucket().put(Prefix.recoveryKey(full.id()), source, 0, full.bytes());
           }
         },
@@ -87,22 +94,49 @@ final class PackWriter implements AutoCloseable {
         });
   }
 
-  private int read(NavigableMap<Integer, Range> content, ByteBuffer target, int from)
-      throws IOException {
-    int position = from;
-    while (target.hasRemaining()) {
-      Map.Entry<Integer, Range> entry = Objects.requireNonNull(content.floorEntry(position));
-      Range range = entry.getValue();
-      int skipped = position - entry.getKey();
-      int length = Math.min(target.remaining(), range.length - skipped);
-      if (length <= 0) {
-        break;
-      }
-      snapshot.read(range.file, target.slice(target.position(), length), range.position + skipped);
-      target.position(target.position() + length);
-      position += length;
+  /** Fails the upload if the disk returns other bytes than those that were verified. */
+  private final class PackSource implements Bucket.Source {
+    private final NavigableMap<Integer, Range> content;
+    private ExtentChecksum checksum = new ExtentChecksum();
+    private int checkedTo;
+
+    PackSource(NavigableMap<Integer, Range> content) {
+      this.content = content;
     }
-    return position - from;
+
+    @Override
+    public int read(ByteBuffer target, long from) throws IOException {
+      int position = (int) from;
+      while (target.hasRemaining()) {
+        Map.Entry<Integer, Range> entry = Objects.requireNonNull(content.floorEntry(position));
+        Range range = entry.getValue();
+        int skipped = position - entry.getKey();
+        int length = Math.min(target.remaining(), range.length - skipped);
+        if (length <= 0) {
+          break;
+        }
+        snapshot.read(
+            range.file, target.slice(target.position(), length), range.position + skipped);
+        check(range, position, skipped, target.slice(target.position(), length));
+        target.position(target.position() + length);
+        position += length;
+      }
+      return position - (int) from;
+    }
+
+    private void check(Range range, int position, int skipped, ByteBuffer bytes)
+        throws IOException {
+      if (skipped == 0) {
+        checksum = new ExtentChecksum();
+      } else if (position != checkedTo) {
+        return;
+      }
+      checksum.update(bytes);
+      checkedTo = position + bytes.remaining();
+      if (skipped + bytes.remaining() == range.length && checksum.value() != range.checksum) {
+        throw new IOException(range.file.path() + " changed during its upload; check the disk");
+      }
+    }
   }
 
   @Override

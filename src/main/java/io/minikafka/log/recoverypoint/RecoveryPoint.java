@@ -10,7 +10,9 @@ import io.minikafka.partition.Backup;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 
 /**
@@ -73,8 +75,20 @@ record RecoveryPoint(Backup.Manifest manifest, List<Backup.Problem> problems, Li
     Backup.Manifest manifest = ArchiveFormat.MANIFEST_PAYLOAD.read(in);
     List<Backup.Problem> problems = PROBLEMS.read(in);
     List<File> files = new ArrayList<>();
+    Map<Pack, Pack> packs = new HashMap<>();
     while (in.hasRemaining()) {
-      files.add(FILE.read(in));
+      File file = FILE.read(in);
+      // Thousands of small files can share a pack.
+      List<Extent> extents = new ArrayList<>();
+      for (Extent one : file.extents) {
+        extents.add(
+            new Extent(
+                packs.computeIfAbsent(one.pack, first -> first),
+                one.position,
+                one.length,
+                one.checksum));
+      }
+      files.add(new File(file.path, List.copyOf(extents)));
     }
     return new RecoveryPoint(manifest, problems, files);
   }

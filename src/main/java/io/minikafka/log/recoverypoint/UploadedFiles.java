@@ -3,6 +3,8 @@ package io.minikafka.log.recoverypoint;
 import io.minikafka.log.backup.IncrementalSnapshot;
 import io.minikafka.log.recoverypoint.RecoveryPoint.Extent;
 import java.nio.ByteBuffer;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -37,8 +39,10 @@ final class UploadedFiles implements IncrementalSnapshot.Baseline {
     entries.put(file.path(), new Entry(file, version));
   }
 
-  void retain(Set<String> paths) {
-    entries.keySet().retainAll(paths);
+  /** The files are sorted by path. */
+  void retain(List<RecoveryPoint.File> files) {
+    Comparator<RecoveryPoint.File> byPath = Comparator.comparing(RecoveryPoint.File::path);
+    entries.values().removeIf(entry -> Collections.binarySearch(files, entry.file, byPath) < 0);
   }
 
   /** Forgets the files that have bytes in these packs. */
@@ -75,6 +79,16 @@ final class UploadedFiles implements IncrementalSnapshot.Baseline {
 
   boolean isRetired(Extent extent) {
     return retired.contains(extent.pack());
+  }
+
+  @Override
+  public Optional<String> storedPath(String path) {
+    return get(path).map(entry -> entry.file.path());
+  }
+
+  @Override
+  public boolean canKeep(String path, Object version) {
+    return get(path).filter(entry -> version.equals(entry.version)).isPresent();
   }
 
   @Override

@@ -80,6 +80,12 @@ public final class SegmentScan {
     this(window, rules, baseOffset, limitOffset, 0, Integer.MAX_VALUE);
   }
 
+  /** Starts at a batch boundary instead of the front. Call before the first step. */
+  public void skipTo(int batchPosition, long batchOffset) {
+    position = batchPosition;
+    expected = batchOffset;
+  }
+
   /** Like {@link #next}, but fails at a batch of a newer format. */
   public Found step() throws IOException {
     Found found = next();

@@ -111,18 +111,16 @@ class IncrementalSnapshotTest {
   }
 
   @Test
-  void aLostOrUnreadableSegmentDoesNotReplaceTheLastGoodPoint() throws IOException {
-    List<String> good = records(store);
+  void aLostOrUnreadableSegmentIsNamedInTheStatusAndFailsARestore() throws IOException {
     append(1);
     disk.failReads(".log", 0, Long.MAX_VALUE);
     clock.advance(MINUTE);
-    assertFalse(backup.status().error().isEmpty());
-    assertEquals(good, restoredRecords());
+    assertTrue(backup.status().firstProblem().orElseThrow().message().contains("cannot be read"));
 
     disk.delete(bench.logFile(bench.bases().getLast()));
     clock.advance(MINUTE);
-    assertTrue(backup.status().error().endsWith(".log is missing"), backup.status()::error);
-    assertEquals(good, restoredRecords());
+    assertTrue(backup.status().firstProblem().orElseThrow().message().contains(".log is missing"));
+    assertThrows(BucketRestore.IncompletePointException.class, this::restoredRecords);
   }
 
   @Test
@@ -150,7 +148,7 @@ class IncrementalSnapshotTest {
 
   private List<String> linked() {
     return last.files().stream()
-        .filter(file -> file.link() != null)
+        .filter(file -> file.links() != null)
         .map(IncrementalSnapshot.File::path)
         .toList();
   }
