@@ -32,7 +32,8 @@ class BucketStatusTest {
     assertOnly("no recovery point has been confirmed", status(OWNER, none, IN_TIME, ""));
     assertOnly("no recovery point has been confirmed", status(UNKNOWN, RECENT, IN_TIME, ""));
     assertOnly("191 s old", status(OWNER, point(191_000, 0, ""), IN_TIME, ""));
-    assertOnly("2 problems, starting with t-0: offline", status(OWNER, point(0, 2, ""), IN_TIME, ""));
+    assertOnly(
+        "2 problems, starting with t-0: offline", status(OWNER, point(0, 2, ""), IN_TIME, ""));
     assertOnly("recovery point failed: 503", status(OWNER, point(0, 0, "503"), IN_TIME, ""));
     assertOnly("limit of 10 remote segments", status(OWNER, RECENT, offload(10, 0, ""), ""));
     assertOnly("waited 301 s", status(OWNER, RECENT, offload(0, 301_000, ""), ""));

@@ -80,14 +80,17 @@ final class PointChanges {
     List<Loss> losses = new ArrayList<>();
     for (LogSummary log : logs) {
       Partition old = before.partition(log.id()).orElse(null);
-      if (old == null || known.contains(log.topic() + "/" + log.id().partition())) {
+      if (old == null) {
         continue;
       }
-      if (log.sinceOpen().assumedStart() > old.start() || lacksRemoteSegments(old, log, nowMs)) {
+      boolean isKnown = known.contains(log.topic() + "/" + log.id().partition());
+      // Without its checkpoint, recovery also forgets the missing files that it has reported.
+      if (log.sinceOpen().assumedStart() > old.start()
+          || (!isKnown && lacksRemoteSegments(old, log, nowMs))) {
         losses.add(new Loss(log.id(), old.start(), log.start()));
       }
       long lostFrom = Math.max(old.start(), log.sinceOpen().openOffset());
-      if (lostFrom < old.durable()) {
+      if (!isKnown && lostFrom < old.durable()) {
         losses.add(new Loss(log.id(), lostFrom, old.end()));
       }
     }

@@ -44,7 +44,8 @@ class SnapshotUploadTest {
 
   @Test
   void aLostPartitionDirectoryKeepsItsStoredRecords() throws IOException {
-    bench.append(log, "stored"); RecoveryPoint before = store();
+    bench.append(log, "stored");
+    RecoveryPoint before = store();
     bench.append(log, 5, 100);
     Disk.deleteTree(disk, bench.partition());
     RecoveryPoint point = store();
