@@ -600,8 +600,7 @@ final class Assembly {
             security.orElseThrow(),
             observers,
             new StalePositions(
-                logs.leaderEpochs()
-                    .orElse(bucket != null ? LeaderEpochs.INITIAL : LeaderEpochs.NONE),
+                logs.leaderEpochs().orElse(LeaderEpochs.INITIAL),
                 logs.hasNewLeaderEpoch(),
                 threads.timers()));
     RequestDispatcher dispatcher = new RequestDispatcher(data, administration, identity(port));

@@ -18,8 +18,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Where restores from a bucket ended the logs. The offsets after such an end were lost and are used
- * again, so a client needs an epoch to tell which history its position belongs to.
+ * Where restores ended the logs. The offsets after such an end were lost and are used again, so a
+ * client needs an epoch to tell which history its position belongs to.
  *
  * <p>Each restore starts one epoch for all partitions. It is higher than every leader epoch and log
  * epoch that the lost broker can have used. Kafka clients see it as the leader epoch (KIP-320), and
@@ -33,8 +33,8 @@ public final class LeaderEpochs {
   /** Kafka's value for an unknown epoch. */
   public static final int UNKNOWN = -1;
 
-  /** For a broker that has never had a bucket, and so tells its clients no epoch. */
-  public static final LeaderEpochs NONE = new LeaderEpochs(UNKNOWN, List.of(), Map.of());
+  /** More than the log epochs that a broker can use up after a backup. */
+  public static final int RESTORE_STEP = 1000;
 
   /** Before the first restore. */
   public static final LeaderEpochs INITIAL = new LeaderEpochs(0, List.of(), Map.of());
@@ -78,7 +78,7 @@ public final class LeaderEpochs {
     this.starts.putAll(starts);
   }
 
-  /** Empty if the data was never restored from a bucket. */
+  /** Empty if the data was never restored. */
   public static Optional<LeaderEpochs> load(MetaStore meta) throws IOException {
     try {
       return meta.read(NAME).map(stored -> decode(stored.value()));
@@ -144,7 +144,7 @@ public final class LeaderEpochs {
         NAME, out.toBuffer(), meta.read(NAME).map(MetaStore.Versioned::version).orElse(0L));
   }
 
-  /** The leader epoch of every partition; {@link #UNKNOWN} for {@link #NONE}. */
+  /** The leader epoch of every partition. */
   public int current() {
     return current;
   }
@@ -161,7 +161,7 @@ public final class LeaderEpochs {
         return epochs.get(i);
       }
     }
-    return Math.min(current, 0);
+    return 0;
   }
 
   /**

@@ -8,6 +8,7 @@ import io.minikafka.broker.topics.TopicDescription;
 import io.minikafka.bucket.Bucket;
 import io.minikafka.result.Result;
 import io.minikafka.topic.SettingChange;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -92,6 +93,22 @@ public final class EmbeddedBroker implements AutoCloseable {
             throw new IOException("Input/output error");
           }
         };
+  }
+
+  /** A full backup. */
+  public byte[] archive() {
+    var archive = new ByteArrayOutputStream();
+    var feed = value(controls().logs().backup(Caller.BROKER));
+    for (var chunk = value(feed.next().join());
+        chunk.isPresent();
+        chunk = value(feed.next().join())) {
+      archive.writeBytes(chunk.get().data().array());
+    }
+    return archive.toByteArray();
+  }
+
+  private static <T> T value(Result<T> result) {
+    return ((Result.Done<T>) result).value();
   }
 
   public int port() {

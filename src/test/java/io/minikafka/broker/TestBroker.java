@@ -128,7 +128,7 @@ public final class TestBroker implements AutoCloseable {
             clients,
             TestSecurity.disabled(timers),
             observer,
-            new StalePositions(LeaderEpochs.NONE, false, timers));
+            new StalePositions(LeaderEpochs.INITIAL, false, timers));
     dispatcher =
         new RequestDispatcher(
             data,

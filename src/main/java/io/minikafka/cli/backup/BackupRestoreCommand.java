@@ -5,6 +5,7 @@ import io.minikafka.bucket.s3.S3Bucket;
 import io.minikafka.cli.command.BaseCommand;
 import io.minikafka.cli.option.TimeConverter;
 import io.minikafka.disk.LocalDisk;
+import io.minikafka.log.backup.ArchiveSource;
 import io.minikafka.log.backup.Restore;
 import io.minikafka.log.recoverypoint.BucketRestore;
 import io.minikafka.log.recoverypoint.BucketRestore.IncompletePointException;
@@ -111,7 +112,7 @@ final class BackupRestoreCommand extends BaseCommand {
     }
     RestoreTarget target = target();
     try (InputStream in = ArchiveParameter.open(file)) {
-      return restore(target, Restore.Source.of(in), file.toString());
+      return restore(target, new ArchiveSource(in, Instant.now()), file.toString());
     }
   }
 

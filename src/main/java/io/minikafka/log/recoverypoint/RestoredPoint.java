@@ -31,8 +31,6 @@ import java.util.UUID;
 
 /** The changes that a restore makes to the files of a recovery point, after their download. */
 final class RestoredPoint {
-  /** More than the log epochs that a broker can use up after its last recovery point. */
-  private static final int EPOCH_STEP = 1000;
 
   private static final String CHECKPOINT = "checkpoint";
   private static final String EPOCHS = "meta/" + LeaderEpochs.NAME;
@@ -142,7 +140,7 @@ final class RestoredPoint {
   /** The last change. Returns the new epoch, which is above this generation of the prefix. */
   int startEpoch(int generation) throws IOException {
     int highest = Math.max(generation, Math.max(highestLogEpoch, epochs.current()));
-    int epoch = Math.addExact(highest, EPOCH_STEP);
+    int epoch = Math.addExact(highest, LeaderEpochs.RESTORE_STEP);
     epochs.storeRestore(files.meta(), epoch, forks);
     if (isAmended()) {
       files.write(

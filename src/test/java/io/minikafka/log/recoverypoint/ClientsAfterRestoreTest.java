@@ -18,12 +18,16 @@ import io.minikafka.client.RebalanceListener;
 import io.minikafka.client.ServerAddress;
 import io.minikafka.disk.Disk;
 import io.minikafka.disk.LocalDisk;
+import io.minikafka.log.backup.ArchiveSource;
+import io.minikafka.log.backup.Restore;
 import io.minikafka.suite.Interop;
 import java.io.BufferedReader;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -151,6 +155,34 @@ class ClientsAfterRestoreTest {
 
     assertEquals(added, values);
     assertEquals(9, addWithoutCommits("later").position(PARTITIONS.getFirst()));
+  }
+
+  @Test
+  void consumersSkipNothingAfterAnArchiveIsRestoredTwiceWithoutABucket() throws Exception {
+    producer.close();
+    broker.close();
+    Path data = root.resolve("plain");
+    broker = EmbeddedBroker.start(data);
+    broker.createTopic("t", 2);
+    producer = track(broker.producer("linger.ms", "0"));
+    addAssigned("latest");
+    addNative("native", consumer -> consumer.assign(nativePartitions()));
+    readAll(produce("kept", 3, 3));
+    byte[] archive = broker.archive();
+    readAll(produce("lost", 2, 2));
+
+    for (int i = 1; i <= 2; i++) {
+      broker.stop();
+      Disk.deleteTree(new LocalDisk(), data);
+      Instant now = Instant.parse("2026-12-01T00:0%d:00Z".formatted(i));
+      new Restore(new LocalDisk(), data)
+          .run(new ArchiveSource(new ByteArrayInputStream(archive), now));
+      broker.restart();
+      Set<String> added = produce("new" + i, 6 * i, 6 * i);
+      readAll(Set.of("new%d-0-%d".formatted(i, 6 * i - 1), "new%d-1-%d".formatted(i, 6 * i - 1)));
+      assertTrue(
+          seen.values().stream().allMatch(values -> values.containsAll(added)), seen::toString);
+    }
   }
 
   @Test

@@ -53,10 +53,8 @@ public final class BatchEncoder implements FetchEncoder {
                     new EntryVerifier(buffer, partition.hash(), fromOffset).verifiedEnd(start);
                 int bytes = convert(buffer, start, end, fromOffset, aborted);
                 LeaderEpochs epochs = data.positions().epochs();
-                if (epochs.current() != LeaderEpochs.UNKNOWN) {
-                  BatchWriter.setLeaderEpochs(
-                      buffer, bytes, offset -> epochs.epochAt(partition.id(), offset));
-                }
+                BatchWriter.setLeaderEpochs(
+                    buffer, bytes, offset -> epochs.epochAt(partition.id(), offset));
                 return bytes;
               });
     } catch (CorruptEntryException e) {

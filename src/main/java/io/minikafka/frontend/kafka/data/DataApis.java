@@ -2,7 +2,6 @@ package io.minikafka.frontend.kafka.data;
 
 import io.minikafka.frontend.kafka.ApiTable;
 import io.minikafka.frontend.kafka.KafkaBroker;
-import io.minikafka.partition.LeaderEpochs;
 import org.apache.kafka.common.message.DescribeProducersRequestData;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.InitProducerIdRequestData;
@@ -32,9 +31,6 @@ public final class DataApis {
     table.add(ListOffsetsRequestData::new, 1, 11, new ListOffsetsHandler(broker));
     table.add(InitProducerIdRequestData::new, 0, 5, new InitProducerIdHandler(broker));
     table.add(DescribeProducersRequestData::new, 0, 0, new DescribeProducersHandler(broker));
-    if (broker.data().positions().epochs().current() != LeaderEpochs.UNKNOWN) {
-      table.add(
-          OffsetForLeaderEpochRequestData::new, 2, 4, new OffsetForLeaderEpochHandler(broker));
-    }
+    table.add(OffsetForLeaderEpochRequestData::new, 2, 4, new OffsetForLeaderEpochHandler(broker));
   }
 }

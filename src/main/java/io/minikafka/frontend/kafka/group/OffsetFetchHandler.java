@@ -224,7 +224,7 @@ final class OffsetFetchHandler {
       positions.onLookup(call.session(), call.clientId(), offset.partition(), commit.offset());
       // After an epoch from another cluster, a client would ignore this broker's metadata.
       int current = positions.epochs().current();
-      boolean foreign = current != LeaderEpochs.UNKNOWN && commit.leaderEpoch() > current;
+      boolean foreign = commit.leaderEpoch() > current;
       result
           .setCommittedOffset(commit.offset())
           .setCommittedLeaderEpoch(foreign ? LeaderEpochs.UNKNOWN : commit.leaderEpoch())

@@ -44,7 +44,7 @@ abstract class MetadataScenarios extends Scenarios {
         assertEquals(NODE_ID, p.leaderId());
         assertEquals(List.of(NODE_ID), p.replicaNodes());
         assertEquals(List.of(NODE_ID), p.isrNodes());
-        int epoch = version < 7 ? -1 : differs(0, -1);
+        int epoch = version < 7 ? -1 : 0;
         assertEquals(epoch, p.leaderEpoch());
       }
     }

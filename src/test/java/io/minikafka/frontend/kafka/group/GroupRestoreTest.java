@@ -17,7 +17,6 @@ import io.minikafka.log.backup.Restore;
 import io.minikafka.log.file.LogFiles;
 import io.minikafka.result.Result;
 import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -129,15 +128,9 @@ class GroupRestoreTest {
   }
 
   private void backUpAndRestore(EmbeddedBroker broker) throws IOException {
-    var archive = new ByteArrayOutputStream();
-    var feed = value(broker.controls().logs().backup(Caller.BROKER));
-    for (var chunk = value(feed.next().join());
-        chunk.isPresent();
-        chunk = value(feed.next().join())) {
-      archive.writeBytes(chunk.get().data().array());
-    }
+
     new Restore(new LocalDisk(), restored)
-        .run(new ByteArrayInputStream(archive.toByteArray()), new ArchiveReader.Listener() {});
+        .run(new ByteArrayInputStream(broker.archive()), new ArchiveReader.Listener() {});
   }
 
   private static <T> T value(Result<T> result) {

@@ -1,0 +1,57 @@
+package io.minikafka.log.backup;
+
+import io.minikafka.PartitionId;
+import io.minikafka.log.file.Checkpoint;
+import io.minikafka.log.file.CheckpointEntry;
+import io.minikafka.partition.LeaderEpochs;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * Restores an archive in a new {@link LeaderEpochs epoch}, so that running consumers notice the
+ * lost offsets.
+ */
+public final class ArchiveSource implements Restore.Source {
+  private static final Instant ORIGIN = Instant.parse("2026-01-01T00:00:00Z");
+  private static final int SECONDS_PER_EPOCH = 10;
+
+  private final Restore.Source archive;
+
+  /** An archive does not know of earlier restores, so the time makes each one's epoch higher. */
+  private final int minEpoch;
+
+  /** Fails at once if the stream is not an archive. */
+  public ArchiveSource(InputStream in, Instant now) throws IOException {
+    this.archive = Restore.Source.of(in);
+    this.minEpoch =
+        Math.clamp(
+            Duration.between(ORIGIN, now).toSeconds() / SECONDS_PER_EPOCH,
+            0,
+            Integer.MAX_VALUE / 2);
+  }
+
+  @Override
+  public void read(ArchiveReader.Listener out) throws IOException {
+    archive.read(out);
+  }
+
+  @Override
+  public boolean finish(ExtractedFiles files) throws IOException {
+    LeaderEpochs epochs = LeaderEpochs.load(files.meta()).orElse(LeaderEpochs.INITIAL);
+    int highest = epochs.current();
+    Map<PartitionId, Long> ends = new HashMap<>();
+    for (CheckpointEntry entry :
+        Checkpoint.decode(Path.of("checkpoint"), files.read("checkpoint")).entries()) {
+      highest = Math.max(highest, entry.logEpoch());
+      ends.put(entry.id(), entry.end());
+    }
+    epochs.storeRestore(
+        files.meta(), Math.addExact(Math.max(minEpoch, highest), LeaderEpochs.RESTORE_STEP), ends);
+    return true;
+  }
+}
