@@ -69,7 +69,7 @@ final class Evaluation {
       case OVERLOAD_NOT_FOUND ->
           new NoResultException(
               Reason.FAILED,
-              "'%s' does not accept these types; convert them with int(), double() or string()"
+              "'%s' does not accept these types; convert them with decimal(), int() or string()"
                   .formatted(quotedName(message).replace("_", "")));
       case ITERATION_BUDGET_EXCEEDED -> new NoResultException(Reason.TOO_COSTLY, message);
       default -> new NoResultException(Reason.FAILED, message);

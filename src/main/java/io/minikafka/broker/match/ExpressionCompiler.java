@@ -3,6 +3,7 @@ package io.minikafka.broker.match;
 import dev.cel.common.CelAbstractSyntaxTree;
 import dev.cel.common.CelIssue;
 import dev.cel.common.CelOptions;
+import dev.cel.common.CelSource;
 import dev.cel.common.CelValidationException;
 import dev.cel.common.ast.CelConstant;
 import dev.cel.common.ast.CelExpr;
@@ -20,13 +21,16 @@ import io.minikafka.broker.match.FieldPattern.Regex;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
 import io.minikafka.text.Printable;
+import java.math.BigDecimal;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.regex.Matcher;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,6 +56,7 @@ final class ExpressionCompiler {
           "size",
           "bool",
           "bytes",
+          "decimal",
           "double",
           "int",
           "uint",
@@ -89,20 +94,25 @@ final class ExpressionCompiler {
           .build();
 
   /** CEL's {@code matches} would compile its pattern for each record, and without a size limit. */
+  private static final Set<StandardFunction> REPLACED =
+      Set.of(
+          StandardFunction.EQUALS,
+          StandardFunction.NOT_EQUALS,
+          StandardFunction.LESS,
+          StandardFunction.LESS_EQUALS,
+          StandardFunction.GREATER,
+          StandardFunction.GREATER_EQUALS,
+          StandardFunction.IN,
+          StandardFunction.MATCHES);
+
   private static final CelRuntime RUNTIME =
       CelRuntimeFactory.plannerRuntimeBuilder()
           .setOptions(OPTIONS)
           .setStandardFunctions(
               CelStandardFunctions.newBuilder()
-                  .excludeFunctions(
-                      StandardFunction.EQUALS,
-                      StandardFunction.NOT_EQUALS,
-                      StandardFunction.LESS,
-                      StandardFunction.LESS_EQUALS,
-                      StandardFunction.GREATER,
-                      StandardFunction.GREATER_EQUALS,
-                      StandardFunction.IN,
-                      StandardFunction.MATCHES)
+                  .filterFunctions(
+                      (function, overload) ->
+                          !REPLACED.contains(function) && !Arithmetic.REPLACED.contains(overload))
                   .build())
           .addFunctionBindings(
               operator("_==_", Comparisons::equal),
@@ -112,15 +122,19 @@ final class ExpressionCompiler {
               operator("_<=_", (a, b) -> Comparisons.less(a, b, true)),
               operator("_>_", (a, b) -> Comparisons.less(b, a, false)),
               operator("_>=_", (a, b) -> Comparisons.less(b, a, true)))
+          .addFunctionBindings(Arithmetic.functions())
           .addLateBoundFunctions("matches")
           .build();
 
   private final Projection variables = new Projection();
   private final Map<String, Regex> patterns = new HashMap<>();
   private final Deque<String> locals = new ArrayDeque<>();
+  private final CelSource source;
   private int size;
 
-  private ExpressionCompiler() {}
+  private ExpressionCompiler(CelSource source) {
+    this.source = source;
+  }
 
   private static CelFunctionBinding operator(
       String name, CelFunctionOverload.Binary<Object, Object> function) {
@@ -131,7 +145,7 @@ final class ExpressionCompiler {
     String problem;
     try {
       CelAbstractSyntaxTree tree = PARSER.parse(text).getAst();
-      var compiler = new ExpressionCompiler();
+      var compiler = new ExpressionCompiler(tree.getSource());
       compiler.use(tree.getExpr());
       return Result.done(
           new Expression(
@@ -175,6 +189,7 @@ final class ExpressionCompiler {
       case CALL -> {
         return call(node.call());
       }
+      case CONSTANT -> checkExact(node);
       case LIST -> node.list().elements().forEach(this::use);
       case MAP -> {
         for (CelExpr.CelMap.Entry entry : node.map().entries()) {
@@ -187,6 +202,22 @@ final class ExpressionCompiler {
       default -> {}
     }
     return null;
+  }
+
+  /** The parser has rounded a number with a point or an exponent to a double. */
+  private void checkExact(CelExpr node) {
+    if (!is(node, CelConstant.Kind.DOUBLE_VALUE)) {
+      return;
+    }
+    String text = source.getContent().toString();
+    int position = Objects.requireNonNull(source.getPositionsMap().get(node.id()));
+    Matcher literal = Numbers.SYNTAX.matcher(text);
+    if (literal.find(text.offsetByCodePoints(0, position))
+        && !Numbers.isExactly(
+            new BigDecimal(literal.group()).abs(), Math.abs(node.constant().doubleValue()))) {
+      throw new IllegalArgumentException(
+          "%1$s would be rounded; write decimal(\"%1$s\")".formatted(literal.group()));
+    }
   }
 
   private void grow(int amount) {

@@ -96,7 +96,7 @@ public final class JsonReader {
           case VALUE_STRING -> wanted.isWhole() ? in.getText() : "";
           case VALUE_NUMBER_INT ->
               in.getNumberType() == JsonParser.NumberType.BIG_INTEGER
-                  ? in.getText()
+                  ? Numbers.canonical(in.getDecimalValue())
                   : (Object) in.getLongValue();
           case VALUE_NUMBER_FLOAT -> decimal();
           case VALUE_TRUE, VALUE_FALSE -> in.getBooleanValue();
@@ -136,10 +136,11 @@ public final class JsonReader {
   private Object decimal() throws IOException {
     String digits = in.getText();
     double value = in.getDoubleValue();
-    if (digits.length() <= EXACT_DIGITS || !Double.isFinite(value)) {
+    boolean inRange = Double.isFinite(value) && Math.abs(value) >= Double.MIN_NORMAL;
+    if (inRange && digits.length() <= EXACT_DIGITS) {
       return value;
     }
-    BigDecimal exact = Comparisons.parseNumber(digits);
-    return exact == null || exact.compareTo(BigDecimal.valueOf(value)) == 0 ? value : digits;
+    BigDecimal exact = Numbers.parse(digits);
+    return exact == null || Numbers.isExactly(exact, value) ? value : Numbers.canonical(exact);
   }
 }

@@ -2,6 +2,7 @@ package io.minikafka.broker.match;
 
 import dev.cel.common.values.CelByteString;
 import io.minikafka.broker.match.NoResultException.Reason;
+import java.math.BigDecimal;
 import java.util.Collection;
 import java.util.Map;
 
@@ -31,6 +32,7 @@ final class MemoryLimit {
         switch (value) {
           case String text -> text.length();
           case CelByteString bytes -> bytes.size();
+          case BigDecimal number -> number.precision();
           default -> 0;
         });
     if (value instanceof Collection<?> list) {

@@ -62,7 +62,7 @@ class ExpressionTest {
   }
 
   /** The result as a column shows it, the reason for having none, or the refusal. */
-  private static String evaluate(String expression, Supplier<String> value) {
+  static String evaluate(String expression, Supplier<String> value) {
     try {
       return switch (Expression.compile("filter", "it", expression)) {
         case Result.Done<Expression>(Expression compiled) ->
@@ -113,6 +113,61 @@ class ExpressionTest {
   }
 
   @Test
+  void timesCompareByValue() {
+    assertResults(
+        """
+        {"at": ["2026-01-31T11:30:00Z", "2026-01-31T12:00:00Z", "2026-01-31T12:00:00.250Z", "2026-01-31T12:30:00Z"],
+         "local": "2026-01-31T12:00", "day": "2026-01-31", "clock": "09:30", "took": "10.500s"}""",
+        """
+        value.at.map(at, at >= "2026-01-31T12:00:00Z") → [false,true,true,true]
+        value.at.map(at, at >= "2026-01-31T13:00:00+01:00") → [false,true,true,true]
+        value.at.map(at, at >= "2026-01-31 13:00:00.000 +01:00") → [false,true,true,true]
+        value.at.map(at, at >= "2026-01-31 12:00:00 UTC") → [false,true,true,true]
+        "2026-01-31T13:00+01:00[Europe/Berlin]" in value.at → true
+        timestamp == "2026-01-31 13:00:00 +0100 CET" && timestamp == "2026-01-31 13:00:00,0+01" → true
+        value.at[0] > value.day && timestamp < "2026-02-01" && value.local > value.day → true
+        value.local == "2026-01-31 12:00:00" && value.clock == "09:30:00" && value.clock > "9:00" → true
+        value.took > "9s" && value.took == duration("10500ms") && value.took < "PT1M" → true
+        value.at[0] != "" && value.day != "2026-01-31-a" → true
+        value.at[0] >= "2026-01-31 12:00:00" → FAILED: cannot compare a time without a zone with a time…
+        value.at[0] != value.local → FAILED: cannot compare a time with a time without a zone…
+        value.at[0] != "2026-02-30T12:00:00Z" → FAILED: …
+        value.at[0] < "yesterday" → FAILED: …
+        value.at[0] < "13:00" → FAILED: …
+        "2026-01-31 12:00 CET" < "2026-01-31 12:00 EST" → FAILED: …
+        timestamp in ["today"] → FAILED: …
+        """);
+  }
+
+  @Test
+  void decimalsAreExactOrRefused() {
+    assertResults(
+        """
+        {"old": "9.50", "new": "10.50", "a": 0.1, "b": 0.2, "tiny": 1e-400, "vast": 1e400,
+         "x": 12345678901234567.890, "y": 12345678901234567.89, "byId": {"5": 1}, "max": "Infinity"}""",
+        """
+        value.new > value.old && "20.00" < "100.00" && "+9" < "+10" && ".5" > "0.4" → true
+        value.tiny > 0 && value.vast < "1e401" && value.max > 1 && value.x == value.y → true
+        value.y == 12345678901234567.89 → it is invalid: 12345678901234567.89 would be rounded; write decimal("12345678901234567.89")
+        "😀" == "" || value.a > -1e-400 → it is invalid: …
+        value.y == decimal("12345678901234567.89") → true
+        value.old == "9.5" → FAILED: "9.50" and "9.5" are the same number but different text…
+        value.old == 9.5 && value.old in ["9.5", "9.50"] && value.old != "9.51" → true
+        value.old < "n/a" → FAILED: …
+        bytes(value.old) < bytes("n/a") && "a" < "b" → true
+        value.a + value.b == 0.3 && value.a * 3 == 0.3 && 0.3 / value.a == 3 → true
+        value.old + value.new → FAILED: '+' could add or join…
+        value.old + " EUR" → 9.50 EUR
+        decimal(value.y) - 1 → 12345678901234566.89
+        [int(decimal(value.y)), double(decimal(value.old)), string(-decimal(value.y))] → [12345678901234567,9.5,"-12345678901234567.89"]
+        [7 / 2, 1.0 / 3.0, 1.0 / 0.0] → [3,0.3333333333333333,"Infinity"]
+        decimal("4e73920815") + 1 → TOO_COSTLY: …
+        5 in value.byId && !(6 in value.byId) && !(2 in [1, "a"]) → true
+        value.byId in [5] → FAILED: cannot compare an object with a number
+        """);
+  }
+
+  @Test
   void readsEveryPartOfARecord() {
     assertResults(
         ORDER,
@@ -149,7 +204,7 @@ class ExpressionTest {
         value.items[5].sku == "a" → MISSING_FIELD: …
         value.paid == "true" → FAILED: cannot compare a boolean with a string
         timestamp > "yesterday" → FAILED: cannot compare a string with a time; write a time as…
-        value.total * 2 > 1 → FAILED: '*' does not accept these types; convert them with…
+        value.name * 2 > 1 → FAILED: '*' does not accept these types; convert them with…
         value.id.matches("9") → FAILED: 'matches' does not accept these types…
         value.id / 0 == 1 → FAILED: …
         """);
