@@ -198,6 +198,45 @@ class SchemasIT {
   }
 
   @Test
+  void anEditKeepsAFieldThatTheSchemaLacks() throws Exception {
+    String page = create("parts", "");
+    String schema = "syntax = 'proto3'; message Part { int32 n = 1; oneof kind { int32 x = 3; } }";
+    int id = registry.register("parts-value", "PROTOBUF", schema);
+    registry.register("parts-value", "PROTOBUF", schema + " message Other {}");
+    producer.send(new ProducerRecord<>("parts", framed(id, new byte[] {0, 8, 1, 16, 7}))).get();
+    var inHeader = new ProducerRecord<byte[], byte[]>("parts", new byte[] {8, 1, 16, 7});
+    inHeader.headers().add("__value_schema_id", framed(id, new byte[1]));
+    producer.send(inHeader).get();
+    producer.send(new ProducerRecord<>("parts", framed(id + 1, new byte[] {0, 8, 1}))).get();
+    String found = run(0, "", "search", "parts", "--output=json");
+
+    String edit = page + "/produce?partition=0&offset=0";
+    visitor.change(edit, "value", "{\"n\":2}", "value-as", "same");
+    assertArrayEquals(framed(id, new byte[] {0, 8, 2, 16, 7}), read("parts").getLast().value());
+    assertContains(
+        visitor.post(edit, "value", "{\"n\":2}", "value-as", "schema").body(),
+        "its JSON does not show",
+        "Produce anyway");
+
+    String tombstone = "{\"value\":null}\n";
+    run(0, found + found + tombstone, "produce", "parts", "--input=json", "--set=n=3");
+    var stored = read("parts");
+    for (int first : List.of(4, 7)) {
+      assertArrayEquals(framed(id, new byte[] {0, 8, 3, 16, 7}), stored.get(first).value());
+      assertArrayEquals(new byte[] {8, 3, 16, 7}, stored.get(first + 1).value());
+      assertArrayEquals(framed(id + 1, new byte[] {0, 8, 3}), stored.get(first + 2).value());
+    }
+    assertArrayEquals(null, stored.get(10).value());
+
+    List<String> lines = found.lines().toList();
+    String lossAfterMany = lines.getLast().repeat(450) + lines.getFirst() + lines.getLast();
+    assertContains(
+        run(1, lossAfterMany, "produce", "parts", "--input=json", "--set=x=1"),
+        "produced 450 records",
+        "record 451: this edit may lose");
+  }
+
+  @Test
   void theResultsOfASearchAreResent() throws Exception {
     String page = create("jobs-dlq", "");
     create("jobs", "");

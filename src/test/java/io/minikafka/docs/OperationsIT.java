@@ -69,8 +69,9 @@ class OperationsIT {
       }
     }
     assertTrue(pages.contains(Path.of("docs/ADMIN.md")), pages::toString);
-    // It starts its own brokers; see BucketGuideIT.
+    // These pages have tests that start their own brokers.
     pages.removeAll(BucketGuideIT.PAGES);
+    pages.remove(SchemaGuideIT.PAGE);
     String only = System.getProperty("page");
     pages.removeIf(page -> only != null && !page.endsWith(only + ".md"));
     return pages;

@@ -1,14 +1,18 @@
 package io.minikafka.broker.schema;
 
 import static io.minikafka.broker.schema.MismatchException.expected;
+import static io.minikafka.broker.schema.PayloadFormat.REPLACEMENT;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.math.BigDecimal;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -19,16 +23,32 @@ import org.apache.avro.generic.GenericData;
 import org.apache.avro.generic.GenericDatumWriter;
 import org.apache.avro.io.Encoder;
 import org.apache.avro.io.EncoderFactory;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Encodes the JSON that {@link AvroFormat} prints. Avro's own JSON decoder knows neither bare
  * unions nor logical types, and does not name the field in its errors. Nothing is rounded except
- * floating-point numbers, and unknown fields are errors.
+ * floating-point numbers, and unknown fields are errors. One thread.
  */
-record AvroWriter(Schema schema) implements PayloadWriter {
+final class AvroWriter implements PayloadWriter {
   private static final Pattern UUID =
       Pattern.compile("\\p{XDigit}{8}(-\\p{XDigit}{4}){4}\\p{XDigit}{8}");
   private static final Set<String> NOT_FINITE = Set.of("NaN", "Infinity", "-Infinity");
+
+  private final AvroFormat format;
+  private final Schema schema;
+  private final Deadline deadline;
+
+  /** It caches default values, and is slow to create. */
+  private final GenericData defaults = new GenericData();
+
+  private boolean wroteReplacement;
+
+  AvroWriter(AvroFormat format, Deadline deadline) {
+    this.format = format;
+    this.schema = format.schema();
+    this.deadline = deadline;
+  }
 
   @Override
   public String name() {
@@ -46,22 +66,71 @@ record AvroWriter(Schema schema) implements PayloadWriter {
       // Confluent's serializer writes top-level bytes without their length.
       out.write(bytes(schema, json));
     } else {
-      write(schema, json, EncoderFactory.get().directBinaryEncoder(out, null));
+      write(schema, json, null, EncoderFactory.get().directBinaryEncoder(out, null));
     }
+  }
+
+  @Override
+  public boolean edit(byte[] original, String text, JsonNode json, JsonOutput out)
+      throws IOException {
+    if (schema.getType() == Schema.Type.BYTES) {
+      return PayloadWriter.super.edit(original, text, json, out);
+    }
+    String shown = decode(original, out.maxBytes());
+    JsonNode before = JsonInput.parse(shown, out.maxBytes() / JsonInput.BYTES_PER_VALUE);
+    var old = new AvroOriginal(schema, ByteBuffer.wrap(original), before);
+    wroteReplacement = false;
+    write(schema, json, old, EncoderFactory.get().directBinaryEncoder(out, null));
+    return !wroteReplacement || !shown.contains(REPLACEMENT);
+  }
+
+  @Override
+  public boolean showsAll(byte[] payload, int maxBytes) throws IOException {
+    return !decode(payload, maxBytes).contains(REPLACEMENT);
+  }
+
+  private String decode(byte[] payload, int maxBytes) throws IOException {
+    var json = new JsonOutput(maxBytes);
+    format.decode(ByteBuffer.allocate(0), ByteBuffer.wrap(payload), json);
+    return new String(json.toByteArray(), UTF_8);
   }
 
   /** Whether a value that is neither an object nor an array fits the type. */
   static boolean fits(Schema type, JsonNode scalar) throws IOException {
     try {
       var nowhere = OutputStream.nullOutputStream();
-      write(type, scalar, EncoderFactory.get().directBinaryEncoder(nowhere, null));
+      writeScalar(type, scalar, EncoderFactory.get().directBinaryEncoder(nowhere, null));
       return true;
     } catch (MismatchException _) {
       return false;
     }
   }
 
-  private static void write(Schema type, JsonNode json, Encoder out) throws IOException {
+  private void write(Schema type, JsonNode json, @Nullable AvroOriginal old, Encoder out)
+      throws IOException {
+    deadline.check();
+    if (old != null && old.json().equals(json)) {
+      out.writeFixed(old.bytes());
+      return;
+    }
+    switch (type.getType()) {
+      case UNION -> {
+        AvroUnions.Choice choice = AvroUnions.choose(type, json);
+        int index = type.getIndexNamed(choice.branch().getFullName());
+        out.writeIndex(index);
+        write(choice.branch(), choice.value(), old == null ? null : old.branch(index), out);
+      }
+      case RECORD -> writeRecord(type, require(json.isObject(), "an object", json), old, out);
+      case ARRAY -> writeArray(type, require(json.isArray(), "an array", json), old, out);
+      case MAP -> writeMap(type, require(json.isObject(), "an object", json), old, out);
+      default -> {
+        wroteReplacement |= json.isTextual() && json.asText().contains(REPLACEMENT);
+        writeScalar(type, json, out);
+      }
+    }
+  }
+
+  private static void writeScalar(Schema type, JsonNode json, Encoder out) throws IOException {
     switch (type.getType()) {
       case NULL -> require(json.isNull(), "null", json);
       case BOOLEAN ->
@@ -80,14 +149,7 @@ record AvroWriter(Schema schema) implements PayloadWriter {
         }
         out.writeEnum(type.getEnumOrdinal(json.asText()));
       }
-      case UNION -> {
-        AvroUnions.Choice choice = AvroUnions.choose(type, json);
-        out.writeIndex(type.getIndexNamed(choice.branch().getFullName()));
-        write(choice.branch(), choice.value(), out);
-      }
-      case RECORD -> writeRecord(type, require(json.isObject(), "an object", json), out);
-      case ARRAY -> writeArray(type, require(json.isArray(), "an array", json), out);
-      case MAP -> writeMap(type, require(json.isObject(), "an object", json), out);
+      case UNION, RECORD, ARRAY, MAP -> throw expected(type.getFullName(), json);
     }
   }
 
@@ -99,40 +161,45 @@ record AvroWriter(Schema schema) implements PayloadWriter {
     return json;
   }
 
-  private static void writeRecord(Schema type, JsonNode json, Encoder out) throws IOException {
+  private void writeRecord(Schema type, JsonNode json, @Nullable AvroOriginal old, Encoder out)
+      throws IOException {
     for (Map.Entry<String, JsonNode> given : json.properties()) {
       if (type.getField(given.getKey()) == null) {
         throw new MismatchException(type.getFullName() + " has no such field")
             .inField(given.getKey());
       }
     }
+    Map<String, AvroOriginal> fields = old == null ? Map.of() : old.fields();
     for (Schema.Field field : type.getFields()) {
       if (json.has(field.name())) {
-        writeField(field.name(), field.schema(), json.get(field.name()), out);
+        writeField(
+            field.name(), field.schema(), json.get(field.name()), fields.get(field.name()), out);
       } else if (field.hasDefaultValue()) {
-        new GenericDatumWriter<>(field.schema())
-            .write(new GenericData().getDefaultValue(field), out);
+        new GenericDatumWriter<>(field.schema()).write(defaults.getDefaultValue(field), out);
       } else {
         throw new MismatchException("it is missing and has no default").inField(field.name());
       }
     }
   }
 
-  private static void writeField(String name, Schema type, JsonNode json, Encoder out)
+  private void writeField(
+      String name, Schema type, JsonNode json, @Nullable AvroOriginal old, Encoder out)
       throws IOException {
     try {
-      write(type, json, out);
+      write(type, json, old, out);
     } catch (MismatchException e) {
       throw e.inField(name);
     }
   }
 
-  private static void writeArray(Schema type, JsonNode json, Encoder out) throws IOException {
+  private void writeArray(Schema type, JsonNode json, @Nullable AvroOriginal old, Encoder out)
+      throws IOException {
+    List<@Nullable AvroOriginal> elements = old == null ? List.of() : old.elements(json);
     out.writeArrayStart();
     out.setItemCount(json.size());
     for (int i = 0; i < json.size(); i++) {
       try {
-        write(type.getElementType(), json.get(i), out);
+        write(type.getElementType(), json.get(i), old == null ? null : elements.get(i), out);
       } catch (MismatchException e) {
         throw e.inElement(i);
       }
@@ -140,12 +207,16 @@ record AvroWriter(Schema schema) implements PayloadWriter {
     out.writeArrayEnd();
   }
 
-  private static void writeMap(Schema type, JsonNode json, Encoder out) throws IOException {
+  private void writeMap(Schema type, JsonNode json, @Nullable AvroOriginal old, Encoder out)
+      throws IOException {
+    Map<String, AvroOriginal> entries = old == null ? Map.of() : old.entries();
     out.writeMapStart();
     out.setItemCount(json.size());
     for (Map.Entry<String, JsonNode> entry : json.properties()) {
+      wroteReplacement |= entry.getKey().contains(REPLACEMENT);
       out.writeString(entry.getKey());
-      writeField(entry.getKey(), type.getValueType(), entry.getValue(), out);
+      writeField(
+          entry.getKey(), type.getValueType(), entry.getValue(), entries.get(entry.getKey()), out);
     }
     out.writeMapEnd();
   }

@@ -12,9 +12,15 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 import java.io.IOException;
+import java.math.BigDecimal;
 
 /** Parses a user's JSON without rounding its numbers. */
 final class JsonInput extends JsonParserDelegate {
+  /**
+   * A parsed JSON value takes about 100 bytes of heap, and an error about it several times that.
+   */
+  static final int BYTES_PER_VALUE = 32;
+
   /** Holds the longest decimal that {@link AvroFormat} prints. */
   private static final int MAX_DIGITS = 1_300;
 
@@ -67,9 +73,40 @@ final class JsonInput extends JsonParserDelegate {
       if (in.getText().codePoints().anyMatch(c -> Character.getType(c) == Character.SURROGATE)) {
         throw new MismatchException("it has a string that is not valid Unicode");
       }
+      if (token == JsonToken.VALUE_NUMBER_FLOAT) {
+        checkNumber(in);
+      }
     } while (!in.getParsingContext().inRoot());
     if (in.nextToken() != null) {
       throw new MismatchException("it has more than one JSON value");
+    }
+  }
+
+  private static void checkNumber(JsonParser in) throws IOException {
+    try {
+      checkDigits(in.getText());
+    } catch (MismatchException e) {
+      MismatchException failure = e;
+      for (var at = in.getParsingContext(); !at.inRoot(); at = at.getParent()) {
+        failure =
+            at.inArray()
+                ? failure.inElement(at.getCurrentIndex())
+                : failure.inField(at.getCurrentName());
+      }
+      throw failure;
+    }
+  }
+
+  /** Computing with a number such as 4e73920815 takes minutes. */
+  static void checkDigits(String number) throws MismatchException {
+    boolean hasExponent = number.contains("e") || number.contains("E");
+    try {
+      if (number.length() > MAX_DIGITS
+          || (hasExponent && Math.abs((long) new BigDecimal(number).scale()) > MAX_DIGITS)) {
+        throw new MismatchException("the number has more than " + MAX_DIGITS + " digits");
+      }
+    } catch (NumberFormatException _) {
+      // Text that is not a number is left to the parser.
     }
   }
 

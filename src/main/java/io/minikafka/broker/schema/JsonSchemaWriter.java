@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.networknt.schema.AbsoluteIri;
+import com.networknt.schema.ExecutionContext;
+import com.networknt.schema.OutputFormat;
 import com.networknt.schema.Schema;
 import com.networknt.schema.SchemaException;
 import com.networknt.schema.SchemaLocation;
@@ -30,17 +32,22 @@ final class JsonSchemaWriter implements PayloadWriter {
   /** What relative references are resolved against if the schema has no {@code $id}. */
   private static final String BASE = "registry://schema/";
 
+  /** Each alternative that fails holds its errors until all have been tried. */
+  private static final int MAX_ERRORS = 10_000;
+
   private final Schema schema;
+  private final Deadline deadline;
 
   /**
    * @param texts the last is the root
    */
-  JsonSchemaWriter(List<SchemaText> texts) throws IOException {
+  JsonSchemaWriter(List<SchemaText> texts, Deadline deadline) throws IOException {
+    this.deadline = deadline;
     var config =
         SchemaRegistryConfig.builder()
             .failFast(true)
             .locale(Locale.ENGLISH)
-            .regularExpressionFactory(JsonSchemaWriter::regex)
+            .regularExpressionFactory(this::regex)
             .build();
     List<SchemaText> references = List.copyOf(texts.subList(0, texts.size() - 1));
     ResourceLoader onlyReferences = iri -> find(references, iri);
@@ -74,12 +81,12 @@ final class JsonSchemaWriter implements PayloadWriter {
   }
 
   /** Patterns may look ahead, which RE2 cannot, so backtracking needs a limit. */
-  private static RegularExpression regex(String source) {
+  private RegularExpression regex(String source) {
     Pattern pattern = Pattern.compile(source);
     return value -> pattern.matcher(new LimitedText(value, source)).find();
   }
 
-  private static final class LimitedText implements CharSequence {
+  private final class LimitedText implements CharSequence {
     private static final int READS_PER_CHARACTER = 1_000;
 
     private final String text;
@@ -96,6 +103,9 @@ final class JsonSchemaWriter implements PayloadWriter {
     public char charAt(int index) {
       if (--readsLeft < 0) {
         throw new SchemaException("the pattern " + Echo.of(pattern) + " takes too long to match");
+      }
+      if (readsLeft % READS_PER_CHARACTER == 0) {
+        deadline.check();
       }
       return text.charAt(index);
     }
@@ -116,6 +126,29 @@ final class JsonSchemaWriter implements PayloadWriter {
     }
   }
 
+  /** Alternatives that refer to their own schema take exponential time in the depth of a value. */
+  private final class LimitedContext extends ExecutionContext {
+    LimitedContext() {
+      super(schema.createExecutionContext().getExecutionConfig());
+    }
+
+    /** Called before each keyword. */
+    @Override
+    public void evaluationPathAddLast(String keyword) {
+      deadline.check();
+      super.evaluationPathAddLast(keyword);
+    }
+
+    /** Called after each keyword, when the errors of its alternatives have been joined. */
+    @Override
+    public void evaluationPathRemoveLast() {
+      super.evaluationPathRemoveLast();
+      if (getErrors().size() > MAX_ERRORS) {
+        throw new SchemaException("it has more than " + MAX_ERRORS + " errors");
+      }
+    }
+  }
+
   @Override
   public String name() {
     return "JSON Schema";
@@ -125,7 +158,7 @@ final class JsonSchemaWriter implements PayloadWriter {
   public void write(String text, JsonNode json, JsonOutput out) throws IOException {
     // Among the errors of several alternatives, the deepest is closest to what was meant.
     var error =
-        schema.validate(json).stream()
+        schema.validate(new LimitedContext(), json, OutputFormat.DEFAULT).stream()
             .max(Comparator.comparingInt(one -> one.getInstanceLocation().getNameCount()));
     if (error.isPresent()) {
       throw at(error.get().getInstanceLocation(), error.get().getMessage());

@@ -5,6 +5,9 @@ import java.nio.ByteBuffer;
 
 /** Converts the payloads of one schema to JSON. Immutable. */
 interface PayloadFormat {
+  /** What the JSON has in place of bytes that are not UTF-8. */
+  String REPLACEMENT = "\uFFFD";
+
   /**
    * @param id positioned after the schema id; the same buffer as {@code payload} unless the id came
    *     in a header

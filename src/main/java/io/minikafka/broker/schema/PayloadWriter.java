@@ -23,4 +23,20 @@ interface PayloadWriter {
    * @throws MismatchException if it does not fit the schema
    */
   void write(String text, JsonNode json, JsonOutput out) throws IOException;
+
+  /**
+   * Like {@link #write}, but keeps what the JSON leaves unchanged of an original payload.
+   *
+   * @return false if something that the original's JSON does not show may be lost
+   */
+  default boolean edit(byte[] original, String text, JsonNode json, JsonOutput out)
+      throws IOException {
+    write(text, json, out);
+    return true;
+  }
+
+  /** Whether the JSON of a payload shows all that it holds. */
+  default boolean showsAll(byte[] payload, int maxBytes) throws IOException {
+    return true;
+  }
 }

@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A Protobuf file, linked with its imports. A record names its message type by indexes after the
@@ -70,6 +71,11 @@ final class ProtobufSchema {
   /** What an Any may hold. */
   JsonFormat.TypeRegistry types() {
     return types;
+  }
+
+  /** The type that an Any names; null if the schema lacks it. */
+  @Nullable Descriptor typeOfUrl(String url) {
+    return types.find(url.substring(url.lastIndexOf('/') + 1));
   }
 
   /** The types that a record can have, the default first. */

@@ -1,7 +1,10 @@
 package io.minikafka.broker.schema;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.DynamicMessage;
@@ -19,13 +22,18 @@ import java.util.Optional;
 final class ProtobufWriter implements PayloadWriter {
   private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
 
+  private final ProtobufSchema schema;
+  private final Deadline deadline;
   private final Descriptor type;
   private final JsonFormat.Parser parser;
 
   /**
    * @param name with or without its package; empty to read {@code indexes}, or for the first type
    */
-  ProtobufWriter(ProtobufSchema schema, String name, ByteBuffer indexes) throws IOException {
+  ProtobufWriter(ProtobufSchema schema, String name, ByteBuffer indexes, Deadline deadline)
+      throws IOException {
+    this.schema = schema;
+    this.deadline = deadline;
     type = name.isEmpty() && indexes.hasRemaining() ? schema.readType(indexes) : find(schema, name);
     parser = JsonFormat.parser().usingTypeRegistry(schema.types());
   }
@@ -59,10 +67,37 @@ final class ProtobufWriter implements PayloadWriter {
 
   @Override
   public void write(String text, JsonNode json, JsonOutput out) throws IOException {
+    parse(text, json).writeTo(out);
+  }
+
+  @Override
+  public boolean edit(byte[] original, String text, JsonNode json, JsonOutput out)
+      throws IOException {
+    var edit = new ProtobufEdit(schema, deadline);
+    edit.apply(ByteString.copyFrom(original), shown(original, out.maxBytes()), parse(text, json))
+        .writeTo(out);
+    return edit.keptAll();
+  }
+
+  @Override
+  public boolean showsAll(byte[] payload, int maxBytes) throws IOException {
+    return ProtobufEdit.showsAll(ByteString.copyFrom(payload), shown(payload, maxBytes));
+  }
+
+  /** What remains of a payload after it was decoded to JSON. */
+  private DynamicMessage shown(byte[] payload, int maxBytes) throws IOException {
+    var json = new JsonOutput(maxBytes);
+    new ProtobufFormat(schema).decode(ByteBuffer.wrap(indexes()), ByteBuffer.wrap(payload), json);
+    String text = new String(json.toByteArray(), UTF_8);
+    return parse(text, JsonInput.parse(text, maxBytes / JsonInput.BYTES_PER_VALUE));
+  }
+
+  private DynamicMessage parse(String text, JsonNode json) throws MismatchException {
+    String input = new ProtobufInput(schema, deadline).prepare(type, text, json);
     DynamicMessage.Builder message = DynamicMessage.newBuilder(type);
     try {
-      parser.merge(text, message);
-      message.build().writeTo(out);
+      parser.merge(input, message);
+      return message.build();
     } catch (InvalidProtocolBufferException | UninitializedMessageException e) {
       throw locate(type, json).orElseGet(() -> new MismatchException(RecordDecoder.describe(e)));
     }
@@ -127,6 +162,7 @@ final class ProtobufWriter implements PayloadWriter {
    */
   private Optional<MismatchException> check(
       FieldDescriptor field, JsonNode alone, FieldDescriptor elementType, JsonNode element) {
+    deadline.check();
     try {
       parser.merge(
           NODES.objectNode().set(field.getName(), alone).toString(),

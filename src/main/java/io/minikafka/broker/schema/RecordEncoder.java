@@ -2,33 +2,25 @@ package io.minikafka.broker.schema;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.node.TextNode;
 import io.minikafka.Timers;
 import io.minikafka.codec.Bytes;
 import io.minikafka.record.Header;
-import io.minikafka.result.BrokerError;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
 import io.minikafka.serde.DeadLetters;
 import io.minikafka.serde.Role;
-import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 
 /**
  * Encodes JSON as keys and values in the registry's wire format. Each call fetches its schema, so
  * that "latest" is never out of date. Any thread; never blocks.
  */
 public final class RecordEncoder {
-  /**
-   * A parsed JSON value takes about 100 bytes of heap, and an error about it several times that.
-   */
-  private static final int BYTES_PER_VALUE = 32;
-
   /** An append does not wait longer for a warning. */
   private static final long WARNING_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
@@ -49,12 +41,12 @@ public final class RecordEncoder {
           .findFirst();
     }
 
-    private Optional<Bytes> idHeader() {
+    Optional<Bytes> idHeader() {
       return header(List.of(role.idHeader()));
     }
 
     /** The subject with which the record's schema id is looked up when it is decoded. */
-    private String idSubject() {
+    String idSubject() {
       return role.subject(
           header(DeadLetters.TOPIC_HEADERS)
               .map(name -> new String(name.toArray(), UTF_8))
@@ -68,19 +60,18 @@ public final class RecordEncoder {
    * @param subject empty for that of the topic
    * @param version 0 for the latest
    * @param sameAs the beginning of an encoded key or value; may be empty
+   * @param visible whether the caller may see a subject; the empty name stands for all subjects
    */
-  public record Selector(String subject, int version, String messageType, Bytes sameAs) {}
+  public record Selector(
+      String subject, int version, String messageType, Bytes sameAs, Predicate<String> visible) {}
 
   /**
    * @param schema for people, such as "Avro shop.Order, id 7"
    * @param version 0 if the schema was found by its id
+   * @param warning present if the last result may lack a part of its original
    */
-  public record Encoded(String schema, int version, List<byte[]> results) {}
-
-  /**
-   * @param prefix empty if a header has the schema id
-   */
-  private record Encoding(String name, int version, Bytes prefix, PayloadWriter writer) {}
+  public record Encoded(
+      String schema, int version, List<byte[]> results, Optional<String> warning) {}
 
   RecordEncoder(SchemaRegistry registry, Timers timers, int maxBytes) {
     this.registry = registry;
@@ -89,93 +80,23 @@ public final class RecordEncoder {
   }
 
   /**
-   * Stops before the first input that does not fit, or when the results are large. It is refused
-   * only if that leaves no result.
+   * Stops before the first input that does not fit, or when the results are large or take long. It
+   * is refused only if that leaves no result.
+   *
+   * @param originals for edits, the key or value that each input was decoded from; otherwise none
    */
   public CompletableFuture<Result<Encoded>> encode(
-      Target target, Selector selector, List<String> inputs) {
+      Target target, Selector selector, List<String> inputs, List<Bytes> originals) {
     return registry.submit(
         loader -> {
           try {
-            return select(loader, target, selector).flatMap(how -> encode(how, target, inputs));
+            return new EncodeCall(
+                    loader, target, selector, new Deadline(timers::nanoTime), maxBytes)
+                .run(inputs, originals);
           } catch (MismatchException e) {
             return Result.refused(Refusal.invalid("schema", e.describe()));
           }
         });
-  }
-
-  private static Result<Encoding> select(SchemaLoader loader, Target target, Selector selector)
-      throws IOException {
-    Optional<Bytes> header = target.idHeader();
-    if (header.isPresent() || selector.sameAs.length() > 0) {
-      if (!selector.subject.isEmpty() || selector.version != 0 || !selector.messageType.isEmpty()) {
-        throw new MismatchException(
-            (header.isPresent() ? "the header " + target.role.idHeader() : "same_as")
-                + " already selects the schema; remove it, or the subject, version and message type");
-      }
-      return selectById(loader, target, ByteBuffer.wrap(header.orElse(selector.sameAs).toArray()));
-    }
-    String subject =
-        selector.subject.isEmpty() ? target.role.subject(target.topic) : selector.subject;
-    RegisteredSchema schema = loader.find(subject, selector.version).orElse(null);
-    if (schema == null) {
-      return Result.refused(Subjects.unknown(subject, selector.version));
-    }
-    PayloadWriter writer = loader.writer(schema, selector.messageType, ByteBuffer.allocate(0));
-    return Result.done(
-        new Encoding(
-            writer.name() + ", id " + schema.id(),
-            schema.version(),
-            concat(SchemaId.prefix(schema.id()), writer.indexes()),
-            writer));
-  }
-
-  private static Result<Encoding> selectById(SchemaLoader loader, Target target, ByteBuffer bytes)
-      throws IOException {
-    SchemaId id = SchemaId.read(bytes, target.idSubject());
-    if (id == null) {
-      throw new MismatchException("the " + target.role + " has no valid schema id");
-    }
-    byte[] idBytes = PayloadFormat.remainingBytes(bytes.duplicate().flip());
-    RegisteredSchema schema = loader.find(id).orElse(null);
-    if (schema == null) {
-      return Result.refused(
-          BrokerError.UNKNOWN_SCHEMA, "the schema registry has no schema with " + id);
-    }
-    PayloadWriter writer = loader.writer(schema, "", bytes);
-    Bytes prefix = target.idHeader().isPresent() ? Bytes.EMPTY : concat(idBytes, writer.indexes());
-    return Result.done(new Encoding(writer.name() + ", " + id, 0, prefix, writer));
-  }
-
-  private static Bytes concat(byte[] first, byte[] second) {
-    return Bytes.of(
-        ByteBuffer.allocate(first.length + second.length).put(first).put(second).array());
-  }
-
-  private Result<Encoded> encode(Encoding how, Target target, List<String> inputs) {
-    List<byte[]> results = new ArrayList<>();
-    int freeBytes = maxBytes;
-    try {
-      for (String given : inputs) {
-        boolean bare = how.writer.isText() && !given.startsWith("\"");
-        String input = bare ? TextNode.valueOf(given).toString() : given;
-        JsonOutput out = new JsonOutput(freeBytes);
-        out.write(how.prefix.toArray());
-        how.writer.write(input, JsonInput.parse(input, maxBytes / BYTES_PER_VALUE), out);
-        results.add(out.toByteArray());
-        freeBytes -= results.getLast().length;
-      }
-    } catch (IOException | RuntimeException | StackOverflowError e) {
-      if (results.isEmpty()) {
-        String problem =
-            e instanceof MismatchException input ? input.describe() : RecordDecoder.describe(e);
-        return Result.refused(
-            Refusal.invalid(
-                target.role + "_json",
-                "the %s does not fit %s: %s".formatted(target.role, how.name, problem)));
-      }
-    }
-    return Result.done(new Encoded(how.name, how.version, results));
   }
 
   /**

@@ -4,6 +4,7 @@ import static io.minikafka.broker.schema.RegistryClient.escape;
 import static io.minikafka.broker.schema.RegistryClient.versionPath;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import io.minikafka.result.Echo;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -78,6 +79,27 @@ final class SchemaLoader {
     return schemaAt(path, "");
   }
 
+  /** The subjects that have the schema that was just found by this id. */
+  List<String> subjects(SchemaId id) throws IOException {
+    if (id.kind().equals("id")) {
+      return subjects(id.value(), path.contains("?") ? id.subject() : "");
+    }
+    List<String> subjects = new ArrayList<>();
+    for (JsonNode one : get(path + "/ids").orElse(MissingNode.getInstance())) {
+      subjects.addAll(
+          subjects(one.path("id").asText(), ":" + one.path("context").asText(".") + ":"));
+    }
+    return subjects;
+  }
+
+  private List<String> subjects(String id, String scope) throws IOException {
+    String query = (scope.isEmpty() ? "" : "subject=" + escape(scope) + "&") + "deleted=true";
+    return get("/schemas/ids/" + escape(id) + "/versions?" + query).stream()
+        .flatMap(JsonNode::valueStream)
+        .map(version -> version.path("subject").asText())
+        .toList();
+  }
+
   private String owner(String versionsPath) throws IOException {
     return get(versionsPath).map(versions -> versions.path(0).path("subject").asText()).orElse("");
   }
@@ -98,15 +120,16 @@ final class SchemaLoader {
    * @param messageType for Protobuf; empty to read it from {@code indexes}, or for the first
    * @param indexes what follows the schema id in a record; may be empty
    */
-  PayloadWriter writer(RegisteredSchema schema, String messageType, ByteBuffer indexes)
+  PayloadWriter writer(
+      RegisteredSchema schema, String messageType, ByteBuffer indexes, Deadline deadline)
       throws IOException {
     if (!messageType.isEmpty() && !schema.type().equals("PROTOBUF")) {
       throw new MismatchException("only a Protobuf schema has message types");
     }
     return switch (schema.type()) {
-      case "AVRO" -> new AvroWriter(new AvroFormat(withReferences(schema, "")).schema());
-      case "PROTOBUF" -> new ProtobufWriter(protobuf(schema), messageType, indexes);
-      case "JSON" -> new JsonSchemaWriter(withReferences(schema, ""));
+      case "AVRO" -> new AvroWriter(new AvroFormat(withReferences(schema, "")), deadline);
+      case "PROTOBUF" -> new ProtobufWriter(protobuf(schema), messageType, indexes, deadline);
+      case "JSON" -> new JsonSchemaWriter(withReferences(schema, ""), deadline);
       default -> throw unsupported(schema);
     };
   }

@@ -64,7 +64,7 @@ final class EncodingSink implements RecordSink {
     }
   }
 
-  private static ProducerRecord replace(
+  static ProducerRecord replace(
       ProducerRecord old, byte @Nullable [] key, byte @Nullable [] value) {
     ProducerRecord record = LineRecords.of(old.topic(), key, value).withHeaders(old.headers());
     record = old.timestamp().isPresent() ? record.at(old.timestamp().getAsLong()) : record;

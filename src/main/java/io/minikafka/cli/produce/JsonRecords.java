@@ -27,6 +27,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,18 +51,25 @@ final class JsonRecords {
   private final JsonParser json;
   private final LineRecords records;
   private final @Nullable Integer partitionCount;
+  private final @Nullable Consumer<String> onDecodedValue;
 
   /**
    * Blocks until the input begins.
    *
    * @param records supplies the topic, and the partition and headers given as options
    * @param partitionCount of the topic; null to ignore the partitions in the input
+   * @param onDecodedValue gets the decodedValue of the record that is being read; null to skip it
    */
-  JsonRecords(InputStream in, LineRecords records, @Nullable Integer partitionCount)
+  JsonRecords(
+      InputStream in,
+      LineRecords records,
+      @Nullable Integer partitionCount,
+      @Nullable Consumer<String> onDecodedValue)
       throws IOException {
     this.json = FACTORY.createParser(TextInput.asUtf8(in));
     this.records = records;
     this.partitionCount = partitionCount;
+    this.onDecodedValue = onDecodedValue;
   }
 
   /** Returns the next record, or null at the end of the input. */
@@ -86,8 +94,14 @@ final class JsonRecords {
     for (String field = json.nextFieldName(); field != null; field = json.nextFieldName()) {
       boolean isNull = json.nextToken() == JsonToken.VALUE_NULL;
       switch (field) {
-        case "topic", "offset", "appendTime", "decodedKey", "decodedValue", "transaction" ->
+        case "topic", "offset", "appendTime", "decodedKey", "transaction" -> json.skipChildren();
+        case "decodedValue" -> {
+          if (onDecodedValue == null || isNull) {
             json.skipChildren();
+          } else {
+            onDecodedValue.accept(readNested(field));
+          }
+        }
         case "partition" -> partition = isNull ? -1 : readPartition();
         case "timestamp" -> timestamp = isNull ? -1 : readTimestamp();
         case "headers" -> headers = isNull ? headers : readHeaders();

@@ -24,6 +24,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -75,6 +76,14 @@ public final class ProduceCommand extends BaseCommand implements Change {
       names = "--repartition",
       description = "With --input json: ignore the partitions in the input and partition by key.")
   boolean repartition;
+
+  @Option(
+      names = "--set",
+      paramLabel = "FIELD=JSON",
+      converter = FieldAssignment.Converter.class,
+      description =
+          "With --input json: set a field of each value, such as 'items[0].count=2', and keep the rest and its schema. Repeatable.")
+  List<FieldAssignment> assignments = new ArrayList<>();
 
   @Option(names = "--key", paramLabel = "KEY", description = "The key of every record.")
   @Nullable String key;
@@ -179,7 +188,16 @@ public final class ProduceCommand extends BaseCommand implements Change {
       try (ProduceEnd end = new ProduceEnd(producer, () -> interrupted(progress))) {
         try {
           RecordSink sink = sink(producer, progress);
-          send(source(schemas.encodes() ? flushing(in, sink) : in, records, partitionCount), sink);
+          if (assignments.isEmpty()) {
+            send(
+                source(schemas.encodes() ? flushing(in, sink) : in, records, partitionCount, null),
+                sink);
+          } else {
+            var editor = new EditingSink(assignments, admin(), sink);
+            send(
+                source(flushing(in, editor), records, partitionCount, editor::setDecodedValue),
+                editor);
+          }
         } finally {
           producer.flush();
           end.take();
@@ -199,11 +217,16 @@ public final class ProduceCommand extends BaseCommand implements Change {
     @Nullable ProducerRecord next() throws IOException;
   }
 
-  private Source source(InputStream in, LineRecords records, int partitionCount)
+  private Source source(
+      InputStream in,
+      LineRecords records,
+      int partitionCount,
+      @Nullable Consumer<String> onDecodedValue)
       throws IOException {
     if (input == OutputOption.Kind.JSON) {
       boolean keepPartitions = !repartition && partition == null;
-      return new JsonRecords(in, records, keepPartitions ? partitionCount : null)::next;
+      return new JsonRecords(in, records, keepPartitions ? partitionCount : null, onDecodedValue)
+          ::next;
     }
     LineSource lines = new LineSource(in, raw, records.maxLineBytes());
     return () -> {
@@ -219,11 +242,15 @@ public final class ProduceCommand extends BaseCommand implements Change {
     if (schemas.hasMessageWithoutSchema()) {
       throw usageError("--value-message needs --value-schema, and --key-message --key-schema");
     }
+    if (!assignments.isEmpty() && (input != OutputOption.Kind.JSON || schemas.encodes())) {
+      throw usageError(
+          "--set needs --input json, and cannot be combined with --value-schema or --key-schema");
+    }
     if (schemas.encodes() && raw) {
       throw usageError("--raw cannot be combined with --value-schema or --key-schema");
     }
     if (schemas.encodes() && admin().isEmpty()) {
-      throw usageError("with --broker, schemas need --admin: the same broker's HTTP port");
+      throw usageError(SchemaOptions.NEEDS_ADMIN);
     }
   }
 

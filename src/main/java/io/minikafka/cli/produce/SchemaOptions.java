@@ -11,6 +11,9 @@ import picocli.CommandLine.Option;
 
 /** With which schemas {@code produce} encodes, and where it finds the broker's HTTP port. */
 final class SchemaOptions {
+  static final String NEEDS_ADMIN =
+      "with --broker, schemas need --admin: the same broker's HTTP port";
+
   private static final Pattern SCHEMA =
       Pattern.compile("(?:(.+)@)?(?:latest|([1-9][0-9]{0,8}))", Pattern.DOTALL);
 

@@ -214,6 +214,7 @@ final class FieldInput {
       ByteString stored = original.map(FoundRecords::bytes).orElse(ByteString.EMPTY);
       json.getSchemaBuilder().setSameAs(stored.substring(0, Math.min(stored.size(), PREFIX_BYTES)));
     }
+    original.filter(FieldInput::isDecoded).map(FoundRecords::bytes).ifPresent(json::setOriginal);
     return json.build();
   }
 

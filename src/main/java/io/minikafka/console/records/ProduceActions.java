@@ -118,10 +118,10 @@ final class ProduceActions {
     if (warnings.isEmpty()) {
       return send(request, produce);
     }
-    Dialog review = new Dialog("Produce without a schema?", back(request));
+    Dialog review = new Dialog("Produce this record?", back(request));
     warnings.forEach(text -> review.add(warning(text)));
     return review
-        .text("To encode it, go back and choose the schema as its format.")
+        .text("Go back to change the record, or to choose a schema as its format.")
         .review(request.form())
         .destroy("Produce anyway");
   }

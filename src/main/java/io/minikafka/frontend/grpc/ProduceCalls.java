@@ -83,10 +83,16 @@ record ProduceCalls(ControlPlane controls, Caller caller) {
     if (key ? request.hasKeyJson() : request.hasValueJson()) {
       JsonField json = key ? request.getKeyJson() : request.getValueJson();
       return map(
-          SchemaCalls.encode(controls, target, json.getSchema(), List.of(json.getText())),
+          SchemaCalls.encode(
+              controls,
+              caller,
+              target,
+              json.getSchema(),
+              List.of(json.getText()),
+              json.getOriginal().isEmpty() ? List.of() : List.of(json.getOriginal())),
           done ->
               new Prepared(
-                  Optional.of(ByteString.copyFrom(done.results().getFirst())), Optional.empty()));
+                  Optional.of(ByteString.copyFrom(done.results().getFirst())), done.warning()));
     }
     CompletableFuture<Optional<String>> warning = completedFuture(Optional.empty());
     if ((key ? record.hasKey() : record.hasValue()) && controls.schemas().isPresent()) {

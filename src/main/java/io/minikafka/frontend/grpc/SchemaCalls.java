@@ -1,13 +1,18 @@
 package io.minikafka.frontend.grpc;
 
+import com.google.protobuf.ByteString;
+import io.minikafka.Caller;
 import io.minikafka.admin.v1.SchemaSelector;
 import io.minikafka.broker.ControlPlane;
 import io.minikafka.broker.schema.RecordEncoder;
 import io.minikafka.broker.schema.SchemaRegistry;
+import io.minikafka.broker.schema.Subjects;
 import io.minikafka.codec.Bytes;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
+import io.minikafka.security.Access;
+import io.minikafka.security.Operation;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -30,19 +35,33 @@ final class SchemaCalls {
             Refusal.invalid("version", "version is %d, must be 0 or more".formatted(version)));
   }
 
+  static boolean sees(Access access, String subject) {
+    return access.allowsCluster(Operation.DESCRIBE)
+        || Subjects.topicOf(subject).filter(access::seesTopic).isPresent();
+  }
+
   static CompletableFuture<Result<RecordEncoder.Encoded>> encode(
       ControlPlane controls,
+      Caller caller,
       RecordEncoder.Target target,
       SchemaSelector schema,
-      List<String> json) {
+      List<String> json,
+      List<ByteString> originals) {
+    if (!originals.isEmpty() && originals.size() != json.size()) {
+      return Result.refusedFuture(
+          Refusal.invalid("originals", "originals needs one entry for each JSON value, or none"));
+    }
+    List<Bytes> stored = originals.stream().map(bytes -> Bytes.of(bytes.toByteArray())).toList();
+    Access access = controls.security().access(caller);
     var selector =
         new RecordEncoder.Selector(
             schema.getSubject(),
             schema.getVersion(),
             schema.getMessageType(),
-            Bytes.of(schema.getSameAs().toByteArray()));
+            Bytes.of(schema.getSameAs().toByteArray()),
+            subject -> sees(access, subject));
     return version(schema.getVersion())
         .flatMap(_ -> registry(controls))
-        .compose(it -> it.encoder().encode(target, selector, json));
+        .compose(it -> it.encoder().encode(target, selector, json, stored));
   }
 }

@@ -12,7 +12,6 @@ import io.minikafka.broker.schema.RecordEncoder;
 import io.minikafka.broker.schema.RegisteredSchema;
 import io.minikafka.broker.schema.Subjects;
 import io.minikafka.security.Access;
-import io.minikafka.security.Operation;
 import io.minikafka.serde.Role;
 import io.quarkus.grpc.GrpcService;
 import io.smallrye.mutiny.Uni;
@@ -37,11 +36,10 @@ public class SchemaGrpcService implements SchemaService {
   }
 
   static SchemaServiceListResponse visible(List<String> subjects, Access access) {
-    boolean all = access.allowsCluster(Operation.DESCRIBE);
     var response = SchemaServiceListResponse.newBuilder();
     for (String name : subjects) {
       String topic = Subjects.topicOf(name).orElse("");
-      if (all || (!topic.isEmpty() && access.seesTopic(topic))) {
+      if (SchemaCalls.sees(access, name)) {
         response.addSubjectsBuilder().setName(name).setTopic(topic);
       }
     }
@@ -86,15 +84,27 @@ public class SchemaGrpcService implements SchemaService {
   @Override
   public Uni<SchemaServiceEncodeResponse> encode(SchemaServiceEncodeRequest request) {
     Role role = request.getKey() ? Role.KEY : Role.VALUE;
-    var target = new RecordEncoder.Target(request.getTopic(), role, List.of());
+    var target =
+        new RecordEncoder.Target(
+            request.getTopic(),
+            role,
+            request.getHeadersList().stream().map(LogMessages::header).toList());
     return calls.ask(
-        (controls, _) ->
-            SchemaCalls.encode(controls, target, request.getSchema(), request.getJsonList()),
+        (controls, caller) ->
+            SchemaCalls.encode(
+                controls,
+                caller,
+                target,
+                request.getSchema(),
+                request.getJsonList(),
+                request.getOriginalsList()),
         field -> field.replaceFirst("^version$", "schema.version").replaceFirst(".*_json", "json"),
         (RecordEncoder.Encoded encoded) ->
             SchemaServiceEncodeResponse.newBuilder()
                 .setSchema(encoded.schema())
                 .setVersion(encoded.version())
+                .setEdited(request.getOriginalsCount() > 0)
+                .addAllWarnings(encoded.warning().stream().toList())
                 .addAllEncoded(
                     encoded.results().stream().map(UnsafeByteOperations::unsafeWrap).toList())
                 .build());

@@ -182,6 +182,13 @@ public final class FakeRegistry implements AutoCloseable {
       return;
     }
     try (exchange) {
+      if (exchange.getRequestMethod().equals("POST")) {
+        JsonNode posted = new ObjectMapper().readTree(exchange.getRequestBody());
+        int id = register(uri.split("/", -1)[2], "AVRO", posted.get("schema").asText());
+        exchange.sendResponseHeaders(200, 0);
+        exchange.getResponseBody().write(("{\"id\":" + id + "}").getBytes(UTF_8));
+        return;
+      }
       ObjectNode fixed = schemas.get(exchange.getRequestURI().getPath());
       JsonNode body = fixed != null ? fixed : find(exchange.getRequestURI()).orElse(null);
       boolean protobuf = fixed != null && fixed.path("schemaType").asText().equals("PROTOBUF");

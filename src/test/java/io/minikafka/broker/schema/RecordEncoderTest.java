@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -43,6 +44,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Pattern;
 import org.apache.avro.Conversions;
 import org.apache.avro.Schema;
@@ -63,7 +65,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 class RecordEncoderTest {
   private static final Target VALUE = new Target("t", Role.VALUE, List.of());
-  private static final Selector LATEST = new Selector("", 0, "", Bytes.EMPTY);
+  private static final Selector LATEST = selector("", 0, "", Bytes.EMPTY);
 
   private static final String ORDER =
       """
@@ -97,8 +99,12 @@ class RecordEncoderTest {
     fake.close();
   }
 
+  private static Selector selector(String subject, int version, String message, Bytes sameAs) {
+    return new Selector(subject, version, message, sameAs, _ -> true);
+  }
+
   private List<byte[]> encode(Target target, Selector selector, List<String> json) {
-    return switch (registry.encoder().encode(target, selector, json).join()) {
+    return switch (registry.encoder().encode(target, selector, json, List.of()).join()) {
       case Result.Done<Encoded>(Encoded done) -> done.results();
       case Result.Refused<Encoded>(Refusal why) -> throw new AssertionError(why.message());
     };
@@ -109,7 +115,7 @@ class RecordEncoderTest {
   }
 
   private Refusal refusal(Selector selector, String json) {
-    var result = registry.encoder().encode(VALUE, selector, List.of(json)).join();
+    var result = registry.encoder().encode(VALUE, selector, List.of(json), List.of()).join();
     return assertInstanceOf(Result.Refused.class, result, json).refusal();
   }
 
@@ -291,15 +297,14 @@ class RecordEncoderTest {
     var type = expected.getDescriptorForType();
     registerProto("t-value", type.getFile().getName());
     byte[] record =
-        encode(
-            new Selector("", 0, type.getName(), Bytes.EMPTY), JsonFormat.printer().print(expected));
+        encode(selector("", 0, type.getName(), Bytes.EMPTY), JsonFormat.printer().print(expected));
 
     byte[] indexes =
         type.getIndex() == 0 ? new byte[1] : new byte[] {2, (byte) (2 * type.getIndex())};
     int id = ByteBuffer.wrap(record).getInt(1);
     byte[] payload = after(HexFormat.of().formatHex(framed(id, indexes)), record);
     assertEquals(expected, expected.getParserForType().parseFrom(payload));
-    assertArrayEquals(record, encode(new Selector("", 0, "", Bytes.of(record)), decode(record)));
+    assertArrayEquals(record, encode(selector("", 0, "", Bytes.of(record)), decode(record)));
   }
 
   @Test
@@ -343,11 +348,11 @@ class RecordEncoderTest {
         {"items":[{}]} => field items[0]: Message missing required fields: count
         {"items":{}} => field items: expected an array
         {"byName":{"a":{"count":1,"sizes":[1,1.5]}}} => field byName.a.sizes[1]
-        {"when":"today"} => field when: Failed to parse timestamp
+        {"when":"today"} => field when: expected a time such as
         {"state":"OLD"} => field state: Invalid enum value
         5 => expected an object
         """);
-    var item = new Selector("", 0, "shop.Order.Item", Bytes.EMPTY);
+    var item = selector("", 0, "shop.Order.Item", Bytes.EMPTY);
     assertEquals(
         0,
         after(
@@ -355,9 +360,45 @@ class RecordEncoderTest {
                 encode(item, "{\"count\":1,\"sizes\":[3,4]}"))
             .length);
     assertTrue(
-        refusal(new Selector("", 0, "Odrer", Bytes.EMPTY), "{}")
+        refusal(selector("", 0, "Odrer", Bytes.EMPTY), "{}")
             .message()
             .contains("[shop.Order, shop.Order.Item]"));
+  }
+
+  @Test
+  void numbersThatWouldTakeMinutesAreRefused() {
+    fake.register(
+        "t-value",
+        "PROTOBUF",
+        """
+        syntax = "proto3";
+        import "google/protobuf/any.proto";
+        import "google/protobuf/timestamp.proto";
+        import "google/protobuf/wrappers.proto";
+        message M {
+          uint64 id = 1; string hash = 2; map<fixed32, M> by_id = 3; google.protobuf.UInt64Value boxed = 4;
+          google.protobuf.Any any = 5; google.protobuf.Timestamp at = 6;
+        }
+        """);
+    assertErrors(
+        """
+        {"id":"4e73920"} => field id: the number has more than 1300 digits
+        {"id":"4e73920815"} => field id: the number has more
+        {"id":4e73920815} => field id: the number has more
+        {"id":["4e-73920815"]} => field id[0]: the number has more
+        {"id":"%s"} => field id: the number has more
+        {"byId":{"4e73920815":{}}} => the number has more
+        {"by_id":{"1":{"boxed":"4e73920815"}}} => field by_id.1.boxed: the number has more
+        {"any":{"@type":"a/M","id":"4e73920815"}} => field any.id: the number has more
+        {"any":{"@type":["a/M"],"id":"4e73920815"}} => field any: expected a type
+        {"any":{"@type":"a/google.protobuf.UInt64Value","value":"4e73920815"}} => the number has more
+        {"at":"2026-02-30T00:00:00Z"} => field at: expected a time
+        """
+            .formatted("7".repeat(200_000)));
+    assertTrue(decode(encode(LATEST, "{\"hash\":\"4e73920815\",\"id\":\"4e2\"}")).contains("400"));
+
+    fake.register("t-value", "JSON", "{\"items\":{\"multipleOf\":0.01}}");
+    assertErrors("[4e73920815] => field [0]: the number has more");
   }
 
   @Test
@@ -397,6 +438,26 @@ class RecordEncoderTest {
   }
 
   @Test
+  void exponentialValidationEnds() throws IOException {
+    String twice =
+        "{\"type\":\"array\",\"%s\":[{\"items\":{\"$ref\":\"#\"}},{\"items\":{\"$ref\":\"#\"}}]}";
+    fake.register("t-value", "JSON", twice.formatted("anyOf"));
+    assertErrors("[".repeat(60) + 1 + "]".repeat(60) + " => more than 10000 errors");
+
+    var nanos = new AtomicLong();
+    var writer =
+        new JsonSchemaWriter(
+            List.of(new SchemaText("", twice.formatted("allOf"))),
+            new Deadline(() -> nanos.addAndGet(1_000_000)));
+    String valid = "[".repeat(60) + "]".repeat(60);
+    var json = JsonInput.parse(valid, 100);
+    var failure =
+        assertThrows(
+            IllegalStateException.class, () -> writer.write(valid, json, new JsonOutput(1_000)));
+    assertEquals("it takes more than 3 s to encode", failure.getMessage());
+  }
+
+  @Test
   void jsonSchemaNeverFetchesAReference() throws IOException {
     try (var other = new FakeRegistry()) {
       for (String keyword : List.of("$ref", "$schema")) {
@@ -418,19 +479,19 @@ class RecordEncoderTest {
     fake.register(":.crm:t-value", "AVRO", "\"string\"");
 
     assertArrayEquals(framed(2, new byte[] {2, 'a'}), encode(LATEST, "\"a\""));
-    assertArrayEquals(framed(1, new byte[] {2}), encode(new Selector("", 1, "", Bytes.EMPTY), "1"));
+    assertArrayEquals(framed(1, new byte[] {2}), encode(selector("", 1, "", Bytes.EMPTY), "1"));
     assertArrayEquals(
-        framed(1, new byte[] {1}), encode(new Selector("other", 0, "", Bytes.EMPTY), "true"));
+        framed(1, new byte[] {1}), encode(selector("other", 0, "", Bytes.EMPTY), "true"));
     assertArrayEquals(
-        framed(1, new byte[] {4}), encode(new Selector("", 0, "", Bytes.of(framed(1))), "2"));
+        framed(1, new byte[] {4}), encode(selector("", 0, "", Bytes.of(framed(1))), "2"));
     var inHeader = new Target("t", Role.VALUE, List.of(Header.of("__value_schema_id", framed(1))));
     assertArrayEquals(new byte[] {6}, encode(inHeader, LATEST, List.of("3")).getFirst());
     assertEquals(2, encode(inHeader, LATEST, List.of("1", "2", "true", "4")).size());
 
     assertEquals(
-        BrokerError.UNKNOWN_SCHEMA, refusal(new Selector("", 3, "", Bytes.EMPTY), "1").error());
+        BrokerError.UNKNOWN_SCHEMA, refusal(selector("", 3, "", Bytes.EMPTY), "1").error());
     assertEquals(
-        BrokerError.INVALID_REQUEST, refusal(new Selector("", 0, "A", Bytes.EMPTY), "1").error());
+        BrokerError.INVALID_REQUEST, refusal(selector("", 0, "A", Bytes.EMPTY), "1").error());
     fake.authorization = "Basic other";
     assertEquals(BrokerError.REGISTRY_UNAVAILABLE, refusal(LATEST, "1").error());
   }

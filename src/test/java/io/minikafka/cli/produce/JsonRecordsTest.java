@@ -20,7 +20,8 @@ class JsonRecordsTest {
         new JsonRecords(
             new ByteArrayInputStream(text.getBytes(UTF_8)),
             new LineRecords("t", null, null, null, null, List.of()),
-            2);
+            2,
+            null);
     List<ProducerRecord> records = new ArrayList<>();
     for (ProducerRecord record = source.next(); record != null; record = source.next()) {
       records.add(record);

@@ -1,7 +1,9 @@
 package io.minikafka.frontend.grpc;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.minikafka.Caller;
 import io.minikafka.admin.v1.JsonField;
@@ -11,6 +13,7 @@ import io.minikafka.admin.v1.SchemaServiceDescribeRequest;
 import io.minikafka.admin.v1.SchemaServiceEncodeRequest;
 import io.minikafka.admin.v1.SchemaSubject;
 import io.minikafka.app.EmbeddedBroker;
+import io.minikafka.broker.schema.FakeRegistry;
 import io.minikafka.security.Access;
 import io.minikafka.security.Security;
 import io.minikafka.security.TestAcls;
@@ -44,6 +47,57 @@ class SchemaAccessTest {
 
   private static SchemaSelector selector(String subject) {
     return SchemaSelector.newBuilder().setSubject(subject).build();
+  }
+
+  @Test
+  void aHiddenSchemaIdLooksLikeAnUnknownOne(@TempDir Path dir) throws IOException {
+    Path password = Files.writeString(dir.resolve("password"), "root");
+    try (var registry = new FakeRegistry();
+        var broker =
+            EmbeddedBroker.start(
+                dir.resolve("data"),
+                "security.enabled",
+                "true",
+                "security.admin-password-file",
+                password.toString(),
+                "schema-registry.url",
+                registry.url(),
+                "schema-registry.timeout-ms",
+                "30000")) {
+      String schema =
+          "{\"type\":\"record\",\"name\":\"R\",\"fields\":[{\"name\":\"%s\",\"type\":\"int\"}]}";
+      registry.register("orders-value", "AVRO", schema.formatted("total"));
+      registry.register("salaries-value", "AVRO", schema.formatted("bonus"));
+      TestAcls.set(
+          broker.controls().security(),
+          "allow app write topic orders",
+          "allow app read topic orders",
+          "allow ops describe cluster kafka-cluster");
+      var app = new ProduceCalls(broker.controls(), new Caller(1, "app", "", "127.0.0.1"));
+      var ops = new ProduceCalls(broker.controls(), new Caller(2, "ops", "", "127.0.0.1"));
+
+      for (FakeRegistry.Product product : FakeRegistry.Product.values()) {
+        registry.product = product;
+        for (boolean inHeader : List.of(false, true)) {
+          assertEquals(
+              refusal(app, 9, inHeader).replace("id 9", "id 2"), refusal(app, 2, inHeader));
+          assertTrue(refusal(app, 1, inHeader).contains("total"));
+          assertTrue(refusal(ops, 2, inHeader).contains("bonus"));
+        }
+      }
+    }
+  }
+
+  private static String refusal(ProduceCalls calls, int schemaId, boolean inHeader) {
+    ByteString id = ByteString.copyFrom(FakeRegistry.framed(schemaId));
+    var request = RecordServiceProduceRequest.newBuilder().setTopic("orders");
+    request.getValueJsonBuilder().setText("{}");
+    if (inHeader) {
+      request.getRecordBuilder().addHeadersBuilder().setKey("__value_schema_id").setValue(id);
+    } else {
+      request.getValueJsonBuilder().getSchemaBuilder().setSameAs(id);
+    }
+    return calls.produce(request.build()).join().toString();
   }
 
   @Test
