@@ -106,6 +106,21 @@ spec:
           annotations:
             summary: Records were deleted before a group read them.
             runbook: docs/MONITORING.md#minikafkaunreadrecordsdeleted
+        - alert: MinikafkaQueueRecordsDropped
+          expr: increase(minikafka_share_dropped_records_total[15m]) > 0
+          labels:
+            severity: warning
+          annotations:
+            summary: A share group dropped records without a dead letter.
+            runbook: docs/MONITORING.md#minikafkaqueuerecordsdropped
+        - alert: MinikafkaDeadLettersBlocked
+          expr: minikafka_share_blocked_records > 0
+          for: 5m
+          labels:
+            severity: warning
+          annotations:
+            summary: Failed records wait because their dead letters cannot be written.
+            runbook: docs/MONITORING.md#minikafkadeadlettersblocked
         - alert: MinikafkaLagUnmeasured
           expr: minikafka_group_lag_unmeasured > 0
           for: 15m

@@ -114,6 +114,22 @@ tests:
         exp_samples: [{labels: '{instance="broken"}', value: 1}]
   - interval: 1m
     input_series:
+      - {series: 'minikafka_share_dropped_records_total{reason="exhausted",instance="healthy"}', values: 4x60}
+      - {series: 'minikafka_share_dropped_records_total{reason="exhausted",instance="broken"}', values: 0x54 1x5}
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="MinikafkaQueueRecordsDropped",alertstate="firing"})
+        eval_time: 1h
+        exp_samples: [{labels: '{instance="broken"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'minikafka_share_blocked_records{instance="healthy"}', values: 0x57 3x2}
+      - {series: 'minikafka_share_blocked_records{instance="broken"}', values: 3x60}
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="MinikafkaDeadLettersBlocked",alertstate="firing"})
+        eval_time: 1h
+        exp_samples: [{labels: '{instance="broken"}', value: 1}]
+  - interval: 1m
+    input_series:
       - {series: 'minikafka_group_lag_unmeasured{instance="healthy"}', values: 0x60}
       - {series: 'minikafka_group_lag_unmeasured{instance="broken"}', values: 5x60}
     promql_expr_test:

@@ -30,6 +30,8 @@ import io.minikafka.broker.data.DataPlane;
 import io.minikafka.broker.data.ParkedFetches;
 import io.minikafka.broker.data.ProducerIds;
 import io.minikafka.broker.data.StalePositions;
+import io.minikafka.broker.deadletter.DeadLetterQueues;
+import io.minikafka.broker.deadletter.DeadLetterTopics;
 import io.minikafka.broker.groups.GroupInspection;
 import io.minikafka.broker.groups.GroupTopics;
 import io.minikafka.broker.groups.TransactionAdministration;
@@ -61,6 +63,7 @@ import io.minikafka.log.LogDirectory;
 import io.minikafka.log.remote.BucketRequiredException;
 import io.minikafka.monitoring.BrokerObserver;
 import io.minikafka.monitoring.BucketMeters;
+import io.minikafka.monitoring.DeadLetterMeters;
 import io.minikafka.monitoring.EngineGauges;
 import io.minikafka.monitoring.EventLog;
 import io.minikafka.monitoring.GroupGauges;
@@ -533,6 +536,7 @@ final class Assembly {
             new GroupDeletion(topics, coordinator),
             new TransactionAdministration(topics, coordinator, around.clock),
             makeResets(topics, coordinator),
+            startDeadLetters(topics, administration, coordinator, stopping),
             new LogAdministration(
                 topics,
                 disk.replication().flatMap(Replication::storedCopies),
@@ -551,6 +555,25 @@ final class Assembly {
             stopping);
     controls.complete(made);
     return made;
+  }
+
+  private DeadLetterQueues startDeadLetters(
+      Topics topics,
+      TopicAdministration administration,
+      Coordinator coordinator,
+      StopSignal stopping) {
+    var destinations =
+        new DeadLetterTopics(
+            topics,
+            administration,
+            security.orElseThrow(),
+            settings.group().deadLetterPrefix().orElse(""),
+            settings.group().deadLetterAutoCreate());
+    var queues = new DeadLetterQueues(coordinator, destinations, threads.search(), around.clock);
+    new DeadLetterMeters(queues::written, queues::blocked, queues::dropped)
+        .register(around.registry);
+    queues.start(threads.timers(), stopping);
+    return queues;
   }
 
   private RecordAccess makeRecordAccess(Topics topics) {

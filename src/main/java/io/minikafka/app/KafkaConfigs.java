@@ -118,6 +118,14 @@ final class KafkaConfigs {
             "transactional.id.expiration.ms",
             "kafka.transactional-id-expiration-ms",
             settings.kafka().transactionalIdExpirationMs()),
+        mapped(
+            "errors.deadletterqueue.topic.name.prefix",
+            "group.dead-letter-prefix",
+            group.deadLetterPrefix().orElse("")),
+        mapped(
+            "errors.deadletterqueue.auto.create.topics.enable",
+            "group.dead-letter-auto-create",
+            group.deadLetterAutoCreate()),
         mapped("group.max.size", "group.max-members", group.maxMembers()),
         mapped("offset.metadata.max.bytes", "group.max-metadata-bytes", group.maxMetadataBytes()),
         new ReadOnly(

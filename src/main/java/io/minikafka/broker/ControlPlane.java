@@ -1,6 +1,7 @@
 package io.minikafka.broker;
 
 import io.minikafka.broker.api.StopSignal;
+import io.minikafka.broker.deadletter.DeadLetterQueues;
 import io.minikafka.broker.groups.GroupInspection;
 import io.minikafka.broker.groups.TransactionAdministration;
 import io.minikafka.broker.logs.LogAdministration;
@@ -32,6 +33,7 @@ public record ControlPlane(
     GroupDeletion deletions,
     TransactionAdministration transactions,
     OffsetResets resets,
+    DeadLetterQueues deadLetters,
     LogAdministration logs,
     RecordAccess records,
     Optional<SchemaRegistry> schemas,

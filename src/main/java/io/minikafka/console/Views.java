@@ -11,6 +11,7 @@ import io.minikafka.console.view.BackupViews;
 import io.minikafka.console.view.BrokerView;
 import io.minikafka.console.view.BucketView;
 import io.minikafka.console.view.ConnectionViews;
+import io.minikafka.console.view.DeadLetterViews;
 import io.minikafka.console.view.GroupConfigViews;
 import io.minikafka.console.view.GroupViews;
 import io.minikafka.console.view.OverviewView;
@@ -96,6 +97,8 @@ final class Views {
         .get("groups/lag", GroupViews::lag)
         .get("groups/members", GroupViews::members)
         .get("groups/rebalances", GroupViews::rebalances)
+        .get("groups/dead-letters", DeadLetterViews::show)
+        .action("groups/redrive", DeadLetterViews::askRedrive, DeadLetterViews::redrive)
         .get("groups/configs", GroupConfigViews::show)
         .action("groups/configure", GroupConfigViews::askChange, GroupConfigViews::change)
         .action("groups/skip", SkipActions::ask, SkipActions::skip)

@@ -6,6 +6,7 @@ import io.minikafka.group.GroupDescription;
 import io.minikafka.group.GroupEvent;
 import io.minikafka.group.GroupEvent.LogEnds;
 import io.minikafka.group.GroupEvent.LogStarts;
+import io.minikafka.group.GroupNews;
 import io.minikafka.group.GroupResult;
 import io.minikafka.group.Groups;
 import io.minikafka.group.GroupsPart;
@@ -55,6 +56,8 @@ public final class Coordinator {
   private final AtomicLong tickets = new AtomicLong();
   private final CompletableFuture<Void> started = new CompletableFuture<>();
 
+  private volatile Consumer<GroupNews> listener = _ -> {};
+
   /** Groups could not be looked at: why is in the refusal. */
   public static final class RefusedException extends RuntimeException {
     private static final long serialVersionUID = 1;
@@ -95,6 +98,11 @@ public final class Coordinator {
   public CompletableFuture<Void> start() {
     mailbox.post(new Mail.Load());
     return started.copy();
+  }
+
+  /** Sets the receiver of events that have become durable. It must not block. */
+  public void listen(Consumer<GroupNews> receiver) {
+    listener = receiver;
   }
 
   public Status status() {
@@ -261,7 +269,8 @@ public final class Coordinator {
     mailbox.post(new Mail.Tell(new GroupEvent.Stalled(ms)));
   }
 
-  private long nowMs() {
+  /** The monotonic clock of the rules. */
+  public long nowMs() {
     return toMs(around.timers().nanoTime());
   }
 
@@ -273,6 +282,11 @@ public final class Coordinator {
     @Override
     public void post(Mail mail) {
       Coordinator.this.post(mail);
+    }
+
+    @Override
+    public void publish(GroupNews news) {
+      listener.accept(news);
     }
 
     @Override

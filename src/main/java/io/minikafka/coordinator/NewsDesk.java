@@ -3,24 +3,21 @@ package io.minikafka.coordinator;
 import io.minikafka.Counted;
 import io.minikafka.EngineObserver;
 import io.minikafka.PartitionId;
+import io.minikafka.group.DeliveredRange;
 import io.minikafka.group.GroupNews;
 import io.minikafka.group.Rebalance;
-import io.minikafka.time.LogRateLimiter;
+import io.minikafka.text.Printable;
 import java.lang.System.Logger.Level;
-import java.time.Duration;
 import java.time.Instant;
-import java.util.function.LongSupplier;
+import java.util.StringJoiner;
 
 /** Passes on what has happened to groups: to the log what is rare, to the metrics all of it. */
 final class NewsDesk {
   private static final System.Logger LOG = System.getLogger(NewsDesk.class.getName());
 
   private final EngineObserver observer;
-  private final LongSupplier nanoTime;
-  private final LogRateLimiter dropWarnings = new LogRateLimiter(Duration.ofSeconds(1));
 
-  NewsDesk(EngineObserver observer, LongSupplier nanoTime) {
-    this.nanoTime = nanoTime;
+  NewsDesk(EngineObserver observer) {
     this.observer = observer;
   }
 
@@ -73,19 +70,9 @@ final class NewsDesk {
                         clamped.fromOffset(),
                         clamped.toOffset()));
       }
-      case GroupNews.OutOfAttempts(
-              String group,
-              String topic,
-              var partition,
-              long first,
-              long end) -> {
-        observer.onOutOfAttempts(end - first);
-        LOG.log(
-            dropWarnings.tryAcquire(nanoTime.getAsLong()) ? Level.WARNING : Level.DEBUG,
-            () ->
-                "group '%s': offsets %d to %d of %s reached share.delivery.count.limit and are not delivered again"
-                    .formatted(group, first, end - 1, named(topic, partition)));
-      }
+      case GroupNews.OutOfAttempts out -> observer.onOutOfAttempts(out.end() - out.first());
+      case GroupNews.Dropped dropped -> log(dropped);
+      case GroupNews.DeadLettersDue _ -> {}
       case GroupNews.OffsetExpired expired -> {
         observer.onCommitExpired();
         LOG.log(
@@ -111,6 +98,29 @@ final class NewsDesk {
                         Counted.of(rebalance.partitionsMoved(), "partition")));
       }
     }
+  }
+
+  /** Not rate-limited, because the line is the only lasting trace of these offsets. */
+  private static void log(GroupNews.Dropped dropped) {
+    var offsets = new StringJoiner(", ");
+    boolean deliberate = true;
+    for (DeliveredRange range : dropped.ranges()) {
+      offsets.add(
+          range.first()
+              + (range.length() == 1 ? "" : " to " + (range.end() - 1))
+              + " ("
+              + range.failure().label()
+              + ")");
+      deliberate &= range.failure() == DeliveredRange.Failure.REJECTED;
+    }
+    LOG.log(
+        deliberate ? Level.INFO : Level.WARNING,
+        "group '%s' dropped offsets of %s/%d: %s"
+            .formatted(
+                Printable.of(dropped.group()),
+                dropped.topic(),
+                dropped.partition().partition(),
+                offsets));
   }
 
   /** As people know it, and where its files are; by its id alone if its topic is gone. */

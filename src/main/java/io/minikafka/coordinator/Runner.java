@@ -3,6 +3,7 @@ package io.minikafka.coordinator;
 import io.minikafka.coordinator.GroupReply.Failed;
 import io.minikafka.group.Answer;
 import io.minikafka.group.GroupEvent;
+import io.minikafka.group.GroupNews;
 import io.minikafka.group.GroupRecord;
 import io.minikafka.group.GroupRecordCodec;
 import io.minikafka.group.GroupResult;
@@ -86,6 +87,8 @@ final class Runner implements Mailbox.Handler<Mail> {
   interface Outbox {
     void post(Mail mail);
 
+    void publish(GroupNews news);
+
     /** The log was read, or could not be. */
     void attempted();
 
@@ -102,7 +105,7 @@ final class Runner implements Mailbox.Handler<Mail> {
     this.outbox = outbox;
     this.toMs = toMs;
     this.partitions = new TransactionPartitions(around.topics());
-    this.news = new NewsDesk(around.observer(), around.timers()::nanoTime);
+    this.news = new NewsDesk(around.observer());
     this.deadline = new Alarm(around.timers(), () -> outbox.post(new Mail.Due()));
     this.sweep = new Alarm(around.timers(), () -> outbox.post(new Mail.Sweep()));
     this.groups = new Groups(GroupProtocols.ALL, settings.limits(), settings.transactions());
@@ -267,6 +270,7 @@ final class Runner implements Mailbox.Handler<Mail> {
       case KAFKA -> FormatVersion.KAFKA;
       case KAFKA_4_GROUPS -> FormatVersion.KAFKA_4_GROUPS;
       case NEGATIVE_OFFSETS -> FormatVersion.HISTORY;
+      case DEAD_LETTERS -> FormatVersion.DEAD_LETTERS;
     };
   }
 
@@ -326,6 +330,7 @@ final class Runner implements Mailbox.Handler<Mail> {
     }
     round.answers.forEach(waiting::answer);
     round.news.forEach(news::publish);
+    round.news.forEach(outbox::publish);
     round.looks.forEach(look -> look.look().accept(groups));
   }
 

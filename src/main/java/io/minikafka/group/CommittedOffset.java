@@ -1,6 +1,7 @@
 package io.minikafka.group;
 
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * What a group committed for a partition.
@@ -48,6 +49,15 @@ public record CommittedOffset(
     return finished;
   }
 
+  /** The number of offsets in the matching {@link #deliveries}. */
+  public long count(Predicate<DeliveredRange> which) {
+    long count = 0;
+    for (DeliveredRange range : deliveries) {
+      count += which.test(range) ? range.length() : 0;
+    }
+    return count;
+  }
+
   public CommittedOffset withDeliveries(List<DeliveredRange> changed) {
     return new CommittedOffset(
         offset, epoch, committedAtMs, metadata, leaderEpoch, List.copyOf(changed));
@@ -67,9 +77,7 @@ public record CommittedOffset(
     List<DeliveredRange> kept =
         deliveries.stream()
             .filter(range -> range.first() < end)
-            .map(
-                range ->
-                    new DeliveredRange(range.first(), Math.min(end, range.end()), range.count()))
+            .map(range -> range.withOffsets(range.first(), Math.min(end, range.end())))
             .toList();
     return new CommittedOffset(
         Math.min(offset, end), epoch, committedAtMs, metadata, leaderEpoch, kept);

@@ -23,6 +23,8 @@ public final class CommittedOffsets {
   // Written by apply only.
   final Map<PartitionId, CommittedOffset> commits = new TreeMap<>(CommittedOffsets::compare);
   final Map<PartitionId, ResetOffset> resets = new TreeMap<>(CommittedOffsets::compare);
+  private final Map<PartitionId, CommittedOffset> redriven =
+      new TreeMap<>(CommittedOffsets::compare);
 
   /** The estimated heap use. */
   long bytes;
@@ -66,6 +68,26 @@ public final class CommittedOffsets {
     return growth;
   }
 
+  long apply(GroupRecord.RedrivenKey key, GroupRecord record) {
+    long growth =
+        record instanceof GroupRecord.Redriven(var _, var value)
+            ? Footprint.of(value) - Footprint.of(redriven.put(key.partition(), value))
+            : -Footprint.of(redriven.remove(key.partition()));
+    bytes += growth;
+    return growth;
+  }
+
+  /** See {@link GroupRecord.Redriven}. */
+  public Map<PartitionId, CommittedOffset> redriven() {
+    return Collections.unmodifiableMap(redriven);
+  }
+
+  public void saveRedriven(Turn turn, PartitionId partition, CommittedOffset value) {
+    if (!value.equals(redriven.get(partition))) {
+      turn.write(new GroupRecord.Redriven(new GroupRecord.RedrivenKey(group, partition), value));
+    }
+  }
+
   /** The number of partitions with a committed offset, even a negative one. */
   public int size() {
     return commits.size();
@@ -82,7 +104,7 @@ public final class CommittedOffsets {
   }
 
   boolean isEmpty() {
-    return commits.isEmpty() && resets.isEmpty();
+    return commits.isEmpty() && resets.isEmpty() && redriven.isEmpty();
   }
 
   /** The change in memory use that a commit with this metadata would cause. */
@@ -122,7 +144,7 @@ public final class CommittedOffsets {
     return partitions.stream().map(id -> new FetchedOffset(id, get(id))).toList();
   }
 
-  List<FetchedOffset> fetchAll() {
+  public List<FetchedOffset> fetchAll() {
     return fetch(positioned().toList());
   }
 
@@ -146,6 +168,9 @@ public final class CommittedOffsets {
   void deleteIf(Turn turn, Predicate<PartitionId> which) {
     commits.keySet().stream().filter(which).toList().forEach(id -> delete(turn, id));
     deleteResetsIf(turn, which);
+    for (PartitionId id : redriven.keySet().stream().filter(which).toList()) {
+      turn.delete(new GroupRecord.RedrivenKey(group, id));
+    }
   }
 
   public void deleteResetsIf(Turn turn, Predicate<PartitionId> which) {
@@ -158,5 +183,8 @@ public final class CommittedOffsets {
     commits.forEach(
         (id, value) -> out.add(new GroupRecord.Commit(new CommitKey(group, id), value)));
     resets.forEach((id, value) -> out.add(new GroupRecord.Reset(new ResetKey(group, id), value)));
+    redriven.forEach(
+        (id, value) ->
+            out.add(new GroupRecord.Redriven(new GroupRecord.RedrivenKey(group, id), value)));
   }
 }

@@ -13,7 +13,7 @@ public final class Footprint {
   private static final int MEMBER_BYTES = 1_000;
   private static final int OWNED_BYTES = 280;
   private static final int COMMIT_BYTES = 160;
-  private static final int DELIVERY_BYTES = 40;
+  private static final int DELIVERY_BYTES = 48;
   private static final int STRING_BYTES = 60;
   private static final int REBALANCE_BYTES = 120;
   private static final int CONFIG_BYTES = 200;
@@ -62,7 +62,7 @@ public final class Footprint {
     return texts.stream().mapToLong(Footprint::of).sum();
   }
 
-  static long of(@Nullable CommittedOffset commit) {
+  public static long of(@Nullable CommittedOffset commit) {
     return commit == null
         ? 0
         : ofCommit(commit.metadata()) + ofDeliveries(commit.deliveries().size());

@@ -1,6 +1,7 @@
 package io.minikafka.group;
 
 import io.minikafka.PartitionId;
+import java.util.List;
 
 /**
  * What has happened to groups, for logs, metrics and tests. {@link Granted} and {@link Ended} are
@@ -57,6 +58,13 @@ public sealed interface GroupNews {
   /** A share group will not deliver the offsets from {@code first} to before {@code end} again. */
   record OutOfAttempts(String group, String topic, PartitionId partition, long first, long end)
       implements GroupNews {}
+
+  /** A share group finished records that were not accepted and have no dead letter. */
+  record Dropped(String group, String topic, PartitionId partition, List<DeliveredRange> ranges)
+      implements GroupNews {}
+
+  /** Records of a share group have begun to wait for their dead letters. */
+  record DeadLettersDue(String group) implements GroupNews {}
 
   /** An unused group was deleted to make space. The time is wall clock. */
   record GroupEvicted(String group, int offsets, long lastUsedMs) implements GroupNews {}

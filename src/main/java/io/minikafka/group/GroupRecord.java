@@ -22,12 +22,16 @@ public sealed interface GroupRecord {
     INITIAL,
     KAFKA,
     KAFKA_4_GROUPS,
-    NEGATIVE_OFFSETS
+    NEGATIVE_OFFSETS,
+    DEAD_LETTERS
   }
 
   /** The oldest format that has this record. The directory is raised to it before the append. */
   default Format format() {
-    // Deliveries need no check: only a share group has them, and its record comes first.
+    if (this instanceof Commit commit && commit.value.count(DeliveredRange::isWaiting) > 0) {
+      return Format.DEAD_LETTERS;
+    }
+    // Other deliveries need no check: only a share group has them, and its record comes first.
     if (this instanceof Group group && group.kind == Group.SHARE) {
       return Format.KAFKA_4_GROUPS;
     }
@@ -168,7 +172,20 @@ public sealed interface GroupRecord {
 
     @Override
     public Format format() {
-      return Format.KAFKA_4_GROUPS;
+      return values.keySet().stream().anyMatch(GroupConfigKey::needsFormat5)
+          ? Format.DEAD_LETTERS
+          : Format.KAFKA_4_GROUPS;
+    }
+  }
+
+  /** Key type 21. The partition belongs to a dead-letter topic. */
+  record RedrivenKey(String group, PartitionId partition) implements Key {}
+
+  /** The offsets that hold no dead letter left to send back are finished in {@code value}. */
+  record Redriven(RedrivenKey key, CommittedOffset value) implements GroupRecord {
+    @Override
+    public Format format() {
+      return Format.DEAD_LETTERS;
     }
   }
 

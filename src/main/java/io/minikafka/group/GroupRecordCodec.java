@@ -41,6 +41,7 @@ import java.util.Optional;
  *   8 share    str group, str member
  *  10 transaction  str id; the value is in TransactionCodec
  *  20 config   str group
+ *  21 redriven str group, id topic, u32 partition
  * value  of
  *   1 commit   i64 offset, u32 epoch, i64 commitTime, str metadata, optional u32 leaderEpoch
  *              or, in a share group, i32 -1 and deliveries
@@ -52,7 +53,8 @@ import java.util.Optional;
  *   6 consumer ConsumerMemberCodec
  *   8 share    ShareMemberRecord
  *  20 config   list(str name, str value)
- * deliveries   list(u64 first, u64 end, u8 count), not empty
+ *  21 redriven u64 offset, optional deliveries
+ * deliveries   DeliveriesCodec
  * </pre>
  *
  * <p>A group's kind is 0 native, 1 classic, 2 consumer or 3 share; its {@code emptySince} is -1
@@ -74,6 +76,7 @@ public final class GroupRecordCodec {
   private static final int RESET = 5;
   private static final int TRANSACTION = 10;
   private static final int CONFIG = 20;
+  private static final int REDRIVEN = 21;
 
   public static final Codec<PartitionId> PARTITION =
       Messages.of(
@@ -104,13 +107,6 @@ public final class GroupRecordCodec {
           field("commitTime", I64, CommittedOffset::committedAtMs),
           field("metadata", STR, CommittedOffset::metadata));
 
-  private static final Codec<List<DeliveredRange>> DELIVERIES =
-      list(
-          Messages.of(
-              DeliveredRange::new,
-              field("first", U64, DeliveredRange::first),
-              field("end", U64, DeliveredRange::end),
-              field("count", U8, DeliveredRange::count)));
   private static final Codec<GroupValue> GROUP_VALUE =
       Messages.of(
           GroupValue::new,
@@ -150,6 +146,10 @@ public final class GroupRecordCodec {
       case OpeningKey key -> begin(out, OPENING);
       case GroupRecord.ConfigKey key -> STR.write(key.group(), begin(out, CONFIG));
       case ResetKey key -> RESET_KEY.write(key, begin(out, RESET));
+      case GroupRecord.RedrivenKey key -> {
+        STR.write(key.group(), begin(out, REDRIVEN));
+        PARTITION.write(key.partition(), out);
+      }
     }
     return out.toBuffer();
   }
@@ -166,7 +166,7 @@ public final class GroupRecordCodec {
           out.u32(commit.value().leaderEpoch());
         } else if (!commit.value().deliveries().isEmpty()) {
           out.u32(CommittedOffset.NO_LEADER_EPOCH);
-          DELIVERIES.write(commit.value().deliveries(), out);
+          DeliveriesCodec.write(commit.value().deliveries(), out);
         }
         yield Optional.of(out.toBuffer());
       }
@@ -190,7 +190,15 @@ public final class GroupRecordCodec {
             .value()
             .previous()
             .filter(old -> !old.deliveries().isEmpty())
-            .ifPresent(old -> DELIVERIES.write(old.deliveries(), out));
+            .ifPresent(old -> DeliveriesCodec.write(old.deliveries(), out));
+        yield Optional.of(out.toBuffer());
+      }
+      case GroupRecord.Redriven(var _, CommittedOffset value) -> {
+        BufferSink out = new BufferSink(64);
+        U64.write(value.offset(), out);
+        if (!value.deliveries().isEmpty()) {
+          DeliveriesCodec.write(value.deliveries(), out);
+        }
         yield Optional.of(out.toBuffer());
       }
       case GroupRecord.Tombstone tombstone -> Optional.empty();
@@ -230,6 +238,7 @@ public final class GroupRecordCodec {
         yield new OpeningKey();
       }
       case RESET -> RESET_KEY.readAll(in);
+      case REDRIVEN -> new GroupRecord.RedrivenKey(STR.read(in), PARTITION.readAll(in));
       default -> {
         ofMemberKey(protocols, type);
         yield new MemberKey(type, STR.read(in), STR.readAll(in));
@@ -247,7 +256,7 @@ public final class GroupRecordCodec {
         if (in.hasRemaining()) {
           value = value.withLeaderEpoch(U32.read(in));
           if (value.leaderEpoch() == CommittedOffset.NO_LEADER_EPOCH && in.hasRemaining()) {
-            value = readDeliveries(value, in);
+            value = DeliveriesCodec.read(value, in);
           } else {
             check(value, value.leaderEpoch() >= 0 && !in.hasRemaining(), "leaderEpoch");
           }
@@ -267,6 +276,12 @@ public final class GroupRecordCodec {
           new GroupRecord.Config(config, GroupConfigCodec.VALUES.readAll(in));
       case OpeningKey opening -> new GroupRecord.Opening(U64.readAll(in));
       case ResetKey reset -> new GroupRecord.Reset(reset, readReset(in));
+      case GroupRecord.RedrivenKey redriven -> {
+        var value = new CommittedOffset(U64.read(in), 0, 0, "");
+        check(value, value.offset() >= 0, "offset");
+        yield new GroupRecord.Redriven(
+            redriven, in.hasRemaining() ? DeliveriesCodec.read(value, in) : value);
+      }
     };
   }
 
@@ -277,20 +292,9 @@ public final class GroupRecordCodec {
     }
     check(reset, reset.previous().isPresent(), "length");
     return new ResetOffset(
-        reset.resetAtMs(), reset.offset(), reset.previous().map(old -> readDeliveries(old, in)));
-  }
-
-  private static CommittedOffset readDeliveries(CommittedOffset commit, ByteBuffer in) {
-    List<DeliveredRange> ranges = DELIVERIES.readAll(in);
-    long lowest = check(commit, commit.isPosition(), "offset").offset();
-    for (DeliveredRange range : ranges) {
-      check(
-          range,
-          range.first() >= lowest && range.end() > range.first() && range.count() > 0,
-          "deliveries");
-      lowest = range.end();
-    }
-    return commit.withDeliveries(check(ranges, !ranges.isEmpty(), "deliveries"));
+        reset.resetAtMs(),
+        reset.offset(),
+        reset.previous().map(old -> DeliveriesCodec.read(old, in)));
   }
 
   static GroupProtocol ofKind(List<GroupProtocol> protocols, int kind) {

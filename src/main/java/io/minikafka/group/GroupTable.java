@@ -92,6 +92,7 @@ public final class GroupTable {
       }
       case GroupRecord.CommitKey key -> storedChanged(obtain(name).offsets.apply(key, record));
       case GroupRecord.ResetKey key -> storedChanged(obtain(name).offsets.apply(key, record));
+      case GroupRecord.RedrivenKey key -> storedChanged(obtain(name).offsets.apply(key, record));
       case GroupRecord.MemberKey key -> {
         GroupProtocol protocol = GroupRecordCodec.ofMemberKey(protocols, key.type());
         Group group = groups.get(name);

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * All consumer groups of a broker, as a state machine: an event and the time go in, records,
@@ -220,6 +221,11 @@ public final class Groups {
   /** For reading only. Empty unless there is a group of this name and class. */
   public <G extends Group> Optional<G> find(String group, Class<G> type) {
     return table.group(group).filter(type::isInstance).map(type::cast);
+  }
+
+  /** For reading only. */
+  public <G extends Group> Stream<G> findAll(Class<G> type) {
+    return table.groups.values().stream().filter(type::isInstance).map(type::cast);
   }
 
   /** Checks the sender of an offset fetch. Only KIP-848 groups reject any. */

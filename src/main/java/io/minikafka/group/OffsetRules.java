@@ -89,6 +89,10 @@ public final class OffsetRules {
           turn.tell(new GroupNews.Clamped(group.name, topic, partition, was.offset(), end));
         }
       }
+      CommittedOffset redriven = group.offsets.redriven().get(partition);
+      if (redriven != null) {
+        group.offsets.saveRedriven(turn, partition, clamp.apply(redriven));
+      }
       ResetOffset reset = group.offsets.resets.get(partition);
       if (reset != null) {
         long offset = Math.min(reset.offset(), opened.ends().endOf(0));

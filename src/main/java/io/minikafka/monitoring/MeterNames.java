@@ -280,6 +280,18 @@ public enum MeterNames {
       Kind.COUNTER,
       "",
       "Records that reached a share group's delivery count limit."),
+  SHARE_DROPPED(
+      "share.dropped.records",
+      Kind.COUNTER,
+      "",
+      "Records that a share group finished without an acceptance or a dead letter: rejected, exhausted or deleted.",
+      "reason"),
+  DEAD_LETTERS("share.dead.letters", Kind.COUNTER, "", "Dead letters written."),
+  DEAD_LETTERS_BLOCKED(
+      "share.blocked.records",
+      Kind.GAUGE,
+      "",
+      "Failed records that wait because their dead letters cannot be written."),
   GROUP_LAG_UNMEASURED(
       "group.lag.unmeasured",
       Kind.GAUGE,

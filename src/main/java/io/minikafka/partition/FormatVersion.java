@@ -21,6 +21,9 @@ public final class FormatVersion {
   /** A history of recovery points, whose objects an older broker would delete as unused. */
   public static final int HISTORY = 5;
 
+  /** Retry delays and dead-letter topics of share groups. */
+  public static final int DEAD_LETTERS = 5;
+
   public static final int LATEST = HISTORY;
 
   private FormatVersion() {}

@@ -256,7 +256,12 @@ public enum SettingKey {
       "2147483639",
       "No effect: a record is limited to 16 MiB."),
   ERRORS_DEADLETTERQUEUE_GROUP_ENABLE(
-      "errors.deadletterqueue.group.enable", Unit.CHOICE, 0, 0, "false", "No effect."),
+      "errors.deadletterqueue.group.enable",
+      Unit.CHOICE,
+      0,
+      0,
+      "false",
+      "Whether share groups may write their dead letters to this topic."),
   INTERNAL_SEGMENT_BYTES(
       "internal.segment.bytes",
       Unit.BYTES,

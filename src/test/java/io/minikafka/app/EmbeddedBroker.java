@@ -111,6 +111,11 @@ public final class EmbeddedBroker implements AutoCloseable {
     return ((Result.Done<T>) result).value();
   }
 
+  /** From now on, each fsync first runs this, which may block. */
+  public void beforeFsync(Runnable hook) {
+    bench.disk.beforeForce = _ -> hook.run();
+  }
+
   public int port() {
     return port;
   }

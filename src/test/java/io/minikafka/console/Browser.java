@@ -10,6 +10,9 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -44,6 +47,7 @@ public final class Browser implements AutoCloseable {
   private final Process chromedriver;
   private final RemoteWebDriver driver;
   private final String origin;
+  private final int port;
 
   /** Skips the test without Chromium. Downloads go to {@code dir/downloads}. */
   public Browser(Path dir, int httpPort) throws IOException {
@@ -51,7 +55,7 @@ public final class Browser implements AutoCloseable {
     Optional<Path> program = onPath("chromedriver");
     assumeTrue(chromium.isPresent() && program.isPresent(), "needs chromium and chromedriver");
     origin = "http://127.0.0.1:" + httpPort;
-    int port = FreePorts.next();
+    port = FreePorts.next();
     var builder = new ProcessBuilder(program.get().toString(), "--port=" + port);
     builder.environment().put("TZ", "Europe/Berlin");
     chromedriver =
@@ -129,6 +133,30 @@ public final class Browser implements AutoCloseable {
     if (directory != null) {
       screenshot(NARROW, Path.of(directory, name + "-narrow.png"));
       screenshot(WIDE, Path.of(directory, name + ".png"));
+    }
+  }
+
+  /** From now on the page is 390 px wide. With {@code -Dbrowser.screenshots=DIR}, saves it. */
+  public void emulatePhone(String name) throws IOException, InterruptedException {
+    String command =
+        """
+        {"cmd": "Emulation.setDeviceMetricsOverride",
+         "params": {"width": 390, "height": 844, "deviceScaleFactor": 1, "mobile": false}}
+        """;
+    URI uri =
+        URI.create(
+            "http://127.0.0.1:%d/session/%s/goog/cdp/execute"
+                .formatted(port, driver.getSessionId()));
+    try (var http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
+      http.send(
+          HttpRequest.newBuilder(uri).POST(HttpRequest.BodyPublishers.ofString(command)).build(),
+          HttpResponse.BodyHandlers.discarding());
+    }
+    await("the new width", () -> (Long) script("return innerWidth") == 390);
+    String directory = System.getProperty("browser.screenshots");
+    if (directory != null) {
+      Files.write(
+          Path.of(directory, name + "-phone.png"), driver.getScreenshotAs(OutputType.BYTES));
     }
   }
 

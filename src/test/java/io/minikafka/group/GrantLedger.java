@@ -49,7 +49,10 @@ final class GrantLedger {
               "ownership of " + ended.partition() + " ended for " + now + ", had " + before);
         }
       }
-      case GroupNews.Clamped _, GroupNews.OutOfAttempts _ -> {}
+      case GroupNews.Clamped _,
+          GroupNews.OutOfAttempts _,
+          GroupNews.Dropped _,
+          GroupNews.DeadLettersDue _ -> {}
       case GroupNews.OffsetExpired expired -> {}
       case GroupNews.Rebalanced rebalanced -> {}
     }

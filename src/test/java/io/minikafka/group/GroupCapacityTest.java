@@ -16,6 +16,7 @@ import io.minikafka.group.consumer.ConsumerResponse;
 import io.minikafka.group.nativeprotocol.NativeRequest;
 import io.minikafka.group.nativeprotocol.NativeResult;
 import io.minikafka.group.share.LogBounds;
+import io.minikafka.group.share.SendState;
 import io.minikafka.group.share.ShareRequest;
 import io.minikafka.group.share.ShareResponse;
 import io.minikafka.group.share.Worker;
@@ -269,7 +270,8 @@ class GroupCapacityTest {
             .mapToObj(i -> new PartitionId(PARTITION.topicId(), i))
             .toList();
     var demand =
-        new ShareRequest.Demand(ids, 1, 0, Map.of(), _ -> Optional.of(new LogBounds(1, 1, 1)));
+        new ShareRequest.Demand(
+            ids, 1, 0, Map.of(), _ -> Optional.of(new LogBounds(1, 1, 1)), SendState.SENT);
     for (ShareRequest request :
         List.<ShareRequest>of(
             new ShareRequest.Heartbeat("m", 0, null, "c", "h", List.of("t")),

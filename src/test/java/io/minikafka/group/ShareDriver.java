@@ -4,10 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.minikafka.PartitionId;
 import io.minikafka.coordinator.GroupProtocols;
+import io.minikafka.group.admin.AdminEvent;
 import io.minikafka.group.config.GroupConfig;
 import io.minikafka.group.config.GroupConfigKey;
 import io.minikafka.group.share.Acknowledgement;
 import io.minikafka.group.share.LogBounds;
+import io.minikafka.group.share.SendState;
 import io.minikafka.group.share.ShareRequest;
 import io.minikafka.group.share.ShareResponse;
 import io.minikafka.group.share.Worker;
@@ -18,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -145,6 +148,15 @@ final class ShareDriver {
     return new Worker(member, 1);
   }
 
+  void configure(GroupConfigKey key, Object value) {
+    assertInstanceOf(
+        GroupResult.Configured.class,
+        ask(ticket ->
+                new AdminEvent.AlterConfig(
+                    ticket, "g", Map.of(key, value.toString()), Set.of(), false))
+            .resultNow());
+  }
+
   void append(int records) {
     logEnd += records;
     send(new ShareRequest.Appended(List.of(PARTITION))).resultNow();
@@ -152,13 +164,19 @@ final class ShareDriver {
 
   ShareRequest.Fetch request(
       Worker worker, int maxRecords, int waitMs, List<Acknowledgement> acks) {
+    return request(worker, maxRecords, waitMs, acks, SendState.SENT);
+  }
+
+  ShareRequest.Fetch request(
+      Worker worker, int maxRecords, int waitMs, List<Acknowledgement> acks, SendState send) {
     var demand =
         new ShareRequest.Demand(
             List.of(PARTITION),
             maxRecords,
             waitMs,
             Map.of(),
-            _ -> Optional.of(new LogBounds(logStart, logEnd, logEnd)));
+            _ -> Optional.of(new LogBounds(logStart, logEnd, logEnd)),
+            send);
     return new ShareRequest.Fetch(
         worker, acks.isEmpty() ? Map.of() : Map.of(PARTITION, acks), demand, false);
   }

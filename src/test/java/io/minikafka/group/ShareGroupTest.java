@@ -131,7 +131,15 @@ class ShareGroupTest {
       }
     }
     assertEquals(16, driver.stored().offset());
-    assertEquals(List.of(new GroupNews.OutOfAttempts("g", "t", PARTITION, 5, 6)), news);
+    assertEquals(
+        List.of(
+            new GroupNews.OutOfAttempts("g", "t", PARTITION, 5, 6),
+            new GroupNews.Dropped(
+                "g",
+                "t",
+                PARTITION,
+                List.of(new DeliveredRange(5, 6, 5, DeliveredRange.Failure.EXHAUSTED, 0)))),
+        news);
   }
 
   @Test

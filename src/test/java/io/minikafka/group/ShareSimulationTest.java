@@ -9,9 +9,12 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.minikafka.group.config.GroupConfigKey;
 import io.minikafka.group.share.Acknowledgement;
 import io.minikafka.group.share.Acknowledgement.Action;
 import io.minikafka.group.share.OffsetRange;
+import io.minikafka.group.share.SendState;
+import io.minikafka.group.share.ShareProtocol;
 import io.minikafka.group.share.ShareRequest;
 import io.minikafka.group.share.ShareResponse;
 import io.minikafka.group.share.Worker;
@@ -28,10 +31,13 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 
-/** Workers, crashes and retention in a random order, against a model of each single record. */
+/**
+ * Workers, crashes, stalls and retention in a random order, against a model of each single record.
+ */
 @Scaled
 class ShareSimulationTest {
   private static final int SEEDS = Integer.getInteger("seeds", Scale.of(8, 200));
+  private static final int BACKOFF_MS = 100;
 
   @Test
   void everyRecordFinishesOnceAndNeverReturns() {
@@ -40,17 +46,37 @@ class ShareSimulationTest {
 
   @Test
   void acknowledgementThatIsNotWrittenIsFound() {
-    assertFound("returned", driver -> driver.losesRecordsOf = fetches(true));
+    assertFound("returned", world -> world.driver.losesRecordsOf = fetches(true));
   }
 
   @Test
   void deliveryCountThatIsNotWrittenIsFound() {
-    assertFound("delivery count", driver -> driver.losesRecordsOf = fetches(false));
+    assertFound("delivery count", world -> world.driver.losesRecordsOf = fetches(false));
   }
 
   @Test
   void lockThatEndsEarlyIsFound() {
-    assertFound("lock", driver -> driver.clockSpeed = 2);
+    assertFound("lock", world -> world.driver.clockSpeed = 2);
+  }
+
+  @Test
+  void everyRecordIsAcceptedOrGetsItsDeadLetter() {
+    simulate(World::useDeadLetters);
+  }
+
+  @Test
+  void recordThatFinishesBeforeItsDeadLetterIsDurableIsFound() {
+    assertFound(
+        "no dead letter",
+        world -> {
+          world.useDeadLetters();
+          world.confirmsFirst = true;
+        });
+  }
+
+  @Test
+  void stallThatUsesAnAttemptIsFound() {
+    assertFound("delivery count", world -> world.reportsUnsent = false);
   }
 
   private static Predicate<GroupEvent> fetches(boolean acknowledging) {
@@ -61,7 +87,7 @@ class ShareSimulationTest {
   }
 
   /** A fault breaks several rules, so it is enough that some seed reports the expected one. */
-  private static void assertFound(String violation, Consumer<ShareDriver> fault) {
+  private static void assertFound(String violation, Consumer<World> fault) {
     Set<String> messages = new HashSet<>();
     for (int seed = 0; seed < 20; seed++) {
       var world = new World(seed, fault);
@@ -73,7 +99,7 @@ class ShareSimulationTest {
     throw new AssertionError(messages.toString());
   }
 
-  private static void simulate(Consumer<ShareDriver> fault) {
+  private static void simulate(Consumer<World> fault) {
     int exhausted = 0;
     for (int seed = 0; seed < SEEDS; seed++) {
       var world = new World(Integer.getInteger("seed", seed), fault);
@@ -90,6 +116,9 @@ class ShareSimulationTest {
   private static final class Item {
     int deliveries;
     boolean finished;
+    boolean accepted;
+    boolean hasDeadLetter;
+    long retryAtMs;
     Worker holder;
     long heldUntilMs;
   }
@@ -101,11 +130,26 @@ class ShareSimulationTest {
     final Set<Worker> parked = new HashSet<>();
     final Random random;
     int exhausted;
+    boolean deadLetters;
 
-    World(int seed, Consumer<ShareDriver> fault) {
+    /** The second step of writing dead letters, which a crash loses. */
+    Runnable finishLetters = () -> {};
+
+    // Deliberate faults.
+    boolean confirmsFirst;
+    boolean reportsUnsent = true;
+
+    World(int seed, Consumer<World> fault) {
       random = new Random(seed);
-      fault.accept(driver);
+      fault.accept(this);
       driver.onNews = this::onNews;
+    }
+
+    /** With a retry delay, and without retention. */
+    void useDeadLetters() {
+      deadLetters = true;
+      driver.configure(GroupConfigKey.DEAD_LETTER_TOPIC, "dlq.t");
+      driver.configure(GroupConfigKey.SHARE_RETRY_BACKOFF_MS, BACKOFF_MS);
     }
 
     void run() {
@@ -115,11 +159,15 @@ class ShareSimulationTest {
         switch (random.nextInt(40)) {
           case 0 -> crash();
           case 1 -> close(worker);
-          case 2 -> driver.logStart = Math.min(driver.logEnd, driver.logStart + random.nextInt(15));
+          case 2 ->
+              driver.logStart =
+                  Math.min(driver.logEnd, driver.logStart + random.nextInt(deadLetters ? 1 : 15));
           case 3, 4, 5, 6 -> append(1 + random.nextInt(20));
           case 7, 8, 9, 10 -> driver.advance(random.nextInt(LOCK_MS * 2 / 3));
           case 11, 12 -> acknowledgeWithoutLock(worker);
           case 13, 14 -> unsend(worker);
+          case 15 -> stall(worker);
+          case 16, 17, 18 -> writeLetters();
           default -> fetch(worker, random.nextInt(25), randomAcknowledgements(worker));
         }
       }
@@ -133,7 +181,47 @@ class ShareSimulationTest {
       driver.append(records);
     }
 
+    /** A response waits for storage, perhaps beyond its lock, and its client may time out. */
+    void stall(Worker worker) {
+      if (parked.contains(worker)) {
+        return;
+      }
+      var send = new SendState();
+      var result =
+          driver
+              .send(driver.request(worker, 10, 0, List.of(), reportsUnsent ? send : SendState.SENT))
+              .resultNow();
+      driver.advance(random.nextInt(2 * LOCK_MS));
+      if (random.nextBoolean()) {
+        close(worker);
+      } else {
+        send.markSent(driver.nowMs);
+        onAcquired(worker, 10, ShareDriver.acquired(result));
+      }
+    }
+
+    void writeLetters() {
+      finishLetters.run();
+      List<OffsetRange> due =
+          ShareProtocol.failures(driver.groups).stream()
+              .flatMap(ShareProtocol.Failures::ranges)
+              .map(range -> new OffsetRange(range.first(), range.end()))
+              .toList();
+      Runnable append =
+          () ->
+              due.forEach(
+                  range ->
+                      items
+                          .subList((int) range.first(), (int) range.end())
+                          .forEach(item -> item.hasDeadLetter = true));
+      Runnable confirm =
+          () -> driver.send(new ShareRequest.DeadLettersWritten(PARTITION, due)).resultNow();
+      (confirmsFirst ? confirm : append).run();
+      finishLetters = confirmsFirst ? append : confirm;
+    }
+
     void crash() {
+      finishLetters = () -> {};
       items.forEach(item -> item.holder = null);
       parked.clear();
       driver.restart();
@@ -156,7 +244,7 @@ class ShareSimulationTest {
       for (int offset = 0; offset < items.size(); offset++) {
         if (holds(worker, offset) && random.nextInt(4) > 0) {
           Action action =
-              offset % 11 == 0 ? Action.RELEASE : List.of(Action.values()).get(random.nextInt(3));
+              offset % 11 == 0 ? Action.RELEASE : List.of(Action.values()).get(random.nextInt(4));
           acks.add(new Acknowledgement(offset, offset + 1L, action));
         }
       }
@@ -169,7 +257,11 @@ class ShareSimulationTest {
       }
       for (Acknowledgement ack : acks) {
         Item item = items.get((int) ack.first());
-        item.finished = ack.action() == Action.FINISH;
+        item.accepted = ack.action() == Action.FINISH;
+        item.finished = item.accepted || ack.action() == Action.REJECT;
+        if (deadLetters && ack.action() == Action.RELEASE) {
+          item.retryAtMs = driver.nowMs + ((long) BACKOFF_MS << (item.deliveries - 1));
+        }
         item.holder = ack.action() == Action.RENEW ? worker : null;
         item.heldUntilMs = driver.nowMs + LOCK_MS;
       }
@@ -193,6 +285,7 @@ class ShareSimulationTest {
           assertTrue(item.holder == null || item.heldUntilMs <= driver.nowMs, "two locks");
           assertEquals(++item.deliveries, range.count(), "delivery count");
           assertTrue(item.deliveries <= LIMIT, "too many attempts");
+          assertTrue(driver.nowMs >= item.retryAtMs, "retried too early");
           item.holder = worker;
           item.heldUntilMs = driver.nowMs + LOCK_MS;
         }
@@ -201,6 +294,7 @@ class ShareSimulationTest {
           items.stream()
               .skip(driver.logStart)
               .filter(one -> one.deliveries > 0 && !one.finished)
+              .filter(one -> !deadLetters || (one.holder != null && one.heldUntilMs > driver.nowMs))
               .count();
       assertTrue(ranges.isEmpty() || unfinished <= MAX_LOCKS, "too many records in flight");
     }
@@ -250,13 +344,23 @@ class ShareSimulationTest {
           }
         }
         fetch(worker, 50, acks);
+        writeLetters();
+        driver.advance(BACKOFF_MS);
+      }
+      for (Item item : deadLetters ? items : List.<Item>of()) {
+        assertTrue(item.accepted || item.hasDeadLetter, "not accepted, and no dead letter");
+        assertFalse(item.accepted && item.hasDeadLetter, "an accepted record failed");
       }
       assertTrue(
           items.stream().skip(driver.logStart).allMatch(item -> item.finished), "record lost");
       assertEquals(driver.logEnd, driver.stored().offset());
       assertEquals(driver.groups.snapshot(), driver.replay().snapshot());
       driver.advance(ShareDriver.SESSION_MS);
-      assertEquals(Footprint.ofGroup("g") + Footprint.ofCommit(""), driver.groups.memoryBytes());
+      assertEquals(
+          Footprint.ofGroup("g")
+              + Footprint.ofCommit("")
+              + Footprint.ofConfig("g", driver.groups.config("g")),
+          driver.groups.memoryBytes());
     }
   }
 }

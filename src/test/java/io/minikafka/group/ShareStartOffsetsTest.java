@@ -9,6 +9,7 @@ import io.minikafka.PartitionId;
 import io.minikafka.group.admin.AdminEvent;
 import io.minikafka.group.config.GroupConfigKey;
 import io.minikafka.group.share.LogBounds;
+import io.minikafka.group.share.SendState;
 import io.minikafka.group.share.ShareRequest;
 import io.minikafka.group.share.ShareResponse;
 import io.minikafka.group.share.ShareResponse.Outcome;
@@ -110,7 +111,12 @@ class ShareStartOffsetsTest {
   private Outcome fetch(Worker worker, PartitionId partition, Map<PartitionId, Long> lookedUp) {
     var demand =
         new ShareRequest.Demand(
-            List.of(partition), 100, 0, lookedUp, _ -> Optional.of(new LogBounds(0, 10, 10)));
+            List.of(partition),
+            100,
+            0,
+            lookedUp,
+            _ -> Optional.of(new LogBounds(0, 10, 10)),
+            SendState.SENT);
     var result = driver.send(new ShareRequest.Fetch(worker, Map.of(), demand, false)).resultNow();
     return ((ShareResponse.Fetched) result).outcome();
   }

@@ -43,7 +43,8 @@ final class Transcript {
 
   private void record(GroupRecord record) {
     switch (record) {
-      case GroupRecord.Transactional _, GroupRecord.Config _ -> throw new AssertionError(record);
+      case GroupRecord.Transactional _, GroupRecord.Config _, GroupRecord.Redriven _ ->
+          throw new AssertionError(record);
       case GroupRecord.Commit commit ->
           say("write commit %s %s", name(commit.key().partition()), offset(commit.value()));
       case GroupRecord.Group group ->
@@ -68,7 +69,9 @@ final class Transcript {
           say(
               "delete %s",
               switch (tombstone.key()) {
-                case GroupRecord.TransactionKey _, GroupRecord.ConfigKey _ ->
+                case GroupRecord.TransactionKey _,
+                    GroupRecord.ConfigKey _,
+                    GroupRecord.RedrivenKey _ ->
                     throw new AssertionError(record);
                 case GroupRecord.CommitKey key -> "commit " + name(key.partition());
                 case GroupRecord.GroupKey key -> "group " + key.group();
@@ -92,7 +95,8 @@ final class Transcript {
       case GroupNews.Granted granted -> {} // The member's record says it.
       case GroupNews.Ended ended ->
           say("%s no longer owns %s: %s", ended.member(), name(ended.partition()), ended.reason());
-      case GroupNews.OutOfAttempts _ -> throw new AssertionError(news);
+      case GroupNews.OutOfAttempts _, GroupNews.Dropped _, GroupNews.DeadLettersDue _ ->
+          throw new AssertionError(news);
       case GroupNews.Clamped clamped ->
           say(
               "clamped %s from %d to %d",

@@ -21,6 +21,8 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
@@ -74,6 +76,9 @@ class ShareGroupsIT {
       int port = rig.broker().port();
       rig.ok("topic", "create", "jobs");
       admin.alterShareGroupOffsets("g", Map.of(JOBS, 0L)).all().get();
+      DeadLettersIT.configure(rig);
+      DeadLettersIT.createDeadLetterTopic(rig);
+      rig.ok("group", "alter", "g", "--config", "share.retry.backoff.ms=50");
       var produced = thread.submit(() -> produceWhile(producing, port));
       try {
         for (int i = 0; i < 3; i++) {
@@ -91,6 +96,7 @@ class ShareGroupsIT {
         producing.set(false);
         records = produced.get();
         await(() -> startOffset(admin, "g") == records);
+        checkDeadLetters(rig, records);
       } finally {
         producing.set(false);
         for (Process worker : workers) {
@@ -99,6 +105,20 @@ class ShareGroupsIT {
       }
     }
     checkHistory(workers.size(), records);
+  }
+
+  private static void checkDeadLetters(CommandLineRig rig, int records) throws Exception {
+    String json = rig.ok("group", "dead-letters", "g", "--max", "1000000", "--output", "json");
+    Set<Integer> offsets =
+        Pattern.compile("\"sourceOffset\":(\\d+)")
+            .matcher(json)
+            .results()
+            .map(match -> Integer.valueOf(match.group(1)))
+            .collect(Collectors.toSet());
+    for (int offset = 0; offset < records; offset++) {
+      boolean fails = ShareWorker.isRejected(offset) || ShareWorker.alwaysFails(offset);
+      assertTrue(!fails || offsets.contains(offset), offset + " has no dead letter");
+    }
   }
 
   /** The delivery counts of a record put its deliveries in order, across all processes. */

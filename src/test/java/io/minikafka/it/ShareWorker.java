@@ -16,6 +16,10 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 final class ShareWorker {
   private ShareWorker() {}
 
+  static boolean isRejected(long offset) {
+    return offset % 10 == 3;
+  }
+
   static boolean alwaysFails(long offset) {
     return offset % 500 == 7;
   }
@@ -43,7 +47,8 @@ final class ShareWorker {
         for (var record : records) {
           long offset = record.offset();
           print("got", offset, record.deliveryCount().orElseThrow());
-          AcknowledgeType type = offset % 10 == 3 ? AcknowledgeType.REJECT : AcknowledgeType.ACCEPT;
+          AcknowledgeType type =
+              isRejected(offset) ? AcknowledgeType.REJECT : AcknowledgeType.ACCEPT;
           worker.acknowledge(record, alwaysFails(offset) ? AcknowledgeType.RELEASE : type);
         }
         var results = worker.commitSync().values();

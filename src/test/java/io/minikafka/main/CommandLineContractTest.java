@@ -44,6 +44,8 @@ class CommandLineContractTest {
           "group describe g",
           "group reset g --to-latest --yes",
           "group undo g --yes",
+          "group dead-letters g",
+          "group redrive g --yes",
           "group configs g",
           "group alter g --config a=1",
           "group delete-offsets g --topic t --yes",

@@ -29,6 +29,7 @@ final class OneOfEach {
     gauges().register(registry, () -> List.of(topic));
     new PartitionMeters(registry, 10).onCreated(topic);
     new TopicMeters(registry, 10).onCreated(topic);
+    new DeadLetterMeters(() -> 1, () -> 2, _ -> 3).register(registry);
     new ScrubMeters(() -> 1, () -> 2, () -> 3).register(registry);
     new TransactionGauges(registry, StillCoordinator.make(), InstantSource.system());
     new GroupMeters(registry);

@@ -37,8 +37,10 @@ final class BrokerVariables {
       for (String key : one.properties().reversed()) {
         if (one.isNumber()) {
           variables.setNumber(one.setting(), key);
-        } else {
+        } else if (one.isBoolean()) {
           variables.flag(key).ifPresent(value -> variables.set(one.setting(), value));
+        } else {
+          variables.get(key).ifPresent(value -> variables.set(one.setting(), value));
         }
       }
     }

@@ -101,4 +101,18 @@ public interface GroupSettings {
   @WithDefault("")
   @KafkaProperty({})
   Optional<String> defaults();
+
+  /**
+   * What the name of a [dead-letter topic](QUEUES.md#dead-letters) must start with. Empty allows
+   * any name.
+   */
+  @WithDefault("dlq.")
+  @KafkaProperty("errors.deadletterqueue.topic.name.prefix")
+  Optional<String> deadLetterPrefix();
+
+  /** Whether a missing dead-letter topic is created, with one partition, for its first letter. */
+  @WithDefault("false")
+  @WithConverter(TrueOrFalse.class)
+  @KafkaProperty("errors.deadletterqueue.auto.create.topics.enable")
+  boolean deadLetterAutoCreate();
 }

@@ -6,9 +6,10 @@ import java.util.List;
 /**
  * A setting with the properties of its {@link KafkaProperty} annotation.
  *
- * @param isNumber false for a boolean
+ * @param isBoolean if neither this nor {@code isNumber}, it is a text
  */
-public record KafkaEquivalent(String setting, boolean isNumber, List<String> properties) {
+public record KafkaEquivalent(
+    String setting, boolean isNumber, boolean isBoolean, List<String> properties) {
   /** Ordered by setting. */
   public static List<KafkaEquivalent> all() {
     List<KafkaEquivalent> all = new ArrayList<>();
@@ -17,7 +18,10 @@ public record KafkaEquivalent(String setting, boolean isNumber, List<String> pro
       if (declared != null) {
         all.add(
             new KafkaEquivalent(
-                setting.name(), setting.range().isPresent(), List.of(declared.value())));
+                setting.name(),
+                setting.range().isPresent(),
+                setting.method().getReturnType() == boolean.class,
+                List.of(declared.value())));
       }
     }
     return all;

@@ -12,6 +12,7 @@ import io.minikafka.group.GroupEvent;
 import io.minikafka.group.GroupResult;
 import io.minikafka.group.share.Acknowledgement;
 import io.minikafka.group.share.LogBounds;
+import io.minikafka.group.share.SendState;
 import io.minikafka.group.share.ShareRequest;
 import io.minikafka.group.share.ShareRequest.Adjustment;
 import io.minikafka.group.share.ShareResponse;
@@ -92,6 +93,7 @@ public final class ShareFetch {
   private final Map<PartitionId, Refusal> fetchErrors = new HashMap<>();
   private final Map<PartitionId, Delivery> deliveries = new LinkedHashMap<>();
   private final Map<PartitionId, ShareRead> reads = new LinkedHashMap<>();
+  private final SendState send = new SendState();
   private int lockMs;
   private boolean awaitsBucket;
 
@@ -168,7 +170,8 @@ public final class ShareFetch {
             active.isDraining() ? 0 : request.maxRecords,
             waitMs,
             startOffsets,
-            id -> data.topics().partition(id).filter(this::isReady).map(ShareFetch::bounds));
+            id -> data.topics().partition(id).filter(this::isReady).map(ShareFetch::bounds),
+            send);
     ask(
         new ShareRequest.Fetch(session.worker, acknowledgements, demand, request.closes),
         result -> onFetched((ShareResponse.Fetched) result, wanted),
@@ -412,11 +415,17 @@ public final class ShareFetch {
   }
 
   private void respond() {
+    if (deliveries.isEmpty()) {
+      send.cancel();
+    } else {
+      send.markSent(data.coordinator().nowMs());
+    }
     active.remove(this);
     done.accept(Reply.answer(new Response(acknowledgementErrors, fetchErrors, deliveries, lockMs)));
   }
 
   private void abandon() {
+    send.cancel();
     active.remove(this);
     deliveries.values().forEach(delivery -> delivery.records.release());
     done.accept(new Reply.Abandoned<>());

@@ -12,14 +12,17 @@ import io.minikafka.result.Echo;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Refusal.FieldError;
 import io.minikafka.result.Result;
+import io.minikafka.security.Access;
+import io.minikafka.security.Operation;
+import io.minikafka.security.ResourceType;
 import io.minikafka.text.Units;
 import java.lang.System.Logger.Level;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.EnumMap;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -70,6 +73,7 @@ public final class GroupConfiguration {
    * @param reset names of the configs that return to their defaults
    */
   public CompletableFuture<Result<GroupConfig>> update(
+      Access access,
       Caller caller,
       String group,
       Map<String, String> set,
@@ -90,8 +94,24 @@ public final class GroupConfiguration {
     if (!errors.isEmpty()) {
       return Result.refusedFuture(Refusal.invalid(errors));
     }
+    String topic = values.getOrDefault(GroupConfigKey.DEAD_LETTER_TOPIC, "");
+    Optional<Refusal> denied =
+        topic.isEmpty()
+            ? Optional.empty()
+            : access.check(Operation.WRITE, ResourceType.TOPIC, topic);
+    if (denied.isPresent()) {
+      return Result.refusedFuture(denied.get());
+    }
+    Map<GroupConfigKey, String> stored = new HashMap<>(values);
+    if (Stream.concat(values.keySet().stream(), defaults.stream())
+        .anyMatch(GroupConfigKey::controlsDeadLetters)) {
+      // The group's future topics are unknown, so this user's ACLs are checked for each letter.
+      stored.put(
+          GroupConfigKey.DEAD_LETTER_USER,
+          access.isUnrestricted() ? "" : caller.principal() + "@" + caller.host());
+    }
     return coordinator
-        .ask(ticket -> new AdminEvent.AlterConfig(ticket, group, values, defaults, validateOnly))
+        .ask(ticket -> new AdminEvent.AlterConfig(ticket, group, stored, defaults, validateOnly))
         .thenApply(
             result -> {
               if (result instanceof Result.Refused<?>(Refusal why)
@@ -110,7 +130,12 @@ public final class GroupConfiguration {
     Map<GroupConfigKey, String> values = new EnumMap<>(GroupConfigKey.class);
     for (var entry : new TreeMap<>(set).entrySet()) {
       String value = Units.ungroup(Units.normalize(entry.getKey(), entry.getValue()));
-      key("set", entry.getKey(), errors).ifPresent(key -> values.put(key, value));
+      key("set", entry.getKey(), errors)
+          .ifPresent(
+              key ->
+                  values.put(
+                      key,
+                      key == GroupConfigKey.DEAD_LETTER_TOPIC ? entry.getValue().strip() : value));
     }
     values.forEach(
         (key, value) ->
@@ -122,7 +147,7 @@ public final class GroupConfiguration {
     Optional<GroupConfigKey> key = GroupConfigKey.of(name);
     // Only the first is reported, because the message is long and a request can have many.
     if (key.isEmpty() && errors.isEmpty()) {
-      var known = Arrays.stream(GroupConfigKey.values()).map(GroupConfigKey::key).toList();
+      var known = GroupConfigKey.settable().stream().map(GroupConfigKey::key).toList();
       errors.add(
           new FieldError(
               field,

@@ -15,6 +15,8 @@ import picocli.CommandLine.Command;
       GroupAlterCommand.class,
       GroupResetCommand.class,
       GroupUndoCommand.class,
+      GroupDeadLettersCommand.class,
+      GroupRedriveCommand.class,
       GroupDeleteOffsetsCommand.class,
       GroupDeleteCommand.class
     })

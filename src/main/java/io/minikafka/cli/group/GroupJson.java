@@ -65,6 +65,8 @@ final class GroupJson {
         .putIf(lag.hasLagRecords(), "lagRecords", lag.getLagRecords())
         .putIf(lag.hasLagTime(), "lagSeconds", lag.getLagTime())
         .putIf(lag.hasInFlightRecords(), "inFlightRecords", lag.getInFlightRecords())
+        .putIf(lag.hasDelayedRecords(), "delayedRecords", lag.getDelayedRecords())
+        .putIf(lag.hasWaitingRecords(), "waitingRecords", lag.getWaitingRecords())
         .put("deletedUnreadRecords", lag.getDeletedUnreadRecords())
         .putIf(lag.hasTimeUntilDeletion(), "secondsUntilDeletion", lag.getTimeUntilDeletion())
         .putIf(lag.hasBytesUntilDeletion(), "bytesUntilDeletion", lag.getBytesUntilDeletion())

@@ -39,6 +39,8 @@ final class LagTable {
           "%s-%d is offline: %s"
               .formatted(lag.getTopic(), lag.getPartition(), lag.getOfflineReason()));
     }
+    noteWaiting(lag, lag.getDelayedRecords(), "a retry");
+    noteWaiting(lag, lag.getWaitingRecords(), "the dead-letter topic");
     if (lag.hasBlockingTransaction()) {
       var open = lag.getBlockingTransaction();
       notes.add(
@@ -57,6 +59,15 @@ final class LagTable {
     }
     if (lag.hasLagTime()) {
       seconds = seconds.max(Formats.seconds(lag.getLagTime()));
+    }
+  }
+
+  private void noteWaiting(PartitionLag lag, long count, String what) {
+    if (count > 0) {
+      notes.add(
+          "%s-%d has %s waiting for %s"
+              .formatted(
+                  lag.getTopic(), lag.getPartition(), Counted.grouped(count, "record"), what));
     }
   }
 

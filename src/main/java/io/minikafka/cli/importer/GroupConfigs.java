@@ -33,6 +33,18 @@ record GroupConfigs(Cluster source, Cluster target, Scope scope, Report report) 
           "share.isolation.level",
           "share.record.lock.duration.ms");
 
+  /** They decide that too. A target that lacks one behaves as with this value. */
+  private static final Map<String, String> NEWER_DEFAULTS =
+      Map.of(
+          "errors.deadletterqueue.copy.record.enable",
+          "false",
+          "errors.deadletterqueue.topic.name",
+          "",
+          "share.retry.backoff.max.ms",
+          "900000",
+          "share.retry.backoff.ms",
+          "0");
+
   /**
    * @param groups the source's selected groups
    */
@@ -99,7 +111,11 @@ record GroupConfigs(Cluster source, Cluster target, Scope scope, Report report) 
       if (set && entry.name().startsWith("streams.")) {
         report.note(
             "group %s: %s has no effect here and is not copied".formatted(group, entry.name()));
-      } else if (entry.value() != null && (set || (share && DELIVERY.contains(entry.name())))) {
+      } else if (entry.value() != null
+          && (set
+              || (share
+                  && (DELIVERY.contains(entry.name())
+                      || NEWER_DEFAULTS.containsKey(entry.name()))))) {
         wanted.put(entry.name(), entry.value());
       }
     }
@@ -113,8 +129,10 @@ record GroupConfigs(Cluster source, Cluster target, Scope scope, Report report) 
         (name, value) -> {
           ConfigEntry present = current.get(name);
           if (present == null) {
-            report.failGroup(group, "the target does not support its config " + name);
-          } else if (!value.strip().equalsIgnoreCase(present.value())) {
+            if (!value.equals(NEWER_DEFAULTS.get(name))) {
+              report.failGroup(group, "the target does not support its config " + name);
+            }
+          } else if (!isSame(value.strip(), present)) {
             changes.put(name, value.strip());
             if (mode == Mode.VERIFY) {
               report.failGroup(
@@ -138,6 +156,12 @@ record GroupConfigs(Cluster source, Cluster target, Scope scope, Report report) 
         report.attemptGroup(group, () -> set(group, Map.ofEntries(change), mode));
       }
     }
+  }
+
+  private static boolean isSame(String value, ConfigEntry present) {
+    return present.type() == ConfigEntry.ConfigType.BOOLEAN
+        ? value.equalsIgnoreCase(present.value())
+        : value.equals(present.value());
   }
 
   private void set(String group, Map<String, String> values, Mode mode) throws IOException {

@@ -36,10 +36,10 @@ public final class GroupConfigViews {
     String group = request.query("group");
     GroupServiceDescribeResponse described = GroupViews.describe(request);
     GroupKind kind = described.getGroup().getKind();
-    String prefix = kind == GroupKind.GROUP_KIND_SHARE ? "share." : "consumer.";
+    String relevant = kind == GroupKind.GROUP_KIND_SHARE ? "(share|errors)\\..*" : "consumer\\..*";
     List<GroupSetting> shown =
         configs(request).stream()
-            .filter(config -> config.getOverridden() || config.getKey().startsWith(prefix))
+            .filter(config -> config.getOverridden() || config.getKey().matches(relevant))
             .toList();
     var table =
         new Table<>("configs", shown)

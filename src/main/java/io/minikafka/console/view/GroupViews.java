@@ -117,6 +117,9 @@ public final class GroupViews {
             .tab("Lag", Urls.group(name, "lag"))
             .tab("Members", Urls.group(name, "members"))
             .tab("Rebalances", Urls.group(name, "rebalances"));
+    if (described.getGroup().getKind() == GroupKind.GROUP_KIND_SHARE) {
+      page.tab("Dead letters", Urls.group(name, "dead-letters"));
+    }
     if (request.may(DESCRIBE_CONFIGS, GROUP, name)) {
       page.tab("Configs", Urls.group(name, "configs"));
     }
@@ -136,6 +139,16 @@ public final class GroupViews {
     Group group = described.getGroup();
     Lag total = Lag.of(group, described.getPartitionsList());
     List<Alert> problems = problems(total, described.getPartitionsList());
+    long waiting =
+        described.getPartitionsList().stream().mapToLong(PartitionLag::getWaitingRecords).sum();
+    if (waiting > 0) {
+      problems.add(
+          new Alert(
+              Tone.WARNING,
+              "This group has %s waiting for the dead-letter topic."
+                  .formatted(Counted.grouped(waiting, "failed record")),
+              Link.to("Dead letters", Urls.group(group.getName(), "dead-letters"))));
+    }
     stalled(request, described).ifPresent(problems::add);
     return page(request, described)
         .add(
@@ -266,6 +279,7 @@ public final class GroupViews {
             .minor();
     if (group.hasTotalInFlightRecords()) {
       table.number("In flight", one -> Cell.count(one.getInFlightRecords()));
+      table.number("Delayed", one -> Cell.count(one.getDelayedRecords())).minor();
     }
     return table
         .actions(one -> actions(request, group, one))

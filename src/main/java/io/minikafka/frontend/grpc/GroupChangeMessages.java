@@ -21,7 +21,6 @@ import io.minikafka.broker.offsets.UndoneReset;
 import io.minikafka.group.GroupSummary;
 import io.minikafka.group.config.GroupConfig;
 import io.minikafka.group.config.GroupConfigKey;
-import java.util.Arrays;
 import java.util.List;
 
 /** Converts changes to groups and their offsets to and from gRPC messages. Stateless. */
@@ -132,7 +131,7 @@ final class GroupChangeMessages {
   }
 
   static List<GroupSetting> settings(GroupConfig config) {
-    return Arrays.stream(GroupConfigKey.values())
+    return GroupConfigKey.settable().stream()
         .filter(config::isListed)
         .map(
             key ->

@@ -11,16 +11,21 @@ import io.minikafka.admin.v1.GroupServiceDescribeConfigRequest;
 import io.minikafka.admin.v1.GroupServiceDescribeConfigResponse;
 import io.minikafka.admin.v1.GroupServiceDescribeRequest;
 import io.minikafka.admin.v1.GroupServiceDescribeResponse;
+import io.minikafka.admin.v1.GroupServiceListDeadLettersRequest;
+import io.minikafka.admin.v1.GroupServiceListDeadLettersResponse;
 import io.minikafka.admin.v1.GroupServiceListRequest;
 import io.minikafka.admin.v1.GroupServiceListResponse;
 import io.minikafka.admin.v1.GroupServicePlanOffsetResetRequest;
 import io.minikafka.admin.v1.GroupServicePlanOffsetResetResponse;
+import io.minikafka.admin.v1.GroupServiceRedriveDeadLettersRequest;
+import io.minikafka.admin.v1.GroupServiceRedriveDeadLettersResponse;
 import io.minikafka.admin.v1.GroupServiceUndoOffsetResetRequest;
 import io.minikafka.admin.v1.GroupServiceUndoOffsetResetResponse;
 import io.minikafka.admin.v1.GroupServiceUpdateConfigRequest;
 import io.minikafka.admin.v1.GroupServiceUpdateConfigResponse;
 import io.minikafka.admin.v1.GroupServiceWatchLagRequest;
 import io.minikafka.admin.v1.GroupServiceWatchLagResponse;
+import io.minikafka.broker.deadletter.DeadLetterQueues;
 import io.minikafka.security.Access;
 import io.quarkus.grpc.GrpcService;
 import io.smallrye.mutiny.Multi;
@@ -165,6 +170,7 @@ public class GroupGrpcService implements GroupService {
                 .groups()
                 .configs()
                 .update(
+                    controls.security().access(caller),
                     caller,
                     request.getGroup(),
                     request.getSetMap(),
@@ -174,6 +180,34 @@ public class GroupGrpcService implements GroupService {
             GroupServiceUpdateConfigResponse.newBuilder()
                 .addAllSettings(GroupChangeMessages.settings(config))
                 .build());
+  }
+
+  @Override
+  public Uni<GroupServiceListDeadLettersResponse> listDeadLetters(
+      GroupServiceListDeadLettersRequest request) {
+    return calls.ask(
+        (controls, caller) ->
+            controls
+                .deadLetters()
+                .list(
+                    controls.security().access(caller),
+                    request.getGroup(),
+                    DeadLetterMessages.ranges(request.getRangesList())),
+        DeadLetterMessages::listed);
+  }
+
+  @Override
+  public Uni<GroupServiceRedriveDeadLettersResponse> redriveDeadLetters(
+      GroupServiceRedriveDeadLettersRequest request) {
+    var redrive =
+        new DeadLetterQueues.RedriveRequest(
+            request.getGroup(),
+            DeadLetterMessages.ranges(request.getRangesList()),
+            request.getAppendMissing(),
+            request.getValidateOnly());
+    return calls.ask(
+        (controls, caller) -> controls.deadLetters().redrive(caller, redrive),
+        DeadLetterMessages::redriven);
   }
 
   @Override

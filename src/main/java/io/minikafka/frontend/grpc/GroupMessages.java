@@ -18,6 +18,7 @@ import io.minikafka.broker.groups.LagHistory;
 import io.minikafka.broker.groups.LagReport;
 import io.minikafka.broker.groups.MemberDescription;
 import io.minikafka.broker.groups.PartitionLag;
+import io.minikafka.group.DeliveredRange;
 import io.minikafka.group.GroupDescription.MemberView;
 import io.minikafka.group.GroupSummary;
 import io.minikafka.group.Rebalance;
@@ -166,6 +167,13 @@ final class GroupMessages {
                     .setLastStableOffset(open.firstOffset())
                     .setStartedAt(timestamp(Instant.ofEpochMilli(open.startedMs()))));
     lag.inFlight().ifPresent(message::setInFlightRecords);
+    lag.commit()
+        .filter(_ -> lag.inFlight().isPresent())
+        .ifPresent(
+            commit ->
+                message
+                    .setDelayedRecords(commit.count(DeliveredRange::awaitsRetry))
+                    .setWaitingRecords(commit.count(DeliveredRange::awaitsDeadLetter)));
     lag.lagRecords().ifPresent(message::setLagRecords);
     lag.lagMs().ifPresent(ms -> message.setLagTime(duration(ms)));
     lag.deletionInMs().ifPresent(ms -> message.setTimeUntilDeletion(duration(ms)));

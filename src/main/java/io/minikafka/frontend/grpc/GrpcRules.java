@@ -27,8 +27,10 @@ import io.minikafka.admin.v1.GroupServiceDeleteOffsetsRequest;
 import io.minikafka.admin.v1.GroupServiceDeleteRequest;
 import io.minikafka.admin.v1.GroupServiceDescribeConfigRequest;
 import io.minikafka.admin.v1.GroupServiceDescribeRequest;
+import io.minikafka.admin.v1.GroupServiceListDeadLettersRequest;
 import io.minikafka.admin.v1.GroupServiceListRequest;
 import io.minikafka.admin.v1.GroupServicePlanOffsetResetRequest;
+import io.minikafka.admin.v1.GroupServiceRedriveDeadLettersRequest;
 import io.minikafka.admin.v1.GroupServiceUndoOffsetResetRequest;
 import io.minikafka.admin.v1.GroupServiceUpdateConfigRequest;
 import io.minikafka.admin.v1.GroupServiceWatchLagRequest;
@@ -131,9 +133,11 @@ record GrpcRules(Access access, ControlPlane controls) {
           access.check(DELETE, GROUP, r.getGroup()).or(() -> read(r.getPartitionsList()));
       case GroupServiceApplyOffsetResetRequest r ->
           controls.resets().checkApply(access, r.getToken());
-      // For these two, the service also checks the topics that it finds through the group.
+      // For these four, the service also checks the topics that it finds through the group.
       case GroupServicePlanOffsetResetRequest r -> plan(r);
       case GroupServiceUndoOffsetResetRequest r -> access.check(READ, GROUP, r.getGroup());
+      case GroupServiceListDeadLettersRequest r -> access.check(DESCRIBE, GROUP, r.getGroup());
+      case GroupServiceRedriveDeadLettersRequest r -> access.check(READ, GROUP, r.getGroup());
       case BrokerServiceDescribeRequest _,
           BrokerServiceListConnectionsRequest _,
           BucketServiceDescribeRequest _,

@@ -24,6 +24,8 @@ final class RequiredFields {
           Map.entry("GroupServiceDescribeRequest", List.of("group")),
           Map.entry("GroupServiceDescribeConfigRequest", List.of("group")),
           Map.entry("GroupServiceUpdateConfigRequest", List.of("group")),
+          Map.entry("GroupServiceListDeadLettersRequest", List.of("group")),
+          Map.entry("GroupServiceRedriveDeadLettersRequest", List.of("group")),
           Map.entry("GroupServiceDeleteRequest", List.of("group")),
           Map.entry("GroupServiceDeleteOffsetsRequest", List.of("group")),
           Map.entry("GroupServiceApplyOffsetResetRequest", List.of("token")),

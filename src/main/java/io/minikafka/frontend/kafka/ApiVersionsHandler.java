@@ -26,7 +26,7 @@ final class ApiVersionsHandler implements KafkaHandler<ApiVersionsRequestData> {
       addFeature(response, "metadata.version", KafkaRelease.METADATA_VERSION);
       addFeature(response, "transaction.version", (short) 2);
       addFeature(response, "group.version", (short) 1);
-      addFeature(response, "share.version", (short) 1);
+      addFeature(response, "share.version", (short) 2);
     }
     call.respond(response);
   }

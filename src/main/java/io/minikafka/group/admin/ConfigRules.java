@@ -26,6 +26,9 @@ final class ConfigRules {
     Map<GroupConfigKey, String> values = new HashMap<>(before.overrides());
     values.keySet().removeAll(alter.reset());
     alter.set().forEach((key, value) -> values.put(key, key.canonical(value)));
+    if (values.keySet().stream().noneMatch(GroupConfigKey::controlsDeadLetters)) {
+      values.remove(GroupConfigKey.DEAD_LETTER_USER);
+    }
     var after = new GroupConfig(values, before.brokerDefaults());
     if (Checks.refused(turn, alter.ticket(), check(name, before, after))) {
       return;

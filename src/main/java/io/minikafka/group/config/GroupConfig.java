@@ -2,6 +2,9 @@ package io.minikafka.group.config;
 
 import static io.minikafka.group.config.GroupConfigKey.CONSUMER_HEARTBEAT_INTERVAL_MS;
 import static io.minikafka.group.config.GroupConfigKey.CONSUMER_SESSION_TIMEOUT_MS;
+import static io.minikafka.group.config.GroupConfigKey.DEAD_LETTER_COPY;
+import static io.minikafka.group.config.GroupConfigKey.DEAD_LETTER_TOPIC;
+import static io.minikafka.group.config.GroupConfigKey.DEAD_LETTER_USER;
 import static io.minikafka.group.config.GroupConfigKey.SHARE_AUTO_OFFSET_RESET;
 import static io.minikafka.group.config.GroupConfigKey.SHARE_DELIVERY_COUNT_LIMIT;
 import static io.minikafka.group.config.GroupConfigKey.SHARE_HEARTBEAT_INTERVAL_MS;
@@ -9,8 +12,11 @@ import static io.minikafka.group.config.GroupConfigKey.SHARE_ISOLATION_LEVEL;
 import static io.minikafka.group.config.GroupConfigKey.SHARE_PARTITION_MAX_RECORD_LOCKS;
 import static io.minikafka.group.config.GroupConfigKey.SHARE_RECORD_LOCK_DURATION_MS;
 import static io.minikafka.group.config.GroupConfigKey.SHARE_RENEW_ACKNOWLEDGE_ENABLE;
+import static io.minikafka.group.config.GroupConfigKey.SHARE_RETRY_BACKOFF_MAX_MS;
+import static io.minikafka.group.config.GroupConfigKey.SHARE_RETRY_BACKOFF_MS;
 import static io.minikafka.group.config.GroupConfigKey.SHARE_SESSION_TIMEOUT_MS;
 
+import io.minikafka.Caller;
 import io.minikafka.group.GroupTable;
 import java.time.Duration;
 import java.util.Map;
@@ -33,7 +39,7 @@ public record GroupConfig(
     brokerDefaults = Map.copyOf(brokerDefaults);
   }
 
-  /** Where a share group starts in a partition that it has not read before. */
+  /** Where a share group starts in a topic that it has not read before. */
   public sealed interface OffsetReset {
     /** At the log start. */
     record Earliest() implements OffsetReset {}
@@ -81,6 +87,30 @@ public record GroupConfig(
     return Boolean.parseBoolean(value(SHARE_RENEW_ACKNOWLEDGE_ENABLE));
   }
 
+  /** The delay after this many deliveries, at least one. */
+  public long shareRetryDelayMs(int deliveries) {
+    long firstMs = number(SHARE_RETRY_BACKOFF_MS);
+    return Math.clamp(number(SHARE_RETRY_BACKOFF_MAX_MS), firstMs, firstMs << (deliveries - 1));
+  }
+
+  /** Empty if failed records are dropped. */
+  public String deadLetterTopic() {
+    return value(DEAD_LETTER_TOPIC);
+  }
+
+  public boolean deadLetterCopies() {
+    return Boolean.parseBoolean(value(DEAD_LETTER_COPY));
+  }
+
+  /** Who last changed the dead-letter configs; empty if no ACLs applied to that user. */
+  public Optional<Caller> deadLetterUser() {
+    String user = value(DEAD_LETTER_USER);
+    int at = user.lastIndexOf('@');
+    return at < 0
+        ? Optional.empty()
+        : Optional.of(new Caller(0, user.substring(0, at), "", user.substring(at + 1)));
+  }
+
   public OffsetReset shareOffsetReset() {
     String value = value(SHARE_AUTO_OFFSET_RESET);
     return switch (value) {
@@ -98,7 +128,8 @@ public record GroupConfig(
 
   /** As in Kafka, an internal config is listed only if it is set. */
   public boolean isListed(GroupConfigKey key) {
-    return overrides.containsKey(key) || !key.key().endsWith(".offload.enable");
+    return key != DEAD_LETTER_USER
+        && (overrides.containsKey(key) || !key.key().endsWith(".offload.enable"));
   }
 
   public String byDefault(GroupConfigKey key) {
@@ -108,7 +139,14 @@ public record GroupConfig(
   /** The property that holds the default on a Kafka broker, if it has one. */
   public static Optional<String> brokerName(GroupConfigKey key) {
     return switch (key) {
-      case SHARE_AUTO_OFFSET_RESET, SHARE_ISOLATION_LEVEL, SHARE_RENEW_ACKNOWLEDGE_ENABLE ->
+      case SHARE_AUTO_OFFSET_RESET,
+          SHARE_ISOLATION_LEVEL,
+          SHARE_RENEW_ACKNOWLEDGE_ENABLE,
+          SHARE_RETRY_BACKOFF_MS,
+          SHARE_RETRY_BACKOFF_MAX_MS,
+          DEAD_LETTER_TOPIC,
+          DEAD_LETTER_COPY,
+          DEAD_LETTER_USER ->
           Optional.empty();
       default -> Optional.of("group." + key.key());
     };

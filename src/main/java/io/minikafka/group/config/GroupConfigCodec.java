@@ -27,7 +27,7 @@ public final class GroupConfigCodec {
     Map<GroupConfigKey, String> values = new EnumMap<>(GroupConfigKey.class);
     for (Entry entry : entries) {
       GroupConfigKey key =
-          GroupConfigKey.of(entry.name)
+          GroupConfigKey.ofStored(entry.name)
               .filter(known -> known.valueError(entry.value).isEmpty())
               .orElseThrow(() -> new MalformedException("invalid group config: " + entry));
       values.put(key, entry.value);

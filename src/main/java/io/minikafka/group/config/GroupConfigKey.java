@@ -1,5 +1,6 @@
 package io.minikafka.group.config;
 
+import io.minikafka.Names;
 import io.minikafka.result.Echo;
 import java.time.Duration;
 import java.time.format.DateTimeParseException;
@@ -64,7 +65,7 @@ public enum GroupConfigKey {
           Type.STRING,
           "latest, earliest or by_duration:PnDTnHnMn.nS",
           text -> List.of("latest", "earliest").contains(text) || duration(text).isPresent()),
-      "Where a share group starts in a partition that it has not read before."),
+      "Where a share group starts in a topic that it has not read before. A partition that is added later starts at its first record."),
   SHARE_ISOLATION_LEVEL(
       "share.isolation.level",
       "read_uncommitted",
@@ -84,7 +85,39 @@ public enum GroupConfigKey {
       Values.between(0, 600_000),
       "No effect: assignments are computed at once."),
   SHARE_ASSIGNOR_OFFLOAD_ENABLE(
-      "share.assignor.offload.enable", "true", Values.BOOLEAN, "No effect.");
+      "share.assignor.offload.enable", "true", Values.BOOLEAN, "No effect."),
+
+  // The rest need format version 5.
+  SHARE_RETRY_BACKOFF_MS(
+      "share.retry.backoff.ms",
+      "0",
+      Values.between(0, 86_400_000),
+      "Delay before the second delivery of a record. It doubles with each further delivery. Kafka does not have this config."),
+  SHARE_RETRY_BACKOFF_MAX_MS(
+      "share.retry.backoff.max.ms",
+      "900000",
+      Values.between(0, 86_400_000),
+      "The retry delay stops doubling at this value, but is never below share.retry.backoff.ms. Kafka does not have this config."),
+  DEAD_LETTER_TOPIC(
+      "errors.deadletterqueue.topic.name",
+      "",
+      new Values(
+          Type.STRING,
+          "empty, or a topic name that does not start with __",
+          text ->
+              text.isEmpty() || (!text.startsWith("__") && Names.topicNameError(text).isEmpty())),
+      "The topic that gets a dead letter for each record that a share group rejects or that runs out of attempts. If it is empty, such records are dropped."),
+  DEAD_LETTER_COPY(
+      "errors.deadletterqueue.copy.record.enable",
+      "false",
+      Values.BOOLEAN,
+      "Whether a dead letter holds the key, value and headers of its record, besides its position."),
+  /** Set by the broker, and hidden from clients. */
+  DEAD_LETTER_USER(
+      "errors.deadletterqueue.user",
+      "",
+      new Values(Type.STRING, "empty, or USER@HOST", text -> text.isEmpty() || text.contains("@")),
+      "Whose permissions apply to dead letters. Empty for a user without restrictions.");
 
   /** The type of a value. */
   public enum Type {
@@ -94,7 +127,7 @@ public enum GroupConfigKey {
   }
 
   private static final String BY_DURATION = "by_duration:";
-  private static final int MAX_VALUE_LENGTH = 64;
+  private static final int MAX_DURATION_LENGTH = 64;
 
   private final String key;
   private final String byDefault;
@@ -129,7 +162,25 @@ public enum GroupConfigKey {
     }
   }
 
+  /** The configs that clients can see and set. */
+  public static List<GroupConfigKey> settable() {
+    return Arrays.stream(values()).filter(key -> key != DEAD_LETTER_USER).toList();
+  }
+
+  public boolean needsFormat5() {
+    return compareTo(SHARE_RETRY_BACKOFF_MS) >= 0;
+  }
+
+  /** Whether it decides which topics the broker reads and writes for dead letters. */
+  public boolean controlsDeadLetters() {
+    return this == DEAD_LETTER_TOPIC || this == DEAD_LETTER_COPY;
+  }
+
   public static Optional<GroupConfigKey> of(String key) {
+    return ofStored(key).filter(settable()::contains);
+  }
+
+  static Optional<GroupConfigKey> ofStored(String key) {
     return Arrays.stream(values()).filter(known -> known.key.equals(key)).findFirst();
   }
 
@@ -158,7 +209,7 @@ public enum GroupConfigKey {
 
   /** Why the value is invalid; empty if it is valid. */
   public Optional<String> valueError(String value) {
-    return value.length() <= MAX_VALUE_LENGTH && values.accepts.test(value)
+    return values.accepts.test(value)
         ? Optional.empty()
         : Optional.of("%s is '%s', must be %s".formatted(key, Echo.of(value), bounds()));
   }
@@ -174,7 +225,7 @@ public enum GroupConfigKey {
 
   /** The duration of a valid {@code by_duration:} value; otherwise empty. */
   static Optional<Duration> duration(String value) {
-    if (!value.startsWith(BY_DURATION)) {
+    if (!value.startsWith(BY_DURATION) || value.length() > MAX_DURATION_LENGTH) {
       return Optional.empty();
     }
     try {

@@ -6,8 +6,10 @@ package io.minikafka.group.share;
 public record Acknowledgement(long first, long end, Action action) {
   /** What happens to the records. */
   public enum Action {
-    /** Accepted, rejected or absent. All three are final, so the broker treats them alike. */
+    /** Accepted or absent. */
     FINISH,
+    /** They go to the dead-letter topic, or are dropped if the group has none. */
+    REJECT,
     /** They can be delivered again, unless they are out of attempts. */
     RELEASE,
     /** Restarts the lock timeout. */

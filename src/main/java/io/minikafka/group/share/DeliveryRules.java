@@ -19,6 +19,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
@@ -28,6 +29,9 @@ import java.util.function.Predicate;
 final class DeliveryRules {
   /** A partition with no more ranges may use the memory that is reserved for members. */
   private static final int FEW_RANGES = 32;
+
+  /** Every change rewrites all ranges of its partition, so new records pause at this many. */
+  static final int MAX_WAITING_RANGES = 5_000;
 
   private static final String NOT_HELD = "The member holds no records of this partition.";
 
@@ -84,7 +88,9 @@ final class DeliveryRules {
     }
     SharePartition partition = load(id);
     group.changed.add(id);
-    return partition.acknowledge(list, lock(worker)).or(() -> saveIfItFits(id, partition));
+    return partition
+        .acknowledge(list, lock(worker, SendState.SENT))
+        .or(() -> saveIfItFits(id, partition));
   }
 
   private Outcome acquire(Worker worker, Demand demand) {
@@ -110,10 +116,10 @@ final class DeliveryRules {
         continue;
       }
       SharePartition partition = load(id);
-      partition.skipBelow(log.start());
-      partition.finishExhausted();
+      partition.failBelow(log.start());
+      partition.applyFailures();
       List<DeliveredRange> ranges =
-          partition.acquire(lock(worker), end(log), wanted, config.shareMaxRecordLocks());
+          partition.acquire(lock(worker, demand.send()), end(log), wanted, takesNew(stored));
       boolean suspect = !ranges.isEmpty() && partition.isSuspect(ranges.getFirst().count() - 1);
       if (suspect && !acquired.isEmpty()) {
         continue;
@@ -130,6 +136,17 @@ final class DeliveryRules {
       }
     }
     return acquired.isEmpty() ? ifNone : new Acquired(acquired);
+  }
+
+  /** Waiting records must leave the memory that acknowledgements and other groups need. */
+  private boolean takesNew(CommittedOffset stored) {
+    if (stored.deliveries().size() <= FEW_RANGES) {
+      return true;
+    }
+    long waiting = stored.deliveries().stream().filter(DeliveredRange::isWaiting).count();
+    return waiting <= FEW_RANGES
+        || (waiting < MAX_WAITING_RANGES
+            && turn.capacity.checkMemory(group.name, turn.table.limits.maxBytes() / 3).isEmpty());
   }
 
   private long end(LogBounds log) {
@@ -151,7 +168,7 @@ final class DeliveryRules {
       adjustment.unsent().forEach(range -> partition.unsend(range, worker));
       adjustment
           .restOfBatch()
-          .flatMap(rest -> partition.acquireNew(rest, lock(worker), config.shareMaxRecordLocks()))
+          .flatMap(rest -> partition.acquireNew(rest, worker))
           .ifPresent(range -> acquired.put(id, range));
       save(id, partition);
       recheck(id);
@@ -161,12 +178,32 @@ final class DeliveryRules {
 
   void release(Predicate<Lock> which) {
     for (PartitionId id : group.locks.partitionsWith(which)) {
-      SharePartition partition = load(id);
-      partition.release(which);
-      partition.finishExhausted();
-      save(id, partition);
-      recheck(id);
+      change(id, partition -> partition.release(which));
     }
+  }
+
+  /**
+   * Applies the delivery limit, the retry delay and the dead-letter topic to unfinished records.
+   */
+  void applyConfig() {
+    for (var offset : group.offsets.fetchAll()) {
+      change(offset.partition(), _ -> {});
+    }
+  }
+
+  void finishFailed(PartitionId id, List<OffsetRange> ranges) {
+    if (group.offsets.get(id).isPresent()) {
+      change(id, partition -> ranges.forEach(partition::finishFailed));
+    }
+  }
+
+  /** Makes a change that the memory limit cannot refuse. */
+  void change(PartitionId id, Consumer<SharePartition> change) {
+    SharePartition partition = load(id);
+    change.accept(partition);
+    partition.applyFailures();
+    save(id, partition);
+    recheck(id);
   }
 
   /** Offers the partition to the parked fetches at the end of the turn. */
@@ -197,8 +234,8 @@ final class DeliveryRules {
     }
   }
 
-  private Lock lock(Worker worker) {
-    return new Lock(worker, turn.nowMs + config.shareLockMs());
+  private Lock lock(Worker worker, SendState send) {
+    return new Lock(worker, turn.nowMs + config.shareLockMs(), send);
   }
 
   private CommittedOffset stored(PartitionId id) {
@@ -206,12 +243,12 @@ final class DeliveryRules {
   }
 
   private SharePartition load(PartitionId id) {
-    return new SharePartition(stored(id), group.locks.of(id), config.shareDeliveryLimit());
+    return new SharePartition(stored(id), group.locks.of(id), config, turn.wallMs);
   }
 
   /** Returns the limit that the change would exceed; then nothing has changed. */
   private Optional<String> saveIfItFits(PartitionId id, SharePartition partition) {
-    partition.finishExhausted();
+    partition.applyFailures();
     int ranges = partition.deliveries().size();
     int moreRanges = ranges - stored(id).deliveries().size();
     long growth =
@@ -231,16 +268,30 @@ final class DeliveryRules {
   private void save(PartitionId id, SharePartition partition) {
     long start = partition.startOffset();
     List<DeliveredRange> deliveries = partition.deliveries();
-    if (start != stored(id).offset() || !deliveries.equals(stored(id).deliveries())) {
-      group.offsets.commit(
-          turn, id, new CommittedOffset(start, 0, turn.wallMs, "").withDeliveries(deliveries));
+    CommittedOffset before = stored(id);
+    if (start != before.offset() || !deliveries.equals(before.deliveries())) {
+      var after = new CommittedOffset(start, 0, turn.wallMs, "").withDeliveries(deliveries);
+      group.offsets.commit(turn, id, after);
+      if (after.count(DeliveredRange::awaitsDeadLetter)
+          > before.count(DeliveredRange::awaitsDeadLetter)) {
+        turn.tell(new GroupNews.DeadLettersDue(group.name));
+      }
     }
+    deliveries.stream()
+        .filter(DeliveredRange::awaitsRetry)
+        .mapToLong(partition::delayLeftMs)
+        .min()
+        .ifPresent(inMs -> group.retries.schedule(turn, id, inMs));
     group.locks.put(id, partition.locks());
     turn.table.reserve(group);
     for (OffsetRange range : partition.exhausted()) {
       turn.tell(
           new GroupNews.OutOfAttempts(
               group.name, turn.table.topics.nameOf(id), id, range.first(), range.end()));
+    }
+    if (!partition.dropped().isEmpty()) {
+      turn.tell(
+          new GroupNews.Dropped(group.name, turn.table.topics.nameOf(id), id, partition.dropped()));
     }
   }
 }

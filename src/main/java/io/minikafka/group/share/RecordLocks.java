@@ -11,13 +11,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 
 /** The records that the members of one group have acquired and not yet acknowledged. */
 final class RecordLocks extends Timed {
   private static final int PARTITION_BYTES = 120;
-  private static final int RANGE_BYTES = 70;
+  private static final int RANGE_BYTES = 90;
 
-  record Lock(Worker worker, long deadlineMs) {}
+  record Lock(Worker worker, long deadlineMs, SendState send) {
+    Lock until(long atMs) {
+      return new Lock(worker, atMs, send);
+    }
+  }
 
   record LockedRange(long first, long end, Lock lock) {}
 
@@ -90,15 +95,14 @@ final class RecordLocks extends Timed {
   }
 
   void extend(long byMs) {
+    replace(lock -> lock.until(lock.deadlineMs + byMs));
+  }
+
+  private void replace(UnaryOperator<Lock> change) {
     byPartition.replaceAll(
         (_, ranges) ->
             ranges.stream()
-                .map(
-                    one ->
-                        new LockedRange(
-                            one.first,
-                            one.end,
-                            new Lock(one.lock.worker, one.lock.deadlineMs + byMs)))
+                .map(one -> new LockedRange(one.first, one.end, change.apply(one.lock)))
                 .toList());
   }
 
@@ -115,6 +119,13 @@ final class RecordLocks extends Timed {
 
   @Override
   protected void expire(Turn turn) {
+    // The time before the records were sent is not the worker's.
+    int lockMs = turn.table.config(group.name).shareLockMs();
+    replace(
+        lock ->
+            lock.deadlineMs <= turn.nowMs && group.member(lock.worker.member()) != null
+                ? lock.until(lock.send.lockStartMs(turn.nowMs) + lockMs)
+                : lock);
     new DeliveryRules(turn, group).release(lock -> lock.deadlineMs <= turn.nowMs);
     deadlines.watch(this);
   }

@@ -29,6 +29,7 @@ import org.jspecify.annotations.Nullable;
 /** A share group (kind 3): its members, locks and parked fetches. */
 final class ShareGroup extends Group {
   final RecordLocks locks;
+  final RetryTimer retries = new RetryTimer(this);
 
   /** Longest waiting first. Only members have any. */
   final SequencedSet<ParkedFetch> parked = new LinkedHashSet<>();
@@ -123,6 +124,15 @@ final class ShareGroup extends Group {
     members.keySet().forEach(id -> renew(id, turn.nowMs));
     replayed.addAll(members.keySet());
     new StartOffsets(turn, this).startAddedPartitions();
+    // A last attempt that the restart ended gets its dead letter even if no worker returns.
+    if (!table.config(name).deadLetterTopic().isEmpty()) {
+      new DeliveryRules(turn, this).applyConfig();
+    }
+  }
+
+  @Override
+  public void configChanged(Turn turn) {
+    new DeliveryRules(turn, this).applyConfig();
   }
 
   @Override
@@ -170,6 +180,7 @@ final class ShareGroup extends Group {
   @Override
   protected void detach() {
     super.detach();
+    table.deadlines.forget(retries);
     locks.removeIf(_ -> true);
     table.reserve(this);
   }

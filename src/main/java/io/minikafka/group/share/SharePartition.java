@@ -4,6 +4,8 @@ import static io.minikafka.group.DeliveredRange.FINISHED;
 
 import io.minikafka.group.CommittedOffset;
 import io.minikafka.group.DeliveredRange;
+import io.minikafka.group.DeliveredRange.Failure;
+import io.minikafka.group.config.GroupConfig;
 import io.minikafka.group.share.RecordLocks.Lock;
 import io.minikafka.group.share.RecordLocks.LockedRange;
 import java.util.ArrayList;
@@ -21,19 +23,40 @@ import org.jspecify.annotations.Nullable;
  * A working copy of one partition's delivery counts and locks. The caller stores the result or
  * discards it, which makes each change atomic.
  *
- * <p>A delivery is counted when the record is acquired. A record that is not finished and not
- * locked is available, so releasing a lock, or losing it in a crash, needs no write.
+ * <p>A delivery is counted when the record is acquired. Locks are not stored, so releasing one, or
+ * losing it in a crash, needs no write. A record that waits for a retry or for its dead letter is
+ * not available, and does not count as in flight.
  */
 final class SharePartition {
   /** One read covers all that a fetch acquires, so it passes over at most this many offsets. */
   private static final int MAX_SKIPPED_OFFSETS = 1000;
 
-  private record State(int count, @Nullable Lock lock) {
+  /** Release times are rounded up to this fraction of the delay, so that neighbours merge. */
+  private static final int DELAY_STEPS = 8;
+
+  private record State(int count, @Nullable Lock lock, Failure failure, long releasedAtMs) {
     static final State NEW = new State(0, null);
     static final State DONE = new State(FINISHED, null);
 
+    State(int count, @Nullable Lock lock) {
+      this(count, lock, Failure.NONE, 0);
+    }
+
+    /** Whether it is available now or after its retry delay. */
+    boolean isQueued() {
+      return lock == null && count != FINISHED && failure == Failure.NONE;
+    }
+
     boolean isAvailable() {
-      return lock == null && count != FINISHED;
+      return isQueued() && releasedAtMs == 0;
+    }
+
+    boolean isInFlight() {
+      return lock != null || (count > 0 && isAvailable());
+    }
+
+    State failed(Failure why) {
+      return new State(count, null, why, 0);
     }
 
     boolean isLockedBy(Worker worker) {
@@ -41,19 +64,34 @@ final class SharePartition {
     }
   }
 
-  private record Run(long first, long end, State state) {}
+  private record Run(long first, long end, State state) {
+    DeliveredRange toRange() {
+      return new DeliveredRange(first, end, state.count, state.failure, state.releasedAtMs);
+    }
+  }
 
   /** Each state lasts until the next key. The first key is the start offset. */
   private final NavigableMap<Long, State> states = new TreeMap<>();
 
   private final List<OffsetRange> exhausted = new ArrayList<>();
+  private final List<DeliveredRange> dropped = new ArrayList<>();
+  private final GroupConfig config;
   private final int deliveryLimit;
+  private final long wallMs;
 
-  SharePartition(CommittedOffset stored, List<LockedRange> locks, int deliveryLimit) {
-    this.deliveryLimit = deliveryLimit;
+  SharePartition(CommittedOffset stored, List<LockedRange> locks, GroupConfig config, long wallMs) {
+    this.config = config;
+    this.deliveryLimit = config.shareDeliveryLimit();
+    this.wallMs = wallMs;
     states.put(stored.offset(), State.NEW);
     for (DeliveredRange range : stored.deliveries()) {
-      states.put(range.first(), new State(range.count(), null));
+      states.put(
+          range.first(),
+          new State(
+              range.count(),
+              null,
+              range.failure(),
+              delayLeftMs(range) > 0 ? range.releasedAtMs() : 0));
       states.put(range.end(), State.NEW);
     }
     for (LockedRange range : locks) {
@@ -63,6 +101,24 @@ final class SharePartition {
           range.end(),
           old -> old.count == 0 ? old : new State(old.count, range.lock()));
     }
+  }
+
+  /** 0 if the range has no retry delay left. */
+  long delayLeftMs(DeliveredRange range) {
+    if (!range.awaitsRetry()) {
+      return 0;
+    }
+    long delayMs = config.shareRetryDelayMs(range.count());
+    long elapsedMs = wallMs - range.releasedAtMs();
+    // A clock that was set far back must not hold the record until it has caught up.
+    return elapsedMs < -delayMs ? 0 : Math.max(0, delayMs - elapsedMs);
+  }
+
+  private State released(State old) {
+    long delayMs = config.shareRetryDelayMs(old.count);
+    long stepMs = Math.max(1, delayMs / DELAY_STEPS);
+    return new State(
+        old.count, null, Failure.NONE, delayMs == 0 ? 0 : (wallMs / stepMs + 1) * stepMs);
   }
 
   /** Applies all acknowledgements, or returns why this copy must be discarded. */
@@ -80,7 +136,8 @@ final class SharePartition {
         entry.setValue(
             switch (one.action()) {
               case FINISH -> State.DONE;
-              case RELEASE -> new State(old.count, null);
+              case REJECT -> old.failed(Failure.REJECTED);
+              case RELEASE -> released(old);
               case RENEW -> new State(old.count, renewed);
             });
       }
@@ -88,9 +145,15 @@ final class SharePartition {
     return Optional.empty();
   }
 
+  /** Records that were never sent get their attempt back. */
   void release(Predicate<Lock> which) {
     states.replaceAll(
-        (_, old) -> old.lock != null && which.test(old.lock) ? new State(old.count, null) : old);
+        (_, old) -> {
+          if (old.lock == null || !which.test(old.lock)) {
+            return old;
+          }
+          return old.lock.send().isSent() ? released(old) : new State(old.count - 1, null);
+        });
   }
 
   /** Takes back a delivery that did not happen. */
@@ -106,33 +169,61 @@ final class SharePartition {
     update(
         range.first(),
         range.end(),
-        old -> old.lock == null || old.isLockedBy(worker) ? State.DONE : old);
+        old -> old.isQueued() || old.isLockedBy(worker) ? State.DONE : old);
   }
 
-  void skipBelow(long logStart) {
-    update(0, logStart, _ -> State.DONE);
+  /** Fails the deleted records, except those that a worker may still accept. */
+  void failBelow(long logStart) {
+    update(0, logStart, old -> old.isQueued() ? old.failed(Failure.DELETED) : old);
   }
 
-  /** Finishes the available records that are out of attempts. */
-  void finishExhausted() {
+  /** Fails the records that are out of attempts, and drops the failed ones that get no letter. */
+  void applyFailures() {
     for (Run run : runs()) {
-      if (run.state.isAvailable() && run.state.count >= deliveryLimit) {
+      boolean isExhausted = run.state.isQueued() && run.state.count >= deliveryLimit;
+      State state = isExhausted ? run.state.failed(Failure.EXHAUSTED) : run.state;
+      if (isExhausted) {
         exhausted.add(new OffsetRange(run.first, run.end));
-        update(run.first, run.end, _ -> State.DONE);
+        update(run.first, run.end, _ -> state);
+      }
+      // A deleted backlog can have millions of offsets, and nothing is left to copy.
+      if (state.failure != Failure.NONE
+          && (state.count == 0 || config.deadLetterTopic().isEmpty())) {
+        dropped.add(new Run(run.first, run.end, state).toRange());
+        finish(new OffsetRange(run.first, run.end));
       }
     }
   }
 
+  void finish(OffsetRange range) {
+    update(range.first(), range.end(), _ -> State.DONE);
+  }
+
+  /** Finishes records whose dead letters are durable, unless a reset has queued them again. */
+  void finishFailed(OffsetRange range) {
+    update(range.first(), range.end(), old -> old.failure == Failure.NONE ? old : State.DONE);
+  }
+
+  /** Gives a finished record all its attempts again. Any other record is left as it is. */
+  void reopen(long offset) {
+    if (offset < states.firstKey()) {
+      states.put(offset, State.DONE);
+    }
+    update(offset, offset + 1, old -> old.count == FINISHED ? State.NEW : old);
+  }
+
   /**
-   * Locks the lowest available offsets below {@code logEnd}.
+   * Locks the lowest available offsets below {@code logEnd}. Unlike in Kafka, finished records do
+   * not count against the lock limit, so one slow record does not stop the partition.
    *
-   * @param maxUnfinished limits the records that were delivered and are not finished. Unlike in
-   *     Kafka, finished records do not count, so one slow record does not stop the partition.
+   * @param takesNew false to acquire only records that were delivered before
    */
-  List<DeliveredRange> acquire(Lock lock, long logEnd, int maxRecords, int maxUnfinished) {
+  List<DeliveredRange> acquire(Lock lock, long logEnd, int maxRecords, boolean takesNew) {
     List<DeliveredRange> acquired = new ArrayList<>();
-    long wanted = maxRecords;
-    long free = maxUnfinished - unfinished();
+    int maxLocks = config.shareMaxRecordLocks();
+    // More retries than the limit can become due together.
+    long wanted = Math.clamp(maxLocks - count(state -> state.lock != null), 0, maxRecords);
+    long free = takesNew ? maxLocks - count(State::isInFlight) : 0;
     long skipped = 0;
     for (Run run : runs()) {
       if (wanted == 0 || run.first >= logEnd || skipped > MAX_SKIPPED_OFFSETS) {
@@ -156,9 +247,16 @@ final class SharePartition {
     return acquired;
   }
 
-  /** Locks the start of the range, as far as it has never been delivered. */
-  Optional<OffsetRange> acquireNew(OffsetRange range, Lock lock, int maxUnfinished) {
-    long free = maxUnfinished - unfinished();
+  /**
+   * Extends the worker's lock before the range to its start, as far as that was never delivered.
+   */
+  Optional<OffsetRange> acquireNew(OffsetRange range, Worker worker) {
+    Map.Entry<Long, State> before = states.lowerEntry(range.first());
+    Lock lock = before == null ? null : before.getValue().lock;
+    if (lock == null || !lock.worker().equals(worker)) {
+      return Optional.empty();
+    }
+    long free = config.shareMaxRecordLocks() - count(State::isInFlight);
     for (Run run : runs()) {
       if (run.first == range.first() && run.state.equals(State.NEW) && free > 0) {
         long length = Math.min(free, Math.min(run.end, range.end()) - run.first);
@@ -190,11 +288,12 @@ final class SharePartition {
     return range;
   }
 
-  private long unfinished() {
-    return runs().stream()
-        .filter(run -> run.state.count != 0 && run.state.count != FINISHED)
-        .mapToLong(run -> run.end - run.first)
-        .sum();
+  private long count(Predicate<State> which) {
+    long count = 0;
+    for (Run run : runs()) {
+      count += which.test(run.state) ? run.end - run.first : 0;
+    }
+    return count;
   }
 
   /** The first offset that is not finished. */
@@ -212,12 +311,11 @@ final class SharePartition {
       if (count == 0 || run.first < start) {
         continue;
       }
+      DeliveredRange range = run.toRange();
       boolean continues =
           !ranges.isEmpty()
-              && ranges.getLast().end() == run.first
-              && ranges.getLast().count() == count;
-      long first = continues ? ranges.removeLast().first() : run.first;
-      ranges.add(new DeliveredRange(first, run.end, count));
+              && ranges.getLast().equals(range.withOffsets(ranges.getLast().first(), run.first));
+      ranges.add(continues ? range.withOffsets(ranges.removeLast().first(), run.end) : range);
     }
     return List.copyOf(ranges);
   }
@@ -233,7 +331,11 @@ final class SharePartition {
     return List.copyOf(ranges);
   }
 
-  /** What {@link #finishExhausted} has finished. */
+  List<DeliveredRange> dropped() {
+    return dropped;
+  }
+
+  /** The offsets that ran out of attempts in this copy. */
   List<OffsetRange> exhausted() {
     return exhausted;
   }

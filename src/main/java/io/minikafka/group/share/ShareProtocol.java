@@ -1,14 +1,20 @@
 package io.minikafka.group.share;
 
+import io.minikafka.PartitionId;
+import io.minikafka.group.CommittedOffset;
+import io.minikafka.group.DeliveredRange;
 import io.minikafka.group.Group;
 import io.minikafka.group.GroupProtocol;
 import io.minikafka.group.GroupRecord;
 import io.minikafka.group.GroupRecordCodec;
 import io.minikafka.group.GroupTable;
 import io.minikafka.group.Groups;
+import io.minikafka.group.config.GroupConfig;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Kafka's share group protocol (KIP-932). Each member has its own record. */
 public enum ShareProtocol implements GroupProtocol {
@@ -27,6 +33,45 @@ public enum ShareProtocol implements GroupProtocol {
     return groups
         .find(group, ShareGroup.class)
         .map(found -> new View(found.epoch(), List.copyOf(found.members())));
+  }
+
+  /** A partition in which records wait for their dead letters. Immutable. */
+  public record Failures(
+      String group, GroupConfig config, PartitionId partition, CommittedOffset state) {
+    public Stream<DeliveredRange> ranges() {
+      return state.deliveries().stream().filter(DeliveredRange::awaitsDeadLetter);
+    }
+
+    public long count() {
+      return state.count(DeliveredRange::awaitsDeadLetter);
+    }
+  }
+
+  /** The dead letters that all groups have yet to write. */
+  public static List<Failures> failures(Groups groups) {
+    return groups
+        .findAll(ShareGroup.class)
+        .filter(group -> !groups.config(group.name).deadLetterTopic().isEmpty())
+        .flatMap(
+            group ->
+                group.offsets.fetchAll().stream()
+                    .map(
+                        one ->
+                            new Failures(
+                                group.name,
+                                groups.config(group.name),
+                                one.partition(),
+                                one.commit().orElseThrow())))
+        .filter(failures -> failures.count() > 0)
+        .toList();
+  }
+
+  /** See {@link GroupRecord.Redriven}. */
+  public static Map<PartitionId, CommittedOffset> redriven(Groups groups, String group) {
+    return groups
+        .find(group, ShareGroup.class)
+        .map(found -> Map.copyOf(found.offsets.redriven()))
+        .orElse(Map.of());
   }
 
   @Override

@@ -5,6 +5,7 @@ import io.minikafka.group.GroupEvent.Effect;
 import io.minikafka.group.GroupResult;
 import io.minikafka.group.KafkaRequest;
 import io.minikafka.group.Turn;
+import io.minikafka.result.BrokerError;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -55,8 +56,10 @@ public sealed interface ShareRequest extends KafkaRequest {
       int maxRecords,
       int maxWaitMs,
       Map<PartitionId, Long> startOffsets,
-      Function<PartitionId, Optional<LogBounds>> logs) {
-    public static final Demand NONE = new Demand(List.of(), 0, 0, Map.of(), _ -> Optional.empty());
+      Function<PartitionId, Optional<LogBounds>> logs,
+      SendState send) {
+    public static final Demand NONE =
+        new Demand(List.of(), 0, 0, Map.of(), _ -> Optional.empty(), SendState.SENT);
   }
 
   /** Reports how the records that were read differ from the offsets that were acquired. */
@@ -72,6 +75,20 @@ public sealed interface ShareRequest extends KafkaRequest {
   record Adjustment(
       List<OffsetRange> absent, List<OffsetRange> unsent, Optional<OffsetRange> restOfBatch) {}
 
+  /** The dead letters of these records are durable. */
+  record DeadLettersWritten(PartitionId partition, List<OffsetRange> ranges)
+      implements ShareRequest {}
+
+  /**
+   * Sends dead letters back.
+   *
+   * @param letters a partition of the dead-letter topic
+   * @param done its offsets that have nothing left to send back after this request
+   * @param records the offsets that the group receives again
+   */
+  record Redrive(PartitionId letters, List<OffsetRange> done, Map<PartitionId, List<Long>> records)
+      implements ShareRequest {}
+
   /** Records have become visible in these partitions. */
   record Appended(List<PartitionId> partitions) implements ShareRequest {}
 
@@ -80,11 +97,9 @@ public sealed interface ShareRequest extends KafkaRequest {
 
   @Override
   default void handle(Turn turn, long ticket, String group) {
-    Optional<DeliveryRules> delivery =
-        turn.table
-            .group(group)
-            .filter(ShareGroup.class::isInstance)
-            .map(found -> new DeliveryRules(turn, (ShareGroup) found));
+    Optional<ShareGroup> found =
+        turn.table.group(group).filter(ShareGroup.class::isInstance).map(ShareGroup.class::cast);
+    Optional<DeliveryRules> delivery = found.map(share -> new DeliveryRules(turn, share));
     switch (this) {
       case Heartbeat beat -> turn.answer(ticket, new HeartbeatRules(turn, group).on(beat));
       case Create _ -> turn.answer(ticket, new HeartbeatRules(turn, group).create());
@@ -102,6 +117,14 @@ public sealed interface ShareRequest extends KafkaRequest {
         delivery.ifPresent(rules -> partitions.forEach(rules::recheck));
         turn.answer(ticket, new GroupResult.Done());
       }
+      case DeadLettersWritten(PartitionId partition, List<OffsetRange> ranges) -> {
+        delivery.ifPresent(rules -> rules.finishFailed(partition, ranges));
+        turn.answer(ticket, new GroupResult.Done());
+      }
+      case Redrive redrive ->
+          found.ifPresentOrElse(
+              share -> turn.answer(ticket, new RedriveRules(turn, share).on(redrive)),
+              () -> turn.refuse(ticket, BrokerError.UNKNOWN_GROUP, "the group was deleted"));
       case StopWaiting(Worker worker) -> {
         delivery.ifPresent(rules -> rules.stopWaiting(worker::equals));
         turn.answer(ticket, new GroupResult.Done());
@@ -113,7 +136,7 @@ public sealed interface ShareRequest extends KafkaRequest {
   default Effect effect() {
     return switch (this) {
       case Heartbeat beat -> beat.epoch() > 0 ? Effect.MAY_WRITE : Effect.WRITE;
-      case Create _, Fetch _ -> Effect.WRITE;
+      case Create _, Fetch _, DeadLettersWritten _, Redrive _ -> Effect.WRITE;
       case Adjust _, Appended _, StopWaiting _ -> Effect.MAY_WRITE;
     };
   }

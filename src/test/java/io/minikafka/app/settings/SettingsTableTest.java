@@ -27,12 +27,12 @@ import org.junit.jupiter.api.Test;
 class SettingsTableTest {
   private static final Path PAGE = Path.of("docs/SETTINGS.md");
   private static final Pattern ROW =
-      Pattern.compile("\\| `(minikafka\\.(?:[\\w-]+\\.)?|consumer\\.|share\\.)");
+      Pattern.compile("\\| `(minikafka\\.(?:[\\w-]+\\.)?|consumer\\.|errors\\.|share\\.)");
 
   @Test
   void pageListsEverySettingAsDeclared() throws IOException {
     Map<String, SortedMap<Integer, String>> groups = rowsByPrefix();
-    for (GroupConfigKey key : GroupConfigKey.values()) {
+    for (GroupConfigKey key : GroupConfigKey.settable()) {
       groups
           .computeIfAbsent(key.key().substring(0, key.key().indexOf('.') + 1), _ -> new TreeMap<>())
           .put(

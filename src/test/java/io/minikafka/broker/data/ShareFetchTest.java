@@ -100,6 +100,35 @@ class ShareFetchTest {
   }
 
   @Test
+  void clientThatTimesOutBeforeEachResponseUsesNoAttempts() throws Exception {
+    appendThreeBatches();
+    for (int id = 2; id < 10; id++) {
+      var reply = fetch(0);
+      connection.close();
+      peer.run();
+      assertInstanceOf(Reply.Abandoned.class, reply.resultNow());
+      connection = broker.data.open(TestBroker.caller(id), peer);
+      session = ShareSession.open(connection, "g", "m");
+      session.update(List.of(partition.id()), List.of());
+    }
+    var _ = fetch(0);
+    peer.run();
+    assertEquals(List.of(new DeliveredRange(0, 1, 1)), counted(broker.coordinator));
+  }
+
+  @Test
+  void lockDoesNotExpireBeforeItsRecordsAreSent() throws Exception {
+    appendThreeBatches();
+    var _ = fetch(0);
+    timers.advanceMs(31_000);
+    peer.run();
+    assertEquals(List.of(new DeliveredRange(0, 1, 1)), counted(broker.coordinator));
+    assertEquals(
+        Map.of(partition.id(), 1L),
+        broker.coordinator.describe("g").get().orElseThrow().inFlight());
+  }
+
+  @Test
   void shutdownCountsOnlyTheRecordsThatWereSent() throws Exception {
     appendThreeBatches();
     var reply = fetch(0);

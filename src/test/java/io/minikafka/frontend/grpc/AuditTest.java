@@ -50,6 +50,8 @@ class AuditTest extends GroupChangesBench {
   /** Calls that have no line here: why not. */
   private static final Map<String, String> WITHOUT =
       Map.of(
+          "GroupService/RedriveDeadLetters",
+          "this broker has no share consumers: see DeadLettersIT",
           "LogService/Flush",
           "nothing changes that anybody sees",
           "LogService/RepairPartition",

@@ -84,6 +84,8 @@ class EveryServiceTest extends TopicServiceBench {
           Map.entry("GroupService/DeleteOffsets", Set.of("group", "partitions")),
           Map.entry("GroupService/PlanOffsetReset", Set.of("group", "target")),
           Map.entry("GroupService/ApplyOffsetReset", Set.of("token")),
+          Map.entry("GroupService/ListDeadLetters", Set.of("group")),
+          Map.entry("GroupService/RedriveDeadLetters", Set.of("group")),
           Map.entry("GroupService/UndoOffsetReset", Set.of("group")),
           Map.entry("LogService/ListSegments", Set.of("topic")),
           Map.entry("LogService/RepairPartition", Set.of("topic", "action")),

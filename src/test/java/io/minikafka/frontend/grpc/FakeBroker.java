@@ -13,6 +13,8 @@ import io.minikafka.broker.api.BrokerIdentity;
 import io.minikafka.broker.api.GroupClients;
 import io.minikafka.broker.api.StopSignal;
 import io.minikafka.broker.data.ParkedFetches;
+import io.minikafka.broker.deadletter.DeadLetterQueues;
+import io.minikafka.broker.deadletter.DeadLetterTopics;
 import io.minikafka.broker.groups.GroupInspection;
 import io.minikafka.broker.groups.GroupTopics;
 import io.minikafka.broker.groups.TransactionAdministration;
@@ -219,6 +221,16 @@ public class FakeBroker implements BrokerAccess {
                 new TransactionAdministration(topics, coordinator, () -> now),
                 new OffsetResets(
                     topics, coordinator, worker, () -> now, () -> "plan-" + ++tokens, 20_000_000),
+                new DeadLetterQueues(
+                    coordinator,
+                    new DeadLetterTopics(
+                        topics,
+                        new TopicAdministration(topics, worker, true),
+                        TestSecurity.disabled(timers),
+                        "dlq.",
+                        false),
+                    worker,
+                    () -> now),
                 new LogAdministration(
                     topics,
                     new LogAdministration.Surroundings(

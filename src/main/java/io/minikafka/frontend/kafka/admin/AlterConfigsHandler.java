@@ -162,7 +162,7 @@ record AlterConfigsHandler(KafkaBroker broker, Configs configs) {
     }
     // As in Kafka, deleting an unknown config succeeds.
     List<String> reset =
-        Arrays.stream(GroupConfigKey.values())
+        GroupConfigKey.settable().stream()
             .map(GroupConfigKey::key)
             .filter(key -> resource.replace ? !set.containsKey(key) : deleted.contains(key))
             .toList();
@@ -170,7 +170,7 @@ record AlterConfigsHandler(KafkaBroker broker, Configs configs) {
         .controls()
         .groups()
         .configs()
-        .update(call.caller(), resource.name, set, reset, validateOnly)
+        .update(call.access(), call.caller(), resource.name, set, reset, validateOnly)
         .thenApply(AdminErrors::of);
   }
 

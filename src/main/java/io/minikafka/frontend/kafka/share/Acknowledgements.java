@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 final class Acknowledgements {
   /** By Kafka's code: gap, accept, release, reject, renew. */
   private static final List<Action> ACTIONS =
-      List.of(Action.FINISH, Action.FINISH, Action.RELEASE, Action.FINISH, Action.RENEW);
+      List.of(Action.FINISH, Action.FINISH, Action.RELEASE, Action.REJECT, Action.RENEW);
 
   final Map<PartitionId, List<Acknowledgement>> valid = new LinkedHashMap<>();
 

@@ -36,7 +36,8 @@ abstract class GroupConfigScenarios extends Scenarios {
   void unknownGroupHasTheDefaults() throws Exception {
     Map<String, String> described = new TreeMap<>();
     for (ConfigEntry entry : describe().entries()) {
-      if (entry.name().matches("(consumer|share)\\..*")) {
+      // Kafka has no retry delay.
+      if (entry.name().matches("(consumer|share|errors)\\.(?!retry).*")) {
         assertEquals(ConfigSource.DEFAULT_CONFIG, entry.source());
         described.put(entry.name(), entry.type() + " " + entry.value());
       }
@@ -52,6 +53,8 @@ abstract class GroupConfigScenarios extends Scenarios {
                 "share.assignment.interval.ms=INT 1000",
                 "share.record.lock.duration.ms=INT 30000",
                 "share.delivery.count.limit=INT 5",
+                "errors.deadletterqueue.topic.name=STRING ",
+                "errors.deadletterqueue.copy.record.enable=BOOLEAN false",
                 "share.partition.max.record.locks=INT 2000",
                 "share.auto.offset.reset=STRING latest",
                 "share.isolation.level=STRING read_uncommitted",
@@ -66,6 +69,7 @@ abstract class GroupConfigScenarios extends Scenarios {
       "share.auto.offset.reset=by_duration:PT1H",
       "share.isolation.level=read_committed",
       "share.delivery.count.limit=2",
+      "errors.deadletterqueue.topic.name=missing",
       "share.renew.acknowledge.enable=false"
     };
     assertError(Errors.NONE, alterConfigs(resource, true, OpType.SET, configs));
@@ -97,6 +101,8 @@ abstract class GroupConfigScenarios extends Scenarios {
             "share.heartbeat.interval.ms=45000",
             "share.record.lock.duration.ms=999",
             "share.delivery.count.limit=1",
+            "errors.deadletterqueue.topic.name=__internal",
+            "errors.deadletterqueue.copy.record.enable=maybe",
             "share.auto.offset.reset=none",
             "share.auto.offset.reset=by_duration:-PT1H",
             "share.isolation.level=serializable",

@@ -1,5 +1,6 @@
 package io.minikafka.frontend.kafka.compat;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.apache.kafka.clients.consumer.AcknowledgeType.ACCEPT;
 import static org.apache.kafka.clients.consumer.AcknowledgeType.REJECT;
 import static org.apache.kafka.clients.consumer.AcknowledgeType.RELEASE;
@@ -21,8 +22,10 @@ import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ListGroupsOptions;
 import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
 import org.apache.kafka.clients.admin.NewPartitions;
+import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.ShareGroupDescription;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -99,6 +102,85 @@ abstract class ShareScenarios extends Scenarios {
     commit(worker);
     append(Batches.of("good"));
     assertEquals(List.of("good#1"), names(take(worker, 1)));
+  }
+
+  @Test
+  void failedRecordsAreCopiedToTheDeadLetterTopic() throws Exception {
+    assertEquals(
+        List.of(
+            "k1=rejected " + letterHeaders(0, 1, "Offset rejected by client."),
+            "k2=released " + letterHeaders(1, 2, "Offset delivery count exceeded the threshold.")),
+        deadLetters(true));
+  }
+
+  @Test
+  void deadLettersWithoutCopiesHaveOnlyHeaders() throws Exception {
+    assertEquals(
+        "null=null " + letterHeaders(0, 1, "Offset rejected by client."),
+        deadLetters(false).getFirst());
+  }
+
+  private List<String> letterHeaders(int offset, int deliveries, String message) {
+    return Stream.of(
+            "topic=" + topic,
+            "partition=0",
+            "offset=" + offset,
+            "group=" + group,
+            "delivery.count=" + deliveries,
+            "message=" + message)
+        .map("__dlq.errors."::concat)
+        .toList();
+  }
+
+  /** Rejects one compressed record, and releases another until it is out of attempts. */
+  private List<String> deadLetters(boolean copy) throws Exception {
+    String name = "dlq." + topic;
+    admin
+        .createTopics(
+            List.of(
+                new NewTopic(name, 1, (short) 1)
+                    .configs(Map.of("errors.deadletterqueue.group.enable", "true"))))
+        .all()
+        .get();
+    start(
+        EARLIEST_FIRST,
+        "share.delivery.count.limit=2",
+        "errors.deadletterqueue.topic.name=" + name,
+        "errors.deadletterqueue.copy.record.enable=" + copy);
+    long now = System.currentTimeMillis();
+    append(
+        Batches.of(
+            CompressionType.GZIP,
+            new SimpleRecord(now, Batches.bytes("k1"), Batches.bytes("rejected")),
+            new SimpleRecord(now, Batches.bytes("k2"), Batches.bytes("released"))));
+    var worker = worker(EXPLICIT);
+    var records = take(worker, 2);
+    worker.acknowledge(records.get(0), REJECT);
+    worker.acknowledge(records.get(1), RELEASE);
+    worker.acknowledge(take(worker, 1).getFirst(), RELEASE);
+    commit(worker);
+    eventually(0L, this::lag);
+
+    List<String> letters = new ArrayList<>();
+    try (var reader =
+        new KafkaConsumer<>(
+            clientConfig("auto.offset.reset=earliest", "fetch.max.wait.ms=20"),
+            new StringDeserializer(),
+            new StringDeserializer())) {
+      reader.assign(List.of(new TopicPartition(name, 0)));
+      eventually(
+          2,
+          () -> {
+            for (var letter : reader.poll(Duration.ofMillis(50))) {
+              var headers =
+                  Stream.of(letter.headers().toArray())
+                      .map(header -> header.key() + "=" + new String(header.value(), UTF_8));
+              letters.add(letter.key() + "=" + letter.value() + " " + headers.toList());
+            }
+            return letters.size();
+          });
+    }
+    return letters.stream().sorted().toList();
   }
 
   @Test

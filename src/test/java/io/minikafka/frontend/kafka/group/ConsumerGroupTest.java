@@ -261,7 +261,7 @@ class ConsumerGroupTest {
             .controls()
             .groups()
             .configs()
-            .update(Caller.BROKER, "mixed", configs, Set.of(), false));
+            .update(Access.UNRESTRICTED, Caller.BROKER, "mixed", configs, Set.of(), false));
     var classic =
         subscribe(
             "mixed", "partition.assignment.strategy", CooperativeStickyAssignor.class.getName());

@@ -16,6 +16,7 @@ import io.minikafka.log.backup.ArchiveReader;
 import io.minikafka.log.backup.Restore;
 import io.minikafka.log.file.LogFiles;
 import io.minikafka.result.Result;
+import io.minikafka.security.Access;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -66,7 +67,7 @@ class GroupRestoreTest {
     try (var broker = EmbeddedBroker.start(original)) {
       var set = Map.of("share.delivery.count.limit", "3");
       var configs = broker.controls().groups().configs();
-      value(configs.update(Caller.BROKER, "g", set, Set.of(), false).join());
+      value(configs.update(Access.UNRESTRICTED, Caller.BROKER, "g", set, Set.of(), false).join());
       backUpAndRestore(broker);
     }
     try (var broker = EmbeddedBroker.start(restored, "kafka.consumer-session-ms", "9000")) {

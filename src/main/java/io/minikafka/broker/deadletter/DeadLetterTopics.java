@@ -1,0 +1,112 @@
+package io.minikafka.broker.deadletter;
+
+import static io.minikafka.security.ResourceType.TOPIC;
+
+import io.minikafka.Caller;
+import io.minikafka.broker.data.Locator;
+import io.minikafka.broker.topics.TopicAdministration;
+import io.minikafka.group.config.GroupConfig;
+import io.minikafka.result.BrokerError;
+import io.minikafka.result.Result;
+import io.minikafka.security.Access;
+import io.minikafka.security.Operation;
+import io.minikafka.security.Security;
+import io.minikafka.topic.SettingChange;
+import io.minikafka.topic.SettingKey;
+import io.minikafka.topic.Topic;
+import io.minikafka.topic.Topics;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Decides where a group's dead letters may go. As in Kafka, this is checked when they are written,
+ * because topics and permissions change after a group is configured. Any thread.
+ *
+ * @param prefix what the name of a dead-letter topic must start with
+ */
+public record DeadLetterTopics(
+    Topics topics,
+    TopicAdministration administration,
+    Security security,
+    String prefix,
+    boolean autoCreate) {
+  private static final SettingKey ENABLE = SettingKey.ERRORS_DEADLETTERQUEUE_GROUP_ENABLE;
+
+  /** Why no letter can be written with this config, which names a topic. */
+  Optional<String> problem(GroupConfig config) {
+    String name = config.deadLetterTopic();
+    if (!name.startsWith(prefix)) {
+      return Optional.of(
+          "the name of topic '%s' must start with '%s' (minikafka.group.dead-letter-prefix)"
+              .formatted(name, prefix));
+    }
+    Access access = access(config);
+    if (!access.allows(Operation.WRITE, TOPIC, name)) {
+      return Optional.of(denied(config, Operation.WRITE, name));
+    }
+    Topic topic = topics.topic(name).orElse(null);
+    if (topic == null) {
+      return autoCreate
+              && (access.allows(Operation.CREATE, TOPIC, name)
+                  || access.allowsCluster(Operation.CREATE))
+          ? Optional.empty()
+          : Optional.of(
+              "topic '%s' does not exist; create it with %s=true".formatted(name, ENABLE.key()));
+    }
+    if (!Boolean.parseBoolean(topic.entry().own().own().get(ENABLE))) {
+      return Optional.of("topic '%s' needs the config %s=true".formatted(name, ENABLE.key()));
+    }
+    return topic.settings().store().cleanup().compacts()
+        ? Optional.of(
+            "compaction would delete dead letters from topic '%s'; set cleanup.policy=delete"
+                .formatted(name))
+        : Optional.empty();
+  }
+
+  /** The topic for the letters of a source topic, created if the settings allow it. */
+  CompletableFuture<Result<Topic>> open(GroupConfig config, String source) {
+    Optional<String> problem = problem(config).or(() -> sourceProblem(config, source));
+    if (problem.isPresent()) {
+      return Result.refusedFuture(BrokerError.NOT_POSSIBLE, problem.get());
+    }
+    String name = config.deadLetterTopic();
+    var locator = new Locator(topics);
+    return !autoCreate || topics.topic(name).isPresent()
+        ? CompletableFuture.completedFuture(locator.topic(name))
+        : administration
+            .create(
+                config.deadLetterUser().orElse(Caller.BROKER),
+                name,
+                1,
+                List.of(
+                    SettingChange.set(ENABLE.key(), "true"),
+                    SettingChange.set(SettingKey.CLEANUP_POLICY.key(), "delete")),
+                false)
+            .thenApply(created -> created.flatMap(_ -> locator.topic(name)));
+  }
+
+  private Optional<String> sourceProblem(GroupConfig config, String source) {
+    if (source.equals(config.deadLetterTopic())) {
+      return Optional.of(
+          "the group reads its own dead-letter topic, so a failing record would never end");
+    }
+    Operation needed = config.deadLetterCopies() ? Operation.READ : Operation.DESCRIBE;
+    return access(config).allows(needed, TOPIC, source)
+        ? Optional.empty()
+        : Optional.of(denied(config, needed, source));
+  }
+
+  private Access access(GroupConfig config) {
+    return config.deadLetterUser().map(security::access).orElse(Access.UNRESTRICTED);
+  }
+
+  private String denied(GroupConfig config, Operation operation, String topic) {
+    boolean isKnown = topic.equals(config.deadLetterTopic()) || access(config).seesTopic(topic);
+    return "user '%s', who set the dead-letter configs, may not %s %s; grant that, or set them as another user"
+        .formatted(
+            config.deadLetterUser().orElseThrow().principal(),
+            operation,
+            isKnown ? "topic '" + topic + "'" : "a topic of the group");
+  }
+}

@@ -1,0 +1,149 @@
+package io.minikafka.broker.records;
+
+import io.minikafka.broker.data.Locator.Target;
+import io.minikafka.codec.Bytes;
+import io.minikafka.record.BatchCheck;
+import io.minikafka.record.BatchMarker;
+import io.minikafka.record.EntriesHash;
+import io.minikafka.record.Entry;
+import io.minikafka.result.Result;
+import java.lang.foreign.SegmentAllocator;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Views of a record's bytes, which can be larger than the free heap. Those of a stored record are
+ * valid only while it is visited.
+ */
+public record RawRecord(
+    long timestamp, @Nullable ByteBuffer key, @Nullable ByteBuffer value, Headers headers) {
+  private static final int READ_BYTES = 64 << 10;
+
+  /** Not a list, because a record can have millions. */
+  public interface Headers {
+    void forEach(HeaderVisitor visitor);
+  }
+
+  /** Must not move the positions of the buffers. */
+  public interface HeaderVisitor {
+    void visit(ByteBuffer name, @Nullable ByteBuffer value);
+  }
+
+  /** Returns whether to go on. */
+  public interface Visitor {
+    boolean visit(long offset, RawRecord record);
+  }
+
+  static RawRecord of(RecordFields in, long timestamp) {
+    return new RawRecord(
+        timestamp,
+        in.slice(in.keyAt, in.keyLength),
+        in.slice(in.valueAt, in.valueLength),
+        visitor -> {
+          in.rewindHeaders();
+          while (in.nextHeader()) {
+            visitor.visit(
+                in.buffer.slice(in.nameAt, in.nameLength),
+                in.slice(in.headerValueAt, in.headerValueLength));
+          }
+        });
+  }
+
+  /** Refused with OFFSET_OUT_OF_RANGE if the offset has no record. Blocks. */
+  public static <T> Result<T> read(Target target, long offset, Function<RawRecord, T> reader) {
+    return LogScanner.readRecord(target, offset, in -> reader.apply(of(in, in.timestamp)));
+  }
+
+  /** Visits the records of one read, and returns the offset at which to go on. Blocks. */
+  public static long scan(
+      Target target, long from, long to, Visitor visitor, Consumer<Skipped> onSkipped) {
+    var scanner = new LogScanner(Search.Visibility.ALL);
+    scanner.scan(
+        target,
+        from,
+        to,
+        READ_BYTES,
+        new LogScanner.Visitor() {
+          @Override
+          public boolean visit(RecordFields in) {
+            return visitor.visit(in.offset, of(in, in.timestamp));
+          }
+
+          @Override
+          public void skipped(Skipped range) {
+            onSkipped.accept(range);
+          }
+        });
+    return scanner.position();
+  }
+
+  /** Encodes a native batch of this one record. The memory must be zeroed. */
+  public BatchCheck toBatch(SegmentAllocator memory) {
+    var size = new HeaderSize();
+    headers.forEach(size);
+    int flags =
+        (value == null ? Entry.FLAG_NULL_VALUE : 0) | (size.count > 0 ? Entry.FLAG_HEADERS : 0);
+    int at = BatchMarker.BYTES;
+    long end =
+        size.bytes
+            + at
+            + Entry.BODY
+            + (flags == 0 ? 0 : 2 * Integer.BYTES)
+            + bytes(key)
+            + bytes(value);
+    if (end - at - Entry.HEADER_BYTES > Entry.MAX_PAYLOAD_BYTES) {
+      return new BatchCheck.Refused("the record exceeds 16 MiB without compression");
+    }
+    ByteBuffer out = memory.allocate(end).asByteBuffer().order(ByteOrder.LITTLE_ENDIAN);
+    out.position(at + Entry.LENGTH).putInt((int) end - at - Entry.HEADER_BYTES);
+    out.position(at + Entry.TIMESTAMP).putLong(timestamp);
+    if (flags == 0) {
+      out.putInt(length(key));
+    } else {
+      out.putInt(Entry.kwordOf(Entry.KIND_ATTRIBUTED, flags));
+      out.putInt(length(key)).putInt((int) size.bytes);
+    }
+    put(out, key);
+    if (size.count > 0) {
+      out.putInt(size.count);
+      headers.forEach(
+          (name, content) -> {
+            put(out.putInt(length(name)), name);
+            put(out.putInt(length(content)), content);
+          });
+    }
+    put(out, value);
+    Entry.stampChecksum(out, at);
+    long hash = EntriesHash.add(EntriesHash.start(1), out.getLong(at + Entry.LENGTH));
+    BatchMarker.produced(timestamp, (int) end - at, 1, EntriesHash.finish(hash)).write(out, 0);
+    return BatchCheck.version1(Bytes.of(out.flip()));
+  }
+
+  private static final class HeaderSize implements HeaderVisitor {
+    int count;
+    long bytes;
+
+    @Override
+    public void visit(ByteBuffer name, @Nullable ByteBuffer value) {
+      // The count precedes the first header.
+      bytes += (count++ == 0 ? 3L : 2L) * Integer.BYTES + bytes(name) + bytes(value);
+    }
+  }
+
+  private static int length(@Nullable ByteBuffer field) {
+    return field == null ? -1 : field.remaining();
+  }
+
+  private static int bytes(@Nullable ByteBuffer field) {
+    return Math.max(0, length(field));
+  }
+
+  private static void put(ByteBuffer out, @Nullable ByteBuffer field) {
+    if (field != null) {
+      out.put(field.duplicate());
+    }
+  }
+}

@@ -1,0 +1,238 @@
+package io.minikafka.console.view;
+
+import static io.minikafka.security.Operation.READ;
+import static io.minikafka.security.ResourceType.TOPIC;
+
+import io.grpc.Deadline;
+import io.minikafka.Counted;
+import io.minikafka.Names;
+import io.minikafka.admin.v1.DeadLetter;
+import io.minikafka.admin.v1.DeadLetterRange;
+import io.minikafka.admin.v1.DroppedRange;
+import io.minikafka.admin.v1.GroupServiceListDeadLettersRequest;
+import io.minikafka.admin.v1.GroupServiceListDeadLettersResponse;
+import io.minikafka.admin.v1.GroupServiceRedriveDeadLettersRequest;
+import io.minikafka.cli.output.ShellCommand;
+import io.minikafka.console.http.Request;
+import io.minikafka.console.ui.Alert;
+import io.minikafka.console.ui.Cell;
+import io.minikafka.console.ui.Dialog;
+import io.minikafka.console.ui.Field;
+import io.minikafka.console.ui.Link;
+import io.minikafka.console.ui.Page;
+import io.minikafka.console.ui.Region;
+import io.minikafka.console.ui.Response;
+import io.minikafka.console.ui.Table;
+import io.minikafka.console.ui.Tone;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+
+/** Shows the dead letters and dropped records of a share group, and sends letters back. */
+public final class DeadLetterViews {
+  private static final int MAX_LETTERS = 300;
+  private static final int MAX_DROPS = 100;
+
+  /** How long one request goes on with further pages. */
+  private static final long PAGING_S = 3;
+
+  private DeadLetterViews() {}
+
+  public static Page show(Request request) {
+    String group = request.query("group");
+    Page page = GroupViews.page(request, GroupViews.describe(request));
+    GroupServiceListDeadLettersResponse found = list(request);
+    if (found.getLettersCount() > 0
+        && ResetActions.mayReset(request, group, found.getLetters(0).getSourceTopic())) {
+      page.action(Link.action("Send all back", Urls.group(group, "redrive")).primary());
+    }
+    page.add(Region.stack("problems", alerts(group, found)));
+    if (!found.getTopic().isEmpty()) {
+      page.add(letters(request, found).paged(request.url()));
+    }
+    return found.getTopic().isEmpty() || found.getDroppedCount() > 0
+        ? page.add(dropped(request, found.getDroppedList().reversed()).first(MAX_DROPS))
+        : page;
+  }
+
+  private static GroupServiceListDeadLettersResponse list(Request request) {
+    var list = GroupServiceListDeadLettersRequest.newBuilder().setGroup(request.query("group"));
+    var found = GroupServiceListDeadLettersResponse.newBuilder();
+    Deadline deadline = Deadline.after(PAGING_S, TimeUnit.SECONDS);
+    do {
+      found.clearRemaining().mergeFrom(GroupViews.groups(request).listDeadLetters(list.build()));
+      list.clearRanges().addAllRanges(found.getRemainingList());
+    } while (found.getRemainingCount() > 0
+        && found.getLettersCount() < MAX_LETTERS
+        && !deadline.isExpired());
+    return found.build();
+  }
+
+  private static List<Alert> alerts(String group, GroupServiceListDeadLettersResponse found) {
+    List<Alert> alerts = new ArrayList<>();
+    if (found.getTopic().isEmpty()) {
+      alerts.add(
+          new Alert(
+              Tone.WARNING,
+              "This group drops the records that are rejected or out of attempts. Set errors.deadletterqueue.topic.name to keep them.",
+              Link.to("Configs", Urls.group(group, "configs"))));
+    }
+    if (!found.getBlockedReason().isEmpty()) {
+      alerts.add(
+          new Alert(
+              Tone.BAD,
+              "Dead letters cannot be written (%s waiting): %s."
+                  .formatted(
+                      Counted.grouped(found.getWaitingRecords(), "record"),
+                      found.getBlockedReason())));
+    }
+    if (found.getRemainingCount() > 0) {
+      alerts.add(
+          new Alert(
+              Tone.NEUTRAL,
+              "This list covers only a part of the dead-letter topic.",
+              Link.to("Search the topic", Urls.topic(found.getTopic(), "/records"))));
+    }
+    return alerts;
+  }
+
+  private static Table<DeadLetter> letters(
+      Request request, GroupServiceListDeadLettersResponse found) {
+    String group = request.query("group");
+    return new Table<>("letters", found.getLettersList())
+        .title("Dead letters in " + found.getTopic())
+        .text(
+            "Letter",
+            one ->
+                recordLink(
+                    request,
+                    one.getPartition() + ":" + one.getOffset(),
+                    found.getTopic(),
+                    one.getPartition(),
+                    one.getOffset()))
+        .text("Failed", one -> Cell.time(one.getAt()))
+        .minor()
+        .text(
+            "Record",
+            one ->
+                recordLink(
+                    request,
+                    "%s %d:%d"
+                        .formatted(
+                            one.getSourceTopic(), one.getSourcePartition(), one.getSourceOffset()),
+                    one.getSourceTopic(),
+                    one.getSourcePartition(),
+                    one.getSourceOffset()))
+        .number("Deliveries", one -> Cell.count(one.getDeliveryCount()))
+        .minor()
+        .text("Reason", one -> Cell.text(one.getMessage()))
+        .minor()
+        .text(
+            "Value",
+            one ->
+                one.getCopied()
+                    ? Cell.code(one.getValuePreview())
+                    : Cell.badge("not copied", Tone.NEUTRAL))
+        .actions(
+            one ->
+                ResetActions.mayReset(request, group, one.getSourceTopic())
+                    ? Cell.actions(
+                        Link.action(
+                            "Send back",
+                            Urls.group(group, "redrive")
+                                .with("partition", one.getPartition())
+                                .with("offset", one.getOffset())))
+                    : Cell.actions())
+        .ifEmpty("One appears when a record is rejected or runs out of attempts.");
+  }
+
+  private static Table<DroppedRange> dropped(Request request, List<DroppedRange> ranges) {
+    return new Table<>("drops", ranges)
+        .title("Recently dropped")
+        .text("Dropped", one -> Cell.time(one.getAt()))
+        .minor()
+        .text(
+            "First record",
+            one ->
+                recordLink(
+                    request,
+                    "%s %d:%d".formatted(one.getTopic(), one.getPartition(), one.getFromOffset()),
+                    one.getTopic(),
+                    one.getPartition(),
+                    one.getFromOffset()))
+        .number("Records", one -> Cell.count(one.getToOffset() - one.getFromOffset()))
+        .text("Reason", one -> Cell.text(one.getReason()))
+        .ifEmpty("The broker's log has older drops, including those from before its last start.");
+  }
+
+  /** The topic's name comes from a header, so it can be any text. */
+  private static Cell recordLink(
+      Request request, String label, String topic, int partition, long offset) {
+    return Names.topicNameError(topic).isEmpty() && request.may(READ, TOPIC, topic)
+        ? Cell.text(label)
+            .linkedTo(
+                Urls.topic(topic, "/records/detail")
+                    .with("partition", partition)
+                    .with("offset", offset))
+        : Cell.text(label);
+  }
+
+  private static Optional<DeadLetterRange> chosen(Request request) {
+    if (request.query("offset").isEmpty()) {
+      return Optional.empty();
+    }
+    long offset = Request.number("The offset", request.query("offset"));
+    return Optional.of(
+        DeadLetterRange.newBuilder()
+            .setPartition(Request.smallNumber("The partition", request.query("partition")))
+            .setFromOffset(offset)
+            .setToOffset(offset + 1)
+            .build());
+  }
+
+  public static Dialog askRedrive(Request request) {
+    String group = request.query("group");
+    Optional<String> letter =
+        chosen(request).map(one -> one.getPartition() + ":" + one.getFromOffset());
+    var command = new ShellCommand("group redrive", group);
+    return new Dialog(
+            "Send %s back to group %s?"
+                .formatted(letter.map("dead letter "::concat).orElse("all dead letters"), group),
+            Urls.group(group, "dead-letters"))
+        .text(
+            "Only this group receives the original records again, with all their attempts. Each letter is sent back once.")
+        .add(
+            Field.checkbox("append", "Append a copy if the original is gone")
+                .explained("Every group that reads the topic receives that copy."))
+        .command(letter.map(one -> command.option("--letter", one)).orElse(command))
+        .submit("Send back");
+  }
+
+  public static Response redrive(Request request) {
+    String group = request.query("group");
+    var redrive =
+        GroupServiceRedriveDeadLettersRequest.newBuilder()
+            .setGroup(group)
+            .setAppendMissing(!request.field("append").isEmpty());
+    chosen(request).ifPresent(redrive::addRanges);
+    Deadline deadline = Deadline.after(PAGING_S, TimeUnit.SECONDS);
+    long sent = 0;
+    long missing = 0;
+    do {
+      var page = GroupViews.groups(request).redriveDeadLetters(redrive.build());
+      sent += page.getRedrivenCount() + page.getAppendedCount();
+      missing += page.getMissingCount();
+      redrive.clearRanges().addAllRanges(page.getRemainingList());
+    } while (redrive.getRangesCount() > 0 && !deadline.isExpired());
+    return new Response.Redirect(
+        Urls.group(group, "dead-letters"),
+        "Sent %s back.".formatted(Counted.grouped(sent, "dead letter"))
+            + (missing == 0
+                ? ""
+                : " Kept %s whose original is gone.".formatted(Counted.grouped(missing, "letter")))
+            + (redrive.getRangesCount() == 0
+                ? ""
+                : " More remain: repeat this, or run minikafka group redrive."));
+  }
+}

@@ -1,0 +1,77 @@
+package io.minikafka.group.share;
+
+import io.minikafka.group.Checks;
+import io.minikafka.group.CommittedOffset;
+import io.minikafka.group.Footprint;
+import io.minikafka.group.GroupResult;
+import io.minikafka.group.Turn;
+import io.minikafka.group.config.GroupConfig;
+import io.minikafka.result.BrokerError;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Sends dead letters back: the group's original records become available again, so no other group
+ * sees a duplicate. The letters are marked in the same append, so a repetition finds none.
+ */
+final class RedriveRules {
+  /** As in a partition of the group, every change rewrites all ranges. */
+  private static final int MAX_RANGES = DeliveryRules.MAX_WAITING_RANGES;
+
+  private final Turn turn;
+  private final ShareGroup group;
+
+  RedriveRules(Turn turn, ShareGroup group) {
+    this.turn = turn;
+    this.group = group;
+  }
+
+  GroupResult on(ShareRequest.Redrive request) {
+    if (!turn.table.topics.hasPartition(request.letters())
+        || request.records().keySet().stream().anyMatch(id -> group.offsets.get(id).isEmpty())) {
+      return new GroupResult.Refused(
+          BrokerError.STATE_MOVED, "a topic or an offset of the group was deleted; try again");
+    }
+    CommittedOffset marks = marks(request);
+    Optional<GroupResult.Refused> refused = checkLimits(request, marks);
+    if (refused.isPresent()) {
+      return refused.get();
+    }
+    group.offsets.saveRedriven(turn, request.letters(), marks);
+    var delivery = new DeliveryRules(turn, group);
+    request
+        .records()
+        .forEach(
+            (id, offsets) -> delivery.change(id, partition -> offsets.forEach(partition::reopen)));
+    return new GroupResult.Done();
+  }
+
+  private CommittedOffset marks(ShareRequest.Redrive request) {
+    CommittedOffset before =
+        group.offsets.redriven().getOrDefault(request.letters(), new CommittedOffset(0, 0, 0, ""));
+    var marks = new SharePartition(before, List.of(), GroupConfig.DEFAULT, turn.wallMs);
+    request.done().forEach(marks::finish);
+    return new CommittedOffset(marks.startOffset(), 0, 0, "").withDeliveries(marks.deliveries());
+  }
+
+  private Optional<GroupResult.Refused> checkLimits(
+      ShareRequest.Redrive request, CommittedOffset marks) {
+    long growth =
+        Footprint.of(marks) - Footprint.of(group.offsets.redriven().get(request.letters()));
+    if (growth > 0 && marks.deliveries().size() > MAX_RANGES) {
+      return Checks.refuse(
+          BrokerError.LIMIT_REACHED,
+          "too many older dead letters were passed over; send them back or delete them first");
+    }
+    for (var entry : request.records().entrySet()) {
+      if (group.offsets.get(entry.getKey()).orElseThrow().deliveries().size() >= MAX_RANGES) {
+        return Checks.refuse(
+            BrokerError.LIMIT_REACHED,
+            "%s has too many unfinished records; repeat this when the workers have caught up"
+                .formatted(turn.table.topics.title(entry.getKey())));
+      }
+      growth += Footprint.ofDeliveries(2 * entry.getValue().size());
+    }
+    return turn.capacity.checkMemory(group.name, growth);
+  }
+}

@@ -1,0 +1,44 @@
+package io.minikafka.group.share;
+
+import io.minikafka.PartitionId;
+import io.minikafka.group.Timed;
+import io.minikafka.group.Turn;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/** Offers records to the parked fetches of one group when their retry delay ends. */
+final class RetryTimer extends Timed {
+  private final ShareGroup group;
+  private final Map<PartitionId, Long> dueAtMs = new LinkedHashMap<>();
+  private long nextMs = Long.MAX_VALUE;
+
+  RetryTimer(ShareGroup group) {
+    this.group = group;
+  }
+
+  /** Every attempt to acquire calls this, so the timer needs no stored state. */
+  void schedule(Turn turn, PartitionId partition, long inMs) {
+    dueAtMs.put(partition, turn.nowMs + inMs);
+    nextMs = Math.min(nextMs, turn.nowMs + inMs);
+    turn.table.deadlines.watch(this);
+  }
+
+  @Override
+  protected long wakeAtMs() {
+    return nextMs;
+  }
+
+  @Override
+  protected void expire(Turn turn) {
+    turn.begin(group);
+    dueAtMs.forEach(
+        (partition, atMs) -> {
+          if (atMs <= turn.nowMs) {
+            group.changed.add(partition);
+          }
+        });
+    dueAtMs.values().removeIf(atMs -> atMs <= turn.nowMs);
+    nextMs = dueAtMs.values().stream().reduce(Long.MAX_VALUE, Math::min);
+    turn.table.deadlines.watch(this);
+  }
+}

@@ -1,0 +1,434 @@
+package io.minikafka.broker.deadletter;
+
+import static io.minikafka.app.EngineBench.await;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertLinesMatch;
+
+import io.minikafka.Caller;
+import io.minikafka.app.EmbeddedBroker;
+import io.minikafka.bucket.MemoryBucket;
+import io.minikafka.group.config.GroupConfig;
+import io.minikafka.it.BufferLeaks;
+import io.minikafka.result.BrokerError;
+import io.minikafka.result.Result;
+import io.minikafka.security.Access;
+import io.minikafka.security.TestAcls;
+import io.minikafka.suite.Slow;
+import io.minikafka.topic.SettingChange;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.clients.consumer.AcknowledgeType;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.KafkaShareConsumer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.StringDeserializer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The group "g" fails records of the topic "t", with Kafka's clients and the whole engine. */
+@Timeout(120)
+@ExtendWith(BufferLeaks.class)
+class DeadLetterQueuesTest {
+  private static final String DLQ = "dlq.t";
+  private static final String ENABLE = "errors.deadletterqueue.group.enable";
+  private static final String NAME = "errors.deadletterqueue.topic.name";
+  private static final String COPY = "errors.deadletterqueue.copy.record.enable";
+  private static final TopicPartition SOURCE = new TopicPartition("t", 0);
+
+  @TempDir Path directory;
+  private EmbeddedBroker broker;
+
+  @AfterEach
+  void stop() {
+    broker.close();
+  }
+
+  @Test
+  void lettersReturnOnceAndOnlyToTheirGroup() throws Exception {
+    start("group.dead-letter-auto-create", "true");
+    configure("other");
+    produce(IntStream.range(0, 600).mapToObj(i -> "job" + i).toArray(String[]::new));
+    work("g", 600, AcknowledgeType.REJECT);
+    work("other", 600, AcknowledgeType.REJECT);
+    await(() -> lag("g") == 0 && lag("other") == 0);
+    assertEquals(1_200, queues().written());
+
+    var one =
+        new DeadLetterQueues.RedriveRequest("g", List.of(new LetterRange(0, 7, 8)), false, false);
+    assertEquals(1, value(queues().redrive(Caller.BROKER, one)).originals());
+    assertEquals(List.of("job7#1 [trace]"), work("g", 1, AcknowledgeType.ACCEPT));
+    broker.restart();
+    assertEquals(List.of(599, 0, 0), redrive(false));
+    assertEquals(599, Set.copyOf(work("g", 599, AcknowledgeType.ACCEPT)).size());
+    assertEquals(List.of(0, 0, 0), redrive(false));
+    assertEquals(List.of(0L, 0L), List.of(lag("g"), lag("other")));
+  }
+
+  @Test
+  void recordWaitsForAUsableTopicWhileOthersGoOn() throws Exception {
+    start();
+    produce("bad");
+    work("g", 1, AcknowledgeType.REJECT);
+    broker.awaitGauge("minikafka.share.blocked.records", 1);
+    awaitProblem("does not exist");
+    broker.restart();
+    produce("good");
+    assertEquals(List.of("good#1 [trace]"), work("g", 1, AcknowledgeType.ACCEPT));
+    broker.createTopic(DLQ, 1, "cleanup.policy", "compact", "max.message.bytes", "10");
+    awaitProblem("needs the config");
+    alterTopic(ENABLE, "true");
+    awaitProblem("compaction");
+    alterTopic("cleanup.policy", "delete");
+    awaitProblem("max.message.bytes is 10");
+    assertEquals(1, lag("g"));
+    alterTopic("max.message.bytes", "1000");
+    assertEquals(List.of("bad trace=1"), letters(1));
+    broker.awaitGauge("minikafka.share.blocked.records", 0);
+  }
+
+  @Test
+  @Slow
+  void prefixIsRequiredUnlessItIsEmpty() throws Exception {
+    start("group.dead-letter-auto-create", "true");
+    value(alterGroup(Caller.BROKER, "g", Map.of(NAME, "1_000")));
+    produce("bad");
+    work("g", 1, AcknowledgeType.REJECT);
+    awaitProblem("'1_000' must start with 'dlq.'");
+    broker.restart("group.dead-letter-prefix", "");
+    await(() -> lag("g") == 0);
+    assertEquals("bad", read("1_000", 1).getFirst().value());
+  }
+
+  @Test
+  void recordThatCannotBeCopiedGetsALetterThatSaysWhy() throws Exception {
+    start();
+    produce("deleted", "x".repeat(900_000), "small");
+    work("g", 3, AcknowledgeType.REJECT);
+    deleteRecords(1);
+    broker.createTopic(DLQ, 1, ENABLE, "true", "max.message.bytes", "2000");
+    assertLinesMatch(
+        List.of(
+            "null __dlq.errors.copy.omitted=the record was deleted",
+            "null .*too large.*max.message.bytes is 2000",
+            "small trace=1"),
+        letters(3));
+    deleteRecords(3);
+    assertEquals(List.of(0, 0, 3), redrive(false));
+    assertEquals(List.of(0, 1, 2), redrive(true));
+    assertEquals(List.of(0, 0, 2), redrive(true));
+    assertEquals(List.of("small#1 [trace]"), work("g", 1, AcknowledgeType.ACCEPT));
+  }
+
+  @ParameterizedTest
+  @Slow
+  @ValueSource(strings = {"true", "false"})
+  void recordOfARecreatedTopicIsNotTakenForTheOriginal(String copy) throws Exception {
+    start("group.dead-letter-auto-create", "true");
+    value(alterGroup(Caller.BROKER, "g", Map.of(COPY, copy)));
+    produce("old");
+    work("g", 1, AcknowledgeType.REJECT);
+    await(() -> lag("g") == 0);
+    try (var admin = broker.admin()) {
+      admin.deleteTopics(List.of("t")).all().get();
+    }
+    broker.createTopic("t", 1);
+    produce("new");
+    work("g", 1, AcknowledgeType.ACCEPT);
+    assertEquals(List.of(0, 0, 1), redrive(false));
+  }
+
+  @Test
+  void configsGrantNoAccessThatTheirUserLacks() throws Exception {
+    start();
+    produce("secret");
+    work("g", 1, AcknowledgeType.REJECT);
+    Path password = Files.writeString(directory.resolve("password"), TestAcls.PASSWORD);
+    broker.restart("security.enabled", "true", "security.admin-password-file", password.toString());
+    var alice = new Caller(1, "alice", "", "127.0.0.1");
+    var security = broker.controls().security();
+    var all = new DeadLetterQueues.RedriveRequest("g", List.of(), false, false);
+    assertRefused(BrokerError.FORBIDDEN, alterGroup(alice, "g", Map.of(NAME, DLQ)));
+    assertRefused(
+        BrokerError.INVALID_REQUEST,
+        alterGroup(alice, "g", Map.of("errors.deadletterqueue.user", "")));
+    assertRefused(BrokerError.FORBIDDEN, queues().list(security.access(alice), "g", List.of()));
+
+    TestAcls.set(security, "allow alice all topic dlq.t");
+    value(alterGroup(alice, "g", Map.of(COPY, "true")));
+    broker.createTopic(DLQ, 1, ENABLE, "true");
+    awaitProblem("may not READ a topic of the group");
+    assertEquals(0, queues().written());
+    TestAcls.set(security, "allow alice read topic t");
+    awaitProblem("may not WRITE topic 'dlq.t'");
+    TestAcls.set(security, "allow alice all topic dlq.t", "allow alice read topic t");
+    await(() -> lag("g") == 0);
+    TestAcls.set(security, "allow alice all topic dlq.t");
+    assertRefused(BrokerError.FORBIDDEN, queues().redrive(alice, all));
+  }
+
+  @Test
+  @Slow
+  void copyWaitsForTheBucket() throws Exception {
+    var bucket = new MemoryBucket();
+    var down = new AtomicBoolean();
+    broker =
+        EmbeddedBroker.start(
+            directory,
+            () ->
+                bucket
+                    .newClient()
+                    .hook(
+                        (_, key) ->
+                            down.get() && key.startsWith("data/")
+                                ? MemoryBucket.Fault.UNAVAILABLE
+                                : MemoryBucket.Fault.NONE));
+    broker.createTopic("t", 1, "segment.ms", "1");
+    configure("g");
+    produce("cold");
+    work("g", 1, AcknowledgeType.REJECT);
+    produce("next");
+    await(
+        () ->
+            value(broker.controls().logs().segments("t", 0, 100, 0))
+                .segments()
+                .getFirst()
+                .remote());
+    broker.restart();
+    down.set(true);
+    broker.createTopic(DLQ, 1, ENABLE, "true");
+    awaitProblem("cannot be read");
+    down.set(false);
+    assertEquals(List.of("cold trace=1"), letters(1));
+  }
+
+  @Test
+  @Slow
+  void compactedRecordGetsALetterAndNeverReplacesItsSuccessor() throws Exception {
+    broker = EmbeddedBroker.start(directory);
+    broker.createTopic("t", 1, "cleanup.policy", "compact", "max.compaction.lag.ms", "1");
+    configure("g");
+    produce("old");
+    work("g", 1, AcknowledgeType.REJECT);
+    produce("new");
+    await(() -> read("t", 1).getFirst().offset() == 1);
+    broker.createTopic(DLQ, 1, ENABLE, "true");
+    assertEquals(
+        List.of("null __dlq.errors.copy.omitted=the record was removed by compaction"), letters(1));
+    work("g", 1, AcknowledgeType.REJECT);
+    await(() -> lag("g") == 0);
+    produce("newest");
+    await(() -> read("t", 1).getFirst().offset() == 2);
+    assertEquals(List.of(0, 0, 2), redrive(true));
+  }
+
+  @Test
+  @Slow
+  void stalledFsyncsCostAWorkerThatTimesOutNoAttempts() throws Exception {
+    start();
+    produce("first");
+    try (var worker = worker("g", "request.timeout.ms", "1000")) {
+      await(() -> !worker.poll(Duration.ofMillis(50)).isEmpty());
+      worker.commitSync();
+      value(
+          broker
+              .controls()
+              .topics()
+              .updateConfig(
+                  Caller.BROKER, "t", List.of(SettingChange.set("flush.policy", "none")), false));
+      var stall = new CompletableFuture<Void>().completeOnTimeout(null, 15, TimeUnit.SECONDS);
+      broker.beforeFsync(stall::join);
+      produce("second");
+      List<String> received = new ArrayList<>();
+      await(
+          () -> {
+            worker.poll(Duration.ofMillis(50)).forEach(record -> received.add(name(record)));
+            return !received.isEmpty();
+          });
+      // The client can time out just as the response leaves.
+      assertLinesMatch(List.of("second#[12] .*"), received);
+    }
+  }
+
+  private void start(String... settings) throws Exception {
+    broker = EmbeddedBroker.start(directory.resolve("data"), settings);
+    broker.createTopic("t", 1);
+    configure("g");
+  }
+
+  private void configure(String group) throws Exception {
+    value(
+        alterGroup(
+            Caller.BROKER,
+            group,
+            Map.of(NAME, DLQ, COPY, "true", "share.auto.offset.reset", "earliest")));
+  }
+
+  private CompletableFuture<Result<GroupConfig>> alterGroup(
+      Caller caller, String group, Map<String, String> configs) {
+    return broker
+        .controls()
+        .groups()
+        .configs()
+        .update(
+            broker.controls().security().access(caller), caller, group, configs, List.of(), false);
+  }
+
+  private void alterTopic(String key, String text) throws Exception {
+    value(
+        broker
+            .controls()
+            .topics()
+            .updateConfig(Caller.BROKER, DLQ, List.of(SettingChange.set(key, text)), false));
+  }
+
+  private void deleteRecords(long before) throws Exception {
+    try (var admin = broker.admin()) {
+      admin.deleteRecords(Map.of(SOURCE, RecordsToDelete.beforeOffset(before))).all().get();
+    }
+  }
+
+  private void produce(String... values) {
+    try (var producer = broker.producer("compression.type", "zstd", "acks", "1")) {
+      for (String value : values) {
+        var record = new ProducerRecord<>("t", "key".getBytes(UTF_8), value.getBytes(UTF_8));
+        record.headers().add("trace", "1".getBytes(UTF_8));
+        var _ = producer.send(record);
+      }
+    }
+  }
+
+  private KafkaShareConsumer<String, String> worker(String group, String... configs) {
+    var config = broker.clientConfig(configs);
+    config.putAll(Map.of("group.id", group, "fetch.max.wait.ms", "20"));
+    var worker =
+        new KafkaShareConsumer<>(config, new StringDeserializer(), new StringDeserializer());
+    worker.subscribe(List.of("t"));
+    return worker;
+  }
+
+  private List<String> work(String group, int count, AcknowledgeType result) throws Exception {
+    List<String> received = new ArrayList<>();
+    try (var worker = worker(group, "share.acknowledgement.mode", "explicit")) {
+      await(
+          () -> {
+            for (var record : worker.poll(Duration.ofMillis(50))) {
+              received.add(name(record));
+              worker.acknowledge(record, result);
+            }
+            worker.commitSync().values().forEach(error -> assertEquals(Optional.empty(), error));
+            return received.size() >= count;
+          });
+    }
+    return received;
+  }
+
+  private static String name(ConsumerRecord<String, String> record) {
+    return record.value()
+        + "#"
+        + record.deliveryCount().orElseThrow()
+        + " "
+        + Stream.of(record.headers().toArray()).map(header -> header.key()).toList();
+  }
+
+  private List<ConsumerRecord<String, String>> read(String topic, int count) throws Exception {
+    List<ConsumerRecord<String, String>> records = new ArrayList<>();
+    try (var reader =
+        new KafkaConsumer<>(
+            broker.clientConfig("auto.offset.reset", "earliest", "fetch.max.wait.ms", "100"),
+            new StringDeserializer(),
+            new StringDeserializer())) {
+      reader.assign(List.of(new TopicPartition(topic, 0)));
+      await(
+          () -> {
+            reader.poll(Duration.ofMillis(50)).forEach(records::add);
+            return records.size() >= count;
+          });
+    }
+    return records;
+  }
+
+  /** Each value, with the headers that Kafka would not write. */
+  private List<String> letters(int count) throws Exception {
+    return read(DLQ, count).stream()
+        .map(
+            letter ->
+                letter.value()
+                    + Stream.of(letter.headers().toArray())
+                        .filter(header -> header.key().matches("trace|.*omitted"))
+                        .map(header -> " " + header.key() + "=" + new String(header.value(), UTF_8))
+                        .collect(Collectors.joining()))
+        .toList();
+  }
+
+  /** The numbers of originals, copies and missing records. */
+  private List<Integer> redrive(boolean appendMissing) throws Exception {
+    List<LetterRange> ranges = List.of();
+    List<Integer> sums = List.of(0, 0, 0);
+    do {
+      var page =
+          value(
+              queues()
+                  .redrive(
+                      Caller.BROKER,
+                      new DeadLetterQueues.RedriveRequest("g", ranges, appendMissing, false)));
+      sums =
+          List.of(
+              sums.get(0) + page.originals(),
+              sums.get(1) + page.copies(),
+              sums.get(2) + page.missing());
+      ranges = page.remaining();
+    } while (!ranges.isEmpty());
+    return sums;
+  }
+
+  private void awaitProblem(String text) throws Exception {
+    await(
+        () ->
+            value(queues().list(Access.UNRESTRICTED, "g", List.of()))
+                .problem()
+                .orElse("")
+                .contains(text));
+  }
+
+  private DeadLetterQueues queues() {
+    return broker.controls().deadLetters();
+  }
+
+  private long lag(String group) throws Exception {
+    return value(broker.controls().groups().describe(group)).lag().totalRecords();
+  }
+
+  private static void assertRefused(BrokerError error, CompletableFuture<?> result)
+      throws Exception {
+    assertEquals(error, assertInstanceOf(Result.Refused.class, result.get()).refusal().error());
+  }
+
+  private static <T> T value(CompletableFuture<Result<T>> result) throws Exception {
+    if (result.get() instanceof Result.Done<T>(T value)) {
+      return value;
+    }
+    throw new AssertionError(result.get());
+  }
+}
