@@ -61,6 +61,11 @@ public record LogSummary(
    */
   public record SinceOpen(long openOffset, long assumedStart, long requestedStart) {}
 
+  public LogSummary withDurable(long offset) {
+    return new LogSummary(
+        id, topic, retention, start, offset, end, lastAppendMs, remote, sinceOpen);
+  }
+
   static LogSummary of(String topic, OpenLog log, LogState state) {
     return new LogSummary(
         log.id(),

@@ -194,6 +194,7 @@ final class BackupRounds {
   private long write(Occasion occasion, Requests.Task storePoint) throws IOException {
     boolean last = occasion == Occasion.LAST;
     ownerNanos = OptionalLong.empty();
+    points.checkClock();
     long checkedNanos = around.timers().nanoTime();
     List<OwnerKey> heads = prefix.heads();
     if (!mayWrite(heads)) {

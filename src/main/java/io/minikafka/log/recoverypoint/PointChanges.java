@@ -63,6 +63,27 @@ final class PointChanges {
     return events.size() > MAX_NAMED_TOPICS ? List.of(Event.of(kind)) : events;
   }
 
+  /**
+   * The logs for the next index. A damaged one keeps its durable offset, in case recovery later
+   * forgets the damage.
+   */
+  List<LogSummary> logsToIndex(List<Backup.Problem> reported) {
+    Set<String> damaged = partitionsOf(reported);
+    return logs.stream()
+        .map(
+            log ->
+                before
+                    .partition(log.id())
+                    .filter(old -> old.durable() > log.durable() && damaged.contains(name(log)))
+                    .map(old -> log.withDurable(old.durable()))
+                    .orElse(log))
+        .toList();
+  }
+
+  private static String name(LogSummary log) {
+    return log.topic() + "/" + log.id().partition();
+  }
+
   /** A loss lasts until its topic is deleted, or an operator accepts it. */
   List<Loss> earlierLosses() {
     return before.losses().stream().filter(loss -> names.containsKey(loss.id().topicId())).toList();
@@ -72,8 +93,7 @@ final class PointChanges {
    * For the first snapshot after a start. Recovery cannot notice missing files if the checkpoint
    * was lost with them, but the previous point still has the offsets.
    *
-   * @param reported the problems of the snapshot and of the previous point, which an operator is
-   *     already dealing with
+   * @param reported the problems of the snapshot
    */
   List<Loss> lossesAtStartup(List<Backup.Problem> reported, long nowMs) {
     Set<String> known = partitionsOf(reported);
@@ -83,7 +103,7 @@ final class PointChanges {
       if (old == null) {
         continue;
       }
-      boolean isKnown = known.contains(log.topic() + "/" + log.id().partition());
+      boolean isKnown = known.contains(name(log));
       // Without its checkpoint, recovery also forgets the missing files that it has reported.
       if (log.sinceOpen().assumedStart() > old.start()
           || (!isKnown && lacksRemoteSegments(old, log, nowMs))) {
@@ -91,7 +111,7 @@ final class PointChanges {
       }
       long lostFrom = Math.max(old.start(), log.sinceOpen().openOffset());
       if (!isKnown && lostFrom < old.durable()) {
-        losses.add(new Loss(log.id(), lostFrom, old.end()));
+        losses.add(new Loss(log.id(), lostFrom, Math.max(old.end(), old.durable())));
       }
     }
     return losses;

@@ -20,7 +20,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,6 +51,11 @@ final class PointWriter {
   /** Whether another process has written the latest point. */
   private boolean restarted;
 
+  /** The wall clock minus the monotonic one, when they were last compared. */
+  private long clockOffsetMs;
+
+  private boolean clockJumped;
+
   private long historyBytes;
 
   PointWriter(Prefix prefix, BucketBackup.Snapshots snapshots, BucketBackup.Surroundings around) {
@@ -60,6 +64,20 @@ final class PointWriter {
     this.snapshots = snapshots;
     this.around = around;
     this.timeNanos = around.timers().nanoTime();
+    this.clockOffsetMs = clockOffsetMs();
+  }
+
+  /**
+   * Call before a round's first request, because S3 refuses all of them while the clock is wrong.
+   */
+  void checkClock() {
+    long offsetMs = clockOffsetMs();
+    clockJumped |= Math.abs(offsetMs - clockOffsetMs) > MAX_CLOCK_STEP_MS;
+    clockOffsetMs = offsetMs;
+  }
+
+  private long clockOffsetMs() {
+    return around.wallClock().millis() - NANOSECONDS.toMillis(around.timers().nanoTime());
   }
 
   /** Continues from this directory's head, whose extents need not be uploaded again. */
@@ -111,9 +129,7 @@ final class PointWriter {
     List<Loss> losses = new ArrayList<>(changes.earlierLosses());
     List<Backup.Problem> found = new ArrayList<>(taken.problems());
     if (restarted) {
-      losses.addAll(
-          changes.lossesAtStartup(
-              Stream.concat(found.stream(), problems.stream()).toList(), nowMs));
+      losses.addAll(changes.lossesAtStartup(taken.problems(), nowMs));
     }
     losses.forEach(loss -> found.add(changes.problem(loss)));
     long elapsedMs = NANOSECONDS.toMillis(nowNanos - timeNanos);
@@ -121,12 +137,13 @@ final class PointWriter {
     events.addAll(brokerEvents(found, nowMs - timeMs - elapsedMs));
     append(
         new RecoveryPoint(taken.manifest(), found, taken.files()),
-        PointIndex.of(logs, taken, losses),
+        PointIndex.of(changes.logsToIndex(taken.problems()), taken, losses),
         events,
         elapsedMs);
     timeMs = nowMs;
     timeNanos += MILLISECONDS.toNanos(elapsedMs);
     restarted = false;
+    clockJumped = false;
   }
 
   private IncrementalSnapshot takeSnapshot() throws IOException {
@@ -161,7 +178,8 @@ final class PointWriter {
     if (restarted) {
       events.add(Event.of(Kind.RESTART));
     }
-    if (clockStepMs < -MAX_CLOCK_STEP_MS
+    if (clockJumped
+        || clockStepMs < -MAX_CLOCK_STEP_MS
         || clockStepMs > (restarted ? HistoryRules.HOUR_MS : MAX_CLOCK_STEP_MS)) {
       events.add(Event.of(Kind.CLOCK_JUMP));
     }

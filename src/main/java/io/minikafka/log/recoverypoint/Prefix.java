@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.UUID;
@@ -59,6 +60,24 @@ record Prefix(Bucket bucket, Supplier<UUID> newIds) {
   Head readHead(OwnerKey key) throws IOException {
     byte[] object = bucket.get(key.toString(), MAX_HEAD_BYTES);
     return Head.decode(bucket + "/" + key, object);
+  }
+
+  /** The current head; empty if the prefix has none. */
+  Optional<Map.Entry<OwnerKey, Head>> currentHead() throws IOException {
+    List<OwnerKey> heads = heads();
+    while (!heads.isEmpty()) {
+      OwnerKey key = heads.getLast();
+      try {
+        return Optional.of(Map.entry(key, readHead(key)));
+      } catch (BucketException e) {
+        // A running owner deletes its old heads.
+        heads = e.isMissing() ? heads() : heads;
+        if (!heads.isEmpty() && heads.getLast().equals(key)) {
+          throw e;
+        }
+      }
+    }
+    return Optional.empty();
   }
 
   void writeHead(OwnerKey key, Head head) throws IOException {

@@ -1,6 +1,5 @@
 package io.minikafka.log.recoverypoint;
 
-import io.minikafka.bucket.BucketException;
 import io.minikafka.log.backup.ArchiveReader;
 import io.minikafka.log.backup.ExtractedFiles;
 import io.minikafka.log.backup.Restore;
@@ -51,20 +50,10 @@ final class RestoreSource implements Restore.Source {
 
   private ReadHead currentHead() throws IOException {
     long startNanos = nanoTime.getAsLong();
-    List<OwnerKey> heads = prefix.heads();
-    while (!heads.isEmpty()) {
-      OwnerKey key = heads.getLast();
-      try {
-        return new ReadHead(key, prefix.readHead(key), startNanos);
-      } catch (BucketException e) {
-        // A running owner deletes its old heads.
-        heads = e.isMissing() ? prefix.heads() : heads;
-        if (!heads.isEmpty() && heads.getLast().equals(key)) {
-          throw e;
-        }
-      }
-    }
-    throw new BucketRestore.NoRecoveryPointException(prefix.bucket());
+    return prefix
+        .currentHead()
+        .map(head -> new ReadHead(head.getKey(), head.getValue(), startNanos))
+        .orElseThrow(() -> new BucketRestore.NoRecoveryPointException(prefix.bucket()));
   }
 
   private HistoryEntry select(Head head) throws IOException {

@@ -1,7 +1,6 @@
 package io.minikafka.log.recoverypoint;
 
 import io.minikafka.bucket.Bucket;
-import io.minikafka.bucket.BucketException;
 import io.minikafka.log.backup.ArchiveReader;
 import io.minikafka.log.backup.LogSummary;
 import io.minikafka.log.backup.LogSummary.Retention;
@@ -39,20 +38,7 @@ public final class StoredPoints {
 
   /** Has no entries if the prefix has no recovery point. */
   public PointHistory history() throws IOException {
-    List<OwnerKey> heads = prefix.heads();
-    while (!heads.isEmpty()) {
-      OwnerKey key = heads.getLast();
-      try {
-        return prefix.readHead(key).history();
-      } catch (BucketException e) {
-        // A running owner deletes its old heads.
-        heads = e.isMissing() ? prefix.heads() : heads;
-        if (heads.contains(key)) {
-          throw e;
-        }
-      }
-    }
-    return PointHistory.EMPTY;
+    return prefix.currentHead().map(head -> head.getValue().history()).orElse(PointHistory.EMPTY);
   }
 
   public PointIndex index(HistoryEntry entry) throws IOException {

@@ -109,6 +109,40 @@ class HistoryTest {
   }
 
   @Test
+  void aReportedLossOutlivesTheCheckpointThatRevealedIt() throws IOException {
+    rig.disk.processKill();
+    Disk.deleteTree(rig.disk, BackupRig.directory("orders"));
+    for (int i = 0; i < 2; i++) {
+      rig.start();
+      rig.passHours(1);
+      assertTrue(rig.status().problems() > 0, "start " + i);
+      rig.disk.processKill();
+      rig.destroyCheckpoints();
+    }
+  }
+
+  /** S3 refuses the requests of a machine whose clock is wrong, so no point has the wrong time. */
+  @Test
+  void aClockJumpDuringWhichTheBucketRefusesRequestsIsRecorded() throws IOException {
+    rig.configure("orders", LogBench.retention(1000, -1, DAY));
+    rig.pass(MINUTE);
+    HistoryEntry point = rig.points().history().latest();
+    rig.bench.millis += 365 * DAY;
+    rig.bucket.always(MemoryBucket.Fault.REFUSED);
+    assertThrows(IOException.class, () -> rig.pass(10 * MINUTE));
+    rig.bench.millis -= 365 * DAY;
+    rig.bucket.always(MemoryBucket.Fault.NONE);
+    rig.passHours(3 * 24);
+    assertTrue(
+        rig.points()
+            .history()
+            .at(point.timeMs())
+            .orElseThrow()
+            .precedes(HistoryEntry.Kind.CLOCK_JUMP));
+    assertEquals(records, rig.restore(point, Set.of("orders")).read("orders"));
+  }
+
+  @Test
   void aDeletedTopicStaysForSevenDays() throws IOException {
     rig.passHours(10 * 24);
     rig.delete("orders");
