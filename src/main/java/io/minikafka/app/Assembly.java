@@ -84,6 +84,7 @@ import io.minikafka.security.Security;
 import io.minikafka.time.PeriodicTask;
 import io.minikafka.topic.Topic;
 import io.minikafka.topic.Topics;
+import io.minikafka.undo.BucketTopicHistory;
 import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -443,11 +444,23 @@ final class Assembly {
   }
 
   /** Starts the recovery points and the offload, if there is a bucket. */
-  Optional<BucketAdministration> startBucket(Topics topics, LogDirectory logs) {
+  Optional<BucketAdministration> startBucket(
+      Topics topics, LogDirectory logs, TopicAdministration administration, StopSignal stopping) {
     if (bucket == null) {
       return Optional.empty();
     }
     BucketAdministration started = bucket.start(logs, budget, topics, threads.timers());
+    bucket
+        .topicHistory(
+            new BucketTopicHistory.Engine(
+                topics,
+                logs,
+                coordinator.orElseThrow(),
+                around.clock,
+                threads.timers(),
+                threads.worker(),
+                stopping))
+        .ifPresent(administration::useHistory);
     new BucketMeters(started::status).register(around.registry);
     return Optional.of(started);
   }

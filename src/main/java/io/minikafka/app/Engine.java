@@ -360,7 +360,7 @@ final class Engine {
                     madeServer,
                     recovery.orElseThrow(),
                     port),
-                assembly.startBucket(made, logs.orElseThrow()),
+                assembly.startBucket(made, logs.orElseThrow(), madeAdministration, stopping),
                 stopping));
     assembly.logMemoryLimits();
     return true;

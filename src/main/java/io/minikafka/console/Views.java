@@ -17,6 +17,7 @@ import io.minikafka.console.view.GroupViews;
 import io.minikafka.console.view.OverviewView;
 import io.minikafka.console.view.RepairActions;
 import io.minikafka.console.view.ResetActions;
+import io.minikafka.console.view.RestoreViews;
 import io.minikafka.console.view.SkipActions;
 import io.minikafka.console.view.TopicActions;
 import io.minikafka.console.view.TopicViews;
@@ -81,6 +82,9 @@ final class Views {
     return routes
         .get("topics", TopicViews::list)
         .action("topics/~create", TopicActions::askCreate, TopicActions::create)
+        .get("topics/~points", RestoreViews::list)
+        .action("topics/~restore", RestoreViews::ask, RestoreViews::review)
+        .post("topics/~restore/run", RestoreViews::run)
         .get("topics/*", TopicViews::partitions)
         .get("topics/*/segments", TopicViews::segments)
         .get("topics/*/groups", TopicViews::groups)

@@ -1,5 +1,6 @@
 package io.minikafka.group;
 
+import io.minikafka.TopicIds;
 import io.minikafka.group.config.GroupConfig;
 import io.minikafka.result.CoordinatorError;
 import io.minikafka.transaction.TransactionLimits;
@@ -150,12 +151,31 @@ public final class Groups {
     Map<String, String> changes = TopicsView.changes(table.topics, topics);
     boolean deleted =
         table.topics.all().stream().anyMatch(old -> topics.withId(old.id()).isEmpty());
+    List<String> restored =
+        topics.all().stream()
+            .filter(one -> TopicIds.isRestored(one.id()) && table.topics.withId(one.id()).isEmpty())
+            .map(TopicsView.TopicView::name)
+            .toList();
     table.topics = topics;
     for (Group group : List.copyOf(table.groups.values())) {
+      restored.forEach(topic -> removeSubscribers(turn, group, topic));
       if (deleted) {
         group.offsets.deleteIf(turn, topics::isDeleted);
       }
       group.topicsChanged(turn, changes);
+    }
+  }
+
+  /**
+   * Kafka consumers keep their positions by topic name, and would commit them over the restored
+   * offsets. Native and share consumers notice the new topic ID.
+   */
+  private static void removeSubscribers(Turn turn, Group group, String restoredTopic) {
+    if (group.saved.kind() != GroupRecord.Group.NATIVE
+        && !group.isShareGroup()
+        && group.describeMembers(turn.nowMs).stream()
+            .anyMatch(member -> member.topics().contains(restoredTopic))) {
+      group.removeMembers(turn, "topic %s was restored".formatted(restoredTopic));
     }
   }
 

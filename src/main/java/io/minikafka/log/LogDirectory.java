@@ -51,6 +51,7 @@ import io.minikafka.log.state.FsyncFailure;
 import io.minikafka.log.state.LogContext;
 import io.minikafka.log.state.LogState;
 import io.minikafka.log.state.OpenLog;
+import io.minikafka.log.write.TopicFiles;
 import io.minikafka.partition.Backup;
 import io.minikafka.partition.FlushPolicy;
 import io.minikafka.partition.FormatGate;
@@ -489,6 +490,20 @@ public final class LogDirectory implements PartitionStores {
       context.forceDirectory(data, "the deletion of topic " + topicId);
     }
     checkpointer.soon();
+  }
+
+  /** For a topic that has no files and no open logs. {@link #deleteTopic} undoes it. */
+  public TopicFiles restoreTopic(UUID topicId) throws IOException {
+    // An older build would take the batches for those of another topic.
+    meta.requireFormat(FormatVersion.HISTORY);
+    return new TopicFiles(
+        context,
+        topicId,
+        entry -> {
+          // The last shutdown says nothing about this log, so it must be recovered.
+          cleanEnd.closed(entry.id(), false);
+          checkpointer.remember(entry);
+        });
   }
 
   @Override

@@ -56,6 +56,9 @@ final class AppendQueue {
   /** ... until so many in a row were faster. */
   static final int FAST_WRITES = 8;
 
+  private static final Refused PAUSED =
+      new Refused(BrokerError.NOT_LEADER, "the topic is being deleted or replaced; retry");
+
   private static final System.Logger LOG = System.getLogger(AppendQueue.class.getName());
 
   private final PartitionId id;
@@ -85,6 +88,7 @@ final class AppendQueue {
   private int handedOn;
 
   private int slowWrites;
+  private int pauses;
 
   /** Why batches are no longer written; empty while they are. */
   private Optional<Refused> ended = Optional.empty();
@@ -284,7 +288,15 @@ final class AppendQueue {
     return bytes;
   }
 
+  /** By the writer only; see {@link Partition#pauseAppends}. */
+  void addPauses(int change) {
+    pauses += change;
+  }
+
   private Check check(CheckedBatch batch) {
+    if (pauses > 0 && !TransactionFlags.isControl(TransactionFlags.of(batch))) {
+      return new Check.Rejected(PAUSED);
+    }
     if (batch.producerId() < 0 || store.snapshot().isOffline()) {
       return ProducerStates.ACCEPTED;
     }
@@ -327,6 +339,8 @@ final class AppendQueue {
     long end = store.snapshot().end();
     if (ended.isPresent()) {
       durable.accept(ended);
+    } else if (pauses > 0) {
+      durable.accept(Optional.of(PAUSED));
     } else if (end != expectedEnd) {
       String message = "the log ends at offset %d, not at %d".formatted(end, expectedEnd);
       durable.accept(Optional.of(new Refused(BrokerError.OFFSET_OUT_OF_RANGE, message)));

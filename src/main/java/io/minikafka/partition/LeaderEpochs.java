@@ -3,6 +3,7 @@ package io.minikafka.partition;
 import static io.minikafka.codec.Field.field;
 
 import io.minikafka.PartitionId;
+import io.minikafka.TopicIds;
 import io.minikafka.codec.BufferSink;
 import io.minikafka.codec.Codec;
 import io.minikafka.codec.Codecs;
@@ -185,6 +186,10 @@ public final class LeaderEpochs {
 
   private long start(PartitionId id, int index) {
     long[] offsets = starts.get(id);
-    return offsets == null ? 0 : offsets[index];
+    if (offsets != null) {
+      return offsets[index];
+    }
+    // A topic that was restored since has batches of earlier epochs, and none of them was lost.
+    return TopicIds.isRestored(id.topicId()) ? Long.MAX_VALUE : 0;
   }
 }

@@ -3,6 +3,7 @@ package io.minikafka.partition;
 import io.minikafka.EngineObserver;
 import io.minikafka.PartitionId;
 import io.minikafka.Pressure;
+import io.minikafka.TopicIds;
 import io.minikafka.codec.Bytes;
 import io.minikafka.kafkabatch.KafkaBatch;
 import io.minikafka.partition.AppendResult.Refused;
@@ -78,7 +79,7 @@ public final class Partition {
       Surroundings around,
       Consumer<Partition> onVisible) {
     this.id = id;
-    this.hash = PartitionHash.of(id);
+    this.hash = PartitionHash.of(TopicIds.original(id));
     this.store = store;
     this.worker = around.worker();
     this.settings = effective(settings, store);
@@ -414,6 +415,21 @@ public final class Partition {
           store.flush(1);
         });
     return done;
+  }
+
+  /**
+   * Refuses records with a retriable error until as many calls of {@link #resumeAppends}.
+   * Transactions can still end.
+   *
+   * @return completes when every record that was accepted is in the log
+   */
+  public CompletableFuture<Void> pauseAppends() {
+    queue.barrier(() -> queue.addPauses(1));
+    return flush();
+  }
+
+  public void resumeAppends() {
+    queue.barrier(() -> queue.addPauses(-1));
   }
 
   /** Moves the log start; may block. See {@link PartitionStore#trimTo}. */

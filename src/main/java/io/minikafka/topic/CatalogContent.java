@@ -44,6 +44,13 @@ record CatalogContent(
     return new CatalogContent(changed, gone, defaults);
   }
 
+  /** With the ID of a topic that is being restored, whose files the next start would delete. */
+  CatalogContent reserving(UUID id) {
+    Set<UUID> more = new LinkedHashSet<>(deleting);
+    more.add(id);
+    return new CatalogContent(topics, more, defaults);
+  }
+
   CatalogContent forgetting(Collection<UUID> ids) {
     Set<UUID> left = new LinkedHashSet<>(deleting);
     left.removeAll(ids);

@@ -25,7 +25,7 @@ public record DynamicDefaults(TopicSettings cluster, TopicSettings node) {
     };
   }
 
-  PartitionSettings over(PartitionSettings startup) {
+  public PartitionSettings over(PartitionSettings startup) {
     return isEmpty() ? startup : node.over(cluster.over(startup));
   }
 

@@ -5,6 +5,7 @@ import io.minikafka.partition.PartitionSettings;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * A topic as it was when it was looked up; a change makes another one over the same partitions.
@@ -26,6 +27,21 @@ public record Topic(TopicEntry entry, PartitionSettings settings, List<Partition
 
   public UUID id() {
     return entry.id();
+  }
+
+  /** See {@link Partition#pauseAppends}. */
+  public CompletableFuture<Void> pauseAppends() {
+    return CompletableFuture.allOf(
+        partitions.stream().map(Partition::pauseAppends).toArray(CompletableFuture<?>[]::new));
+  }
+
+  public void resumeAppends() {
+    partitions.forEach(Partition::resumeAppends);
+  }
+
+  /** The sum of the log end offsets. */
+  public long endOffsets() {
+    return partitions.stream().mapToLong(partition -> partition.snapshot().end()).sum();
   }
 
   public boolean isInternal() {

@@ -1,6 +1,7 @@
 package io.minikafka.topic;
 
 import io.minikafka.PartitionId;
+import io.minikafka.TopicIds;
 import io.minikafka.disk.DiskFullException;
 import io.minikafka.disk.OpenFileLimitException;
 import io.minikafka.partition.Partition;
@@ -13,10 +14,12 @@ import io.minikafka.result.Result;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
@@ -51,6 +54,9 @@ final class TopicChanges {
 
     /** Takes the topic away; its partitions refuse appends when this returns. */
     CompletableFuture<Void> deleted(Topic topic);
+
+    /** Adds topics and deletes one, so that no lookup sees only a part of that. */
+    CompletableFuture<Void> restored(List<Topic> topics, Optional<Topic> replaced);
   }
 
   TopicChanges(
@@ -210,6 +216,64 @@ final class TopicChanges {
         });
   }
 
+  /** See {@link StagedTopics#reserve}. */
+  Result<TopicEntry> reserve(TopicEntry saved, Predicate<UUID> isUnused) {
+    Set<UUID> taken = catalog.content().ids();
+    Optional<UUID> id =
+        TopicIds.forRestoreOf(saved.id())
+            .filter(isUnused)
+            .filter(one -> !taken.contains(one))
+            .findFirst();
+    if (id.isEmpty()) {
+      return Result.refused(
+          BrokerError.LIMIT_REACHED,
+          "a topic can be restored 32 times; delete unused copies, wait until they have left the history, and restart the broker");
+    }
+    return answer(
+        limitError(saved, 1, saved.partitions())
+            .or(() -> catalog.replace(catalog.content().reserving(id.get()))),
+        new TopicEntry(saved.name(), id.get(), saved.partitions(), saved.own()));
+  }
+
+  boolean isReserved(UUID id) {
+    return catalog.unsure().isEmpty() && catalog.content().deleting().contains(id);
+  }
+
+  Optional<Refusal> checkRestore(List<TopicEntry> entries, Optional<TopicEntry> replaced) {
+    for (TopicEntry entry : entries) {
+      Optional<TopicEntry> expected = replaced.filter(old -> old.name().equals(entry.name()));
+      if (!published.now().topic(entry.name()).map(Topic::entry).equals(expected)) {
+        return Optional.of(
+            Refusal.of(
+                BrokerError.STATE_MOVED,
+                "topic '%s' was created or changed during the restore; run it again"
+                    .formatted(entry.name())));
+      }
+    }
+    int partitions =
+        entries.stream().mapToInt(TopicEntry::partitions).sum()
+            - replaced.map(TopicEntry::partitions).orElse(0);
+    return catalog.unsure().or(() -> limitError(entries.getFirst(), 1, partitions));
+  }
+
+  /** Call after {@link #checkRestore}. The value completes when the replaced topic is closed. */
+  Result<CompletableFuture<Void>> restore(List<Topic> topics, Optional<TopicEntry> replaced) {
+    CatalogContent next = replaced.map(catalog.content()::deleting).orElse(catalog.content());
+    for (Topic topic : topics) {
+      next = next.forgetting(List.of(topic.id())).with(topic.entry());
+    }
+    Optional<Topic> old = replaced.flatMap(entry -> published.now().topic(entry.id()));
+    Optional<Refusal> error = catalog.replace(next);
+    if (error.isEmpty()) {
+      return Result.done(published.restored(topics, old));
+    }
+    if (catalog.unsure().isPresent() && old.isPresent()) {
+      // The next start may find it deleted, so it must acknowledge nothing more.
+      var _ = published.deleted(old.get());
+    }
+    return Result.refused(error.get());
+  }
+
   /** The bytes of these topics are gone. */
   CompletableFuture<Result<Integer>> forget(List<UUID> gone) {
     Optional<Refusal> error = catalog.replaceFromReserve(catalog.content().forgetting(gone));
@@ -220,16 +284,7 @@ final class TopicChanges {
       TopicEntry entry,
       int from,
       Function<List<Partition>, CompletableFuture<Result<TopicEntry>>> whenDurable) {
-    PartitionSettings settings = published.settings(entry);
-    List<PartitionOpener.Wanted> wanted =
-        IntStream.range(from, entry.partitions())
-            .mapToObj(
-                number -> new PartitionOpener.Wanted(new PartitionId(entry.id(), number), settings))
-            .toList();
-    return opener
-        .open(wanted, new AtomicInteger(), () -> false)
-        .thenApply(Result::done)
-        .exceptionally(failure -> Result.refused(openError(failure)))
+    return openPartitions(entry, from, published.settings(entry))
         .thenCompose(
             outcome ->
                 outcome.compose(
@@ -240,6 +295,19 @@ final class TopicChanges {
                           : PartitionOpener.close(partitions)
                               .handle((closed, ignored) -> Result.refused(error.get()));
                     }));
+  }
+
+  CompletableFuture<Result<List<Partition>>> openPartitions(
+      TopicEntry entry, int from, PartitionSettings settings) {
+    List<PartitionOpener.Wanted> wanted =
+        IntStream.range(from, entry.partitions())
+            .mapToObj(
+                number -> new PartitionOpener.Wanted(new PartitionId(entry.id(), number), settings))
+            .toList();
+    return opener
+        .open(wanted, new AtomicInteger(), () -> false)
+        .thenApply(Result::done)
+        .exceptionally(failure -> Result.refused(openError(failure)));
   }
 
   private <T> CompletableFuture<Result<T>> withTopic(

@@ -64,6 +64,7 @@ public final class Topics {
   private final PartitionOpener opener;
   private final ChangeQueue queue;
   private final Deletions deletions;
+  private final StagedTopics staged;
   private final MetadataLimit memory;
   private final boolean acceptMissingCatalog;
   private final int maxBatchBytes;
@@ -103,6 +104,7 @@ public final class Topics {
     this.memory = new MetadataLimit(start.metadataBytes);
     this.queue = new ChangeQueue(around.worker());
     this.deletions = new Deletions(stores, around.worker(), this::forget, () -> stopping);
+    this.staged = new StagedTopics(this, deletions, around.worker());
   }
 
   /**
@@ -271,7 +273,12 @@ public final class Topics {
                 .compose(changed -> running.replaceDefaults(changed, validateOnly)));
   }
 
-  private PartitionSettings settings(TopicEntry entry) {
+  public StagedTopics staged() {
+    return staged;
+  }
+
+  /** The settings that a topic with this entry gets under the current defaults. */
+  public PartitionSettings settings(TopicEntry entry) {
     PartitionSettings wanted = entry.own().over(defaultsOf(entry));
     // The broker's own batches do not arrive in requests.
     return entry.isInternal() || wanted.maxMessageBytes() <= maxBatchBytes
@@ -419,7 +426,7 @@ public final class Topics {
     return change(running -> running.forget(gone));
   }
 
-  private <T> CompletableFuture<Result<T>> change(
+  <T> CompletableFuture<Result<T>> change(
       Function<TopicChanges, CompletableFuture<Result<T>>> work) {
     return queue.submit(
         () ->
@@ -443,8 +450,9 @@ public final class Topics {
         () -> {
           changes = Optional.empty();
           Stream<CompletableFuture<?>> closing =
-              registry.topics().stream()
-                  .flatMap(topic -> topic.partitions().stream())
+              Stream.concat(
+                      registry.topics().stream().flatMap(topic -> topic.partitions().stream()),
+                      staged.partitions())
                   .map(
                       partition ->
                           partition.close(
@@ -507,6 +515,24 @@ public final class Topics {
     @Override
     public CompletableFuture<Void> deleted(Topic topic) {
       registry = registry.without(topic);
+      return close(topic);
+    }
+
+    @Override
+    public CompletableFuture<Void> restored(List<Topic> topics, Optional<Topic> replaced) {
+      Registry next = replaced.map(registry::without).orElse(registry);
+      for (Topic topic : topics) {
+        next = next.with(topic);
+      }
+      registry = next;
+      CompletableFuture<Void> closed =
+          replaced.map(this::close).orElseGet(() -> CompletableFuture.completedFuture(null));
+      topics.forEach(listener::onCreated);
+      return closed;
+    }
+
+    private CompletableFuture<Void> close(Topic topic) {
+      staged.markUsed(topic.id());
       String message = "topic '%s' was deleted".formatted(topic.name());
       CompletableFuture<?>[] closing =
           topic.partitions().stream()

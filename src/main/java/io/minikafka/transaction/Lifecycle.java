@@ -213,7 +213,8 @@ public final class Lifecycle {
 
   public void prepareRepair(PartitionId partition) {
     abortIf(
-        open -> open.partitions().contains(partition), "one of its partitions is being repaired");
+        open -> open.partitions().contains(partition),
+        "one of its partitions is being repaired or replaced");
   }
 
   public void truncated(PartitionId partition) {

@@ -6,6 +6,7 @@ import io.minikafka.FreePorts;
 import io.minikafka.broker.ControlPlane;
 import io.minikafka.broker.topics.TopicDescription;
 import io.minikafka.bucket.Bucket;
+import io.minikafka.disk.DiskFullException;
 import io.minikafka.result.Result;
 import io.minikafka.topic.SettingChange;
 import java.io.ByteArrayOutputStream;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.logging.Level;
 import java.util.logging.Logger;
@@ -114,6 +116,20 @@ public final class EmbeddedBroker implements AutoCloseable {
   /** From now on, each fsync first runs this, which may block. */
   public void beforeFsync(Runnable hook) {
     bench.disk.beforeForce = _ -> hook.run();
+  }
+
+  /** Makes the disk full for the files that match. */
+  public void fillDiskFor(Predicate<Path> files) {
+    bench.disk.beforeOpen =
+        file -> {
+          if (files.test(file)) {
+            throw new DiskFullException("No space left on device", new IOException());
+          }
+        };
+  }
+
+  public void beforeEachFsync(Runnable action) {
+    bench.disk.beforeForce = _ -> action.run();
   }
 
   public int port() {

@@ -130,7 +130,7 @@ class CommandTreeTest {
     assertEquals(2, run("topic"));
     assertEquals(
         "minikafka topic: missing command; valid commands: create, list, describe, alter, delete-records,"
-            + " delete (see --help)\n",
+            + " delete, points, restore (see --help)\n",
         said());
     err.getBuffer().setLength(0);
     assertEquals(2, run());

@@ -7,6 +7,7 @@ import io.minikafka.app.process.NodeThreads;
 import io.minikafka.app.process.StartRefused;
 import io.minikafka.app.settings.BucketSettings;
 import io.minikafka.broker.BucketAdministration;
+import io.minikafka.broker.topics.TopicHistory;
 import io.minikafka.bucket.Bucket;
 import io.minikafka.bucket.s3.S3Bucket;
 import io.minikafka.disk.Disk;
@@ -20,6 +21,7 @@ import io.minikafka.log.recoverypoint.PartCheck;
 import io.minikafka.log.recoverypoint.PartMonitor;
 import io.minikafka.log.remote.BucketSetup;
 import io.minikafka.topic.Topics;
+import io.minikafka.undo.BucketTopicHistory;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.nio.file.Path;
@@ -161,6 +163,13 @@ public final class BucketRuntime implements AutoCloseable {
     public PartCheck.Missing checkAlso(List<RemoteSegment> segments) {
       return parts.checkAlso(segments);
     }
+  }
+
+  /** Empty if the settings keep no history. Call after {@link #start}. */
+  public Optional<TopicHistory> topicHistory(BucketTopicHistory.Engine engine) {
+    return backup
+        .filter(_ -> settings.historyMs() > 0)
+        .map(started -> new BucketTopicHistory(engine, started, bucket, backups));
   }
 
   public BucketHandover handover() {

@@ -8,8 +8,15 @@ import java.util.function.Predicate;
 
 /** Converts log entries to the record format of one protocol version. Any thread. */
 public interface FetchEncoder {
-  /** Sends entries as they are stored, which allows sendfile. */
-  FetchEncoder STORED = (entries, partition, fromOffset, aborted) -> entries;
+  /** False if entries are sent as they are stored, which allows sendfile. */
+  default boolean converts() {
+    return true;
+  }
+
+  /** The same for one partition, which can be an exception. */
+  default boolean converts(Partition partition) {
+    return converts();
+  }
 
   /**
    * Converts whole entries and releases them, also on failure. If the result is empty, the fetch

@@ -223,7 +223,7 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
     this.session = session;
     this.positions = positions;
     this.encoder = encoder;
-    this.converts = !encoder.equals(FetchEncoder.STORED);
+    this.converts = encoder.converts();
     this.firstEntryOfEach = limits.sharing == Sharing.FIRST_ENTRY_OF_EACH;
     this.limits = limits;
     this.rotation = rotation;
@@ -394,14 +394,19 @@ public final class Fetcher implements FetchPlan<List<Fetcher.PartitionData>> {
       throws IOException {
     int maxBytes = at.maxBytes(left);
     boolean cold =
-        onWorker && !converts && !expands(partition) && partition.readMayBlock(at.offset, maxBytes);
+        onWorker
+            && !encoder.converts(partition)
+            && !expands(partition)
+            && partition.readMayBlock(at.offset, maxBytes);
     while (left > 0 || !firstEntryOfEach) {
       CommittedRead read = readLog(partition, at.offset, maxBytes, scratch);
       switch (read.result()) {
         case ReadResult.Entries(Blob stored, long next) -> {
-          boolean copies = converts || cold || stored instanceof ExpandedRecords;
+          boolean copies = encoder.converts(partition) || cold || stored instanceof ExpandedRecords;
           boolean spills = copies && !data.pool().hasSpaceFor(stored.length());
-          if (!onWorker && (spills || (converts && bytes + stored.length() > MANY_BYTES))) {
+          if (!onWorker
+              && (spills
+                  || (encoder.converts(partition) && bytes + stored.length() > MANY_BYTES))) {
             stored.release();
             needsWorker = true;
             return result(partition, BrokerError.NONE, 0, at.offset, Bytes.EMPTY);

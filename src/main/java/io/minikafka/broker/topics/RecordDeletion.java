@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 
 /**
  * Moves the log starts of partitions of one topic up: everything is checked first, then done one
@@ -29,7 +30,10 @@ final class RecordDeletion {
   private record Step(Partition partition, long offset) {}
 
   CompletableFuture<Result<List<LogStart>>> delete(
-      Topic topic, List<LogStart> wanted, boolean validateOnly) {
+      Topic topic,
+      List<LogStart> wanted,
+      boolean validateOnly,
+      Supplier<CompletableFuture<Void>> beforeDeletion) {
     List<Step> steps = new ArrayList<>();
     Optional<Refusal> error = check(topic, wanted, steps);
     if (error.isPresent()) {
@@ -48,6 +52,11 @@ final class RecordDeletion {
                 .filter(step -> step.offset > step.partition.snapshot().durable())
                 .map(step -> step.partition.flush())
                 .toArray(CompletableFuture<?>[]::new))
+        .thenCompose(
+            _ ->
+                steps.stream().anyMatch(step -> step.offset > start(step.partition))
+                    ? beforeDeletion.get()
+                    : CompletableFuture.completedFuture(null))
         .thenApplyAsync(forced -> trim(topic, steps), worker);
   }
 

@@ -2,8 +2,10 @@ package io.minikafka.broker.topics;
 
 import io.minikafka.Caller;
 import io.minikafka.Counted;
+import io.minikafka.broker.api.Feed;
 import io.minikafka.broker.api.Paging;
 import io.minikafka.broker.data.Locator;
+import io.minikafka.partition.PartitionSettings;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
@@ -19,6 +21,7 @@ import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -42,11 +45,34 @@ public final class TopicAdministration {
   private final Topics topics;
   private final RecordDeletion recordDeletion;
   private final boolean deletionEnabled;
+  private volatile Optional<TopicHistory> history = Optional.empty();
 
   public TopicAdministration(Topics topics, Executor worker, boolean deletionEnabled) {
     this.deletionEnabled = deletionEnabled;
     this.topics = topics;
     this.recordDeletion = new RecordDeletion(worker);
+  }
+
+  /** Call once, before any request can delete data. */
+  public void useHistory(TopicHistory started) {
+    history = Optional.of(started);
+  }
+
+  /**
+   * Whether changes that delete data first wait for a recovery point, which concurrent ones share.
+   */
+  public boolean hasHistory() {
+    return history.isPresent();
+  }
+
+  public Result<TopicHistory> history() {
+    return history
+        .map(Result::done)
+        .orElseGet(
+            () ->
+                Result.refused(
+                    BrokerError.NOT_POSSIBLE,
+                    "this broker keeps no history of recovery points; that needs --bucket, and minikafka.bucket.history-ms above 0"));
   }
 
   /**
@@ -125,19 +151,76 @@ public final class TopicAdministration {
    */
   public CompletableFuture<Result<TopicDescription>> delete(
       Caller caller, String name, boolean validateOnly) {
+    return delete(caller, name, validateOnly, _ -> {});
+  }
+
+  /**
+   * @param warnings told, here and below, if the history cannot undo the change in full
+   */
+  public CompletableFuture<Result<TopicDescription>> delete(
+      Caller caller, String name, boolean validateOnly, Consumer<String> warnings) {
     if (!deletionEnabled) {
       return deletionDisabled();
     }
     return unlessInternal(
         name,
-        () -> audited(caller, "deleted", validateOnly, null, topics.delete(name, validateOnly)));
+        () ->
+            topics
+                .topic(name)
+                .filter(_ -> hasHistory() && !validateOnly)
+                .map(topic -> captureAndDelete(caller, topic, warnings))
+                .orElseGet(
+                    () ->
+                        audited(
+                            caller,
+                            "deleted",
+                            validateOnly,
+                            null,
+                            topics.delete(name, validateOnly))));
+  }
+
+  private CompletableFuture<Result<TopicDescription>> captureAndDelete(
+      Caller caller, Topic topic, Consumer<String> warnings) {
+    // Validated first, so that a refused deletion does not pause the topic.
+    return topics
+        .delete(topic.name(), true)
+        .thenCompose(
+            valid ->
+                valid.compose(
+                    _ ->
+                        history
+                            .orElseThrow()
+                            .aroundDeletion(
+                                topic,
+                                warnings,
+                                () ->
+                                    audited(
+                                        caller,
+                                        "deleted",
+                                        false,
+                                        null,
+                                        topics.delete(topic.id())))));
   }
 
   /** Deletes a topic by id. Internal topics are reported as unknown. */
   public CompletableFuture<Result<TopicDescription>> delete(Caller caller, UUID id) {
-    return deletionEnabled
-        ? audited(caller, "deleted", false, null, topics.delete(id))
-        : deletionDisabled();
+    if (!deletionEnabled) {
+      return deletionDisabled();
+    }
+    return topics
+        .topic(id)
+        .filter(topic -> hasHistory() && !topic.isInternal())
+        .map(topic -> captureAndDelete(caller, topic, _ -> {}))
+        .orElseGet(() -> audited(caller, "deleted", false, null, topics.delete(id)));
+  }
+
+  /** See {@link TopicHistory#restore}. */
+  public Result<Feed<TopicHistory.Progress>> restore(Caller caller, TopicHistory.Request request) {
+    return request.replace() && !deletionEnabled
+        ? Result.refused(
+            BrokerError.TOPIC_DELETION_DISABLED,
+            "no topic can be replaced, because minikafka.delete-topic-enable is false; choose another name with --as")
+        : history().flatMap(kept -> kept.restore(caller, request));
   }
 
   private static <T> CompletableFuture<Result<T>> deletionDisabled() {
@@ -148,6 +231,31 @@ public final class TopicAdministration {
 
   /** Changes the defaults of existing and future topics, all or none. */
   public CompletableFuture<Result<DynamicDefaults>> updateDefaults(
+      Caller caller,
+      DynamicDefaults.Scope scope,
+      List<SettingChange> changes,
+      boolean validateOnly) {
+    if (validateOnly || !hasHistory()) {
+      return alterDefaults(caller, scope, changes, validateOnly);
+    }
+    return topics
+        .alterDefaults(scope, changes, true)
+        .thenCompose(
+            valid ->
+                valid.compose(
+                    defaults -> {
+                      PartitionSettings inherited = defaults.over(topics.startupDefaults());
+                      return history
+                          .orElseThrow()
+                          .beforeSettings(
+                              topics.topics(),
+                              topic -> topic.entry().own().over(inherited),
+                              _ -> {})
+                          .thenCompose(_ -> alterDefaults(caller, scope, changes, false));
+                    }));
+  }
+
+  private CompletableFuture<Result<DynamicDefaults>> alterDefaults(
       Caller caller,
       DynamicDefaults.Scope scope,
       List<SettingChange> changes,
@@ -175,6 +283,34 @@ public final class TopicAdministration {
    * @return the topic; if only validated, with the settings it would have and without partitions
    */
   public CompletableFuture<Result<TopicDescription>> updateConfig(
+      Caller caller, String name, List<SettingChange> changes, boolean validateOnly) {
+    return updateConfig(caller, name, changes, validateOnly, _ -> {});
+  }
+
+  public CompletableFuture<Result<TopicDescription>> updateConfig(
+      Caller caller,
+      String name,
+      List<SettingChange> changes,
+      boolean validateOnly,
+      Consumer<String> warnings) {
+    if (validateOnly || !hasHistory()) {
+      return alter(caller, name, changes, validateOnly);
+    }
+    return alter(caller, name, changes, true)
+        .thenCompose(
+            valid ->
+                valid.compose(
+                    changed ->
+                        history
+                            .orElseThrow()
+                            .beforeSettings(
+                                topics.topic(name).stream().toList(),
+                                _ -> topics.settings(changed.entry()),
+                                warnings)
+                            .thenCompose(_ -> alter(caller, name, changes, false))));
+  }
+
+  private CompletableFuture<Result<TopicDescription>> alter(
       Caller caller, String name, List<SettingChange> changes, boolean validateOnly) {
     return unlessInternal(
         name,
@@ -213,6 +349,15 @@ public final class TopicAdministration {
    */
   public CompletableFuture<Result<List<LogStart>>> deleteRecords(
       Caller caller, String name, List<LogStart> starts, boolean validateOnly) {
+    return deleteRecords(caller, name, starts, validateOnly, _ -> {});
+  }
+
+  public CompletableFuture<Result<List<LogStart>>> deleteRecords(
+      Caller caller,
+      String name,
+      List<LogStart> starts,
+      boolean validateOnly,
+      Consumer<String> warnings) {
     return unlessInternal(
         name,
         () -> {
@@ -221,7 +366,14 @@ public final class TopicAdministration {
             return now(Result.refused(Refusal.unknownTopic(name)));
           }
           CompletableFuture<Result<List<LogStart>>> answer =
-              recordDeletion.delete(topic.get(), starts, validateOnly);
+              recordDeletion.delete(
+                  topic.get(),
+                  starts,
+                  validateOnly,
+                  () ->
+                      history
+                          .map(kept -> kept.beforeRecordDeletion(topic.get(), warnings))
+                          .orElseGet(() -> CompletableFuture.completedFuture(null)));
           if (!validateOnly) {
             answer.thenAccept(
                 outcome -> {

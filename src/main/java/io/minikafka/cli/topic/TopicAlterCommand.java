@@ -78,6 +78,7 @@ final class TopicAlterCommand extends ChangeCommand {
             .setValidateOnly(dryRun)
             .build();
     TopicServiceUpdateConfigResponse answer = admin.call(stub -> stub.updateConfig(request));
+    RestoreText.warn(err(), answer.getUndoWarning());
     if (output.isJson()) {
       TopicJson.topic(answer.getTopic())
           .put("dryRun", dryRun)

@@ -7,13 +7,15 @@ import picocli.CommandLine.Command;
     name = "topic",
     mixinStandardHelpOptions = true,
     synopsisSubcommandLabel = "COMMAND",
-    description = "Create, list, describe, alter and delete topics.",
+    description = "Create, list, describe, alter, delete and restore topics.",
     subcommands = {
       TopicCreateCommand.class,
       TopicListCommand.class,
       TopicDescribeCommand.class,
       TopicAlterCommand.class,
       TopicDeleteRecordsCommand.class,
-      TopicDeleteCommand.class
+      TopicDeleteCommand.class,
+      TopicPointsCommand.class,
+      TopicRestoreCommand.class
     })
 public final class TopicCommand {}

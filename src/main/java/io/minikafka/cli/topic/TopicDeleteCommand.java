@@ -12,10 +12,11 @@ import picocli.CommandLine.Parameters;
 
 @Command(
     name = "delete",
-    description = "Permanently delete a topic and all its records.",
+    description = "Delete a topic and all its records.",
     footer = {
       "",
       "Shows what will be deleted and asks for confirmation.",
+      "Only a broker with a bucket can undo it, with 'minikafka topic restore'.",
       "",
       "Examples:",
       "  minikafka topic delete access",
@@ -46,7 +47,9 @@ final class TopicDeleteCommand extends ChangeCommand {
   private Topic delete(boolean validateOnly) throws IOException {
     TopicServiceDeleteRequest request =
         TopicServiceDeleteRequest.newBuilder().setName(topic).setValidateOnly(validateOnly).build();
-    return admin.call(stub -> stub.delete(request)).getTopic();
+    var response = admin.call(stub -> stub.delete(request));
+    RestoreText.warn(err(), response.getUndoWarning());
+    return response.getTopic();
   }
 
   private static String inWords(Topic found) {

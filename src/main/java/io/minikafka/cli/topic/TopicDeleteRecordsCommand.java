@@ -43,6 +43,7 @@ final class TopicDeleteRecordsCommand extends ChangeCommand {
             .setValidateOnly(dryRun)
             .build();
     TopicServiceDeleteRecordsResponse answer = admin.call(stub -> stub.deleteRecords(request));
+    RestoreText.warn(err(), answer.getUndoWarning());
     for (DeleteRecordsResult result : answer.getResultsList()) {
       printResult(
           JsonObject.of(of.topic, result.getPartition())

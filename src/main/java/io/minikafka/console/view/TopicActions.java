@@ -7,6 +7,7 @@ import io.minikafka.admin.v1.TopicServiceAddPartitionsRequest;
 import io.minikafka.admin.v1.TopicServiceCreateRequest;
 import io.minikafka.admin.v1.TopicServiceDeleteRecordsRequest;
 import io.minikafka.admin.v1.TopicServiceDeleteRequest;
+import io.minikafka.admin.v1.TopicServiceDeleteResponse;
 import io.minikafka.admin.v1.TopicServiceGrpc;
 import io.minikafka.admin.v1.TopicServiceUpdateConfigRequest;
 import io.minikafka.cli.output.ShellCommand;
@@ -104,12 +105,12 @@ public final class TopicActions {
       command.option("--config", key + "=" + value);
     }
     Setting before = setting(request, TopicViews.describe(request, name).getSettingsList());
-    String after =
-        TopicViews.readable(
-            setting(request, topics(request).updateConfig(update.build()).getSettingsList()));
+    var response = topics(request).updateConfig(update.build());
+    String after = TopicViews.readable(setting(request, response.getSettingsList()));
     Url settings = Urls.topic(name, "/settings");
     if (request.isConfirmed()) {
-      return new Response.Redirect(settings, "%s is now %s.".formatted(key, after));
+      return new Response.Redirect(
+          settings, notice("%s is now %s.".formatted(key, after), response.getUndoWarning()));
     }
     boolean deletes = key.startsWith("retention.") || key.equals("cleanup.policy");
     return new Dialog("Change %s of %s?".formatted(key, name), settings)
@@ -183,7 +184,8 @@ public final class TopicActions {
             .setValidateOnly(!request.isConfirmed());
     partitions.forEach(
         one -> delete.addTargetsBuilder().setPartition(one.getPartition()).setBeforeOffset(before));
-    var results = topics(request).deleteRecords(delete.build()).getResultsList();
+    var response = topics(request).deleteRecords(delete.build());
+    var results = response.getResultsList();
     if (results.stream()
         .allMatch(
             one -> one.getLogStartOffset() == all.get(one.getPartition()).getLogStartOffset())) {
@@ -193,13 +195,14 @@ public final class TopicActions {
     }
     RecordCount records = RecordCount.before(end, partitions);
     if (request.isConfirmed()) {
-      return new Response.Redirect(Urls.topic(name, ""), "Deleted " + records + ".");
+      return new Response.Redirect(
+          Urls.topic(name, ""), notice("Deleted " + records + ".", response.getUndoWarning()));
     }
     String command =
         "minikafka " + new ShellCommand("topic delete-records --before " + before, name);
     return new Dialog("Delete %s of %s?".formatted(records, name), Urls.topic(name, ""))
         .text(
-            "They are in %s. This cannot be undone."
+            "They are in %s. Without a bucket, this cannot be undone."
                 .formatted(Counted.grouped(partitions.size(), "partition")))
         .text(before < 0 ? "Records that arrive before you confirm are deleted too." : "")
         .script(
@@ -224,24 +227,33 @@ public final class TopicActions {
 
   public static Dialog askDelete(Request request) {
     String name = request.name();
-    delete(request, true);
+    boolean restorable = delete(request, true).getRestorable();
     List<Partition> partitions = TopicViews.count(request, Long.MAX_VALUE).getPartitionsList();
     return new Dialog("Delete topic " + name + "?", Urls.topic(name, ""))
         .text(
-            "This deletes %s (%s) and the offsets that groups have committed for it. It cannot be undone."
+            "This deletes %s (%s) and the offsets that groups have committed for it. %s"
                 .formatted(
-                    RecordCount.of(partitions), Cell.bytes(TopicViews.bytes(partitions)).label()))
+                    RecordCount.of(partitions),
+                    Cell.bytes(TopicViews.bytes(partitions)).label(),
+                    restorable
+                        ? "You can restore it while the bucket's history has it."
+                        : "It cannot be undone."))
         .command(new ShellCommand("topic delete", name))
         .destroy("Delete topic");
   }
 
   public static Response delete(Request request) {
-    delete(request, false);
-    return new Response.Redirect(Url.of("topics"), "Deleted topic " + request.name() + ".");
+    String warning = delete(request, false).getUndoWarning();
+    return new Response.Redirect(
+        Url.of("topics"), notice("Deleted topic " + request.name() + ".", warning));
   }
 
-  private static void delete(Request request, boolean validateOnly) {
+  private static String notice(String done, String undoWarning) {
+    return undoWarning.isEmpty() ? done : done + " Warning: " + undoWarning + ".";
+  }
+
+  private static TopicServiceDeleteResponse delete(Request request, boolean validateOnly) {
     var delete = TopicServiceDeleteRequest.newBuilder().setName(request.name());
-    var _ = topics(request).delete(delete.setValidateOnly(validateOnly).build());
+    return topics(request).delete(delete.setValidateOnly(validateOnly).build());
   }
 }

@@ -78,6 +78,9 @@ public final class TopicViews {
     if (request.access().allowsCluster(CREATE) || request.access().allowsAny(CREATE, TOPIC)) {
       page.action(Link.action("Create topic", Url.of("topics/~create")).primary());
     }
+    if (request.access().allowsCluster(ALTER)) {
+      page.action(Link.button("Deleted topics", RestoreViews.POINTS));
+    }
     List<Topic> topics = all(request);
     Table<Topic> table =
         new Table<>("topics", topics)
@@ -128,6 +131,9 @@ public final class TopicViews {
     }
     if (Names.isInternal(name)) {
       return page.badge(Cell.badge("internal", Tone.NEUTRAL));
+    }
+    if (request.access().allowsCluster(ALTER)) {
+      page.action(Link.button("Recovery points", RestoreViews.POINTS.with("topic", name)));
     }
     if (request.may(ALTER, TOPIC, name)) {
       page.action(Link.action("Add partitions", Urls.topic(name, "/add-partitions")));

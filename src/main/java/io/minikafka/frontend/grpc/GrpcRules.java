@@ -57,7 +57,9 @@ import io.minikafka.admin.v1.TopicServiceCreateRequest;
 import io.minikafka.admin.v1.TopicServiceDeleteRecordsRequest;
 import io.minikafka.admin.v1.TopicServiceDeleteRequest;
 import io.minikafka.admin.v1.TopicServiceDescribeRequest;
+import io.minikafka.admin.v1.TopicServiceListPointsRequest;
 import io.minikafka.admin.v1.TopicServiceListRequest;
+import io.minikafka.admin.v1.TopicServiceRestoreRequest;
 import io.minikafka.admin.v1.TopicServiceUpdateConfigRequest;
 import io.minikafka.admin.v1.TransactionServiceAbortRequest;
 import io.minikafka.admin.v1.TransactionServiceDescribeRequest;
@@ -142,12 +144,14 @@ record GrpcRules(Access access, ControlPlane controls) {
           BrokerServiceListConnectionsRequest _,
           BucketServiceDescribeRequest _,
           ClusterServiceDescribeRequest _,
+          TopicServiceListPointsRequest _,
           UserServiceListRequest _,
           AclServiceListRequest _ ->
           access.checkCluster(DESCRIBE);
       case BrokerServiceCloseConnectionRequest _,
           ClusterServiceDecommissionRequest _,
           LogServiceRepairPartitionRequest _,
+          TopicServiceRestoreRequest _,
           UserServiceCreateRequest _,
           UserServiceSetPasswordRequest _,
           UserServiceDeleteRequest _,

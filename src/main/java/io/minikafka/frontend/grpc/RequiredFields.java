@@ -44,6 +44,7 @@ final class RequiredFields {
           Map.entry("TransactionServiceAbortRequest", List.of("transactional_id")),
           Map.entry("TopicServiceDescribeRequest", List.of("name")),
           Map.entry("TopicServiceDeleteRequest", List.of("name")),
+          Map.entry("TopicServiceRestoreRequest", List.of("name")),
           Map.entry("TopicServiceUpdateConfigRequest", List.of("name")),
           Map.entry("TopicServiceAddPartitionsRequest", List.of("name")),
           Map.entry("TopicServiceDeleteRecordsRequest", List.of("name")));

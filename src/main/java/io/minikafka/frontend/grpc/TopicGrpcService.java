@@ -17,8 +17,12 @@ import io.minikafka.admin.v1.TopicServiceDeleteRequest;
 import io.minikafka.admin.v1.TopicServiceDeleteResponse;
 import io.minikafka.admin.v1.TopicServiceDescribeRequest;
 import io.minikafka.admin.v1.TopicServiceDescribeResponse;
+import io.minikafka.admin.v1.TopicServiceListPointsRequest;
+import io.minikafka.admin.v1.TopicServiceListPointsResponse;
 import io.minikafka.admin.v1.TopicServiceListRequest;
 import io.minikafka.admin.v1.TopicServiceListResponse;
+import io.minikafka.admin.v1.TopicServiceRestoreRequest;
+import io.minikafka.admin.v1.TopicServiceRestoreResponse;
 import io.minikafka.admin.v1.TopicServiceUpdateConfigRequest;
 import io.minikafka.admin.v1.TopicServiceUpdateConfigResponse;
 import io.minikafka.broker.topics.LogStart;
@@ -30,10 +34,12 @@ import io.minikafka.security.Access;
 import io.minikafka.topic.TopicEntry;
 import io.quarkus.grpc.GrpcService;
 import io.smallrye.common.annotation.Blocking;
+import io.smallrye.mutiny.Multi;
 import io.smallrye.mutiny.Uni;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
@@ -154,11 +160,19 @@ public class TopicGrpcService implements TopicService {
 
   @Override
   public Uni<TopicServiceDeleteResponse> delete(TopicServiceDeleteRequest request) {
+    var warning = new StringBuilder();
+    var restorable = new AtomicBoolean();
     return ask(
-        (topics, caller) -> topics.delete(caller, request.getName(), request.getValidateOnly()),
+        (topics, caller) -> {
+          restorable.set(topics.hasHistory());
+          return topics.delete(
+              caller, request.getName(), request.getValidateOnly(), warning::append);
+        },
         field -> field,
         topic ->
             TopicServiceDeleteResponse.newBuilder()
+                .setUndoWarning(warning.toString())
+                .setRestorable(restorable.get())
                 .setTopic(TopicMessages.topic(topic.entry()))
                 .build());
   }
@@ -166,16 +180,20 @@ public class TopicGrpcService implements TopicService {
   @Override
   public Uni<TopicServiceUpdateConfigResponse> updateConfig(
       TopicServiceUpdateConfigRequest request) {
+    var warning = new StringBuilder();
+
     return ask(
         (topics, caller) ->
             topics.updateConfig(
                 caller,
                 request.getName(),
                 TopicMessages.changes(request),
-                request.getValidateOnly()),
+                request.getValidateOnly(),
+                warning::append),
         field -> path(field, "set"),
         topic ->
             TopicServiceUpdateConfigResponse.newBuilder()
+                .setUndoWarning(warning.toString())
                 .setTopic(TopicMessages.topic(topic.entry()))
                 .addAllSettings(TopicMessages.settings(topic))
                 .build());
@@ -198,18 +216,42 @@ public class TopicGrpcService implements TopicService {
   @Override
   public Uni<TopicServiceDeleteRecordsResponse> deleteRecords(
       TopicServiceDeleteRecordsRequest request) {
+    var warning = new StringBuilder();
+
     List<LogStart> starts =
         request.getTargetsList().stream()
             .map(target -> new LogStart(target.getPartition(), target.getBeforeOffset()))
             .toList();
     return ask(
         (topics, caller) ->
-            topics.deleteRecords(caller, request.getName(), starts, request.getValidateOnly()),
+            topics.deleteRecords(
+                caller, request.getName(), starts, request.getValidateOnly(), warning::append),
         field -> field.equals("offset") ? "targets.before_offset" : "targets",
         done ->
             TopicServiceDeleteRecordsResponse.newBuilder()
+                .setUndoWarning(warning.toString())
                 .addAllResults(done.stream().map(TopicMessages::result).toList())
                 .build());
+  }
+
+  @Override
+  public Uni<TopicServiceListPointsResponse> listPoints(TopicServiceListPointsRequest request) {
+    return calls.withAccess(
+        access ->
+            ask(
+                (topics, _) ->
+                    topics.history().compose(history -> history.points(request.getName())),
+                field -> field,
+                points -> RestoreMessages.points(points, access)));
+  }
+
+  @Override
+  public Multi<TopicServiceRestoreResponse> restore(TopicServiceRestoreRequest request) {
+    return calls.stream(
+        (controls, caller) ->
+            RestoreMessages.request(request)
+                .flatMap(valid -> controls.topics().restore(caller, valid)),
+        RestoreMessages::progress);
   }
 
   /** Maps the broker's name of a field to its path in the request. */

@@ -124,9 +124,7 @@ final class FetchHandler {
   }
 
   private FetchEncoder encoder(Fetch.Request request) {
-    return (request.kinds() & (1 << Entry.KIND_GAP)) != 0
-        ? FetchEncoder.STORED
-        : (entries, _, _, _) -> GapRemoval.copy(entries, data.pool());
+    return new V1Encoder((request.kinds() & (1 << Entry.KIND_GAP)) != 0, data.pool());
   }
 
   private static PartitionKey key(Fetch.Partition asked) {

@@ -7,7 +7,7 @@ import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /** Runs tasks in order on at most a given number of another executor's threads. Any thread. */
-final class LimitedExecutor implements Executor {
+public final class LimitedExecutor implements Executor {
   private final Executor threads;
   private final int limit;
 
@@ -15,7 +15,7 @@ final class LimitedExecutor implements Executor {
   private final Queue<Runnable> waiting = new ArrayDeque<>();
   private int running;
 
-  LimitedExecutor(Executor threads, int limit) {
+  public LimitedExecutor(Executor threads, int limit) {
     this.threads = threads;
     this.limit = limit;
   }

@@ -1,5 +1,6 @@
 package io.minikafka.log.read;
 
+import io.minikafka.TopicIds;
 import io.minikafka.bucket.BucketException;
 import io.minikafka.codec.Blob;
 import io.minikafka.codec.Bytes;
@@ -282,7 +283,8 @@ public final class LogReader {
       }
       return cursor.position() == range.bytes()
           && (!BatchMarker.isMarker(in, 0)
-              || in.getLong(BatchMarker.PARTITION_HASH) == PartitionHash.of(log.id()));
+              || in.getLong(BatchMarker.PARTITION_HASH)
+                  == PartitionHash.of(TopicIds.original(log.id())));
     }
 
     private boolean isBatchGood(LogState.View view) throws IOException {

@@ -1,6 +1,7 @@
 package io.minikafka.log.segment;
 
 import io.minikafka.PartitionId;
+import io.minikafka.TopicIds;
 import io.minikafka.record.BatchMarker;
 import io.minikafka.record.PartitionHash;
 
@@ -13,7 +14,7 @@ import io.minikafka.record.PartitionHash;
  */
 public record LogRules(long partitionHash, long openOffset, int leastEpoch) {
   public static LogRules of(PartitionId id, long openOffset, int leastEpoch) {
-    return new LogRules(PartitionHash.of(id), openOffset, leastEpoch);
+    return new LogRules(PartitionHash.of(TopicIds.original(id)), openOffset, leastEpoch);
   }
 
   /**

@@ -54,6 +54,8 @@ class AuditTest extends GroupChangesBench {
           "this broker has no share consumers: see DeadLettersIT",
           "LogService/Flush",
           "nothing changes that anybody sees",
+          "TopicService/Restore",
+          "it needs a bucket: see TopicRestoreTest",
           "LogService/RepairPartition",
           "there is no damage in these logs: see the tests of repairs");
 

@@ -108,6 +108,7 @@ class EveryServiceTest extends TopicServiceBench {
           Map.entry("TopicService/Delete", Set.of("name")),
           Map.entry("TopicService/UpdateConfig", Set.of("name")),
           Map.entry("TopicService/AddPartitions", Set.of("name", "partition_count")),
+          Map.entry("TopicService/Restore", Set.of("name")),
           Map.entry("TopicService/DeleteRecords", Set.of("name", "targets")));
 
   /** What no message may show: a class, a line of code, Java's word for nothing. */

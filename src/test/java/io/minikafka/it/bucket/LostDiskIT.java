@@ -90,7 +90,7 @@ class LostDiskIT {
     }
   }
 
-  private static MemoryCgroup cgroupOrSkip() {
+  static MemoryCgroup cgroupOrSkip() {
     try {
       return new MemoryCgroup(256 << 20);
     } catch (IOException e) {

@@ -83,6 +83,33 @@ class ClusterBucketIT {
     }
   }
 
+  @Test
+  void aRestoredTopicSurvivesATakeover() throws Exception {
+    try (Garage garage = Garage.start(root.resolve("garage"));
+        BucketProxy bucket = new BucketProxy(garage);
+        TestCluster cluster = new TestCluster(root).bucket(bucket).bootstrap()) {
+      Broker leader = start(cluster);
+      leader.node().awaitOutput(" serves: ");
+      Broker standby = start(cluster);
+      Operator operator = new Operator(leader.adminAddress());
+      operator.run(
+          0,
+          "topic create %s --partitions %d --config segment.bytes=1024"
+              .formatted(TOPIC, PARTITIONS));
+      writeHistory(cluster, operator);
+      Node.await("the offload", () -> status(operator).getLong("remoteBytes") > 0);
+      operator.run(0, "topic delete --yes " + TOPIC);
+      operator.run(0, "topic create " + TOPIC);
+      operator.run(0, "topic restore " + TOPIC);
+      assertHistory(cluster);
+
+      leader.node().wipe();
+      standby.node().awaitOutput(" serves: ");
+      assertHistory(cluster);
+      new Operator(standby.adminAddress()).run(0, "log verify");
+    }
+  }
+
   private static Broker start(TestCluster cluster) throws Exception {
     Broker broker = cluster.addBroker();
     broker.node().javaOptions("-XX:MaxRAM=512m").start();

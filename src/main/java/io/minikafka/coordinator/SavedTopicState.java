@@ -1,0 +1,99 @@
+package io.minikafka.coordinator;
+
+import io.minikafka.PartitionId;
+import io.minikafka.codec.Bytes;
+import io.minikafka.group.CommittedOffset;
+import io.minikafka.group.GroupRecord;
+import io.minikafka.group.GroupRecordCodec;
+import io.minikafka.group.RestoreOffsets;
+import io.minikafka.partition.Partition;
+import io.minikafka.transaction.Transaction;
+import io.minikafka.transaction.TransactionState;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.UUID;
+
+/** What the offsets log of a recovery point says about one topic. One thread. */
+public final class SavedTopicState {
+  private final UUID topic;
+  private final Map<String, Integer> kinds = new HashMap<>();
+  private final Map<GroupRecord.CommitKey, CommittedOffset> commits = new HashMap<>();
+  private final Map<String, Transaction> transactions = new HashMap<>();
+
+  public SavedTopicState(UUID topic) {
+    this.topic = topic;
+  }
+
+  /** Blocks. Returns false if a part of the log is corrupt. */
+  public boolean read(Partition offsetsLog) throws IOException {
+    var sink =
+        new Replay.Sink() {
+          @Override
+          public void replay(Bytes key, Optional<Bytes> value) {
+            apply(
+                GroupRecordCodec.read(GroupProtocols.ALL, key.buffer(), value.map(Bytes::buffer)));
+          }
+
+          @Override
+          public void missing(Replay.Damage damage) {}
+        };
+    return Replay.of(offsetsLog, sink, true).damage().isEmpty();
+  }
+
+  void apply(GroupRecord record) {
+    switch (record) {
+      case GroupRecord.Commit(var key, var offset) when isOfTopic(key.partition()) ->
+          commits.put(key, offset);
+      case GroupRecord.Group group -> kinds.put(group.key().group(), group.kind());
+      case GroupRecord.Transactional(var value)
+          when value.partitions().stream().anyMatch(this::isOfTopic) ->
+          transactions.put(value.id(), value);
+      case GroupRecord.Transactional(var value) -> transactions.remove(value.id());
+      case GroupRecord.Tombstone(GroupRecord.CommitKey key) -> commits.remove(key);
+      case GroupRecord.Tombstone(GroupRecord.GroupKey key) -> kinds.remove(key.group());
+      case GroupRecord.Tombstone(GroupRecord.TransactionKey key) -> transactions.remove(key.id());
+      default -> {}
+    }
+  }
+
+  private boolean isOfTopic(PartitionId partition) {
+    return partition.topicId().equals(topic);
+  }
+
+  /** The committed offsets, moved to the restored topic. */
+  public List<RestoreOffsets.Saved> offsetsFor(UUID restored) {
+    Map<String, RestoreOffsets.Saved> groups = new TreeMap<>();
+    commits.forEach(
+        (key, offset) ->
+            groups
+                .computeIfAbsent(
+                    key.group(),
+                    name ->
+                        new RestoreOffsets.Saved(
+                            name,
+                            kinds.getOrDefault(name, GroupRecord.Group.NATIVE),
+                            new HashMap<>()))
+                .offsets()
+                .put(new PartitionId(restored, key.partition().partition()), offset));
+    return List.copyOf(groups.values());
+  }
+
+  /** Whether the producer's transaction was committed, and only its markers were missing. */
+  public boolean isCommitted(long producerId) {
+    return transaction(producerId)
+        .filter(one -> one.state() == TransactionState.PREPARE_COMMIT)
+        .isPresent();
+  }
+
+  public String transactionalId(long producerId) {
+    return transaction(producerId).map(Transaction::id).orElse("producer " + producerId);
+  }
+
+  private Optional<Transaction> transaction(long producerId) {
+    return transactions.values().stream().filter(one -> one.writer().id() == producerId).findAny();
+  }
+}

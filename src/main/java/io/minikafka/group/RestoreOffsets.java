@@ -1,0 +1,94 @@
+package io.minikafka.group;
+
+import io.minikafka.PartitionId;
+import io.minikafka.result.Echo;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Gives groups their offsets in topics that are about to be restored, and creates the groups that
+ * no longer exist. The offsets come first, so that no consumer finds the topics without them. If
+ * the broker stops before the topics exist, the next start deletes the offsets.
+ */
+public record RestoreOffsets(long ticket, List<Saved> groups) implements GroupEvent.ProtocolEvent {
+  /**
+   * @param kind see {@link GroupProtocol#kind}
+   */
+  public record Saved(String group, int kind, Map<PartitionId, CommittedOffset> offsets) {}
+
+  /**
+   * @param skipped the groups that got no offsets, each with the reason
+   */
+  public record Restored(List<String> skipped) implements GroupResult.ProtocolResult {}
+
+  /** Deletes the offsets of a restore that has failed. */
+  public record Discard(long ticket) implements GroupEvent.ProtocolEvent {
+    @Override
+    public void handle(Turn turn) {
+      List.copyOf(turn.table.groups.values())
+          .forEach(group -> group.offsets.deleteIf(turn, turn.table.topics::isDeleted));
+      turn.answer(ticket, new GroupResult.Done());
+    }
+
+    @Override
+    public GroupEvent.Effect effect() {
+      return GroupEvent.Effect.WRITE;
+    }
+  }
+
+  @Override
+  public void handle(Turn turn) {
+    List<String> skipped = new ArrayList<>();
+    for (Saved saved : groups) {
+      check(turn, saved)
+          .ifPresentOrElse(
+              why ->
+                  skipped.add(
+                      "the offsets of group '%s' cannot be stored: %s"
+                          .formatted(Echo.of(saved.group), why)),
+              () -> store(turn, saved));
+    }
+    turn.answer(ticket, new Restored(skipped));
+  }
+
+  private static Optional<String> check(Turn turn, Saved saved) {
+    boolean wasShareGroup = saved.kind == GroupRecord.Group.SHARE;
+    if (turn.table
+        .group(saved.group)
+        .filter(now -> now.isShareGroup() != wasShareGroup)
+        .isPresent()) {
+      return Optional.of("a group of another type has its name");
+    }
+    long bytes =
+        saved.offsets.values().stream()
+            .mapToLong(offset -> Footprint.of(offset) + Footprint.ofOffsetKey(saved.group))
+            .sum();
+    return turn.capacity
+        .checkCount(saved.group)
+        .or(() -> turn.capacity.checkMemory(saved.group, bytes))
+        .map(GroupResult.Refused::message);
+  }
+
+  private static void store(Turn turn, Saved saved) {
+    if (turn.table.group(saved.group).isEmpty()) {
+      turn.write(
+          new GroupRecord.Group(
+              new GroupRecord.GroupKey(saved.group),
+              saved.kind,
+              0,
+              "",
+              turn.wallMs,
+              turn.table.protocol(saved.kind).emptyState()));
+    }
+    CommittedOffsets offsets = turn.table.offsets(saved.group);
+    saved.offsets.forEach(
+        (partition, offset) -> offsets.commit(turn, partition, offset.recommitted(turn.wallMs)));
+  }
+
+  @Override
+  public GroupEvent.Effect effect() {
+    return GroupEvent.Effect.WRITE;
+  }
+}

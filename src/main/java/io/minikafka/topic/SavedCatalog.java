@@ -1,0 +1,38 @@
+package io.minikafka.topic;
+
+import io.minikafka.codec.MalformedException;
+import io.minikafka.partition.PartitionSettings;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Map;
+import java.util.UUID;
+import java.util.stream.Collectors;
+
+/** The catalog of a recovery point. */
+public record SavedCatalog(Map<String, TopicEntry> topics, DynamicDefaults defaults) {
+  public static SavedCatalog decode(ByteBuffer value) throws IOException {
+    try {
+      CatalogContent content = CatalogFormat.decode(value);
+      return new SavedCatalog(content.topics(), content.defaults());
+    } catch (MalformedException e) {
+      throw new IOException(
+          "the recovery point's topic catalog cannot be used: " + e.getMessage(), e);
+    }
+  }
+
+  /** What applied to a topic then, if the broker's startup settings were the same. */
+  public PartitionSettings settings(TopicEntry topic, PartitionSettings startup) {
+    return topic.own().over(defaults.over(startup));
+  }
+
+  public TopicEntry topic(UUID id) throws IOException {
+    return topics.values().stream()
+        .filter(topic -> topic.id().equals(id))
+        .findAny()
+        .orElseThrow(() -> new IOException("the recovery point's catalog lacks topic " + id));
+  }
+
+  public Map<UUID, String> names() {
+    return topics.values().stream().collect(Collectors.toMap(TopicEntry::id, TopicEntry::name));
+  }
+}

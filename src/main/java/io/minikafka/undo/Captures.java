@@ -1,0 +1,173 @@
+package io.minikafka.undo;
+
+import io.minikafka.Timers;
+import io.minikafka.partition.PartitionSettings;
+import io.minikafka.result.Futures;
+import io.minikafka.text.Listing;
+import io.minikafka.topic.Topic;
+import java.io.IOException;
+import java.lang.System.Logger.Level;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * Stores a recovery point before a change that deletes data. The change goes ahead without one,
+ * because deleting is how an operator frees a disk that has filled during an outage of the bucket.
+ * Any thread; never blocks.
+ */
+final class Captures {
+  /** Below the request timeout of Kafka's clients and of the command line. */
+  private static final int WAIT_SECONDS = 20;
+
+  private static final int WAIT_SECONDS_IN_OUTAGE = 3;
+
+  /** An application that deletes what it has consumed must not cause a point each time. */
+  private static final long RECORD_DELETION_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+  private static final String STREAMS_SUFFIX = "-repartition";
+  private static final System.Logger LOG = System.getLogger(Captures.class.getName());
+
+  private final Supplier<CompletableFuture<?>> capture;
+  private final BooleanSupplier isFailing;
+  private final UncapturedDeletions uncaptured;
+  private final Timers timers;
+  private final Executor worker;
+  private final Map<UUID, Recent> recent = new ConcurrentHashMap<>();
+  private volatile boolean overdue;
+
+  private record Recent(long endOffsets, CompletableFuture<Optional<String>> failure) {}
+
+  Captures(
+      Supplier<CompletableFuture<?>> capture,
+      BooleanSupplier isFailing,
+      UncapturedDeletions uncaptured,
+      Timers timers,
+      Executor worker) {
+    this.capture = capture;
+    this.isFailing = isFailing;
+    this.uncaptured = uncaptured;
+    this.timers = timers;
+    this.worker = worker;
+  }
+
+  /** Completes with the reason if no point was stored in time. */
+  CompletableFuture<Optional<String>> attempt() {
+    var result = new CompletableFuture<Optional<String>>();
+    int seconds = overdue || isFailing.getAsBoolean() ? WAIT_SECONDS_IN_OUTAGE : WAIT_SECONDS;
+    Timers.Timer timeout =
+        timers.after(
+            TimeUnit.SECONDS.toNanos(seconds),
+            () -> {
+              overdue = true;
+              result.complete(
+                  Optional.of("the bucket did not store it within %d s".formatted(seconds)));
+            });
+    var _ =
+        capture
+            .get()
+            .whenComplete(
+                (_, failure) -> {
+                  timeout.cancel();
+                  overdue = false;
+                  result.complete(
+                      Optional.ofNullable(failure)
+                          .map(e -> String.valueOf(Futures.cause(e).getMessage())));
+                });
+    return result;
+  }
+
+  <T> CompletableFuture<T> aroundDeletion(
+      Topic topic, Consumer<String> warnings, Supplier<CompletableFuture<T>> deletion) {
+    return topic
+        .pauseAppends()
+        .thenCompose(_ -> attempt())
+        .thenAcceptAsync(
+            failure ->
+                failure.ifPresent(
+                    why -> {
+                      warn("topic '%s' was deleted".formatted(topic.name()), why, warnings);
+                      remember(topic);
+                    }),
+            worker)
+        .thenCompose(_ -> deletion.get())
+        .whenComplete((_, _) -> topic.resumeAppends());
+  }
+
+  private void remember(Topic topic) {
+    try {
+      uncaptured.add(topic.id(), topic.endOffsets());
+    } catch (IOException e) {
+      LOG.log(
+          Level.WARNING, "Cannot record where topic {0} ended: {1}", topic.name(), e.getMessage());
+    }
+  }
+
+  CompletableFuture<Void> beforeSettings(
+      List<Topic> topics, Function<Topic, PartitionSettings> changed, Consumer<String> warnings) {
+    List<String> affected =
+        topics.stream()
+            .filter(topic -> !topic.isInternal() && topic.endOffsets() > 0)
+            .filter(
+                topic ->
+                    RetentionRules.keepsLess(
+                        topic.settings().store(), changed.apply(topic).store()))
+            .map(Topic::name)
+            .toList();
+    return affected.isEmpty()
+        ? CompletableFuture.completedFuture(null)
+        : attempt()
+            .thenAccept(
+                failure ->
+                    failure.ifPresent(
+                        why ->
+                            warn(
+                                "the retention of %s was lowered"
+                                    .formatted(Listing.of(affected, 5)),
+                                why,
+                                warnings)));
+  }
+
+  CompletableFuture<Void> beforeRecordDeletion(Topic topic, Consumer<String> warnings) {
+    if (topic.name().endsWith(STREAMS_SUFFIX)) {
+      return CompletableFuture.completedFuture(null);
+    }
+    String change = "records of topic '%s' were deleted".formatted(topic.name());
+    var mine = new Recent(topic.endOffsets(), new CompletableFuture<>());
+    Recent earlier = recent.putIfAbsent(topic.id(), mine);
+    if (earlier != null) {
+      Optional<String> skipped =
+          Optional.of("a topic gets one such point a minute")
+              .filter(_ -> mine.endOffsets > earlier.endOffsets);
+      return earlier.failure.thenAccept(
+          failure ->
+              failure.or(() -> skipped).ifPresent(why -> warnings.accept(message(change, why))));
+    }
+    var _ = timers.after(RECORD_DELETION_INTERVAL_NANOS, () -> recent.remove(topic.id()));
+    return attempt()
+        .thenAccept(
+            failure -> {
+              mine.failure.complete(failure);
+              failure.ifPresent(why -> warn(change, why, warnings));
+            });
+  }
+
+  private static void warn(String change, String why, Consumer<String> warnings) {
+    LOG.log(Level.WARNING, message(change, why));
+    warnings.accept(message(change, why));
+  }
+
+  private static String message(String change, String why) {
+    return "no recovery point was stored just before %s, so a restore may lack the newest records: %s"
+        .formatted(change, why);
+  }
+}

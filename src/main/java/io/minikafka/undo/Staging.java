@@ -1,0 +1,136 @@
+package io.minikafka.undo;
+
+import static io.minikafka.undo.RefusedException.orThrow;
+
+import io.minikafka.broker.groups.GroupTopics;
+import io.minikafka.coordinator.SavedTopicState;
+import io.minikafka.group.RestoreOffsets;
+import io.minikafka.log.LogDirectory;
+import io.minikafka.log.recoverypoint.TopicDownload;
+import io.minikafka.log.write.TopicFiles;
+import io.minikafka.partition.OpenTransaction;
+import io.minikafka.partition.Partition;
+import io.minikafka.topic.SavedCatalog;
+import io.minikafka.topic.StagedTopics;
+import io.minikafka.topic.TopicEntry;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Downloads topics, and opens them without showing them to clients. Closing it deletes those that
+ * were not published. One thread; blocks.
+ */
+final class Staging implements AutoCloseable {
+  private final StagedTopics staged;
+  private final LogDirectory logs;
+  private final RestoreFeed feed;
+  private final List<UUID> reserved = new ArrayList<>();
+
+  /** A topic that is ready to be published. */
+  record Ready(
+      TopicEntry entry,
+      List<Partition> partitions,
+      List<RestoreOffsets.Saved> groups,
+      List<String> aborted,
+      List<String> losses) {}
+
+  Staging(StagedTopics staged, LogDirectory logs, RestoreFeed feed) {
+    this.staged = staged;
+    this.logs = logs;
+    this.feed = feed;
+  }
+
+  /**
+   * @param usedIds the IDs that the history knows
+   */
+  Ready stage(TopicDownload download, String name, Set<UUID> usedIds) throws IOException {
+    SavedCatalog catalog = SavedCatalog.decode(download.catalog());
+    TopicEntry saved = catalog.topic(download.topicId());
+    Set<String> losses = new LinkedHashSet<>();
+    feed.expect(download.bytes());
+    var state = new SavedTopicState(saved.id());
+    TopicEntry offsetsLog = catalog.topics().get(GroupTopics.OFFSETS_LOG.topic());
+    if (offsetsLog != null
+        && !readGroups(download.of(offsetsLog.id(), offsetsLog.name()), offsetsLog, state)) {
+      losses.add("the offsets log was corrupt, so groups may have older offsets or none");
+    }
+    TopicEntry entry =
+        reserve(new TopicEntry(name, saved.id(), saved.partitions(), saved.own()), usedIds);
+    List<Partition> partitions = open(download, entry);
+    for (Partition partition : partitions) {
+      if (partition.snapshot().isOffline() || !partition.maintenance().damage().isEmpty()) {
+        losses.add(
+            "partition %d of '%s' is corrupt or offline, and needs a repair"
+                .formatted(partition.id().partition(), name));
+      }
+    }
+    return new Ready(
+        entry,
+        partitions,
+        state.offsetsFor(entry.id()),
+        endTransactions(partitions, state),
+        List.copyOf(losses));
+  }
+
+  /** Opens the point's offsets log as a temporary topic. Returns false if it is incomplete. */
+  private boolean readGroups(TopicDownload download, TopicEntry saved, SavedTopicState state)
+      throws IOException {
+    feed.expect(download.bytes());
+    TopicEntry copy = reserve(saved, Set.of());
+    Partition log = open(download, copy).getFirst();
+    boolean complete =
+        log.snapshot().readable()
+            && state.read(log)
+            && !log.snapshot().isOffline()
+            && download.findLosses().isEmpty();
+    staged.discard(copy.id()).join();
+    reserved.remove(copy.id());
+    return complete;
+  }
+
+  private TopicEntry reserve(TopicEntry saved, Set<UUID> usedIds) throws IOException {
+    TopicEntry entry = orThrow(staged.reserve(saved, usedIds).join());
+    reserved.add(entry.id());
+    return entry;
+  }
+
+  private List<Partition> open(TopicDownload download, TopicEntry entry) throws IOException {
+    try (TopicFiles files = logs.restoreTopic(entry.id())) {
+      download.writeTo(files, feed::advance);
+    }
+    return orThrow(staged.open(entry).join());
+  }
+
+  /** Returns the transactional IDs of those that it aborted. */
+  private List<String> endTransactions(List<Partition> partitions, SavedTopicState state)
+      throws IOException {
+    Set<String> aborted = new TreeSet<>();
+    List<CompletableFuture<Boolean>> markers = new ArrayList<>();
+    for (Partition partition :
+        partitions.stream().filter(one -> !one.snapshot().isOffline()).toList()) {
+      for (OpenTransaction open : partition.transactions().open()) {
+        boolean commit = state.isCommitted(open.producerId());
+        if (!commit) {
+          aborted.add(state.transactionalId(open.producerId()));
+        }
+        staged.markUsed(partition.id().topicId());
+        markers.add(partition.transactions().complete(open.producerId(), open.epoch(), commit));
+      }
+    }
+    if (!markers.stream().allMatch(CompletableFuture::join)) {
+      throw new IOException("cannot end the topic's open transactions; see the broker's log");
+    }
+    return List.copyOf(aborted);
+  }
+
+  @Override
+  public void close() {
+    reserved.forEach(id -> staged.discard(id).join());
+  }
+}

@@ -1,0 +1,39 @@
+package io.minikafka.coordinator;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import io.minikafka.PartitionId;
+import io.minikafka.group.GroupRecord;
+import io.minikafka.transaction.ProducerEpoch;
+import io.minikafka.transaction.Transaction;
+import io.minikafka.transaction.TransactionState;
+import java.util.List;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+
+class SavedTopicStateTest {
+  private static final PartitionId PARTITION = new PartitionId(new UUID(1, 2), 0);
+
+  @Test
+  void onlyTheLatestDecisionCommitsATransactionThatLacksItsMarker() {
+    var saved = new SavedTopicState(PARTITION.topicId());
+    for (TransactionState state : TransactionState.values()) {
+      saved.apply(
+          new GroupRecord.Transactional(
+              new Transaction(
+                  "pay",
+                  new ProducerEpoch(7, (short) 1),
+                  ProducerEpoch.NONE,
+                  state,
+                  1000,
+                  0,
+                  0,
+                  state.isOpen() ? List.of(PARTITION) : List.of(),
+                  List.of())));
+      assertEquals(state == TransactionState.PREPARE_COMMIT, saved.isCommitted(7), state.title());
+      assertEquals(state.isOpen() ? "pay" : "producer 7", saved.transactionalId(7));
+      assertFalse(saved.isCommitted(8));
+    }
+  }
+}

@@ -1,0 +1,163 @@
+package io.minikafka.undo;
+
+import static io.minikafka.app.EngineBench.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.minikafka.Caller;
+import io.minikafka.app.EmbeddedBroker;
+import io.minikafka.bucket.MemoryBucket;
+import io.minikafka.result.BrokerError;
+import io.minikafka.suite.Slow;
+import io.minikafka.topic.SettingChange;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class RestoreFailuresTest extends UndoRig {
+  @Test
+  void aDeletionDuringAnOutageWarnsAndItsRestoreNamesTheLoss() throws Exception {
+    List<String> saved = produce("t", "a", 3);
+    topics()
+        .updateConfig(Caller.BROKER, "t", List.of(SettingChange.set("retention.ms", "1d")), false)
+        .join();
+    produce("t", "b", 2);
+    bucketIs(MemoryBucket.Fault.UNAVAILABLE);
+    List<String> warnings = new CopyOnWriteArrayList<>();
+    RefusedException.orThrow(topics().delete(Caller.BROKER, "t", false, warnings::add).join());
+    assertTrue(warnings.getFirst().contains("may lack the newest records"), warnings::toString);
+    assertRefused(UNDELETE, BrokerError.BUCKET_UNAVAILABLE, "");
+
+    bucketIs(MemoryBucket.Fault.NONE);
+    broker.restart();
+    awaitOwner();
+    assertRefused(UNDELETE, BrokerError.DAMAGED_RANGE, "its last 2 offsets");
+    restore(ACCEPTING_LOSS);
+    assertEquals(saved, read("t"));
+  }
+
+  @Test
+  @Slow
+  void aBucketThatHangsDoesNotPreventADeletion() throws Exception {
+    produce("t", "a", 1);
+    var released = new CompletableFuture<MemoryBucket.Fault>();
+    clients.push(() -> released.complete(MemoryBucket.Fault.NONE));
+    hook = (_, _) -> released.join();
+    delete("t");
+    assertEquals(Set.of(), admin.listTopics().names().get());
+  }
+
+  @Test
+  void missingPartsAreALossThatMustBeAccepted() throws Exception {
+    broker.createTopic("t", 1, "segment.bytes", "1024");
+    List<String> values = produceRemote("t", "a");
+    delete("t");
+    bucket.objects().keySet().removeIf(key -> key.startsWith("data/"));
+    assertRefused(UNDELETE, BrokerError.DAMAGED_RANGE, "the bucket lacks offsets 0 to ");
+    String loss = restore(ACCEPTING_LOSS).losses().getFirst();
+    int lastLost = Integer.parseInt(loss.replaceAll(".* to (\\d+) .*", "$1"));
+    assertEquals(values.subList(lastLost + 1, values.size()), read("t"));
+  }
+
+  @Test
+  void aFailedRestoreLeavesNothingAndCanBeRepeated() throws Exception {
+    List<String> values = produce("t", "a", 3);
+    UUID id = entry("t").id();
+    delete("t");
+    produce("t", "b", 1);
+
+    broker.fillDiskFor(file -> file.toString().contains(id.toString().substring(0, 13)));
+    assertRefused(UNDELETE, BrokerError.DISK_FULL, "does not fit");
+    broker.fillDiskFor(_ -> false);
+    hook =
+        (operation, _) ->
+            operation.name().equals("PUT") ? MemoryBucket.Fault.REFUSED : MemoryBucket.Fault.NONE;
+    assertRefused(UNDELETE, BrokerError.BUCKET_UNAVAILABLE, "existing topic 't' cannot be saved");
+
+    var released = new CompletableFuture<MemoryBucket.Fault>();
+    hook = (_, _) -> released.join();
+    var cancelled = begin(UNDELETE);
+    assertRefused(UNDELETE, BrokerError.LIMIT_REACHED, "another topic");
+    cancelled.close();
+    released.complete(MemoryBucket.Fault.NONE);
+    assertThrows(RefusedException.class, () -> finish(cancelled));
+
+    assertEquals(2, topicDirectories(root.resolve("data")));
+    produce("t", "c", 1);
+    restore(UNDELETE);
+    assertEquals(values, read("t"));
+    assertEquals(List.of("b0", "c0"), read("t-replaced"));
+  }
+
+  @Test
+  @Slow
+  void aCrashAtAnyFsyncLeavesTheOldOrTheNewState() throws Exception {
+    List<String> old = produce("t", "a", 5);
+    commit("g", 4);
+    delete("t");
+    List<String> later = produce("t", "b", 2);
+    commit("g", 1);
+    List<Path> crashes = new CopyOnWriteArrayList<>();
+    broker.beforeEachFsync(() -> crashes.add(copyData()));
+    restore(UNDELETE);
+    broker.beforeEachFsync(() -> {});
+    crashes.add(copyData());
+
+    Set<Boolean> outcomes = new HashSet<>();
+    for (Path data : crashes) {
+      try (var restarted = EmbeddedBroker.start(data, bucket::copy);
+          var client = restarted.admin()) {
+        boolean restored = client.listTopics().names().get().contains("t-replaced");
+        outcomes.add(restored);
+        assertEquals(later, read(restarted, restored ? "t-replaced" : "t"));
+        assertEquals(restored ? old : later, read(restarted, "t"));
+        assertEquals(
+            restored ? Map.of("t-0", 4L, "t-replaced-0", 1L) : Map.of("t-0", 1L),
+            committed(client, "g"));
+        await(() -> topicDirectories(data) == (restored ? 3 : 2));
+      }
+    }
+    assertEquals(2, outcomes.size());
+  }
+
+  /** Repeats the copy until no other thread has changed a file meanwhile. */
+  private Path copyData() {
+    Path data = root.resolve("data");
+    for (int attempt = 0; ; attempt++) {
+      try {
+        Path copy = Files.createTempDirectory(root, "crash").resolve("data");
+        Map<Path, Long> before = changeTimes(data);
+        for (Path path : before.keySet()) {
+          Files.copy(path, copy.resolve(data.relativize(path)));
+        }
+        if (before.equals(changeTimes(data))) {
+          return copy;
+        }
+      } catch (IOException | UncheckedIOException e) {
+        assertTrue(attempt < 100, e::toString);
+      }
+    }
+  }
+
+  private static Map<Path, Long> changeTimes(Path data) throws IOException {
+    Map<Path, Long> times = new TreeMap<>();
+    try (Stream<Path> paths = Files.walk(data)) {
+      paths
+          .filter(path -> !path.endsWith("lock"))
+          .forEach(path -> times.put(path, path.toFile().lastModified()));
+    }
+    return times;
+  }
+}
