@@ -225,6 +225,12 @@
         </exclusion>
       </exclusions>
     </dependency>
+    <!-- Reads the file of `minikafka apply`; the broker never loads it. -->
+    <dependency>
+      <groupId>org.snakeyaml</groupId>
+      <artifactId>snakeyaml-engine</artifactId>
+      <version>2.10</version>
+    </dependency>
     <!-- Compares the versions of a schema in the console. -->
     <dependency>
       <groupId>io.github.java-diff-utils</groupId>

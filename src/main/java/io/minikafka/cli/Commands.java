@@ -1,5 +1,7 @@
 package io.minikafka.cli;
 
+import io.minikafka.cli.apply.ApplyCommand;
+import io.minikafka.cli.apply.ExportCommand;
 import io.minikafka.cli.backup.BackupCommand;
 import io.minikafka.cli.bench.BenchCommand;
 import io.minikafka.cli.broker.BrokerCommand;
@@ -45,6 +47,8 @@ public final class Commands {
     all.put("consume", ConsumeCommand.class);
     all.put("search", SearchCommand.class);
     all.put("offsets", OffsetsCommand.class);
+    all.put("apply", ApplyCommand.class);
+    all.put("export", ExportCommand.class);
     all.put("backup", BackupCommand.class);
     all.put("bucket", BucketCommand.class);
     all.put("import", ImportCommand.class);

@@ -67,6 +67,10 @@ public final class Users {
     return login(name).map(login -> login.user);
   }
 
+  public boolean isBuiltIn(String name) {
+    return builtIn.containsKey(name);
+  }
+
   Optional<Login> login(String name) {
     return Optional.ofNullable(logins.get(name));
   }
@@ -123,6 +127,12 @@ public final class Users {
                                   : Result.done(merge(current, matching, hashed)));
                     }),
             hasher);
+  }
+
+  /** Whether {@link #setPassword} would change nothing. */
+  public CompletableFuture<Boolean> hasPassword(String name, String password) {
+    return CompletableFuture.supplyAsync(
+        () -> matching(name, password).size() == Scram.values().length, hasher);
   }
 
   /** Slow. */

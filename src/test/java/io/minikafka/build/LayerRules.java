@@ -55,6 +55,7 @@ final class LayerRules {
           entry("console.schemas", "com.github.difflib"),
           entry("console", GRPC + " jakarta io.vertx io.quarkus.qute com.fasterxml.jackson"),
           entry("bench.report", "org.knowm.xchart"),
+          entry("cli.apply", "org.snakeyaml.engine"),
           entry("cli.importer", "org.apache.kafka"),
           entry("cli", GRPC + " picocli com.fasterxml.jackson io.netty.handler.ssl"));
 

@@ -78,6 +78,8 @@ class CommandLineContractTest {
           "acl create a --producer --topic t",
           "acl delete a --all",
           "acl list",
+          "apply -f src/test/resources/apply/resources.yaml",
+          "export",
           "backup create target/unreachable.backup",
           "broker info",
           "bucket status",

@@ -12,6 +12,7 @@ import io.minikafka.result.Result;
 import io.minikafka.security.Access;
 import io.minikafka.topic.DynamicDefaults;
 import io.minikafka.topic.SettingChange;
+import io.minikafka.topic.SettingKey;
 import io.minikafka.topic.Topic;
 import io.minikafka.topic.TopicEntry;
 import io.minikafka.topic.Topics;
@@ -23,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -227,6 +229,16 @@ public final class TopicAdministration {
     return Result.refusedFuture(
         BrokerError.TOPIC_DELETION_DISABLED,
         "topic deletion is disabled, because minikafka.delete-topic-enable is false");
+  }
+
+  /** The names of the topic configs whose default was set at run time. */
+  public List<String> dynamicDefaultKeys() {
+    DynamicDefaults defaults = topics.dynamicDefaults();
+    return Stream.of(defaults.cluster(), defaults.node())
+        .flatMap(scope -> scope.own().keySet().stream())
+        .map(SettingKey::key)
+        .distinct()
+        .toList();
   }
 
   /** Changes the defaults of existing and future topics, all or none. */

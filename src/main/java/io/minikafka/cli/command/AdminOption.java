@@ -37,19 +37,23 @@ import io.minikafka.client.MinikafkaException;
 import io.minikafka.client.ServerAddress;
 import io.minikafka.client.Tls;
 import io.minikafka.client.TlsException;
+import java.io.Closeable;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;
 import java.net.UnknownHostException;
 import java.nio.channels.UnresolvedAddressException;
 import java.util.Base64;
+import java.util.HashMap;
 import java.util.Iterator;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
@@ -88,6 +92,9 @@ public final class AdminOption {
   @Mixin public CredentialsOption credentials = new CredentialsOption();
   @Mixin public TlsOption tls = new TlsOption();
 
+  /** By server; null unless {@link #keepConnections} is in effect. */
+  private @Nullable Map<String, ManagedChannel> kept;
+
   /** For a command that uses the data port too, with the same timeout, credentials and TLS. */
   public static AdminOption beside(BrokerOption broker, ServerAddress address) {
     AdminOption admin = new AdminOption();
@@ -96,6 +103,16 @@ public final class AdminOption {
     admin.credentials = broker.credentials;
     admin.tls = broker.tls;
     return admin;
+  }
+
+  /** Reuses connections between the calls of one thread, until the result is closed. */
+  public Closeable keepConnections() {
+    Map<String, ManagedChannel> channels = new HashMap<>();
+    kept = channels;
+    return () -> {
+      kept = null;
+      channels.values().forEach(ManagedChannel::shutdownNow);
+    };
   }
 
   /**
@@ -247,6 +264,9 @@ public final class AdminOption {
   }
 
   private <T> T at(String server, Optional<String> serverName, Function<Channel, T> call) {
+    if (kept != null) {
+      return call.apply(kept.computeIfAbsent(server, _ -> channel("dns:///" + server, serverName)));
+    }
     ManagedChannel channel = channel("dns:///" + server, serverName);
     try {
       return call.apply(channel);

@@ -1,5 +1,6 @@
 package io.minikafka.frontend.grpc;
 
+import io.minikafka.admin.v1.ConfiguredGroups;
 import io.minikafka.admin.v1.GroupService;
 import io.minikafka.admin.v1.GroupServiceApplyOffsetResetRequest;
 import io.minikafka.admin.v1.GroupServiceApplyOffsetResetResponse;
@@ -45,6 +46,9 @@ public class GroupGrpcService implements GroupService {
 
   @Override
   public Uni<GroupServiceListResponse> list(GroupServiceListRequest request) {
+    if (request.getConfigured()) {
+      return calls.withAccess(this::listConfigured);
+    }
     return calls.ask(
         (controls, caller) ->
             LIST.name(request.getPageToken())
@@ -58,6 +62,17 @@ public class GroupGrpcService implements GroupService {
             GroupServiceListResponse.newBuilder()
                 .addAllGroups(page.groups().stream().map(GroupMessages::group).toList())
                 .setNextPageToken(LIST.after(page.next()))
+                .build());
+  }
+
+  private Uni<GroupServiceListResponse> listConfigured(Access access) {
+    return calls.ask(
+        (controls, _) -> controls.groups().configs().list(),
+        names ->
+            GroupServiceListResponse.newBuilder()
+                .setConfigured(
+                    ConfiguredGroups.newBuilder()
+                        .addAllNames(names.stream().filter(access::seesGroup).toList()))
                 .build());
   }
 

@@ -106,7 +106,8 @@ public class TopicGrpcService implements TopicService {
 
   private static TopicServiceListResponse.Builder listed(
       TopicPage page, TopicAdministration topics, boolean withUsage) {
-    var response = TopicServiceListResponse.newBuilder();
+    var response =
+        TopicServiceListResponse.newBuilder().addAllDynamicDefaultKeys(topics.dynamicDefaultKeys());
     for (TopicEntry entry : page.topics()) {
       Topic topic = TopicMessages.topic(entry);
       response.addTopics(

@@ -1,5 +1,6 @@
 package io.minikafka.frontend.grpc;
 
+import io.minikafka.Caller;
 import io.minikafka.admin.v1.UserService;
 import io.minikafka.admin.v1.UserServiceCreateRequest;
 import io.minikafka.admin.v1.UserServiceCreateResponse;
@@ -13,6 +14,7 @@ import io.minikafka.protocol.Authenticate;
 import io.minikafka.result.Result;
 import io.minikafka.security.Security;
 import io.minikafka.security.User;
+import io.minikafka.security.Users;
 import io.quarkus.grpc.GrpcService;
 import io.smallrye.mutiny.Uni;
 import java.util.concurrent.CompletableFuture;
@@ -41,13 +43,23 @@ public class UserGrpcService implements UserService {
   @Override
   public Uni<UserServiceSetPasswordResponse> setPassword(UserServiceSetPasswordRequest request) {
     return calls.ask(
-        (controls, caller) ->
-            controls
-                .security()
-                .users()
-                .setPassword(
-                    caller, request.getName(), request.getPassword(), request.getValidateOnly()),
-        _ -> UserServiceSetPasswordResponse.getDefaultInstance());
+        (controls, caller) -> replacePassword(controls.security().users(), caller, request),
+        unchanged -> UserServiceSetPasswordResponse.newBuilder().setUnchanged(unchanged).build());
+  }
+
+  /** Compares only a password that the caller could replace, so never that of a built-in user. */
+  private static CompletableFuture<Result<Boolean>> replacePassword(
+      Users users, Caller caller, UserServiceSetPasswordRequest request) {
+    var change =
+        users.setPassword(
+            caller, request.getName(), request.getPassword(), request.getValidateOnly());
+    if (!request.getValidateOnly()) {
+      return change.thenApply(result -> result.map(_ -> false));
+    }
+    return change.thenCompose(
+        result ->
+            result.compose(
+                name -> users.hasPassword(name, request.getPassword()).thenApply(Result::done)));
   }
 
   @Override
@@ -64,16 +76,21 @@ public class UserGrpcService implements UserService {
   @Override
   public Uni<UserServiceListResponse> list(UserServiceListRequest request) {
     return calls.ask(
-        (controls, _) -> CompletableFuture.completedFuture(Result.done(controls.security())),
-        UserGrpcService::listing);
+        (controls, caller) ->
+            CompletableFuture.completedFuture(Result.done(listing(controls.security(), caller))),
+        response -> response);
   }
 
-  private static UserServiceListResponse listing(Security security) {
-    var response = UserServiceListResponse.newBuilder();
+  private static UserServiceListResponse listing(Security security, Caller caller) {
+    var response =
+        UserServiceListResponse.newBuilder()
+            .setCaller(caller.principal())
+            .setCallerUnrestricted(security.access(caller).isUnrestricted());
     for (User user : security.users().list()) {
       response
           .addUsersBuilder()
           .setName(user.name())
+          .setBuiltIn(security.users().isBuiltIn(user.name()))
           .setSuperuser(security.isSuperUser(user.name()))
           .addMechanisms(Authenticate.PLAIN)
           .addAllMechanisms(

@@ -1,0 +1,175 @@
+package io.minikafka.cli.apply;
+
+import io.grpc.Status;
+import io.minikafka.Counted;
+import io.minikafka.cli.command.CallFailedException;
+import io.minikafka.cli.command.ChangeCommand;
+import io.minikafka.cli.option.DurationConverter;
+import io.minikafka.text.TextInput;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** Parses the file, has the broker validate every change, and only then makes the changes. */
+@Command(
+    name = "apply",
+    description = "Make topics, group configs, users, ACLs and quotas match a YAML file.",
+    footer = {
+      "",
+      "With --dry-run, the exit code is 3 if the broker differs from the file.",
+      "`minikafka export` writes such a file. A small one:",
+      "  topics:",
+      "    - {name: orders, partitions: 6, config: {retention.ms: 30d}}",
+      "",
+      "Examples:",
+      "  minikafka apply -f resources.yaml",
+      "  minikafka apply -f resources.yaml --prune --dry-run"
+    })
+public final class ApplyCommand extends ChangeCommand {
+  private static final int DRIFT = 3;
+  private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
+
+  @Option(
+      names = {"-f", "--file"},
+      required = true,
+      paramLabel = "FILE",
+      description = "The YAML file, or - for standard input.")
+  Path file;
+
+  @Option(
+      names = "--prune",
+      description = "Delete what the file does not name, in the sections that it has.")
+  boolean prune;
+
+  @Option(
+      names = "--allow-data-loss",
+      description =
+          "Allow changes that can delete records: a lower retention, another cleanup.policy, and pruning topics.")
+  boolean allowDataLoss;
+
+  @Option(
+      names = "--wait",
+      paramLabel = "DURATION",
+      converter = DurationConverter.class,
+      description = "Keep trying for this long (5m) while the broker is unavailable.")
+  Duration wait = Duration.ZERO;
+
+  /** Over all attempts. */
+  private int changeCount;
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    Collection<Section> sections = parse();
+    long startNanos = System.nanoTime();
+    String lastError = "";
+    while (true) {
+      try (var _ = admin.keepConnections()) {
+        return apply(plan(sections));
+      } catch (CallFailedException e) {
+        boolean retriable =
+            e.code() == Status.Code.UNAVAILABLE || e.code() == Status.Code.DEADLINE_EXCEEDED;
+        if (!retriable || !wait.minusNanos(System.nanoTime() - startNanos).isPositive()) {
+          throw e;
+        }
+        if (!lastError.equals(e.getMessage())) {
+          lastError = String.valueOf(e.getMessage());
+          err().println("waiting for the broker: " + lastError);
+        }
+        Thread.sleep(RETRY_DELAY);
+      }
+    }
+  }
+
+  /** Returns only the sections that the file has. */
+  private Collection<Section> parse() throws IOException {
+    boolean piped = file.toString().equals("-");
+    String name = piped ? "standard input" : file.toString();
+    List<YamlValue> documents =
+        YamlValue.documents(name, piped ? TextInput.read(name, System.in) : TextInput.read(file));
+    if (documents.isEmpty()) {
+      throw new IOException(name + " is empty");
+    }
+    Map<String, Section> sections = Section.all(admin, file.resolveSibling(""));
+    Set<String> present = new HashSet<>();
+    List<String> errors = new ArrayList<>();
+    for (YamlValue document : documents) {
+      document.allowKeys(sections.keySet().toArray(String[]::new));
+      for (YamlValue list : document.entries().values()) {
+        Section section = sections.get(list.label());
+        if (section != null) {
+          present.add(list.label());
+          parseItems(section, list, errors);
+        }
+      }
+    }
+    failOn(errors);
+    sections.keySet().retainAll(present);
+    return sections.values();
+  }
+
+  private static void parseItems(Section section, YamlValue list, List<String> errors)
+      throws LineException {
+    for (YamlValue item : list.items()) {
+      try {
+        section.parse(item);
+      } catch (LineException e) {
+        errors.add(String.valueOf(e.getMessage()));
+      }
+    }
+  }
+
+  private List<Step> plan(Collection<Section> sections) throws IOException {
+    var plan = new Plan(prune, allowDataLoss || dryRun);
+    for (Section section : sections) {
+      section.plan(plan);
+    }
+    failOn(plan.errors());
+    plan.warnings().forEach(err()::println);
+    return plan.steps();
+  }
+
+  private void failOn(List<String> errors) throws IOException {
+    if (errors.isEmpty()) {
+      return;
+    }
+    String outcome = changeCount == 0 ? "no changes made: " : "no further changes made: ";
+    if (errors.size() == 1 || output.isJson()) {
+      throw new IOException(outcome + String.join("\n", errors));
+    }
+    errors.forEach(err()::println);
+    throw new IOException(outcome + Counted.of(errors.size(), "error"));
+  }
+
+  private int apply(List<Step> steps) throws IOException {
+    int total = changeCount + steps.size();
+    for (Step step : steps) {
+      try {
+        if (!dryRun) {
+          step.call().send(false);
+        }
+      } catch (CallFailedException e) {
+        throw e.withPrefix(
+            "stopped after %d of %s (apply again to continue): cannot %s: "
+                .formatted(changeCount, Counted.of(total, "change"), step.title()));
+      }
+      changeCount++;
+      printResult(step.json(dryRun), step.text(dryRun));
+    }
+    if (!output.isJson()) {
+      out()
+          .println(
+              total == 0
+                  ? "no changes needed"
+                  : Counted.of(total, "change") + (dryRun ? " needed" : " made"));
+    }
+    return dryRun && total > 0 ? DRIFT : 0;
+  }
+}

@@ -1,0 +1,109 @@
+package io.minikafka.cli.apply;
+
+import io.grpc.Status;
+import io.minikafka.Counted;
+import io.minikafka.cli.command.CallFailedException;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/** The validated steps that make the broker match the file, or the errors that prevent it. */
+final class Plan {
+  /** These concern the connection or the broker, and would repeat for every item. */
+  private static final Set<Status.Code> FATAL =
+      Set.of(
+          Status.Code.UNAVAILABLE,
+          Status.Code.DEADLINE_EXCEEDED,
+          Status.Code.UNAUTHENTICATED,
+          Status.Code.CANCELLED);
+
+  private final boolean prune;
+  private final boolean allowDataLoss;
+  private final List<Step> changes = new ArrayList<>();
+  private final List<Step> deletions = new ArrayList<>();
+  private final List<Step> last = new ArrayList<>();
+  private final List<String> errors = new ArrayList<>();
+  private final List<String> warnings = new ArrayList<>();
+
+  interface Check {
+    void run() throws IOException;
+  }
+
+  Plan(boolean prune, boolean allowDataLoss) {
+    this.prune = prune;
+    this.allowDataLoss = allowDataLoss;
+  }
+
+  /** Plans an item of the file. A failure becomes an error with the item's line. */
+  void check(YamlValue item, Check check) throws CallFailedException {
+    collectError(check, problem -> String.valueOf(item.error(problem).getMessage()));
+  }
+
+  /** Plans a deletion, which has no line. */
+  void checkPruning(Check check) throws CallFailedException {
+    collectError(check, problem -> "--prune: " + problem);
+  }
+
+  private void collectError(Check check, Function<String, String> locate)
+      throws CallFailedException {
+    try {
+      check.run();
+    } catch (IOException e) {
+      if (e instanceof CallFailedException call && FATAL.contains(call.code())) {
+        throw call;
+      }
+      String message = String.valueOf(e.getMessage());
+      errors.add(e instanceof LineException ? message : locate.apply(message));
+    }
+  }
+
+  /** Returns the resources to delete among those that the file does not name. */
+  <T> List<T> toPrune(String resource, List<T> undeclared) {
+    if (!prune && !undeclared.isEmpty()) {
+      warn(
+          "keeping %s that the file does not name; see --prune"
+              .formatted(Counted.of(undeclared.size(), resource)));
+    }
+    return prune ? undeclared : List.of();
+  }
+
+  void validateAndAdd(Step step) throws IOException {
+    step.call().send(true);
+    add(step);
+  }
+
+  /** Adds a step that the broker has validated. */
+  void add(Step step) throws IOException {
+    if (!allowDataLoss && !step.dataLoss().isEmpty()) {
+      throw new IOException(
+          "to %s, pass --allow-data-loss: %s"
+              .formatted(step.title(), String.join(", ", step.dataLoss())));
+    }
+    (step.action() == Step.Action.DELETE ? deletions : changes).add(step);
+  }
+
+  /** Adds a validated step after which the caller's credentials no longer work. */
+  void addLast(Step step) {
+    last.add(step);
+  }
+
+  void warn(String warning) {
+    warnings.add(warning);
+  }
+
+  /** Nothing is deleted before its replacement exists. */
+  List<Step> steps() {
+    return Stream.of(changes, deletions, last).flatMap(List::stream).toList();
+  }
+
+  List<String> errors() {
+    return errors.stream().distinct().toList();
+  }
+
+  List<String> warnings() {
+    return warnings.stream().distinct().toList();
+  }
+}

@@ -1,0 +1,58 @@
+package io.minikafka.cli.apply;
+
+import io.minikafka.cli.output.JsonObject;
+import java.io.IOException;
+import java.util.List;
+import java.util.Locale;
+
+/**
+ * One change to the broker.
+ *
+ * @param dataLoss why the change can delete records; empty if it cannot
+ */
+record Step(
+    Action action,
+    String resource,
+    String name,
+    List<String> details,
+    List<String> dataLoss,
+    Call call) {
+  enum Action {
+    CREATE,
+    UPDATE,
+    DELETE
+  }
+
+  /** The same request validates the change and makes it. */
+  interface Call {
+    void send(boolean validateOnly) throws IOException;
+  }
+
+  Step(Action action, String resource, String name, List<String> details, Call call) {
+    this(action, resource, name, details, List.of(), call);
+  }
+
+  private String verb() {
+    return action.name().toLowerCase(Locale.ROOT);
+  }
+
+  String title() {
+    return "%s %s %s".formatted(verb(), resource, name);
+  }
+
+  String text(boolean dryRun) {
+    return (dryRun ? "would " + title() : "%sd %s %s".formatted(verb(), resource, name))
+        + (details.isEmpty() ? "" : ": " + String.join(", ", details))
+        + (dataLoss.isEmpty() ? "" : " (can delete data)");
+  }
+
+  JsonObject json(boolean dryRun) {
+    return new JsonObject()
+        .put("action", verb())
+        .put("resourceType", resource)
+        .put("resourceName", name)
+        .put("changes", details)
+        .put("deletesData", !dataLoss.isEmpty())
+        .put("dryRun", dryRun);
+  }
+}

@@ -1,0 +1,201 @@
+package io.minikafka.cli.apply;
+
+import io.minikafka.Counted;
+import io.minikafka.admin.v1.Setting;
+import io.minikafka.admin.v1.Topic;
+import io.minikafka.admin.v1.TopicServiceAddPartitionsRequest;
+import io.minikafka.admin.v1.TopicServiceCreateRequest;
+import io.minikafka.admin.v1.TopicServiceDeleteRequest;
+import io.minikafka.admin.v1.TopicServiceListRequest;
+import io.minikafka.admin.v1.TopicServiceListResponse;
+import io.minikafka.admin.v1.TopicServiceUpdateConfigRequest;
+import io.minikafka.cli.command.AdminOption;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+
+/** Topics, with their partition counts and configs. */
+final class TopicSection implements Section {
+  private final AdminOption admin;
+  private final Map<String, YamlValue> names = new HashMap<>();
+  private final List<Declared> declared = new ArrayList<>();
+
+  private record Declared(
+      YamlValue item, String name, OptionalInt partitions, DeclaredConfigs configs) {}
+
+  TopicSection(AdminOption admin) {
+    this.admin = admin;
+  }
+
+  @Override
+  public void parse(YamlValue item) throws LineException {
+    item.allowKeys("name", "partitions", "config");
+    String name = item.get("name").text();
+    item.addTo(names, name);
+    declared.add(new Declared(item, name, partitions(item), DeclaredConfigs.of(item)));
+  }
+
+  private static OptionalInt partitions(YamlValue item) throws LineException {
+    Optional<YamlValue> value = item.find("partitions");
+    if (value.isEmpty()) {
+      return OptionalInt.empty();
+    }
+    String text = value.get().quantity();
+    if (!text.matches("[1-9][0-9]{0,8}")) {
+      throw value
+          .get()
+          .error("partitions is '%s', must be a positive whole number".formatted(text));
+    }
+    return OptionalInt.of(Integer.parseInt(text));
+  }
+
+  @Override
+  public void plan(Plan plan) throws IOException {
+    Map<String, Topic> existing = new TreeMap<>();
+    list().getTopicsList().forEach(topic -> existing.put(topic.getName(), topic));
+    for (Declared topic : declared) {
+      Topic current = existing.remove(topic.name);
+      if (current == null) {
+        plan.check(topic.item, () -> create(plan, topic));
+        continue;
+      }
+      plan.check(topic.item, () -> configure(plan, topic));
+      int count = topic.partitions.orElse(current.getPartitionCount());
+      if (count != current.getPartitionCount()) {
+        plan.check(topic.item.get("partitions"), () -> addPartitions(plan, current, count));
+      }
+    }
+    for (String name : plan.toPrune("topic", List.copyOf(existing.keySet()))) {
+      plan.checkPruning(() -> delete(plan, name));
+    }
+  }
+
+  private void create(Plan plan, Declared topic) throws IOException {
+    var request =
+        TopicServiceCreateRequest.newBuilder()
+            .setName(topic.name)
+            .setPartitionCount(topic.partitions.orElse(1))
+            .putAllSettings(topic.configs.values());
+    DeclaredConfigs.Request create =
+        validate ->
+            Configs.ofTopic(
+                admin
+                    .call(stub -> stub.create(request.setValidateOnly(validate).build()))
+                    .getSettingsList());
+    List<String> details =
+        new ArrayList<>(List.of(Counted.of(request.getPartitionCount(), "partition")));
+    Configs.withUnits(topic.configs.validate(create).own())
+        .forEach((key, value) -> details.add(key + "=" + value));
+    plan.add(new Step(Step.Action.CREATE, "topic", topic.name, details, create::send));
+  }
+
+  private void configure(Plan plan, Declared topic) throws IOException {
+    Configs before = configs(topic.name);
+    if (before.own().equals(topic.configs.values())) {
+      return;
+    }
+    var request =
+        TopicServiceUpdateConfigRequest.newBuilder()
+            .setName(topic.name)
+            .putAllSet(topic.configs.toSet(before))
+            .addAllReset(topic.configs.toReset(before));
+    DeclaredConfigs.Request update =
+        validate ->
+            Configs.ofTopic(
+                admin
+                    .call(stub -> stub.updateConfig(request.setValidateOnly(validate).build()))
+                    .getSettingsList());
+    Configs after = topic.configs.validate(update);
+    if (!before.own().equals(after.own())) {
+      plan.add(
+          new Step(
+              Step.Action.UPDATE,
+              "topic",
+              topic.name,
+              before.changesTo(after),
+              DataLoss.between(before, after),
+              update::send));
+    }
+  }
+
+  private void addPartitions(Plan plan, Topic topic, int count) throws IOException {
+    var request =
+        TopicServiceAddPartitionsRequest.newBuilder()
+            .setName(topic.getName())
+            .setPartitionCount(count);
+    Step.Call call =
+        validate ->
+            admin.call(stub -> stub.addPartitions(request.setValidateOnly(validate).build()));
+    String change = "partitions %d -> %d".formatted(topic.getPartitionCount(), count);
+    plan.validateAndAdd(
+        new Step(Step.Action.UPDATE, "topic", topic.getName(), List.of(change), call));
+  }
+
+  private void delete(Plan plan, String name) throws IOException {
+    var request = TopicServiceDeleteRequest.newBuilder().setName(name);
+    Step.Call call =
+        validate -> admin.call(stub -> stub.delete(request.setValidateOnly(validate).build()));
+    plan.validateAndAdd(
+        new Step(
+            Step.Action.DELETE,
+            "topic",
+            name,
+            List.of(),
+            List.of("its records are deleted too"),
+            call));
+  }
+
+  @Override
+  public List<Map<String, Object>> export(Consumer<String> warnings) throws IOException {
+    TopicServiceListResponse all = list();
+    Set<String> dynamic = new TreeSet<>(all.getDynamicDefaultKeysList());
+    if (!dynamic.isEmpty()) {
+      warnings.accept(
+          "apply does not set dynamic broker defaults, so each exported topic has its own value of "
+              + String.join(", ", dynamic));
+    }
+    List<Map<String, Object>> items = new ArrayList<>();
+    for (Topic topic : all.getTopicsList()) {
+      Configs configs = configs(topic.getName());
+      Map<String, String> values = new TreeMap<>(configs.effective());
+      values.keySet().removeIf(key -> !configs.own().containsKey(key) && !dynamic.contains(key));
+      Map<String, Object> item = new LinkedHashMap<>();
+      item.put("name", topic.getName());
+      item.put("partitions", topic.getPartitionCount());
+      if (!values.isEmpty()) {
+        item.put("config", Configs.withUnits(values));
+      }
+      items.add(item);
+    }
+    return items;
+  }
+
+  private Configs configs(String name) throws IOException {
+    List<Setting> settings = admin.describeTopic(name).getSettingsList();
+    if (settings.isEmpty()) {
+      throw new IOException("not authorized to DESCRIBE_CONFIGS topic '%s'".formatted(name));
+    }
+    return Configs.ofTopic(settings);
+  }
+
+  /** All pages, merged. */
+  private TopicServiceListResponse list() throws IOException {
+    var all = TopicServiceListResponse.newBuilder();
+    var request = TopicServiceListRequest.newBuilder().setPageSize(1000);
+    do {
+      TopicServiceListResponse page = admin.call(stub -> stub.list(request.build()));
+      all.mergeFrom(page);
+      request.setPageToken(page.getNextPageToken());
+    } while (!request.getPageToken().isEmpty());
+    return all.build();
+  }
+}

@@ -1,0 +1,173 @@
+package io.minikafka.cli.apply;
+
+import io.minikafka.admin.v1.User;
+import io.minikafka.admin.v1.UserServiceCreateRequest;
+import io.minikafka.admin.v1.UserServiceDeleteRequest;
+import io.minikafka.admin.v1.UserServiceListRequest;
+import io.minikafka.admin.v1.UserServiceListResponse;
+import io.minikafka.admin.v1.UserServiceSetPasswordRequest;
+import io.minikafka.cli.command.AdminOption;
+import io.minikafka.text.PasswordFile;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Users with passwords. The broker compares a password with its hash, and never returns either. */
+final class UserSection implements Section {
+  private static final String FILE = "passwordFile";
+  private static final String VARIABLE = "passwordEnv";
+  private static final String INITIAL = "initialPasswordEnv";
+
+  private final AdminOption admin;
+  private final Path directory;
+  private final Map<String, YamlValue> declared = new LinkedHashMap<>();
+
+  /** Relative paths of password files start at {@code directory}. */
+  UserSection(AdminOption admin, Path directory) {
+    this.admin = admin;
+    this.directory = directory;
+  }
+
+  @Override
+  public void parse(YamlValue item) throws LineException {
+    item.allowKeys("name", FILE, VARIABLE, INITIAL);
+    item.addTo(declared, item.get("name").text());
+  }
+
+  @Override
+  public void plan(Plan plan) throws IOException {
+    UserServiceListResponse listing = list(admin);
+    Set<String> existing =
+        listing.getUsersList().stream().map(User::getName).collect(Collectors.toSet());
+    for (var entry : declared.entrySet()) {
+      String name = entry.getKey();
+      YamlValue item = entry.getValue();
+      if (existing.contains(name)) {
+        plan.check(item, () -> setPassword(plan, name, item, name.equals(listing.getCaller())));
+      } else {
+        plan.check(item, () -> create(plan, name, item));
+      }
+    }
+    for (String name :
+        plan.toPrune(
+            "user", stored(listing).filter(user -> !declared.containsKey(user)).toList())) {
+      plan.checkPruning(() -> delete(plan, name, name.equals(listing.getCaller())));
+    }
+  }
+
+  private void create(Plan plan, String name, YamlValue item) throws IOException {
+    YamlValue source =
+        item.atMostOne(FILE, VARIABLE, INITIAL)
+            .orElseThrow(
+                () ->
+                    item.error("the new user '%s' needs %s or %s".formatted(name, FILE, VARIABLE)));
+    var request = UserServiceCreateRequest.newBuilder().setName(name).setPassword(password(source));
+    Step.Call call =
+        validate -> admin.users(stub -> stub.create(request.setValidateOnly(validate).build()));
+    plan.validateAndAdd(new Step(Step.Action.CREATE, "user", name, List.of(), call));
+  }
+
+  private void setPassword(Plan plan, String name, YamlValue item, boolean isCaller)
+      throws IOException {
+    Optional<YamlValue> source = item.atMostOne(FILE, VARIABLE, INITIAL);
+    if (source.isEmpty() || source.get().label().equals(INITIAL)) {
+      return;
+    }
+    var request =
+        UserServiceSetPasswordRequest.newBuilder()
+            .setName(name)
+            .setPassword(password(source.get()));
+    if (admin
+        .users(stub -> stub.setPassword(request.setValidateOnly(true).build()))
+        .getUnchanged()) {
+      return;
+    }
+    Step.Call call =
+        validate ->
+            admin.users(stub -> stub.setPassword(request.setValidateOnly(validate).build()));
+    var step = new Step(Step.Action.UPDATE, "user", name, List.of("password"), call);
+    if (isCaller) {
+      plan.addLast(step);
+    } else {
+      plan.add(step);
+    }
+  }
+
+  private void delete(Plan plan, String name, boolean isCaller) throws IOException {
+    if (isCaller) {
+      throw new IOException(
+          "cannot delete user '%s', who runs this command; add the user to the file"
+              .formatted(name));
+    }
+    var request = UserServiceDeleteRequest.newBuilder().setName(name);
+    Step.Call call =
+        validate -> admin.users(stub -> stub.delete(request.setValidateOnly(validate).build()));
+    plan.validateAndAdd(new Step(Step.Action.DELETE, "user", name, List.of(), call));
+  }
+
+  private String password(YamlValue source) throws LineException {
+    String name = source.text();
+    try {
+      if (source.label().equals(FILE)) {
+        return PasswordFile.read(directory.resolve(name));
+      }
+      // Anything else may be the password itself, written there by mistake.
+      String variable =
+          "the variable "
+              + (name.matches("[A-Z_][A-Z0-9_]*") ? name : "that " + source.label() + " names");
+      String value =
+          Optional.ofNullable(System.getenv(name))
+              .orElseThrow(() -> new IOException(variable + " is not set"));
+      return PasswordFile.parse(variable, value.replaceFirst("^\uFEFF", ""));
+    } catch (IOException e) {
+      throw source.error(String.valueOf(e.getMessage()));
+    }
+  }
+
+  @Override
+  public List<Map<String, Object>> export(Consumer<String> warnings) throws IOException {
+    UserServiceListResponse listing = list(admin);
+    if (!listing.getCallerUnrestricted()) {
+      warnings.accept(
+          "the file has only the topics that user '%s' may describe"
+              .formatted(listing.getCaller()));
+    }
+    Set<String> variables = new HashSet<>();
+    List<Map<String, Object>> items = new ArrayList<>();
+    for (String name : stored(listing).toList()) {
+      String base = "PASSWORD_" + name.toUpperCase(Locale.ROOT).replaceAll("[^A-Z0-9]", "_");
+      String variable = base;
+      for (int n = 2; !variables.add(variable); n++) {
+        variable = base + "_" + n;
+      }
+      Map<String, Object> item = new LinkedHashMap<>();
+      item.put("name", name);
+      item.put(INITIAL, variable);
+      items.add(item);
+    }
+    return items;
+  }
+
+  private static Stream<String> stored(UserServiceListResponse listing) {
+    return listing.getUsersList().stream().filter(user -> !user.getBuiltIn()).map(User::getName);
+  }
+
+  static UserServiceListResponse list(AdminOption admin) throws IOException {
+    UserServiceListResponse listing =
+        admin.users(stub -> stub.list(UserServiceListRequest.getDefaultInstance()));
+    if (!listing.hasCaller()) {
+      throw new IOException("users and ACLs in a file need a broker of version 0.5.0 or later");
+    }
+    return listing;
+  }
+}
