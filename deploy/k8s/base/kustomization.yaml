@@ -18,3 +18,5 @@ configMapGenerator:
       - MINIKAFKA_ADVERTISED_HOST=minikafka.${POD_NAMESPACE}.svc
       # Time for endpoints to forget the pod before its ports close.
       - MINIKAFKA_SHUTDOWN_DELAY_MS=5000
+      # Outside a cluster, only pod 0 may start.
+      - MINIKAFKA_STATEFULSET_POD=${POD_NAME:}

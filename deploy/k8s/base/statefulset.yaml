@@ -4,7 +4,7 @@ metadata:
   name: minikafka
 spec:
   serviceName: minikafka-headless
-  # One node: the data directory has one owner.
+  # Further pods refuse to start, because each would have its own log. See overlays/cluster.
   replicas: 1
   # Otherwise a pod that cannot start is never replaced, even after its settings are corrected.
   podManagementPolicy: Parallel
@@ -31,6 +31,10 @@ spec:
             - configMapRef:
                 name: minikafka-settings
           env:
+            - name: POD_NAME
+              valueFrom:
+                fieldRef:
+                  fieldPath: metadata.name
             - name: POD_NAMESPACE
               valueFrom:
                 fieldRef:

@@ -86,6 +86,9 @@ spec:
                 items:
                   - key: ca.crt
                     path: ca.crt
+                  # Commands trust the broker's certificate if the Secret has no CA.
+                  - key: tls.crt
+                    path: tls.crt
             - name: admin
               secret:
                 secretName: minikafka-admin

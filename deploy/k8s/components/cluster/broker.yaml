@@ -1,5 +1,5 @@
 # A standby that has caught up is ready, so that updates and drains can tell when to go on. The
-# Service therefore has both brokers. The standby refuses data connections, and clients retry.
+# Service therefore has both brokers. The standby relays its connections to the leader.
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -9,7 +9,7 @@ spec:
   template:
     metadata:
       labels:
-        # For the production overlay's NetworkPolicy: commands on the standby go to the leader.
+        # For the production overlay's NetworkPolicy: the standby connects to the leader.
         minikafka-client: "true"
     spec:
       affinity:
@@ -28,11 +28,6 @@ spec:
               app.kubernetes.io/name: minikafka
       containers:
         - name: minikafka
-          env:
-            - name: POD_NAME
-              valueFrom:
-                fieldRef:
-                  fieldPath: metadata.name
           resources:
             requests:
               memory: 512Mi

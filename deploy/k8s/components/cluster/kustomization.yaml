@@ -15,13 +15,9 @@ configMapGenerator:
       - MINIKAFKA_CLUSTER_TLS_CERT_FILE=/etc/minikafka/cluster/tls.crt
       - MINIKAFKA_CLUSTER_TLS_KEY_FILE=/etc/minikafka/cluster/tls.key
       - MINIKAFKA_CLUSTER_TLS_CA_FILE=/etc/minikafka/cluster/ca.crt
-      # A standby refers gRPC clients to this name of the leader.
+      # A standby reaches the leader by this name.
       - MINIKAFKA_CLUSTER_ADMIN_ADDRESS=${POD_NAME}.minikafka-headless.${POD_NAMESPACE}.svc:8080
       # Half of the cache volume: segments cannot be evicted until a snapshot has archived them.
       - MINIKAFKA_CLUSTER_CACHE_BYTES=4GiB
-      # A terminating leader gets no new connections, so a delay would only postpone the handover.
-      - MINIKAFKA_SHUTDOWN_DELAY_MS=0
-      # For commands run with kubectl exec, whose pod may be the standby.
-      - MINIKAFKA_BROKER=minikafka:9092
 patches:
   - path: broker.yaml

@@ -66,7 +66,7 @@ spec:
   policyTypes:
     - Egress
   egress:
-    # Commands run with kubectl exec go from the standby to the leader.
+    # A standby relays its connections to the leader.
     - to:
         - podSelector:
             matchLabels:

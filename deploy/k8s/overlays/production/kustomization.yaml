@@ -36,4 +36,5 @@ patches:
           ca:
             secret:
               name: minikafka-tls
-              key: ca.crt
+              # Not every TLS Secret has ca.crt.
+              key: tls.crt

@@ -1,6 +1,5 @@
 package io.minikafka.deploy;
 
-import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -10,21 +9,21 @@ import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.KeyToPath;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.Volume;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
+import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,7 +32,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** What kustomize makes of each directory is whole; skipped where there is no kubectl. */
 class KustomizeTest {
-  private static final int LIMIT_S = 60;
   private static final Path CLUSTER = Path.of("deploy/k8s/overlays/cluster");
 
   @TempDir Path dir;
@@ -194,6 +192,64 @@ class KustomizeTest {
     }
   }
 
+  /** {@code kubectl create secret tls} and ACME issuers write no {@code ca.crt}. */
+  @Test
+  void theBackupJobAndPrometheusNeedNoCaInTheTlsSecret() throws Exception {
+    List<HasMetadata> resources = combine("overlays/production", "backup");
+    var job = only(CronJob.class, resources).getFirst().getSpec().getJobTemplate().getSpec();
+    var secret = volume(job.getTemplate().getSpec(), "tls").getSecret();
+    assertTrue(secret.getOptional());
+    assertEquals(
+        List.of("ca.crt", "tls.crt"), secret.getItems().stream().map(KeyToPath::getKey).toList());
+    var monitor =
+        only(GenericKubernetesResource.class, resources).stream()
+            .filter(resource -> resource.getKind().equals("ServiceMonitor"))
+            .findFirst()
+            .orElseThrow();
+    assertEquals(
+        "tls.crt", monitor.get("spec", "endpoints", 0, "tlsConfig", "ca", "secret", "key"));
+  }
+
+  @Test
+  void aSingleBrokerLearnsWhichPodOfItsStatefulSetItIs() throws Exception {
+    List<HasMetadata> resources = combine("base");
+    Container broker = broker(resources);
+    assertEquals("${POD_NAME:}", settings(broker, resources).get("MINIKAFKA_STATEFULSET_POD"));
+    assertEquals("POD_NAME", broker.getEnv().getFirst().getName());
+  }
+
+  @Test
+  void theManualsRestoreJobReachesTheStorageNodesAsABrokerDoes() throws Exception {
+    String yaml = ManualPage.blocks("BACKUP", "yaml").getLast();
+    assertEquals(List.of(), Manifests.problems(yaml));
+    var job = ((Job) Manifests.resources(yaml).getLast()).getSpec().getTemplate();
+    List<HasMetadata> resources = Manifests.resources(build(CLUSTER));
+    assertEquals(
+        volume(only(StatefulSet.class, resources).getFirst(), "cluster-tls")
+            .getSecret()
+            .getSecretName(),
+        volume(job.getSpec(), "cluster-tls").getSecret().getSecretName());
+    assertEquals("minikafka", job.getMetadata().getLabels().get("app.kubernetes.io/name"));
+    Container restore = job.getSpec().getContainers().getFirst();
+    Map<String, String> settings = settings(broker(resources), resources);
+    assertTrue(restore.getArgs().contains("--cluster=" + settings.get("MINIKAFKA_CLUSTER_PEERS")));
+    for (var variable : restore.getEnv()) {
+      assertEquals(settings.get(variable.getName()), variable.getValue());
+      assertMounted(restore, variable.getValue());
+    }
+  }
+
+  @Test
+  void theManualsLargerVolumeChangesTheClaimTemplate() throws Exception {
+    Path base = dir.toRealPath().relativize(Path.of("deploy/k8s/base").toRealPath());
+    Files.writeString(
+        dir.resolve("kustomization.yaml"),
+        "resources: [%s]\n%s".formatted(base, ManualPage.blocks("DEPLOYING", "yaml").get(1)));
+    StatefulSet set = only(StatefulSet.class, Manifests.resources(build(dir))).getFirst();
+    var claim = set.getSpec().getVolumeClaimTemplates().getFirst().getSpec();
+    assertEquals("100Gi", claim.getResources().getRequests().get("storage").toString());
+  }
+
   @Test
   void theManualsBucketExampleGivesTheBrokerItsKeysAndAWayOut() throws Exception {
     Path root = dir.toRealPath().relativize(Path.of("").toRealPath());
@@ -307,15 +363,7 @@ class KustomizeTest {
   }
 
   private List<HasMetadata> combine(String overlay, String... components) throws Exception {
-    Path root = dir.toRealPath().relativize(Path.of("deploy/k8s").toRealPath());
-    Files.writeString(
-        dir.resolve("kustomization.yaml"),
-        "resources: [%s/%s]\ncomponents: %s\n"
-            .formatted(
-                root,
-                overlay,
-                Stream.of(components).map(name -> root + "/components/" + name).toList()));
-    String yaml = build(dir);
+    String yaml = Kustomize.combine(dir, overlay, List.of(components));
     assertEquals(List.of(), Manifests.problems(yaml));
     return Manifests.resources(yaml);
   }
@@ -334,7 +382,11 @@ class KustomizeTest {
   }
 
   private static Volume volume(StatefulSet set, String name) {
-    return pod(set).getVolumes().stream()
+    return volume(pod(set), name);
+  }
+
+  private static Volume volume(PodSpec pod, String name) {
+    return pod.getVolumes().stream()
         .filter(volume -> volume.getName().equals(name))
         .findFirst()
         .orElseThrow();
@@ -371,21 +423,7 @@ class KustomizeTest {
     return resources.stream().filter(type::isInstance).map(type::cast).toList();
   }
 
-  private String build(Path directory) throws IOException, InterruptedException {
-    Tools.require("kubectl");
-    Path out = dir.resolve("out.yaml");
-    Path err = dir.resolve("err.txt");
-    Process process =
-        new ProcessBuilder("kubectl", "kustomize", directory.toString())
-            .redirectOutput(out.toFile())
-            .redirectError(err.toFile())
-            .start();
-    if (!process.waitFor(LIMIT_S, SECONDS)) {
-      process.destroyForcibly();
-      throw new IOException("kubectl has not ended after " + LIMIT_S + " s");
-    }
-    assertEquals("", Files.readString(err, StandardCharsets.UTF_8));
-    assertEquals(0, process.exitValue());
-    return Files.readString(out, StandardCharsets.UTF_8);
+  private String build(Path directory) throws Exception {
+    return Kustomize.build(directory, dir);
   }
 }

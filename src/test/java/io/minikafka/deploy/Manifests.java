@@ -45,7 +45,10 @@ final class Manifests {
 
   /** The model has no classes for these. */
   private static final Set<String> OPERATOR_KINDS =
-      Set.of("monitoring.coreos.com/v1 ServiceMonitor", "monitoring.coreos.com/v1 PrometheusRule");
+      Set.of(
+          "monitoring.coreos.com/v1 ServiceMonitor",
+          "monitoring.coreos.com/v1 PrometheusRule",
+          "cert-manager.io/v1 Certificate");
 
   private static final KubernetesSerialization SERIALIZATION = new KubernetesSerialization();
 
@@ -60,6 +63,7 @@ final class Manifests {
           below
               .filter(Files::isRegularFile)
               .filter(file -> !file.toString().endsWith(".json"))
+              .filter(file -> !file.startsWith(Chart.DIRECTORY))
               .sorted()
               .toList();
     }

@@ -1,13 +1,16 @@
 package io.minikafka.deploy;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.File;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
+import java.util.List;
 
 /** Outside programs. A test is skipped if its program is missing. */
 final class Tools {
@@ -24,6 +27,26 @@ final class Tools {
   static void run(Path directory, String... command) throws Exception {
     require(command[0]);
     run(new ProcessBuilder(command).directory(directory.toFile()), 0);
+  }
+
+  record Result(int exitCode, String out, String err) {}
+
+  /** Runs a program with a time limit, and collects its output in a scratch directory. */
+  static Result capture(Path scratch, List<String> command) throws Exception {
+    require(command.getFirst());
+    Path out = scratch.resolve("out.txt");
+    Path err = scratch.resolve("err.txt");
+    Process process =
+        new ProcessBuilder(command)
+            .redirectOutput(out.toFile())
+            .redirectError(err.toFile())
+            .start();
+    try {
+      assertTrue(process.waitFor(Duration.ofMinutes(1)), () -> command + " has not ended");
+      return new Result(process.exitValue(), Files.readString(out), Files.readString(err));
+    } finally {
+      process.destroyForcibly();
+    }
   }
 
   static void run(ProcessBuilder builder, int exitCode) throws Exception {

@@ -1,0 +1,106 @@
+{{/* A container's env entries, from a dict. */}}
+{{- define "minikafka.env" -}}
+{{- range $name, $value := . }}
+{{- if not (kindIs "invalid" $value) }}
+- name: {{ $name }}
+  value: {{ include "minikafka.text" $value | quote }}
+{{- end }}
+{{- end }}
+{{- end }}
+
+{{/* What commands need, in Jobs and under kubectl exec. */}}
+{{- define "minikafka.commandSettings" -}}
+{{- if .Values.tls.enabled }}
+MINIKAFKA_CA_FILE: /etc/minikafka/tls/ca.crt
+MINIKAFKA_TLS_CERT_FILE: /etc/minikafka/tls/tls.crt
+MINIKAFKA_TLS_SERVER_NAME: {{ include "minikafka.tlsServerName" . | quote }}
+{{- end }}
+{{- if .Values.auth.enabled }}
+MINIKAFKA_USER: admin
+MINIKAFKA_PASSWORD_FILE: /etc/minikafka/admin/password
+{{- end }}
+{{- end }}
+
+{{/* The settings that follow from the values. The broker expands ${VARIABLE}. */}}
+{{- define "minikafka.brokerSettings" -}}
+{{- $name := include "minikafka.name" . -}}
+MINIKAFKA_ADVERTISED_HOST: {{ $name }}.${POD_NAMESPACE}.svc
+MINIKAFKA_SHUTDOWN_DELAY_MS: 5000
+MINIKAFKA_STATEFULSET_POD: ${POD_NAME:}
+{{- include "minikafka.commandSettings" . }}
+
+{{- if .Values.tls.enabled }}
+MINIKAFKA_TLS_KEY_FILE: /etc/minikafka/tls/tls.key
+{{- end }}
+
+{{- if .Values.auth.enabled }}
+MINIKAFKA_SECURITY_ENABLED: true
+MINIKAFKA_SECURITY_ADMIN_PASSWORD_FILE: /etc/minikafka/admin/password
+{{- end }}
+
+{{- if .Values.external.enabled }}
+MINIKAFKA_LISTENERS: EXTERNAL://:9094
+MINIKAFKA_ADVERTISED_LISTENERS: EXTERNAL://{{ .Values.external.host }}:{{ .Values.external.port }}
+{{- if .Values.external.http }}
+MINIKAFKA_CONSOLE_ALLOWED_HOSTS: {{ quote .Values.external.host }}
+{{- end }}
+{{- end }}
+
+{{- $bucket := .Values.bucket }}
+{{- if $bucket.url }}
+MINIKAFKA_BUCKET_URL: {{ quote $bucket.url }}
+{{- with $bucket.region }}
+AWS_REGION: {{ quote . }}
+{{- end }}
+{{- with $bucket.endpoint }}
+AWS_ENDPOINT_URL_S3: {{ quote . }}
+{{- end }}
+{{- if eq $bucket.credentials "secret" }}
+AWS_ACCESS_KEY_ID_FILE: /etc/minikafka/bucket/AWS_ACCESS_KEY_ID
+AWS_SECRET_ACCESS_KEY_FILE: /etc/minikafka/bucket/AWS_SECRET_ACCESS_KEY
+{{- else if eq $bucket.credentials "webIdentity" }}
+AWS_ROLE_ARN: {{ quote $bucket.roleArn }}
+AWS_WEB_IDENTITY_TOKEN_FILE: /etc/minikafka/bucket/token
+{{- end }}
+{{- if $bucket.restore }}
+MINIKAFKA_BUCKET_RESTORE: true
+{{- end }}
+{{- end }}
+
+{{- if eq (include "minikafka.mode" .) "no-volume" }}
+{{- if not $bucket.restore }}
+MINIKAFKA_BUCKET_RESTORE: ${BOOTSTRAP_RESTORE:true}
+{{- end }}
+MINIKAFKA_BUCKET_REQUIRE_OWNERSHIP: true
+MINIKAFKA_SHUTDOWN_FLUSH_TIMEOUT_MS: 60000
+MINIKAFKA_BUCKET_CACHE_BYTES: 2GiB
+{{- end }}
+
+{{- if ne .Values.cluster.id "minikafka" }}
+MINIKAFKA_CLUSTER_ID: {{ quote .Values.cluster.id }}
+{{- end }}
+
+{{- if .Values.cluster.enabled }}
+MINIKAFKA_CLUSTER_PEERS: {{ range until 3 }}{{ if . }},{{ end }}{{ $name }}-storage-{{ . }}.{{ $name }}-storage{{ end }}
+MINIKAFKA_CLUSTER_TLS_CERT_FILE: /etc/minikafka/cluster/tls.crt
+MINIKAFKA_CLUSTER_TLS_KEY_FILE: /etc/minikafka/cluster/tls.key
+MINIKAFKA_CLUSTER_TLS_CA_FILE: /etc/minikafka/cluster/ca.crt
+MINIKAFKA_CLUSTER_ADMIN_ADDRESS: ${POD_NAME}.{{ $name }}-headless.${POD_NAMESPACE}.svc:8080
+MINIKAFKA_CLUSTER_CACHE_BYTES: {{ .Values.cluster.cacheGiB }}GiB
+{{- end }}
+{{- end }}
+
+{{/*
+A cluster accepts changed shared settings only with a higher version. The version stays while the
+settings do, so that other upgrades restart no broker. Takes (list $ checksum).
+*/}}
+{{- define "minikafka.settingsVersion" -}}
+{{- $root := first . -}}
+{{- $live := include "minikafka.lookup" (list $root "apps/v1" "StatefulSet" (include "minikafka.name" $root)) | fromJson | dig "metadata" "annotations" dict -}}
+{{- $version := get $live "minikafka/settings-version" | int -}}
+{{- if and $live (ne (get $live "minikafka/settings-checksum") (last .)) -}}
+{{- /* A rollback lowers the live version, but not the revision. */ -}}
+{{- $version = max (add1 $version) $root.Release.Revision -}}
+{{- end -}}
+{{ max $version $root.Values.cluster.settingsVersion }}
+{{- end }}

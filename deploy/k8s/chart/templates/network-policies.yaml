@@ -1,0 +1,104 @@
+{{- if .Values.networkPolicy.enabled }}
+{{- $brokers := dict "matchLabels" (include "minikafka.brokerLabels" . | fromYaml) | toJson }}
+{{- $storage := dict "matchLabels" (include "minikafka.storageLabels" . | fromYaml) | toJson }}
+{{- $prometheus := dict "matchLabels" (dict "kubernetes.io/metadata.name" .Values.networkPolicy.monitoringNamespace) | toJson }}
+{{- $dns := "[{port: 53, protocol: UDP}, {port: 53, protocol: TCP}]" -}}
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+{{ include "minikafka.metadata" (list . "") }}
+spec:
+  podSelector: {{ $brokers }}
+  policyTypes: [Ingress, Egress]
+  ingress:
+    - from:
+        - podSelector: {matchLabels: {minikafka-client: "true"}}
+        - namespaceSelector: {matchLabels: {minikafka-client: "true"}}
+      ports: [{port: 9092}, {port: 8080}]
+    - from:
+        - namespaceSelector: {{ $prometheus }}
+      ports: [{port: 8080}]
+    {{- if .Values.external.enabled }}
+    - ports:
+        - port: 9094
+        {{- if .Values.external.http }}
+        - port: 8080
+        {{- end }}
+    {{- end }}
+  {{- with .Values.networkPolicy.egress }}
+  egress:
+    - ports: {{ $dns }}
+    {{- toYaml . | nindent 4 }}
+  {{- end }}
+
+{{- if .Values.bucket.url }}
+{{- $endpoint := urlParse .Values.bucket.endpoint }}
+{{- $port := regexFind ":[0-9]+$" $endpoint.host | trimPrefix ":" | default (eq $endpoint.scheme "http" | ternary "80" "443") }}
+---
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+{{ include "minikafka.metadata" (list . "-bucket") }}
+spec:
+  podSelector: {{ $brokers }}
+  policyTypes: [Egress]
+  egress:
+    - ports: [{port: {{ $port }}}]
+    - ports: {{ $dns }}
+{{- if eq .Values.bucket.credentials "role" }}
+---
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+{{ include "minikafka.metadata" (list . "-bucket-role") }}
+spec:
+  podSelector: {{ $brokers }}
+  policyTypes: [Egress]
+  egress:
+    - to:
+        # The EKS Pod Identity Agent
+        - ipBlock: {cidr: 169.254.170.23/32}
+        - ipBlock: {cidr: "fd00:ec2::23/128"}
+        # EC2 instance metadata
+        - ipBlock: {cidr: 169.254.169.254/32}
+        - ipBlock: {cidr: "fd00:ec2::254/128"}
+      ports: [{port: 80}]
+{{- end }}
+{{- end }}
+
+{{- if .Values.cluster.enabled }}
+---
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+{{ include "minikafka.metadata" (list . "-brokers") }}
+spec:
+  podSelector: {{ $brokers }}
+  policyTypes: [Egress]
+  egress:
+    - to:
+        - podSelector: {{ $brokers }}
+        - podSelector: {{ $storage }}
+    - ports: {{ $dns }}
+---
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+{{ include "minikafka.metadata" (list . "-storage") }}
+spec:
+  podSelector: {{ $storage }}
+  policyTypes: [Ingress, Egress]
+  ingress:
+    - from:
+        - podSelector: {{ $storage }}
+      ports: [{port: 2181}, {port: 2182}, {port: 2183}, {port: 2184}]
+    - from:
+        - podSelector: {{ $brokers }}
+        # The brokers of other cluster IDs.
+        - namespaceSelector: {matchLabels: {minikafka-storage-client: "true"}}
+          podSelector: {matchLabels: {app.kubernetes.io/name: minikafka}}
+      ports: [{port: 2181}, {port: 2184}]
+    - from:
+        - namespaceSelector: {{ $prometheus }}
+      ports: [{port: 8080}]
+  egress:
+    - to:
+        - podSelector: {{ $storage }}
+    - ports: {{ $dns }}
+{{- end }}
+{{- end }}

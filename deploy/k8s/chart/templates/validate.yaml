@@ -1,0 +1,58 @@
+{{- /* Rules that span several values. In the schema, their errors would not say what to do. */}}
+{{- $name := include "minikafka.name" . }}
+{{- if not (regexMatch "^[a-z][a-z0-9-]{0,39}$" $name) }}
+{{- fail (printf "choose another release name: %s must start with a letter, and have no dot and at most 40 characters" $name) }}
+{{- end }}
+
+{{- with .Values.tls }}
+{{- if and .enabled (eq (empty .existingSecret) (empty .issuerRef)) }}
+{{- fail "tls.enabled needs either tls.existingSecret or tls.issuerRef" }}
+{{- else if and (not .enabled) (or .existingSecret .issuerRef) }}
+{{- fail "tls.existingSecret and tls.issuerRef need tls.enabled=true" }}
+{{- end }}
+{{- end }}
+
+{{- if and .Values.auth.existingSecret (not .Values.auth.enabled) }}
+{{- fail "auth.existingSecret needs auth.enabled=true" }}
+{{- end }}
+
+{{- with .Values.bucket }}
+{{- if and (not .url) (eq (include "minikafka.mode" $) "no-volume") }}
+{{- fail "persistence.enabled=false needs bucket.url, or each new pod would lose all data" }}
+{{- else if and (not .url) (or .restore .existingSecret .endpoint .region .roleArn) }}
+{{- fail "the bucket's other values need bucket.url" }}
+{{- else if and .url (not (or .region .endpoint)) }}
+{{- fail "bucket.url needs bucket.region or bucket.endpoint" }}
+{{- else if eq (empty .roleArn) (eq .credentials "webIdentity") }}
+{{- fail "bucket.credentials=webIdentity and bucket.roleArn need each other" }}
+{{- else if and .restore $.Values.cluster.enabled }}
+{{- fail "bucket.restore is only for a single broker; docs/BACKUP.md shows how to restore a cluster" }}
+{{- end }}
+{{- end }}
+
+{{- with .Values.external }}
+{{- if and .enabled (not .host) }}
+{{- fail "external.enabled needs external.host, the address to which Kafka clients reconnect" }}
+{{- end }}
+{{- end }}
+
+{{- /* These would bypass the checks in data-location.yaml, or disagree with probes and Services. */}}
+{{- $reserved := dict
+  "MINIKAFKA_BUCKET_URL" "use bucket.url"
+  "MINIKAFKA_CLUSTER_ID" "use cluster.id"
+  "MINIKAFKA_CLUSTER_PEERS" "use cluster.enabled"
+  "MINIKAFKA_CLUSTER_SETTINGS_VERSION" "use cluster.settingsVersion"
+  "MINIKAFKA_DATA_DIR" "the data must stay on its volume"
+  "MINIKAFKA_PORT" "the Services use port 9092"
+  "MINIKAFKA_SECURITY_ENABLED" "use auth.enabled"
+  "MINIKAFKA_TLS_CERT_FILE" "use tls.enabled"
+  "QUARKUS_HTTP_PORT" "the Services use port 8080" }}
+{{- $variables := keys .Values.settings }}
+{{- range .Values.extraEnv }}
+{{- $variables = append $variables .name }}
+{{- end }}
+{{- range $variables }}
+{{- if hasKey $reserved . }}
+{{- fail (printf "%s cannot be set directly: %s" . (get $reserved .)) }}
+{{- end }}
+{{- end }}

@@ -1,0 +1,153 @@
+# docs/HELM.md has examples. NAME is the release's name if that contains "minikafka", and otherwise
+# RELEASE-minikafka.
+
+image:
+  # There is no published image. Build one, and push it to your registry.
+  repository: minikafka
+  # The default is the chart's appVersion.
+  tag: ""
+  pullPolicy: ""
+imagePullSecrets: []
+
+# The broker's settings as variables, such as MINIKAFKA_LOG_RETENTION_MS: 30d; see docs/SETTINGS.md.
+settings: {}
+
+# Each broker sizes itself from its memory limit. What is not heap serves reads as page cache.
+resources:
+  requests:
+    cpu: 250m
+    # The default is the memory limit, so that the pod is among the last to be evicted.
+    # memory: 1Gi
+  limits:
+    memory: 1Gi
+
+# A single broker's volume. A cluster ignores these values.
+persistence:
+  # Without a volume, each new pod restores from the bucket, and a killed pod loses about a minute.
+  enabled: true
+  size: 10Gi
+  storageClass: ""
+
+bucket:
+  # s3://NAME/PREFIX turns the bucket on. Each release needs a prefix of its own.
+  url: ""
+  region: ""
+  # The URL of a server other than AWS.
+  endpoint: ""
+  # secret, role (EKS Pod Identity or an instance role) or webIdentity.
+  credentials: secret
+  # A Secret with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. The default is NAME-bucket.
+  existingSecret: ""
+  # The role to assume with webIdentity.
+  roleArn: ""
+  # Whether a single broker with an empty volume restores from the bucket.
+  restore: false
+
+cluster:
+  enabled: false
+  id: minikafka
+  brokers: 2
+  # Each broker's cache on its node's disk. The pod requests twice as much.
+  cacheGiB: 4
+  # Whether pods of one kind need different machines. Turn it off only for a trial.
+  antiAffinity: true
+  # The lowest minikafka.cluster.settings-version. helm upgrade raises that setting by itself.
+  settingsVersion: 0
+  # Mutual TLS within the cluster uses the Secrets NAME-broker-tls and NAME-storage-tls. Helm
+  # generates them if they are missing.
+  tls:
+    # A cert-manager CA issuer for them instead. Every certificate of that CA can read all data.
+    issuerRef: {}
+  storage:
+    nodes: 3
+    image:
+      # The defaults are image.repository with "-storage" appended, and image.tag.
+      repository: ""
+      tag: ""
+    size: 50Gi
+    storageClass: ""
+    resources:
+      requests:
+        cpu: 250m
+      limits:
+        memory: 1Gi
+    extraEnv: []
+
+# TLS for clients. It needs either existingSecret or issuerRef.
+tls:
+  enabled: false
+  # A Secret with tls.crt, tls.key and optionally ca.crt.
+  existingSecret: ""
+  # A cert-manager issuer, such as {name: internal-ca, kind: ClusterIssuer}.
+  issuerRef: {}
+  # A name in the certificate, which Jobs and Prometheus verify. The default is NAME.
+  serverName: ""
+
+auth:
+  enabled: false
+  # A Secret with the key "password" for the superuser admin. By default Helm generates NAME-admin.
+  existingSecret: ""
+
+# A second Service and listener, for clients outside Kubernetes.
+external:
+  enabled: false
+  # LoadBalancer, NodePort, or ClusterIP behind your own TCP proxy.
+  type: LoadBalancer
+  # The address that those clients use. With NodePort, the port is the node port.
+  host: ""
+  port: 9094
+  # Whether the Service also has port 8080: gRPC, the console, and metrics, which need no password.
+  http: false
+  annotations: {}
+  loadBalancerSourceRanges: []
+
+networkPolicy:
+  # Admits only pods and namespaces labelled minikafka-client=true, and limits outgoing connections.
+  enabled: false
+  monitoringNamespace: monitoring
+  # Further egress rules for the brokers, such as for an OAuth key server or a schema registry.
+  egress: []
+
+# ServiceMonitors and alert rules for the Prometheus Operator, and a dashboard for Grafana's sidecar.
+monitoring:
+  enabled: false
+  # The labels by which your Prometheus selects ServiceMonitors and rules.
+  labels: {}
+  # The rules and the dashboard cover all releases, so one release is enough for them.
+  rules: true
+  dashboard: true
+  # The key of the TLS Secret that Prometheus trusts. With ca.crt, no scrape fails during a renewal.
+  caKey: tls.crt
+
+backup:
+  enabled: false
+  # In UTC.
+  schedule: 0 2 * * *
+  keep: 7
+  # The volume holds the kept archives and the one that is being written.
+  size: 80Gi
+  storageClass: ""
+
+# A Job runs "minikafka apply" after each install and upgrade.
+apply:
+  # The file's contents, as YAML or as one string.
+  # file:
+  #   topics:
+  #     - {name: orders, partitions: 6}
+  flags: []
+  # Secrets with passwords. The Job sees each key as /secrets/SECRET/KEY.
+  secrets: []
+
+# For the brokers' pods.
+extraEnv: []
+extraVolumes: []
+extraVolumeMounts: []
+
+# For all pods.
+podAnnotations: {}
+podLabels: {}
+nodeSelector: {}
+tolerations: []
+priorityClassName: ""
+# Set it if Kubernetes assigns the user and fsGroup, as OpenShift does.
+arbitraryUid: false
