@@ -13,7 +13,7 @@ stops when Kubernetes refuses to change an immutable ConfigMap.
 {{- $suffix := print "-data-" $key }}
 {{- $recorded := include "minikafka.lookup" (list $ "v1" "ConfigMap" (print $name $suffix)) | fromJson | dig "data" $key "" }}
 {{- if and $recorded (ne $recorded $wanted) }}
-{{- fail (printf "changing the %s from %q to %q would strand this release's data; see docs/HELM.md#refused-changes. If that data is no longer needed, first run: kubectl -n %s delete configmap %s%s" $key $recorded $wanted $.Release.Namespace $name $suffix) }}
+{{- fail (printf "changing the %s from %q to %q would strand this release's data; see docs/HELM.md#refused-changes. If that data is no longer needed, uninstall the release and run: kubectl -n %s delete configmap %s%s" $key $recorded $wanted $.Release.Namespace $name $suffix) }}
 {{- end }}
 ---
 apiVersion: v1
