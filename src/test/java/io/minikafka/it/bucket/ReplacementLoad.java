@@ -101,6 +101,8 @@ public final class ReplacementLoad implements AutoCloseable {
     config.put("isolation.level", "read_committed");
     config.put("auto.offset.reset", "earliest");
     config.put("auto.commit.interval.ms", 200);
+    // By default it drops its metadata in any restart, rebalances, and may repeat records.
+    config.put("metadata.recovery.strategy", "none");
     try (var consumer =
         new KafkaConsumer<>(config, new StringDeserializer(), new StringDeserializer())) {
       consumer.subscribe(List.of("load"));
