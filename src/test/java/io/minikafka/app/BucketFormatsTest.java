@@ -5,7 +5,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.minikafka.Caller;
 import io.minikafka.broker.BucketStatus;
+import io.minikafka.broker.topics.TopicHistory;
 import io.minikafka.bucket.BucketFixture;
 import io.minikafka.bucket.MemoryBucket;
 import java.nio.file.Path;
@@ -13,6 +15,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -23,15 +26,18 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Opens what the first build with a bucket stored: topic catalog 4, {@code meta/bucket}, {@code
- * meta/leader-epochs}, and the objects of the owner and of a recovery point. {@code -Dfixture=FILE}
- * writes a fixture for a new version. Never regenerate a released one.
+ * Opens what each format with a bucket stored: the catalog, {@code meta/bucket}, {@code
+ * meta/leader-epochs}, and the objects. Format 5 adds a history with a deleted topic, and a
+ * restored copy of that. {@code -Dfixture=FILE} writes a fixture for a new version. Never
+ * regenerate a released one.
  */
 @Timeout(120)
 class BucketFormatsTest {
-  private static final Path FIXTURE = Path.of("src/test/resources/formats/v4-bucket.zip");
+  private static final Path FIXTURES = Path.of("src/test/resources/formats");
   private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
 
   /** The fixture's broker was restored from the bucket after the first half. */
@@ -69,25 +75,74 @@ class BucketFormatsTest {
     }
     try (var second = start(scratch.resolve("second"), bucket, true)) {
       produce(second, RECORDS / 2, RECORDS);
+      second.createTopic("deleted", 1, "retention.ms", "-1", "segment.ms", "36500d");
+      try (var producer = second.producer();
+          var admin = second.admin()) {
+        producer.send(new ProducerRecord<>("deleted", value(0).getBytes(UTF_8))).get();
+        admin.deleteTopics(List.of("deleted")).all().get();
+      }
+      restore(second, "deleted", OptionalLong.empty(), "copy");
     }
     BucketFixture.write(Path.of(System.getProperty("fixture")), scratch.resolve("second"), bucket);
   }
 
-  @Test
-  void theDirectoryOpensWholeAndStillOwnsTheBucket() throws Exception {
-    BucketFixture.read(FIXTURE, dir, bucket);
+  @ParameterizedTest
+  @ValueSource(strings = {"v4-bucket.zip", "v5-bucket.zip"})
+  void theDirectoryOpensWholeAndStillOwnsTheBucket(String fixture) throws Exception {
+    BucketFixture.read(FIXTURES.resolve(fixture), dir, bucket);
 
     try (var broker = start(dir, bucket, false)) {
       assertWholeAndWritable(broker);
     }
   }
 
-  @Test
-  void theRecoveryPointIsRestoredWhole() throws Exception {
-    BucketFixture.read(FIXTURE, dir.resolve("lost"), bucket);
+  @ParameterizedTest
+  @ValueSource(strings = {"v4-bucket.zip", "v5-bucket.zip"})
+  void theRecoveryPointIsRestoredWhole(String fixture) throws Exception {
+    BucketFixture.read(FIXTURES.resolve(fixture), dir.resolve("lost"), bucket);
 
     try (var broker = start(dir.resolve("restored"), bucket, true)) {
       assertWholeAndWritable(broker);
+    }
+  }
+
+  @Test
+  void thePointOfFormat4BeginsTheHistory() throws Exception {
+    BucketFixture.read(FIXTURES.resolve("v4-bucket.zip"), dir, bucket);
+    try (var broker = start(dir, bucket, false)) {
+      await(() -> status(broker).history().points() == 1);
+      restore(broker, ORDERS.topic(), status(broker).history().oldestMs(), "copy");
+      assertHolds(broker, "copy", RECORDS);
+    }
+  }
+
+  @Test
+  void theHistoryAndARestoredTopicOfFormat5AreReadable() throws Exception {
+    BucketFixture.read(FIXTURES.resolve("v5-bucket.zip"), dir, bucket);
+    try (var broker = start(dir, bucket, false)) {
+      await(() -> status(broker).problems().isEmpty());
+      restore(broker, "deleted", OptionalLong.empty(), "deleted");
+      assertHolds(broker, "deleted", 1);
+      assertHolds(broker, "copy", 1);
+    }
+  }
+
+  private static void restore(EmbeddedBroker broker, String topic, OptionalLong atMs, String as) {
+    var request = new TopicHistory.Request(topic, atMs, as, false, false, false);
+    var feed = EmbeddedBroker.value(broker.controls().topics().restore(Caller.BROKER, request));
+    while (EmbeddedBroker.value(feed.next().join()).orElseThrow().outcome().isEmpty()) {}
+  }
+
+  private static void assertHolds(EmbeddedBroker broker, String topic, int records) {
+    try (var consumer = broker.consumer("auto.offset.reset", "earliest")) {
+      consumer.assign(List.of(new TopicPartition(topic, 0)));
+      List<String> values = new ArrayList<>();
+      while (values.size() < records) {
+        consumer
+            .poll(Duration.ofSeconds(1))
+            .forEach(record -> values.add(new String(record.value(), UTF_8)));
+      }
+      assertEquals(IntStream.range(0, records).mapToObj(BucketFormatsTest::value).toList(), values);
     }
   }
 

@@ -109,8 +109,11 @@ public final class EmbeddedBroker implements AutoCloseable {
     return archive.toByteArray();
   }
 
-  private static <T> T value(Result<T> result) {
-    return ((Result.Done<T>) result).value();
+  static <T> T value(Result<T> result) {
+    if (result instanceof Result.Done<T>(T value)) {
+      return value;
+    }
+    throw new AssertionError(result);
   }
 
   /** From now on, each fsync first runs this, which may block. */
