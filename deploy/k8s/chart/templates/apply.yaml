@@ -18,12 +18,8 @@ kind: Job
     helm.sh/hook: post-install,post-upgrade
     helm.sh/hook-delete-policy: before-hook-creation
 spec:
-  # A rollout can interrupt the command, but a retry does not correct an invalid file.
+  # A rollout can interrupt the command.
   backoffLimit: 3
-  podFailurePolicy:
-    rules:
-      - action: FailJob
-        onExitCodes: {operator: In, values: [2]}
   activeDeadlineSeconds: 1800
   # The log shows what has changed.
   ttlSecondsAfterFinished: 86400
