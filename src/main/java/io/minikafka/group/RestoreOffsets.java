@@ -1,5 +1,6 @@
 package io.minikafka.group;
 
+import java.util.stream.Stream;
 import io.minikafka.PartitionId;
 import io.minikafka.result.Echo;
 import java.util.ArrayList;
@@ -15,8 +16,9 @@ import java.util.Optional;
 public record RestoreOffsets(long ticket, List<Saved> groups) implements GroupEvent.ProtocolEvent {
   /**
    * @param kind see {@link GroupProtocol#kind}
+   * @param redriven see {@link GroupRecord.Redriven}
    */
-  public record Saved(String group, int kind, Map<PartitionId, CommittedOffset> offsets) {}
+  public record Saved(String group, int kind, Map<PartitionId, CommittedOffset> offsets, Map<PartitionId, CommittedOffset> redriven) {}
 
   /**
    * @param skipped the groups that got no offsets, each with the reason
@@ -62,7 +64,7 @@ public record RestoreOffsets(long ticket, List<Saved> groups) implements GroupEv
       return Optional.of("a group of another type has its name");
     }
     long bytes =
-        saved.offsets.values().stream()
+        Stream.concat(saved.offsets.values().stream(), saved.redriven.values().stream())
             .mapToLong(offset -> Footprint.of(offset) + Footprint.ofOffsetKey(saved.group))
             .sum();
     return turn.capacity
@@ -83,6 +85,7 @@ public record RestoreOffsets(long ticket, List<Saved> groups) implements GroupEv
               turn.table.protocol(saved.kind).emptyState()));
     }
     CommittedOffsets offsets = turn.table.offsets(saved.group);
+saved.redriven.forEach((partition, marks) -> offsets.saveRedriven(turn, partition, marks));
     saved.offsets.forEach(
         (partition, offset) -> offsets.commit(turn, partition, offset.recommitted(turn.wallMs)));
   }

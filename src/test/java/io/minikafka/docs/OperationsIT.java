@@ -72,7 +72,6 @@ class OperationsIT {
     // These pages have tests that start their own brokers.
     pages.removeAll(BucketGuideIT.PAGES);
     pages.remove(SchemaGuideIT.PAGE);
-    // It starts its own brokers; see BucketGuideIT.
     pages.remove(UndoGuideIT.PAGE);
     String only = System.getProperty("page");
     pages.removeIf(page -> only != null && !page.endsWith(only + ".md"));
