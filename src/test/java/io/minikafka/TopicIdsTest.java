@@ -3,6 +3,9 @@ package io.minikafka;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import io.minikafka.partition.LeaderEpochs;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
@@ -19,5 +22,22 @@ class TopicIdsTest {
     restored.forEach(id -> assertEquals(ID, TopicIds.original(id)));
     assertFalse(TopicIds.isRestored(ID));
     assertEquals(0, TopicIds.forRestoreOf(new UUID(1, 2)).count());
+  }
+
+  @Test
+  void aRestoredTopicHasNotDivergedAtAnEarlierRestoreOfTheBroker() {
+    // One restore, with epoch 1000 and no partitions.
+    ByteBuffer stored =
+        ByteBuffer.allocate(12)
+            .order(ByteOrder.LITTLE_ENDIAN)
+            .putInt(1)
+            .putInt(1000)
+            .putInt(0)
+            .flip();
+    LeaderEpochs epochs = LeaderEpochs.decode(stored);
+    UUID restored = TopicIds.forRestoreOf(ID).findFirst().orElseThrow();
+    assertEquals(0, epochs.endOf(new PartitionId(ID, 0), 1).orElseThrow().offset());
+    assertEquals(
+        Long.MAX_VALUE, epochs.endOf(new PartitionId(restored, 0), 1).orElseThrow().offset());
   }
 }

@@ -22,7 +22,7 @@ public final class SavedTopicState {
   private final UUID topic;
   private final Map<String, Integer> kinds = new HashMap<>();
   private final Map<GroupRecord.CommitKey, CommittedOffset> commits = new HashMap<>();
-private final Map<GroupRecord.RedrivenKey, CommittedOffset> redriven = new HashMap<>();
+  private final Map<GroupRecord.RedrivenKey, CommittedOffset> redriven = new HashMap<>();
   private final Map<String, Transaction> transactions = new HashMap<>();
 
   public SavedTopicState(UUID topic) {
@@ -49,8 +49,9 @@ private final Map<GroupRecord.RedrivenKey, CommittedOffset> redriven = new HashM
     switch (record) {
       case GroupRecord.Commit(var key, var offset) when isOfTopic(key.partition()) ->
           commits.put(key, offset);
-      case GroupRecord.Redriven(var key, var marks) when isOfTopic(key.partition()) -> redriven.put(key, marks);
-case GroupRecord.Group group -> kinds.put(group.key().group(), group.kind());
+      case GroupRecord.Redriven(var key, var marks) when isOfTopic(key.partition()) ->
+          redriven.put(key, marks);
+      case GroupRecord.Group group -> kinds.put(group.key().group(), group.kind());
       case GroupRecord.Transactional(var value)
           when value.partitions().stream().anyMatch(this::isOfTopic) ->
           transactions.put(value.id(), value);
@@ -59,7 +60,7 @@ case GroupRecord.Group group -> kinds.put(group.key().group(), group.kind());
       case GroupRecord.Tombstone(GroupRecord.GroupKey key) -> kinds.remove(key.group());
       case GroupRecord.Tombstone(GroupRecord.TransactionKey key) -> transactions.remove(key.id());
       case GroupRecord.Tombstone(GroupRecord.RedrivenKey key) -> redriven.remove(key);
-default -> {}
+      default -> {}
     }
   }
 
@@ -70,14 +71,30 @@ default -> {}
   /** The committed offsets, moved to the restored topic. */
   public List<RestoreOffsets.Saved> offsetsFor(UUID restored) {
     Map<String, RestoreOffsets.Saved> groups = new TreeMap<>();
-    commits.forEach((key, offset) -> groups.computeIfAbsent(key.group(), this::empty).offsets().put(new PartitionId(restored, key.partition().partition()), offset));
-redriven.forEach((key, marks) -> groups.computeIfAbsent(key.group(), this::empty).redriven().put(new PartitionId(restored, key.partition().partition()), marks));
-return List.copyOf(groups.values());
+    commits.forEach(
+        (key, offset) ->
+            groups
+                .computeIfAbsent(key.group(), this::empty)
+                .offsets()
+                .put(new PartitionId(restored, key.partition().partition()), offset));
+    redriven.forEach(
+        (key, marks) ->
+            groups
+                .computeIfAbsent(key.group(), this::empty)
+                .redriven()
+                .put(new PartitionId(restored, key.partition().partition()), marks));
+    return List.copyOf(groups.values());
   }
 
-  private RestoreOffsets.Saved empty(String group) { return new RestoreOffsets.Saved(group, kinds.getOrDefault(group, GroupRecord.Group.NATIVE), new HashMap<>(), new HashMap<>()); }
+  private RestoreOffsets.Saved empty(String group) {
+    return new RestoreOffsets.Saved(
+        group,
+        kinds.getOrDefault(group, GroupRecord.Group.NATIVE),
+        new HashMap<>(),
+        new HashMap<>());
+  }
 
-/** Whether the producer's transaction was committed, and only its markers were missing. */
+  /** Whether the producer's transaction was committed, and only its markers were missing. */
   public boolean isCommitted(long producerId) {
     return transaction(producerId)
         .filter(one -> one.state() == TransactionState.PREPARE_COMMIT)

@@ -1,12 +1,12 @@
 package io.minikafka.group;
 
-import java.util.stream.Stream;
 import io.minikafka.PartitionId;
 import io.minikafka.result.Echo;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Gives groups their offsets in topics that are about to be restored, and creates the groups that
@@ -18,7 +18,11 @@ public record RestoreOffsets(long ticket, List<Saved> groups) implements GroupEv
    * @param kind see {@link GroupProtocol#kind}
    * @param redriven see {@link GroupRecord.Redriven}
    */
-  public record Saved(String group, int kind, Map<PartitionId, CommittedOffset> offsets, Map<PartitionId, CommittedOffset> redriven) {}
+  public record Saved(
+      String group,
+      int kind,
+      Map<PartitionId, CommittedOffset> offsets,
+      Map<PartitionId, CommittedOffset> redriven) {}
 
   /**
    * @param skipped the groups that got no offsets, each with the reason
@@ -85,7 +89,7 @@ public record RestoreOffsets(long ticket, List<Saved> groups) implements GroupEv
               turn.table.protocol(saved.kind).emptyState()));
     }
     CommittedOffsets offsets = turn.table.offsets(saved.group);
-saved.redriven.forEach((partition, marks) -> offsets.saveRedriven(turn, partition, marks));
+    saved.redriven.forEach((partition, marks) -> offsets.saveRedriven(turn, partition, marks));
     saved.offsets.forEach(
         (partition, offset) -> offsets.commit(turn, partition, offset.recommitted(turn.wallMs)));
   }

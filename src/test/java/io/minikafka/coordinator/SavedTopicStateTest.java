@@ -1,17 +1,17 @@
 package io.minikafka.coordinator;
 
-import java.util.Map;
-import io.minikafka.group.RestoreOffsets;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.minikafka.PartitionId;
 import io.minikafka.group.CommittedOffset;
 import io.minikafka.group.GroupRecord;
+import io.minikafka.group.RestoreOffsets;
 import io.minikafka.transaction.ProducerEpoch;
 import io.minikafka.transaction.Transaction;
 import io.minikafka.transaction.TransactionState;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
@@ -40,13 +40,18 @@ class SavedTopicStateTest {
     }
   }
 
-@Test
-void aDeadLetterTopicRemembersWhatWasSentBack() {
- var saved = new SavedTopicState(PARTITION.topicId());
- var marks = new CommittedOffset(5, 0, 0, "");
- saved.apply(new GroupRecord.Group(new GroupRecord.GroupKey("jobs"), GroupRecord.Group.SHARE, 1, "", 0));
- saved.apply(new GroupRecord.Redriven(new GroupRecord.RedrivenKey("jobs", PARTITION), marks));
- var restored = new PartitionId(new UUID(3, 4), 0);
- assertEquals(List.of(new RestoreOffsets.Saved("jobs", GroupRecord.Group.SHARE, Map.of(), Map.of(restored, marks))), saved.offsetsFor(restored.topicId()));
-}
+  @Test
+  void aDeadLetterTopicRemembersWhatWasSentBack() {
+    var saved = new SavedTopicState(PARTITION.topicId());
+    var marks = new CommittedOffset(5, 0, 0, "");
+    saved.apply(
+        new GroupRecord.Group(new GroupRecord.GroupKey("jobs"), GroupRecord.Group.SHARE, 1, "", 0));
+    saved.apply(new GroupRecord.Redriven(new GroupRecord.RedrivenKey("jobs", PARTITION), marks));
+    var restored = new PartitionId(new UUID(3, 4), 0);
+    assertEquals(
+        List.of(
+            new RestoreOffsets.Saved(
+                "jobs", GroupRecord.Group.SHARE, Map.of(), Map.of(restored, marks))),
+        saved.offsetsFor(restored.topicId()));
+  }
 }
