@@ -131,6 +131,7 @@ public class BrokerNode implements NodeStatus, BrokerAccess {
       var member = new ClusterMember(candidate, this::nodeState, registry);
       cluster = Optional.of(member);
       member.monitor().register(registry);
+      member.watchBucket(() -> engine.flatMap(Engine::checkBucketAccess));
     }
     Optional<String> bucket = settings.bucket().url();
     var around =

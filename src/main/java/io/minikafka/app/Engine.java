@@ -128,9 +128,8 @@ final class Engine {
    * @param takeover blocks until this broker leads; empty if it stops first
    */
   boolean start(Supplier<Optional<Disk>> takeover, BooleanSupplier lease, FormatGate formats) {
-    if (bucket != null) {
-      bucket.warnIfUnusable();
-    }
+    // Early, so that a standby has the result by the time it has caught up.
+    var _ = checkBucketAccess();
     return start(
         () -> {
           Optional<Disk> disk = takeover.get();
@@ -591,6 +590,11 @@ final class Engine {
   /** Whether a change that completes now may be missing from the last recovery point. */
   boolean hasBegunLastPoint() {
     return lastPointBegun;
+  }
+
+  /** Why the bucket refuses this broker, as far as is known. Never blocks. */
+  Optional<String> checkBucketAccess() {
+    return bucket == null ? Optional.empty() : bucket.checkAccess();
   }
 
   /** Present while a broker that requires its bucket's ownership lacks it. */

@@ -23,7 +23,6 @@ import io.minikafka.log.remote.BucketSetup;
 import io.minikafka.topic.Topics;
 import io.minikafka.undo.BucketTopicHistory;
 import java.io.IOException;
-import java.lang.System.Logger.Level;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.InstantSource;
@@ -45,13 +44,13 @@ import java.util.concurrent.ExecutorService;
  * </ul>
  */
 public final class BucketRuntime implements AutoCloseable {
-  private static final System.Logger LOG = System.getLogger(BucketRuntime.class.getName());
   private static final int OFFLOAD_THREADS = 4;
 
   private final BucketSettings settings;
   private final Bucket bucket;
   private final InstantSource clock;
   private final BucketHandover handover;
+  private final AccessProbe access;
   private final ExecutorService offloads = NodeThreads.pool("minikafka-offload-", OFFLOAD_THREADS);
   private final ExecutorService downloads =
       NodeThreads.pool("minikafka-download-", RemoteStore.THREADS);
@@ -68,6 +67,7 @@ public final class BucketRuntime implements AutoCloseable {
     this.bucket = bucket;
     this.clock = clock;
     this.handover = new BucketHandover(bucket, backups, () -> backup);
+    this.access = new AccessProbe(bucket, backups, System::nanoTime);
   }
 
   /**
@@ -83,16 +83,9 @@ public final class BucketRuntime implements AutoCloseable {
     }
   }
 
-  /** A standby sends no other request, so a wrong key would otherwise show only at its takeover. */
-  public void warnIfUnusable() {
-    backups.execute(
-        () -> {
-          try {
-            var _ = bucket.list("", true, null);
-          } catch (IOException e) {
-            LOG.log(Level.WARNING, "This broker cannot use {0}: {1}", bucket, e.getMessage());
-          }
-        });
+  /** For a standby; see {@link AccessProbe#check}. */
+  public Optional<String> checkAccess() {
+    return access.check();
   }
 
   /**

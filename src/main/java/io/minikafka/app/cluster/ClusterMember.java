@@ -92,6 +92,7 @@ public final class ClusterMember {
   private volatile @Nullable Replica replica;
   private volatile NodeState.Standby standby = waiting("connecting to the storage nodes");
   private volatile Optional<String> failure = Optional.empty();
+  private volatile Supplier<Optional<String>> bucketRefusal = Optional::empty;
 
   /** Why the last takeover failed, until a broker serves. The retries would otherwise hide it. */
   private volatile String takeoverFailure = "";
@@ -125,6 +126,14 @@ public final class ClusterMember {
 
   public ClusterMonitor monitor() {
     return monitor;
+  }
+
+  /**
+   * The status does not count a standby that the bucket refuses. It stays ready and can still lead,
+   * because a leader without a bucket is better than none.
+   */
+  public void watchBucket(Supplier<Optional<String>> refusal) {
+    bucketRefusal = refusal;
   }
 
   /**
@@ -512,9 +521,9 @@ public final class ClusterMember {
       long lagMs = (System.nanoTime() - reachedEndNanos) / 1_000_000;
       return switch (now) {
         case NodeState.Standby(boolean ready, String activity, _) ->
-            ready
-                ? status(Role.STANDBY, lagMs, takeoverFailure)
-                : status(Role.JOINING, lagMs, activity);
+            (ready ? bucketRefusal.get() : Optional.of(activity))
+                .map(reason -> status(Role.JOINING, lagMs, reason))
+                .orElseGet(() -> status(Role.STANDBY, lagMs, takeoverFailure));
         case NodeState.Failed(String reason) -> status(Role.JOINING, lagMs, reason);
         default -> status(Role.JOINING, lagMs, "it is stopping");
       };
