@@ -143,7 +143,7 @@ final class LagLookup {
           highWatermark,
           unread.records,
           unread.ms,
-          reading.commit.map(commit -> Math.max(0, now.start() - commit.offset())).orElse(0L),
+          reading.commit.map(commit -> deletedUnread(commit, now.start())).orElse(0L),
           unread.deletionInMs,
           unread.outlook.afterBytes(),
           now.offline(),
@@ -194,6 +194,10 @@ final class LagLookup {
             new Unread(records, OptionalLong.empty(), outlook(partition, from), nowMs);
       };
     }
+  }
+
+  private static long deletedUnread(CommittedOffset commit, long logStart) {
+    return Math.max(0, logStart - commit.offset()) - commit.finishedBetween(0, logStart);
   }
 
   private static DeletionOutlook outlook(Partition partition, long offset) {

@@ -122,6 +122,18 @@ class DeadLetterQueuesTest {
   }
 
   @Test
+  void acceptedRecordsAfterAWaitingOneAreNotDeletedUnread() throws Exception {
+    start();
+    produce("bad");
+    work("g", 1, AcknowledgeType.REJECT);
+    produce("a", "b", "c");
+    work("g", 3, AcknowledgeType.ACCEPT);
+    deleteRecords(3);
+    var lag = value(broker.controls().groups().describe("g")).lag();
+    assertEquals(1, lag.partitions().getFirst().deletedUnread());
+  }
+
+  @Test
   void recordThatCannotBeCopiedGetsALetterThatSaysWhy() throws Exception {
     start();
     produce("deleted", "x".repeat(900_000), "small");
