@@ -66,12 +66,12 @@ class MonitoringIT {
     List<String> queries =
         new ArrayList<>(JSON.readTree(DASHBOARD.toFile()).findValuesAsText("expr"));
     // A single node without a bucket has no such metrics. AlertRulesTest checks their names.
-    queries.removeIf(query -> query.matches(".*minikafka_(cluster|bucket)_.*"));
+    queries.removeIf(query -> query.matches(".*minikafka_(cluster_(?!role.*== 0)|bucket_).*"));
     assertFalse(queries.isEmpty());
     queries.replaceAll(
         query ->
             query
-                .replace("$instance", "127.0.0.1:" + broker.httpPort())
+                .replaceAll("\\$(instance|brokers)", "127.0.0.1:" + broker.httpPort())
                 .replace("$__rate_interval", "1m"));
     for (String counter :
         List.of("produced_records", "produced_bytes", "fetched_records", "fetched_bytes")) {
