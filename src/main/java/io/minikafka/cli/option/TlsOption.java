@@ -2,6 +2,7 @@ package io.minikafka.cli.option;
 
 import io.minikafka.client.Tls;
 import io.minikafka.text.PasswordFile;
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -95,13 +96,25 @@ public final class TlsOption {
       return Optional.empty();
     }
     Tls tls =
-        caFile.isEmpty() ? Tls.system() : Tls.trusting(Path.of(caFile), password(caPasswordFile));
+        caFile.isEmpty() ? Tls.system() : Tls.trusting(trustedFile(), password(caPasswordFile));
     if (!certPasswordFile.isEmpty()) {
       tls = tls.withKeyStore(Path.of(certFile), password(certPasswordFile));
     } else if (!certFile.isEmpty()) {
       tls = tls.withCertificate(Path.of(certFile), Path.of(keyFile.isEmpty() ? certFile : keyFile));
     }
     return Optional.of(serverName.isEmpty() ? tls : tls.withServerName(serverName));
+  }
+
+  /**
+   * Not every Kubernetes TLS Secret has a CA. In a pod, the broker's own chain then serves as one.
+   */
+  private Path trustedFile() {
+    String brokerChain = System.getenv().getOrDefault("MINIKAFKA_TLS_CERT_FILE", "");
+    File ca = new File(caFile);
+    boolean absent = !ca.exists() || (ca.isFile() && ca.length() == 0);
+    boolean inPod =
+        caFile.equals(System.getenv("MINIKAFKA_CA_FILE")) && new File(brokerChain).isFile();
+    return Path.of(absent && inPod ? brokerChain : caFile);
   }
 
   private String password(String file) {
