@@ -3,6 +3,7 @@ package io.minikafka.app;
 import com.sun.management.ThreadMXBean;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.minikafka.app.bucket.BucketRuntime;
+import io.minikafka.app.cluster.ClusterRouting;
 import io.minikafka.app.kafkaenv.KafkaEnv;
 import io.minikafka.app.listener.AdvertisedAddress;
 import io.minikafka.app.listener.Listeners;
@@ -73,11 +74,13 @@ import io.minikafka.monitoring.PartitionMeters;
 import io.minikafka.monitoring.ScrubMeters;
 import io.minikafka.monitoring.TopicMeters;
 import io.minikafka.monitoring.TransactionGauges;
+import io.minikafka.net.ClusterPorts;
 import io.minikafka.net.DataServer;
 import io.minikafka.net.LeasedProtocol;
 import io.minikafka.net.WireProtocol;
 import io.minikafka.net.http.HttpConnections;
 import io.minikafka.net.memory.NetMemory;
+import io.minikafka.net.relay.Relays;
 import io.minikafka.partition.LeaderEpochs;
 import io.minikafka.partition.Partition;
 import io.minikafka.security.Security;
@@ -218,6 +221,16 @@ final class Assembly {
   void useCluster(Disk replicated, BooleanSupplier lease) {
     disk = replicated;
     serveOnlyWhile(lease);
+  }
+
+  /** A standby runs no engine, so its relays get the data port's connections and memory. */
+  ClusterPorts makeClusterPorts() {
+    var net = EngineSettings.net(settings, budget);
+    return new ClusterPorts(
+        around.vertx,
+        listeners.forServer(around.tls),
+        new Relays.Limits(
+            net.maxConnections(), memory.limitBytes(), ClusterRouting.waitMs(settings)));
   }
 
   /** Closes data connections while the condition is false. Call before {@link #makeServer}. */

@@ -28,6 +28,7 @@ import io.minikafka.frontend.grpc.ResponseMemory;
 import io.minikafka.monitoring.NodeState;
 import io.minikafka.monitoring.NodeStatus;
 import io.minikafka.net.http.HttpBounds;
+import io.minikafka.net.relay.Routing;
 import io.minikafka.text.Printable;
 import io.quarkus.runtime.ShutdownDelayInitiatedEvent;
 import io.quarkus.runtime.ShutdownEvent;
@@ -83,6 +84,9 @@ public class BrokerNode implements NodeStatus, BrokerAccess {
   /** Present from the start on, in cluster mode. */
   private volatile Optional<ClusterMember> cluster = Optional.empty();
 
+  /** Set for the shutdown delay of a cluster's broker, which only its probes see. */
+  private volatile boolean leaving;
+
   BrokerNode(
       BrokerSettings settings,
       MeterRegistry registry,
@@ -111,6 +115,7 @@ public class BrokerNode implements NodeStatus, BrokerAccess {
       throw new StartRefused(String.join("; ", violations));
     }
     Descriptors.error(settings)
+        .or(() -> ClusterSetup.scalingError(settings))
         .ifPresent(
             error -> {
               throw new StartRefused(error);
@@ -128,7 +133,7 @@ public class BrokerNode implements NodeStatus, BrokerAccess {
     var changed = ChangedSettings.of(config);
     if (settings.cluster().peers().isPresent()) {
       var candidate = ClusterCandidate.of(settings, version, changed, kafkaEnv);
-      var member = new ClusterMember(candidate, this::nodeState, registry);
+      var member = new ClusterMember(candidate, this::servingState, registry);
       cluster = Optional.of(member);
       member.monitor().register(registry);
       member.watchBucket(() -> engine.flatMap(Engine::checkBucketAccess));
@@ -149,6 +154,9 @@ public class BrokerNode implements NodeStatus, BrokerAccess {
             cluster.isPresent() ? cluster.get().clock() : InstantSource.system());
     Engine made = new Engine(settings, around, this::storageFailed);
     ClusterSetup.unusedWarning(settings, changed).ifPresent(line -> LOG.log(Level.WARNING, line));
+    if (cluster.isPresent()) {
+      cluster.get().relayFrom(made.useClusterPorts(), tls::certificate);
+    }
     engine = Optional.of(made);
     HttpBounds.set(made.httpConnections());
     NodeThreads.daemon("minikafka-node", () -> run(made)).start();
@@ -185,13 +193,18 @@ public class BrokerNode implements NodeStatus, BrokerAccess {
   }
 
   private boolean startInCluster(Engine made, ClusterMember member) {
-    return made.start(
-        () -> {
-          awaitHttpPort();
-          return member.awaitTakeover(httpPort(), this::announceStandby);
-        },
-        member::holdsLease,
-        member::checkRaise);
+    boolean serves =
+        made.start(
+            () -> {
+              awaitHttpPort();
+              return member.awaitTakeover(httpPort(), this::announceStandby);
+            },
+            member::holdsLease,
+            member::checkRaise);
+    if (serves) {
+      member.routing().publish();
+    }
+    return serves;
   }
 
   private void awaitHttpPort() {
@@ -259,6 +272,11 @@ public class BrokerNode implements NodeStatus, BrokerAccess {
 
   /** While HTTP still answers. */
   void drain(@Observes ShutdownDelayInitiatedEvent event) {
+    if (cluster.isPresent() && FatalExit.reason().isEmpty()) {
+      // Standbys have clients too, and they forward calls to a leader that is no longer ready.
+      leaving = true;
+      Engine.pause(settings.shutdown().delayMs());
+    }
     stopEngine();
   }
 
@@ -319,7 +337,19 @@ public class BrokerNode implements NodeStatus, BrokerAccess {
   }
 
   @Override
+  public Optional<Routing> routing() {
+    return cluster.isPresent() ? Optional.of(cluster.get().routing()) : Optional.empty();
+  }
+
+  @Override
   public NodeState nodeState() {
+    NodeState state = servingState();
+    return leaving && (state instanceof NodeState.Serving || state instanceof NodeState.Standby)
+        ? new NodeState.Draining()
+        : state;
+  }
+
+  private NodeState servingState() {
     NodeState state = engine.map(Engine::state).orElseGet(NodeState.Starting::new);
     return cluster.isPresent() ? cluster.get().state(state) : state;
   }
@@ -336,7 +366,7 @@ public class BrokerNode implements NodeStatus, BrokerAccess {
 
   @Override
   public State state() {
-    return switch (nodeState()) {
+    return switch (servingState()) {
       case NodeState.Starting s -> new State.Unavailable(Why.STARTING, "the broker is starting");
       case NodeState.Recovering(int opened, int total) ->
           new State.Unavailable(

@@ -25,6 +25,7 @@ import io.minikafka.log.backup.DirectorySnapshot;
 import io.minikafka.log.recoverypoint.CleanStop;
 import io.minikafka.monitoring.EngineGauges;
 import io.minikafka.monitoring.NodeState;
+import io.minikafka.net.ClusterPorts;
 import io.minikafka.net.DataServer;
 import io.minikafka.net.Listener;
 import io.minikafka.net.http.HttpConnections;
@@ -88,6 +89,7 @@ final class Engine {
   /** Why the storage can no longer be trusted; set once. */
   private volatile Optional<String> failure = Optional.empty();
 
+  private volatile @Nullable ClusterPorts clusterPorts;
   private volatile boolean lastPointBegun;
   private volatile Optional<String> lastPointFailure = Optional.empty();
 
@@ -152,8 +154,19 @@ final class Engine {
     }
   }
 
+  /**
+   * Returns the ports that it will serve on, which a standby opens earlier. Call before the start.
+   */
+  ClusterPorts useClusterPorts() {
+    ClusterPorts made = assembly.makeClusterPorts();
+    clusterPorts = made;
+    return made;
+  }
+
   private boolean bringUp(FormatGate formats) {
-    lookForFreePort();
+    if (clusterPorts == null) {
+      lookForFreePort();
+    }
     if (!restoreIfEmpty()) {
       return false;
     }
@@ -337,6 +350,9 @@ final class Engine {
     DataServer madeServer =
         assembly.makeServer(
             logs.orElseThrow(), made, madeAdministration, madeCoordinator, () -> port);
+    if (clusterPorts != null) {
+      madeServer.useClusterPorts(clusterPorts);
+    }
     try {
       port = madeServer.start().join();
     } catch (CompletionException e) {
@@ -371,7 +387,8 @@ final class Engine {
     enter(Phase.DRAINING);
     stopping.stop();
     if (serving) {
-      if (failure.isEmpty()) {
+      // In a cluster, the delay has passed already.
+      if (failure.isEmpty() && clusterPorts == null) {
         pause(settings.shutdown().delayMs());
       }
     } else {
@@ -400,6 +417,9 @@ final class Engine {
       }
       takenDown = true;
       enter(Phase.DRAINING);
+      if (clusterPorts != null) {
+        clusterPorts.close();
+      }
       long drainMs = settings.shutdown().drainTimeoutMs();
       boolean drained =
           server.map(s -> await("the data port", s.stop(drainMs), drainMs + GRACE_MS)).orElse(true);
@@ -495,7 +515,7 @@ final class Engine {
     }
   }
 
-  private static void pause(long ms) {
+  static void pause(long ms) {
     try {
       Thread.sleep(ms);
     } catch (InterruptedException e) {

@@ -111,6 +111,10 @@ public final class BrokerRegistry {
     }
   }
 
+  public RouteStore route(Runnable changed) {
+    return new RouteStore(zk, shardPath, changed);
+  }
+
   public SharedSettingsStore settings() {
     return new SharedSettingsStore(zk, shardPath);
   }

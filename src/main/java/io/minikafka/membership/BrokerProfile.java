@@ -28,6 +28,11 @@ public record BrokerProfile(
           "",
           0);
 
+  /** Whether, as the leader, it accepts connections that a standby relays. */
+  public boolean acceptsRelays() {
+    return !version.matches("0\\.[34]\\..*");
+  }
+
   public boolean reads(StoredFormat format, int formatVersion) {
     return formats.getOrDefault(format, 0) >= formatVersion;
   }

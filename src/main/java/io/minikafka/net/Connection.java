@@ -9,6 +9,8 @@ import io.minikafka.net.WireProtocol.Framing;
 import io.minikafka.net.memory.FrameRoom;
 import io.minikafka.net.memory.NetMemory;
 import io.minikafka.net.memory.RequestHeap;
+import io.minikafka.net.relay.RelayHandshake;
+import io.minikafka.net.relay.RelayKey;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -63,15 +65,16 @@ final class Connection extends ChannelInboundHandlerAdapter
   private final FrameDecoder decoder;
   final Answers answers;
   final NetMemory memory;
-  private final Session session;
   private final Watch watch;
   private final FrameRoom room;
   private final Admission admission;
-  private final String peer;
   private final Instant openedAt;
   private final long authenticateByNanos;
 
   // Touched only by the event loop.
+  private Session session;
+  private String peer;
+  private RelayHandshake.@Nullable Addresses relayed;
   private @Nullable WireProtocol protocol;
   private @Nullable Consumer<Request> handler;
   private @Nullable TlsWriter tlsWriter;
@@ -141,6 +144,26 @@ final class Connection extends ChannelInboundHandlerAdapter
         .addBefore(socket.name(), "requests", this);
   }
 
+  /** Lets a standby that has the key name the client, before any other byte. */
+  void acceptRelay(RelayKey key) {
+    Runnable refused =
+        () ->
+            refuse(
+                CloseReason.UNAUTHENTICATED,
+                "It began like a standby's relay, but does not have this leader's key.");
+    socket.pipeline().addFirst(new RelayHandshake.Acceptor(key, this::useAddresses, refused));
+  }
+
+  private void useAddresses(RelayHandshake.Addresses client) {
+    String host = client.remote().getAddress().getHostAddress();
+    relayed = client;
+    peer = DataPort.hostAndPort(host, client.remote().getPort());
+    session.close();
+    session =
+        port.server.data.open(
+            new Caller(id(), Caller.ANONYMOUS, "", host), session.endpoint(), this);
+  }
+
   private void startTls(SSLEngine engine) {
     tlsWriter = new TlsWriter(memory);
     socket
@@ -179,7 +202,10 @@ final class Connection extends ChannelInboundHandlerAdapter
     useCertificate();
     protocol = chosen;
     handler =
-        chosen.open(session, socket.channel().localAddress(), socket.channel().remoteAddress());
+        relayed != null
+            ? chosen.open(session, relayed.local(), relayed.remote())
+            : chosen.open(
+                session, socket.channel().localAddress(), socket.channel().remoteAddress());
     return chosen.framing();
   }
 

@@ -4,14 +4,17 @@ import io.minikafka.Caller;
 import io.minikafka.Timers;
 import io.minikafka.broker.api.Endpoint;
 import io.minikafka.net.http.HttpBounds;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.vertx.core.AbstractVerticle;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import io.vertx.core.impl.ContextInternal;
 import io.vertx.core.net.NetServer;
 import io.vertx.core.net.NetServerOptions;
-import io.vertx.core.net.NetSocket;
-import io.vertx.core.net.SocketAddress;
 import io.vertx.core.net.impl.NetSocketInternal;
+import java.net.InetSocketAddress;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -66,7 +69,8 @@ final class DataPort extends AbstractVerticle {
         new NetServerOptions().setTcpNoDelay(true).setReuseAddress(true).setTcpKeepAlive(true);
     NetServer made = vertx.createNetServer(options);
     sockets.put(listener.name(), made);
-    return made.connectHandler(accepted -> accept(listener, accepted))
+    return made.connectHandler(
+            accepted -> accept(listener, ((NetSocketInternal) accepted).channelHandlerContext()))
         .listen(vertxPort, listener.host())
         .recover(cause -> Future.failedFuture(new Listener.BindFailure(listener.name(), cause)));
   }
@@ -80,22 +84,46 @@ final class DataPort extends AbstractVerticle {
 
   /** The port in use, once started. Any thread. */
   int actualPort(String listener) {
+    if (server.clusterPorts != null) {
+      return server.clusterPorts.port(listener);
+    }
     NetServer socket = sockets.get(listener);
     return socket == null ? 0 : socket.actualPort();
   }
 
-  private void accept(Listener listener, NetSocket accepted) {
-    var socket = ((NetSocketInternal) accepted).channelHandlerContext();
+  /** Moves an unread connection of {@link ClusterPorts} to this event loop. Any thread. */
+  void adopt(Listener listener, Channel channel) {
+    var loop = ((ContextInternal) context).nettyEventLoop();
+    channel
+        .deregister()
+        .addListener(
+            _ ->
+                loop.register(channel)
+                    .addListener(
+                        _ -> {
+                          if (channel.isActive()) {
+                            accept(
+                                listener,
+                                channel
+                                    .pipeline()
+                                    .addLast(new ChannelInboundHandlerAdapter())
+                                    .lastContext());
+                            channel.config().setAutoRead(true);
+                          }
+                        }));
+  }
+
+  private void accept(Listener listener, ChannelHandlerContext socket) {
     HttpBounds.spare(socket.channel());
     Optional<CloseReason> refusal = server.admit();
     if (refusal.isPresent()) {
       closing(refusal.get());
-      accepted.close();
+      var _ = socket.close();
       return;
     }
     // It may be gone already.
-    SocketAddress peer = accepted.remoteAddress();
-    String host = peer == null ? "" : String.valueOf(peer.hostAddress());
+    var peer = (InetSocketAddress) socket.channel().remoteAddress();
+    String host = peer == null ? "" : peer.getAddress().getHostAddress();
     Caller caller = new Caller(server.nextConnectionId(), Caller.ANONYMOUS, "", host);
     Connection connection =
         new Connection(
@@ -103,14 +131,17 @@ final class DataPort extends AbstractVerticle {
             socket,
             new Endpoint(listener.name(), actualPort(listener.name()), listener.logins()),
             caller,
-            peer == null ? "" : hostAndPort(host, peer.port()));
+            peer == null ? "" : hostAndPort(host, peer.getPort()));
     connections.add(connection);
     server.table.add(caller.connection(), connection);
     server.data.observer().onConnection(true);
     connection.begin(listener.tls());
+    if (server.clusterPorts != null) {
+      connection.acceptRelay(server.clusterPorts.key());
+    }
   }
 
-  private static String hostAndPort(String host, int port) {
+  static String hostAndPort(String host, int port) {
     return (host.indexOf(':') < 0 ? "%s:%d" : "[%s]:%d").formatted(host, port);
   }
 

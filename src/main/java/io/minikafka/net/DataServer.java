@@ -19,6 +19,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The data port: one or more listeners that share the event loops, the limits and the memory.
@@ -46,6 +47,11 @@ public final class DataServer {
 
   /** Set before the port opens. */
   private List<Listener> listeners;
+
+  /** Null for a single broker, whose event loops listen themselves. */
+  @Nullable ClusterPorts clusterPorts;
+
+  private final AtomicInteger nextLoop = new AtomicInteger();
 
   private final List<DataPort> ports = new CopyOnWriteArrayList<>();
   private final AtomicInteger connections = new AtomicInteger();
@@ -92,16 +98,44 @@ public final class DataServer {
     return this;
   }
 
+  /** Before {@link #start}: takes the connections of these ports, and opens none itself. */
+  public void useClusterPorts(ClusterPorts shared) {
+    clusterPorts = shared;
+  }
+
   /**
    * Listens.
    *
    * @return the first listener's port; fails with a {@link Listener.BindFailure}
    */
   public CompletableFuture<Integer> start() {
+    ClusterPorts shared = clusterPorts;
+    if (shared != null) {
+      return startOn(shared);
+    }
     Map<Listener, Integer> vertxPorts = new LinkedHashMap<>();
     for (Listener one : listeners) {
       vertxPorts.put(one, one.port() == 0 ? -FREE_PORTS.incrementAndGet() : one.port());
     }
+    return deploy(vertxPorts);
+  }
+
+  /** Blocks. */
+  private CompletableFuture<Integer> startOn(ClusterPorts shared) {
+    deploy(Map.of()).join();
+    try {
+      shared.serve(
+          (listener, channel) ->
+              ports
+                  .get(Math.floorMod(nextLoop.getAndIncrement(), ports.size()))
+                  .adopt(listener, channel));
+      return CompletableFuture.completedFuture(port(listeners.getFirst().name()));
+    } catch (Listener.BindFailure e) {
+      return CompletableFuture.failedFuture(e);
+    }
+  }
+
+  private CompletableFuture<Integer> deploy(Map<Listener, Integer> vertxPorts) {
     return vertx
         .deployVerticle(
             () -> {
@@ -128,6 +162,7 @@ public final class DataServer {
     if (!stopping.compareAndSet(false, true)) {
       return stopped.copy();
     }
+
     CompletableFuture<Void> drained =
         CompletableFuture.allOf(
             ports.stream().map(DataPort::drain).toArray(CompletableFuture<?>[]::new));

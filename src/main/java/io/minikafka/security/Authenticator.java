@@ -77,16 +77,26 @@ public final class Authenticator {
 
   /** The identity in the client certificate that the TLS handshake has verified, if any. */
   public Optional<Login> certificate(@Nullable SSLSession tls) {
-    if (tls == null) {
+    return subject(tls).flatMap(this::certificateSubject);
+  }
+
+  /** The subject of the verified client certificate, if there is one. */
+  public static Optional<String> subject(@Nullable SSLSession tls) {
+    try {
+      return tls == null ? Optional.empty() : Optional.of(tls.getPeerPrincipal().getName());
+    } catch (SSLPeerUnverifiedException e) {
       return Optional.empty();
     }
+  }
+
+  /** The login of a certificate that this broker or a standby has verified. */
+  public Optional<Login> certificateSubject(String subject) {
     try {
-      String subject = tls.getPeerPrincipal().getName();
       String name = useCommonName ? commonName(subject) : principalRules.apply(subject);
       return name.isEmpty() || User.isReserved(name)
           ? Optional.empty()
           : Optional.of(new Login(new User(name, List.of())));
-    } catch (SSLPeerUnverifiedException | InvalidNameException e) {
+    } catch (InvalidNameException e) {
       return Optional.empty();
     }
   }
@@ -97,20 +107,23 @@ public final class Authenticator {
    * @param password how this protocol sends one
    */
   public static String whyRequired(@Nullable SSLSession tls, String password) {
+    return whyRequired(tls != null, subject(tls), password);
+  }
+
+  public static String whyRequired(boolean tls, Optional<String> subject, String password) {
     String required =
         "Authentication is required: use %s or a client certificate".formatted(password);
-    if (tls == null) {
+    if (!tls) {
       return required;
     }
-    try {
+    if (subject.isPresent()) {
       return required
-          + (tls.getPeerPrincipal().getName().isEmpty()
+          + (subject.get().isEmpty()
               ? ". This certificate has an empty subject, so it names no user; issue it with a common name (cert-manager: commonName)"
               : ". This certificate's common name is empty or reserved");
-    } catch (SSLPeerUnverifiedException e) {
-      return required
-          + ". Clients do not send a certificate unless its CA is in minikafka.tls.client-ca-file";
     }
+    return required
+        + ". Clients do not send a certificate unless its CA is in minikafka.tls.client-ca-file";
   }
 
   private static String commonName(String subject) throws InvalidNameException {

@@ -27,11 +27,13 @@ import io.minikafka.membership.RoleWatch;
 import io.minikafka.membership.SharedSettings;
 import io.minikafka.monitoring.MeterReadings;
 import io.minikafka.monitoring.NodeState;
+import io.minikafka.net.ClusterPorts;
 import io.minikafka.partition.StoredFormat;
 import io.minikafka.text.Printable;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.nio.file.Path;
+import java.security.cert.X509Certificate;
 import java.time.InstantSource;
 import java.util.Objects;
 import java.util.Optional;
@@ -90,6 +92,7 @@ public final class ClusterMember {
   private volatile @Nullable StorageClient storage;
   private volatile @Nullable Leadership leadership;
   private volatile @Nullable Replica replica;
+  private volatile @Nullable ClusterRouting routing;
   private volatile NodeState.Standby standby = waiting("connecting to the storage nodes");
   private volatile Optional<String> failure = Optional.empty();
   private volatile Supplier<Optional<String>> bucketRefusal = Optional::empty;
@@ -122,6 +125,15 @@ public final class ClusterMember {
   /** The wall clock for everything that this broker stamps or expires. */
   public InstantSource clock() {
     return clock;
+  }
+
+  /** Call it once, before {@link #awaitTakeover}. */
+  public void relayFrom(ClusterPorts ports, Supplier<Optional<X509Certificate>> certificate) {
+    routing = new ClusterRouting(candidate, ports, certificate, this::holdsLease);
+  }
+
+  public ClusterRouting routing() {
+    return Objects.requireNonNull(routing);
   }
 
   public ClusterMonitor monitor() {
@@ -171,7 +183,8 @@ public final class ClusterMember {
       try {
         StorageClient connected = storage == null ? StorageClient.connect(options) : storage;
         storage = connected;
-        var check = new TakeoverCheck(candidate, adminAddress, connected.brokers());
+        var check =
+            new TakeoverCheck(candidate, adminAddress, connected.brokers(), routing()::holdsPorts);
         check.refuseWrongStart();
         Leadership election = connected.leadership(adminAddress);
         leadership = election;
@@ -179,6 +192,7 @@ public final class ClusterMember {
         replica = opened;
         NodeThreads.daemon("minikafka-lease", () -> renewLease(election, opened)).start();
         NodeThreads.daemon("minikafka-cache-probe", this::probeCache).start();
+        routing().start(connected.brokers(), adminAddress);
         standBy(opened, election, check, standsBy);
       } catch (IOException e) {
         if (System.nanoTime() - deadline > 0) {
@@ -304,6 +318,7 @@ public final class ClusterMember {
 
   private void takeOver(Replica opened) throws IOException {
     standby = new NodeState.Standby(true, "taking over", Optional.empty());
+    routing().wake();
     long began = System.nanoTime();
     Disk disk;
     try {
@@ -473,6 +488,9 @@ public final class ClusterMember {
 
   /** Call before the engine is stopped. */
   public void stopWaiting() {
+    if (routing != null) {
+      routing.stop();
+    }
     takenOver.complete(Optional.empty());
   }
 

@@ -10,8 +10,10 @@ import io.minikafka.bookkeeper.peer.Peer;
 import io.minikafka.bookkeeper.peer.PeerTls;
 import io.minikafka.broker.BrokerFacts.ChangedSetting;
 import io.minikafka.cluster.ReplicaSettings;
+import io.minikafka.net.relay.Route;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -72,6 +74,17 @@ public final class ClusterSetup {
                 ::formatted);
   }
 
+  /** Why this pod must not start: a further single broker would split its clients' records. */
+  public static Optional<String> scalingError(BrokerSettings settings) {
+    return settings
+        .statefulsetPod()
+        .filter(pod -> settings.cluster().peers().isEmpty() && pod.matches(".*-[1-9][0-9]*"))
+        .map(
+            ("the pod %s would keep a separate log behind the same Service. Scale the StatefulSet back to 1, and"
+                    + " use cluster mode for more brokers (docs/CLUSTER.md). For independent brokers, clear minikafka.statefulset-pod")
+                ::formatted);
+  }
+
   public static ReplicaSettings replica(BrokerSettings settings) {
     ClusterSettings cluster = settings.cluster();
     return new ReplicaSettings(
@@ -88,6 +101,27 @@ public final class ClusterSetup {
   /** Not the advertised host, which all brokers of a cluster share. */
   static String adminAddress(BrokerSettings settings, int httpPort) {
     return settings.cluster().adminAddress().orElseGet(() -> ownHost(settings) + ":" + httpPort);
+  }
+
+  /**
+   * The admin address, with this machine's IP address in place of its own name. After a pod is
+   * replaced, DNS caches give the old address for that name for up to a minute. Blocks.
+   */
+  static InetSocketAddress directAddress(String adminAddress) {
+    InetSocketAddress named = Route.address(adminAddress);
+    try {
+      InetAddress own = InetAddress.getLocalHost();
+      String name = named.getHostString() + ".";
+      boolean isOwnName =
+          !own.isLoopbackAddress()
+              && name.startsWith(own.getHostName() + ".")
+              && (own.getCanonicalHostName() + ".").startsWith(name);
+      return isOwnName
+          ? InetSocketAddress.createUnresolved(own.getHostAddress(), named.getPort())
+          : named;
+    } catch (UnknownHostException _) {
+      return named;
+    }
   }
 
   private static String ownHost(BrokerSettings settings) {

@@ -26,6 +26,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 
 /**
  * Finds the reasons why a standby would fail as the leader, or must not become it. A standby is
@@ -37,11 +38,17 @@ public final class TakeoverCheck {
   private final ClusterCandidate self;
   private final String adminAddress;
   private final BrokerRegistry registry;
+  private final BooleanSupplier holdsPorts;
 
-  TakeoverCheck(ClusterCandidate self, String adminAddress, BrokerRegistry registry) {
+  TakeoverCheck(
+      ClusterCandidate self,
+      String adminAddress,
+      BrokerRegistry registry,
+      BooleanSupplier holdsPorts) {
     this.self = self;
     this.adminAddress = adminAddress;
     this.registry = registry;
+    this.holdsPorts = holdsPorts;
   }
 
   /** Ends a start that waiting cannot help, before the log is replayed. */
@@ -147,7 +154,9 @@ public final class TakeoverCheck {
   private Optional<String> portError(List<BrokerStatus> others, Optional<String> elected) {
     for (ListenerConfig listener : self.listeners()) {
       Optional<BindException> error = DataPorts.tryBind(listener);
-      if (error.isPresent() && !isLeadersPort(listener, others, elected)) {
+      if (error.isPresent()
+          && !holdsPorts.getAsBoolean()
+          && !isLeadersPort(listener, others, elected)) {
         return Optional.of(DataPorts.error(listener, error.get()));
       }
     }

@@ -85,6 +85,13 @@ public interface BrokerSettings {
   @Range(min = 0, max = Integer.MAX_VALUE)
   int nodeId();
 
+  /**
+   * Name of this pod in its StatefulSet. Outside cluster mode, only pod 0 starts, so that scaling
+   * cannot split the log. Leave it empty to run independent brokers.
+   */
+  @WithDefault("")
+  Optional<String> statefulsetPod();
+
   LogSettings log();
 
   NetSettings net();

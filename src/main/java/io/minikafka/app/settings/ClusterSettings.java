@@ -43,8 +43,8 @@ public interface ClusterSettings {
   long connectTimeoutMs();
 
   /**
-   * This broker's own HTTP port, as {@code HOST:PORT}, to which standbys refer gRPC clients.
-   * Default: its listen address or IP address.
+   * This broker's own HTTP port, as {@code HOST:PORT}, at which standbys reach it. They use its
+   * host for the data ports too. Default: its listen address or IP address.
    */
   @WithDefault("")
   Optional<String> adminAddress();

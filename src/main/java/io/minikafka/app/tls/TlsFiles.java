@@ -12,6 +12,7 @@ import java.lang.System.Logger.Level;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
+import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Comparator;
@@ -49,6 +50,7 @@ public final class TlsFiles extends BaseTlsConfiguration {
       Content content,
       SSLOptions options,
       SSLContext context,
+      X509Certificate certificate,
       Instant expiry,
       Optional<Instant> clientCaExpiry) {}
 
@@ -107,7 +109,13 @@ public final class TlsFiles extends BaseTlsConfiguration {
       // A new context also ends the resumption of sessions that a removed CA authenticated.
       SSLContext context = SSLContext.getInstance("TLS");
       context.init(identity.getKeyManagers(), trusted, null);
-      return new Loaded(content, options, context, expiry, clientCaExpiry);
+      return new Loaded(
+          content,
+          options,
+          context,
+          content.chain.certificates().getFirst(),
+          expiry,
+          clientCaExpiry);
     } catch (GeneralSecurityException e) {
       throw new IOException(e.getMessage(), e);
     }
@@ -136,6 +144,10 @@ public final class TlsFiles extends BaseTlsConfiguration {
       }
       return false;
     }
+  }
+
+  X509Certificate certificate() {
+    return loaded.certificate;
   }
 
   /** The earliest expiry in the chain in use. */

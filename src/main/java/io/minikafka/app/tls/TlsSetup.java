@@ -17,6 +17,7 @@ import io.vertx.core.http.HttpServerOptions;
 import jakarta.inject.Singleton;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.security.cert.X509Certificate;
 import java.time.InstantSource;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -89,6 +90,11 @@ public class TlsSetup implements HttpServerOptionsCustomizer {
     } catch (IOException e) {
       throw new StartRefused("cannot enable TLS (minikafka.tls.*): " + e.getMessage(), e);
     }
+  }
+
+  /** The certificate that new connections get; empty without TLS. */
+  public Optional<X509Certificate> certificate() {
+    return files.map(TlsFiles::certificate);
   }
 
   static TlsFiles load(TlsSettings settings, KafkaSecurity kafka) throws IOException {

@@ -3,6 +3,7 @@ package io.minikafka.frontend.grpc;
 import io.minikafka.broker.ClusterAdministration;
 import io.minikafka.broker.ControlPlane;
 import io.minikafka.broker.HttpUse;
+import io.minikafka.net.relay.Routing;
 import java.util.Optional;
 
 /**
@@ -36,6 +37,11 @@ public interface BrokerAccess {
 
   /** Present in cluster mode, whether or not this broker leads. */
   default Optional<ClusterAdministration> cluster() {
+    return Optional.empty();
+  }
+
+  /** Present in cluster mode. */
+  default Optional<Routing> routing() {
     return Optional.empty();
   }
 

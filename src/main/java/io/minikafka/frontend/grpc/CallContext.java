@@ -4,7 +4,6 @@ import com.google.protobuf.Message;
 import io.grpc.Context;
 import io.grpc.Contexts;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
-import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
@@ -95,7 +94,7 @@ public class CallContext implements ServerInterceptor {
             lastNumber.decrementAndGet(),
             verdict.principal(),
             clientName(headers.get(USER_AGENT)),
-            host(call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR)));
+            host(ClientOrigin.addressOf(call)));
     HttpExchange exchange = HttpExchange.current();
     CompletableFuture<Void> cancelled = exchange.over();
     EventLoopCall<Q, A> bound = new EventLoopCall<>(call, Vertx.currentContext(), exchange, memory);

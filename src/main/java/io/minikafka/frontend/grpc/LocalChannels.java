@@ -23,7 +23,6 @@ import io.vertx.core.Context;
 import io.vertx.core.http.HttpServerRequest;
 import jakarta.enterprise.inject.Instance;
 import jakarta.inject.Singleton;
-import java.net.InetSocketAddress;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -70,7 +69,7 @@ public class LocalChannels {
         ? Optional.of(
             await(
                 authenticator().token(source(request), header.substring(BEARER.length()).strip())))
-        : authenticator().certificate(request.sslSession()).map(Identity::new);
+        : client(request).subject().flatMap(authenticator()::certificateSubject).map(Identity::new);
   }
 
   /** Checks a password. Failures are delayed, counted and logged like those of a gRPC call. */
@@ -78,8 +77,12 @@ public class LocalChannels {
     return await(authenticator().password(source(request), user, password));
   }
 
-  private static Authenticator.Source source(HttpServerRequest request) {
-    return new Authenticator.Source("grpc", request.remoteAddress().hostAddress());
+  private ClientOrigin client(HttpServerRequest request) {
+    return ClientOrigin.of(request, broker).orElseThrow();
+  }
+
+  private Authenticator.Source source(HttpServerRequest request) {
+    return new Authenticator.Source("grpc", client(request).host());
   }
 
   private static Identity await(CompletableFuture<Result<Login>> check) {
@@ -104,8 +107,7 @@ public class LocalChannels {
   public Access access(Identity identity, HttpServerRequest request) {
     return identity.isAnonymous()
         ? Access.UNRESTRICTED
-        : security()
-            .access(new Caller(0, identity.name(), "", request.remoteAddress().hostAddress()));
+        : security().access(new Caller(0, identity.name(), "", client(request).host()));
   }
 
   /**
@@ -116,8 +118,7 @@ public class LocalChannels {
    */
   public Channel open(
       Identity identity, HttpServerRequest request, Context loop, CompletableFuture<Void> over) {
-    var address = request.remoteAddress();
-    var peer = InetSocketAddress.createUnresolved(address.hostAddress(), address.port());
+    var peer = client(request).address();
     var origin =
         new LocalCall.Origin(
             new AuthenticationResult(identity.login, null),

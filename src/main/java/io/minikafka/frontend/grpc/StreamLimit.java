@@ -1,6 +1,5 @@
 package io.minikafka.frontend.grpc;
 
-import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
@@ -47,7 +46,7 @@ public class StreamLimit implements ServerInterceptor {
     String client =
         broker.requiresAuthentication()
             ? AuthenticationResult.current(call).principal()
-            : String.valueOf(call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR));
+            : String.valueOf(ClientOrigin.addressOf(call));
     Optional<Refusal> refusal =
         broker
             .http()

@@ -2,6 +2,7 @@ package io.minikafka.net.http;
 
 import io.netty.bootstrap.ChannelInitializerExtension;
 import io.netty.channel.Channel;
+import io.vertx.core.net.impl.ConnectionBase;
 import java.util.Optional;
 
 /**
@@ -41,6 +42,11 @@ public final class HttpBounds extends ChannelInitializerExtension {
     callMemory.ifPresent(memory -> connection.countCalls(accepted, memory));
     accepted.pipeline().addFirst(connection);
     all.accepted(connection, accepted.parent());
+  }
+
+  /** Unlike Vert.x's close handler, this does not replace an earlier action. */
+  public static void onClose(io.vertx.core.http.HttpConnection connection, Runnable action) {
+    ((ConnectionBase) connection).channel().closeFuture().addListener(_ -> action.run());
   }
 
   /** Takes a connection out that has bounds of its own, before it counts. On its event loop. */

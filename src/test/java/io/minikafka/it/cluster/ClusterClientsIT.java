@@ -75,13 +75,12 @@ class ClusterClientsIT {
     leader.awaitOutput(" serves: ");
     startBroker(FIRST, otherHttpPort).awaitOutput(" stands by: ");
 
-    // The command line follows a standby's referral. Other gRPC clients print it.
     command(standby, "user create alice --new-password-file " + password);
     command(
         standby, "acl create alice --producer --consumer --topic echo- --group echo- --prefixed");
     command(standby, "quota set alice --produce 5MiB");
-    Result referral = listTopics(List.of(), standby);
-    assertTrue(referral.output.contains("call " + FIRST + ":" + httpPort), referral.output);
+    Result forwarded = listTopics(List.of(), standby);
+    assertEquals(0, forwarded.exitCode, forwarded.output);
 
     try (var clients = new EchoClients(dir, List.of(), data, data, "alice");
         Admin admin = Admin.create(KafkaEcho.config(data, "admin", PASSWORD));

@@ -54,7 +54,7 @@ public final class TestCluster implements AutoCloseable {
   private List<String> environment = List.of();
   private String launcher = Node.launcher();
 
-  /** All brokers share it: only the leader opens it. */
+  /** All brokers share it. On one host, only the leader opens it. */
   private final int dataPort = FreePorts.next();
 
   /** A cluster on loopback. */

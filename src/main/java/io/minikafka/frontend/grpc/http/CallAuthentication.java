@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.minikafka.broker.ControlPlane;
 import io.minikafka.frontend.grpc.AuthenticationResult;
 import io.minikafka.frontend.grpc.BrokerAccess;
+import io.minikafka.frontend.grpc.ClientOrigin;
 import io.minikafka.frontend.grpc.HttpExchange;
 import io.minikafka.frontend.grpc.Statuses;
 import io.minikafka.net.http.OpenCalls;
@@ -84,16 +85,16 @@ public class CallAuthentication {
     routing.next();
   }
 
-  private static CompletableFuture<Result<Login>> check(
+  private CompletableFuture<Result<Login>> check(
       HttpServerRequest request, Authenticator authenticator) {
-    var peer = request.remoteAddress();
-    var source =
-        new Authenticator.Source("grpc", peer == null ? "" : String.valueOf(peer.hostAddress()));
+    ClientOrigin client = ClientOrigin.of(request, broker).orElseThrow();
+    var source = new Authenticator.Source("grpc", client.host());
     String header = request.getHeader("authorization");
     if (header == null) {
       return CompletableFuture.completedFuture(
-          authenticator
-              .certificate(request.sslSession())
+          client
+              .subject()
+              .flatMap(authenticator::certificateSubject)
               .map(Result::done)
               .orElseGet(
                   () ->
@@ -101,7 +102,9 @@ public class CallAuthentication {
                           authenticator.refuse(
                               source,
                               Authenticator.whyRequired(
-                                  request.sslSession(), AuthenticationResult.CREDENTIALS)))));
+                                  request.isSSL(),
+                                  client.subject(),
+                                  AuthenticationResult.CREDENTIALS)))));
     }
     if (header.regionMatches(true, 0, BEARER, 0, BEARER.length())) {
       return authenticator.token(source, header.substring(BEARER.length()).strip());

@@ -1,26 +1,26 @@
 package io.minikafka.frontend.grpc.http;
 
+import io.minikafka.frontend.grpc.AuthenticationResult;
 import io.minikafka.frontend.grpc.BrokerAccess;
+import io.minikafka.frontend.grpc.ClientOrigin;
+import io.minikafka.net.relay.Route;
+import io.minikafka.net.relay.Routing;
 import io.quarkus.vertx.http.runtime.filters.Filters;
+import io.vertx.core.Future;
 import io.vertx.core.Vertx;
-import io.vertx.core.http.HttpClient;
-import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.http.HttpClientRequest;
-import io.vertx.core.http.HttpClientResponse;
-import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
-import io.vertx.core.http.HttpServerResponse;
-import io.vertx.core.http.HttpVersion;
-import io.vertx.core.http.RequestOptions;
 import io.vertx.ext.web.RoutingContext;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.event.Observes;
-import org.jspecify.annotations.Nullable;
+import java.net.InetSocketAddress;
+import java.util.Optional;
+import org.eclipse.microprofile.config.inject.ConfigProperty;
 
 /**
- * Forwards admin calls from a standby to the leader, so that any gRPC client can use an address
- * that leads to all brokers. With TLS or security the caller gets a referral instead: the leader
- * must see the caller's own certificate and address. Runs on event loops.
+ * Forwards gRPC calls and console requests from a standby to the leader, with their {@link
+ * ClientOrigin}. Health and metrics share the port and describe the standby itself, so the bytes
+ * cannot be relayed as on the data port. Runs on event loops.
  */
 @ApplicationScoped
 public class LeaderProxy {
@@ -28,100 +28,154 @@ public class LeaderProxy {
   private static final int PRIORITY = 95;
 
   private static final String ADMIN = "/minikafka.admin.v1.";
-
-  /** A standby serves this one itself, so that it works without a leader. */
-  private static final String CLUSTER = ADMIN + "ClusterService/";
+  private static final String CLUSTER_STATUS = ADMIN + "ClusterService/Describe";
 
   /** Prevents a loop between brokers that each take the other for the leader. */
   private static final String FORWARDED = "minikafka-forwarded";
 
-  private static final int CONNECT_TIMEOUT_MS = 3_000;
-
-  /** HTTP/2 error codes. Clients report the first as UNAVAILABLE. */
-  private static final long NO_ERROR = 0;
-
-  private static final long CANCEL = 8;
+  private static final long RETRY_MS = 100;
 
   private final BrokerAccess broker;
   private final Vertx vertx;
-  private @Nullable HttpClient client;
+  private final long waitMs;
 
-  LeaderProxy(BrokerAccess broker, Vertx vertx) {
+  LeaderProxy(
+      BrokerAccess broker,
+      Vertx vertx,
+      @ConfigProperty(name = "minikafka.http.request-timeout-ms", defaultValue = "10000")
+          long requestTimeoutMs) {
     this.broker = broker;
     this.vertx = vertx;
+    // The client should get an error before the port closes its connection.
+    this.waitMs = Math.max(1, requestTimeoutMs * 4 / 5);
   }
 
   void install(@Observes Filters filters) {
     filters.register(this::filter, PRIORITY);
   }
 
-  private void filter(RoutingContext routing) {
-    if (!mayForward(routing.request())
-        || !(broker.state() instanceof BrokerAccess.State.Unavailable standby)
-        || standby.leader().isEmpty()) {
-      routing.next();
-      return;
+  private void filter(RoutingContext exchange) {
+    if (exchange.request().headers().contains(ClientOrigin.HEADER)) {
+      acceptForwarded(exchange);
+    } else if (isStandby() && needsLeader(exchange)) {
+      new Pending(exchange, broker.routing().orElseThrow()).attempt();
+    } else {
+      exchange.next();
     }
-    var options =
-        new RequestOptions()
-            .setMethod(HttpMethod.POST)
-            .setAbsoluteURI("http://" + standby.leader().get() + routing.request().path())
-            .setConnectTimeout(CONNECT_TIMEOUT_MS);
-    // If the leader cannot be reached, the service responds with the referral.
-    client().request(options).onSuccess(call -> send(routing, call)).onFailure(_ -> routing.next());
   }
 
-  private boolean mayForward(HttpServerRequest request) {
-    return RequestSizeLimit.isCall(request)
-        && request.path().startsWith(ADMIN)
-        && !request.path().startsWith(CLUSTER)
-        && !request.headers().contains(FORWARDED)
-        && !request.isSSL()
-        && !broker.requiresAuthentication();
-  }
-
-  private synchronized HttpClient client() {
-    if (client == null) {
-      client =
-          vertx.createHttpClient(
-              new HttpClientOptions()
-                  .setProtocolVersion(HttpVersion.HTTP_2)
-                  .setHttp2ClearTextUpgrade(false)
-                  .setConnectTimeout(CONNECT_TIMEOUT_MS));
+  private void acceptForwarded(RoutingContext exchange) {
+    Optional<ClientOrigin> origin = ClientOrigin.of(exchange.request(), broker);
+    // A standby's request for an earlier process at this address gets this too, and may be retried.
+    String error = "the header " + ClientOrigin.HEADER + " is not signed for this broker";
+    if (origin.isPresent()) {
+      Vertx.currentContext().putLocal(ClientOrigin.class, origin.get());
+      exchange.next();
+    } else {
+      ForwardedCall.respondUnavailable(exchange, error);
     }
-    return client;
   }
 
-  private static void send(RoutingContext routing, HttpClientRequest call) {
-    HttpServerResponse response = routing.response();
-    if (response.closed()) {
-      call.reset(CANCEL);
-      return;
+  private boolean isStandby() {
+    return broker.routing().isPresent()
+        && broker.state() instanceof BrokerAccess.State.Unavailable state
+        && state.why() == BrokerAccess.Why.NOT_LEADER;
+  }
+
+  private boolean needsLeader(RoutingContext exchange) {
+    String path = exchange.normalizedPath();
+    if (exchange.request().headers().contains(FORWARDED)) {
+      return false;
     }
-    routing.addEndHandler(_ -> call.reset(CANCEL));
-    call.headers().addAll(routing.request().headers()).add(FORWARDED, "true");
-    call.send(routing.request())
-        .onSuccess(result -> relay(result, response))
-        .onFailure(_ -> abort(response));
+    if (!RequestSizeLimit.isCall(exchange.request())) {
+      return path.startsWith("/ui");
+    }
+    // Only the leader can authenticate. Otherwise reflection and the status work without one.
+    return broker.requiresAuthentication()
+        ? !path.startsWith("/" + AuthenticationResult.HEALTH_SERVICE)
+        : path.startsWith(ADMIN) && !path.equals(CLUSTER_STATUS);
   }
 
-  private static void relay(HttpClientResponse result, HttpServerResponse response) {
-    response.setStatusCode(result.statusCode()).headers().addAll(result.headers());
-    result
-        .pipe()
-        .endOnComplete(false)
-        .to(response)
-        .onSuccess(
-            _ -> {
-              result.trailers().forEach((name, value) -> response.putTrailer(name, value));
-              response.end();
-            })
-        .onFailure(_ -> abort(response));
-  }
+  /** A request that has not been sent to a leader, so it can wait for the next one. */
+  private final class Pending {
+    private final RoutingContext exchange;
+    private final HttpServerRequest request;
+    private final Routing routing;
+    private final long deadlineTimer;
+    private boolean done;
 
-  private static void abort(HttpServerResponse response) {
-    if (!response.ended() && !response.closed()) {
-      response.reset(NO_ERROR);
+    Pending(RoutingContext exchange, Routing routing) {
+      this.exchange = exchange;
+      this.request = exchange.request();
+      this.routing = routing;
+      this.deadlineTimer = vertx.setTimer(waitMs, _ -> serveLocally());
+      exchange.addEndHandler(_ -> finish());
+    }
+
+    void attempt() {
+      if (done) {
+        return;
+      }
+      Optional<Route> route = routing.route();
+      if (!isStandby()
+          || (route.isPresent() && route.get().publicKey().isEmpty() == request.isSSL())) {
+        serveLocally();
+      } else if (route.isPresent()) {
+        String origin = ClientOrigin.of(request, broker).orElseThrow().sign(route.get().key());
+        send(open(route.get().http()).map(call -> call.putHeader(ClientOrigin.HEADER, origin)));
+      } else {
+        olderLeader().ifPresentOrElse(leader -> send(open(leader)), this::retryLater);
+      }
+    }
+
+    /** A leader of release 0.4.0 has no route, and would take the standby for the client. */
+    private Optional<InetSocketAddress> olderLeader() {
+      return !routing.expectsLeader()
+              && !request.isSSL()
+              && !broker.requiresAuthentication()
+              && broker.state() instanceof BrokerAccess.State.Unavailable state
+          ? state.leader().filter(address -> address.contains(":")).map(Route::address)
+          : Optional.empty();
+    }
+
+    private Future<HttpClientRequest> open(InetSocketAddress leader) {
+      return LeaderConnection.of(request, vertx, broker).open(request, leader);
+    }
+
+    private void send(Future<HttpClientRequest> opening) {
+      opening
+          .onFailure(_ -> retryLater())
+          .onSuccess(
+              call -> {
+                if (finish()) {
+                  ForwardedCall.send(exchange, call.putHeader(FORWARDED, "true"));
+                } else {
+                  ForwardedCall.cancel(call);
+                }
+              });
+    }
+
+    private void retryLater() {
+      if (routing.expectsLeader()) {
+        vertx.setTimer(RETRY_MS, _ -> attempt());
+      } else {
+        serveLocally();
+      }
+    }
+
+    /** Unless this broker has taken over, the response is an error that names the leader. */
+    private void serveLocally() {
+      if (finish()) {
+        exchange.next();
+      }
+    }
+
+    /** True only the first time. */
+    private boolean finish() {
+      boolean first = !done;
+      done = true;
+      vertx.cancelTimer(deadlineTimer);
+      return first;
     }
   }
 }
