@@ -318,6 +318,9 @@ final class Engine {
   /** Before the port opens, so that no client can auto-create one with other settings. */
   private boolean createTopics(Topics made) {
     for (StartupTopic topic : StartupTopic.all(settings)) {
+      made.topic(topic.name())
+          .flatMap(found -> topic.mismatch(found.entry().partitions(), made.inForce(found.entry())))
+          .ifPresent(warning -> LOG.log(Level.WARNING, warning));
       if (made.topic(topic.name()).isEmpty()
           && assembly
                   .makeAdministration(made)

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.minikafka.LogLines;
 import io.minikafka.app.kafkaenv.KafkaEnv;
 import io.minikafka.app.process.StartRefused;
 import io.minikafka.app.settings.BrokerSettings;
@@ -434,5 +435,23 @@ class ListenersTest {
     Config config = config(admin, ConfigResource.Type.TOPIC, "a");
     assertEquals("3600000", config.get("retention.ms").value());
     assertEquals("compact,delete", config.get("cleanup.policy").value());
+  }
+
+  @Test
+  void startupTopicsThatDifferGetAWarningThatNamesApply() throws Exception {
+    start("topics", "orders:3, logs:1:retention.ms=1h, same:2:retention.ms=1h, uncounted:4");
+    try (var log = new LogLines(Engine.class.getName())) {
+      start(
+          "topics",
+          "orders:6, logs:1:retention.ms=2h, same:2:retention.ms=60m:cleanup.policy=delete, uncounted");
+      List<String> warnings =
+          log.lines().stream().filter(line -> line.contains("minikafka apply")).toList();
+      assertEquals(2, warnings.size(), log.lines()::toString);
+      assertTrue(
+          warnings.get(0).contains("'orders' has 3 partitions instead of 6"), warnings::toString);
+      assertTrue(
+          warnings.get(1).contains("'logs' has retention.ms=3600000 instead of 7200000"),
+          warnings::toString);
+    }
   }
 }

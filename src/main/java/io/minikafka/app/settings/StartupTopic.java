@@ -1,5 +1,6 @@
 package io.minikafka.app.settings;
 
+import io.minikafka.Counted;
 import io.minikafka.Names;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
@@ -12,7 +13,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /** An item of {@code minikafka.topics}: {@code NAME[:PARTITIONS][:KEY=VALUE]...}. */
-public record StartupTopic(String name, int partitions, List<SettingChange> configs) {
+public record StartupTopic(
+    String name, int partitions, boolean hasCount, List<SettingChange> configs) {
   /** Stands for the one comma that separates values and not topics. */
   private static final String AND = "&";
 
@@ -44,6 +46,29 @@ public record StartupTopic(String name, int partitions, List<SettingChange> conf
     return all;
   }
 
+  /** A warning if the existing topic differs from what this item states. */
+  public Optional<String> mismatch(
+      int actualPartitions, List<TopicSettings.InForce> actualConfigs) {
+    List<String> differences = new ArrayList<>();
+    if (hasCount && partitions != actualPartitions) {
+      differences.add(Counted.of(actualPartitions, "partition") + " instead of " + partitions);
+    }
+    if (TopicSettings.NONE.with(configs) instanceof Result.Done<TopicSettings>(var stated)) {
+      for (TopicSettings.InForce actual : actualConfigs) {
+        String wanted = stated.own().get(actual.key());
+        if (wanted != null && !wanted.equals(actual.value())) {
+          differences.add(
+              "%s=%s instead of %s".formatted(actual.key().key(), actual.value(), wanted));
+        }
+      }
+    }
+    return differences.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            "Topic '%s' has %s. minikafka.topics (MINIKAFKA_TOPICS) only creates missing topics; change this one with `minikafka apply` (see docs/APPLY.md)"
+                .formatted(name, String.join(", ", differences)));
+  }
+
   static Optional<String> error(BrokerSettings settings) {
     try {
       var _ = all(settings);
@@ -73,7 +98,7 @@ public record StartupTopic(String name, int partitions, List<SettingChange> conf
     if (TopicSettings.NONE.with(configs) instanceof Result.Refused<TopicSettings>(Refusal why)) {
       throw malformed(item, why.message());
     }
-    return new StartupTopic(parts[0], partitions, List.copyOf(configs));
+    return new StartupTopic(parts[0], partitions, hasCount, List.copyOf(configs));
   }
 
   private static IllegalArgumentException malformed(String item, String why) {
