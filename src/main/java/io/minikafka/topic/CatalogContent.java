@@ -24,7 +24,8 @@ record CatalogContent(
   static final CatalogContent EMPTY = new CatalogContent(Map.of(), Set.of(), DynamicDefaults.NONE);
 
   CatalogContent {
-    topics = Collections.unmodifiableMap(new TreeMap<>(topics));
+    // A sorted map is copied in linear time.
+    topics = Collections.unmodifiableSortedMap(new TreeMap<>(topics));
     deleting = Collections.unmodifiableSet(new TreeSet<>(deleting));
   }
 

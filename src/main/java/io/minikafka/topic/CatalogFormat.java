@@ -15,6 +15,7 @@ import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -111,12 +112,11 @@ public final class CatalogFormat {
   /** The lowest that holds the content, so removing a setting lets older builds start again. */
   static int version(CatalogContent content) {
     DynamicDefaults defaults = content.defaults();
-    List<Map.Entry<SettingKey, String>> settings =
-        Stream.concat(
-                content.topics().values().stream().map(TopicEntry::own),
-                Stream.of(defaults.cluster(), defaults.node()))
-            .flatMap(some -> some.own().entrySet().stream())
-            .toList();
+    List<Map.Entry<SettingKey, String>> settings = new ArrayList<>();
+    Stream.concat(
+            content.topics().values().stream().map(TopicEntry::own),
+            Stream.of(defaults.cluster(), defaults.node()))
+        .forEach(some -> some.own().forEach((key, value) -> settings.add(Map.entry(key, value))));
     if (settings.stream().anyMatch(own -> own.getKey() == SettingKey.DELETION_PROTECTION_ENABLE)) {
       return 5;
     }
@@ -161,9 +161,10 @@ public final class CatalogFormat {
   }
 
   private static List<Setting> stored(TopicSettings settings) {
-    return settings.own().entrySet().stream()
-        .map(own -> new Setting(own.getKey().key(), own.getValue()))
-        .toList();
+    // No stream: this runs for every topic at every change.
+    List<Setting> stored = new ArrayList<>(settings.own().size());
+    settings.own().forEach((key, value) -> stored.add(new Setting(key.key(), value)));
+    return stored;
   }
 
   /** The checksum was right, so what is wrong here was written so: by another version. */

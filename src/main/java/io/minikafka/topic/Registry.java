@@ -19,10 +19,14 @@ final class Registry {
   /** Every topic, by name. */
   private final List<Topic> sorted;
 
+  /** Lets a change copy the topics without sorting them again. */
+  private final TreeMap<String, Topic> inOrder;
+
   private Registry(TreeMap<String, Topic> byName, Map<UUID, Topic> byId) {
     this.byName = Collections.unmodifiableMap(new HashMap<>(byName));
     this.byId = Collections.unmodifiableMap(byId);
     this.sorted = List.copyOf(byName.values());
+    this.inOrder = byName;
   }
 
   static Registry of(Collection<Topic> topics) {
@@ -37,7 +41,7 @@ final class Registry {
 
   /** With a topic that is new, or takes the place of the one of the same id. */
   Registry with(Topic topic) {
-    TreeMap<String, Topic> names = new TreeMap<>(byName);
+    TreeMap<String, Topic> names = new TreeMap<>(inOrder);
     names.put(topic.name(), topic);
     Map<UUID, Topic> ids = new HashMap<>(byId);
     ids.put(topic.id(), topic);
@@ -45,7 +49,7 @@ final class Registry {
   }
 
   Registry without(Topic topic) {
-    TreeMap<String, Topic> names = new TreeMap<>(byName);
+    TreeMap<String, Topic> names = new TreeMap<>(inOrder);
     names.remove(topic.name());
     Map<UUID, Topic> ids = new HashMap<>(byId);
     ids.remove(topic.id());
