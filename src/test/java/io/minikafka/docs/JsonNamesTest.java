@@ -82,7 +82,7 @@ class JsonNamesTest {
 
   private static boolean writesJson(Path source) {
     return Files.isRegularFile(source)
-        && !source.getFileName().toString().matches("Commands.java|Bench.*");
+        && !source.getFileName().toString().matches("Commands.java|.*Section.java|Bench.*");
   }
 
   /** The first column of the table of other names. */

@@ -12,19 +12,19 @@ import io.minikafka.result.Result;
 import io.minikafka.security.Access;
 import io.minikafka.topic.DynamicDefaults;
 import io.minikafka.topic.SettingChange;
-import io.minikafka.topic.SettingKey;
 import io.minikafka.topic.Topic;
 import io.minikafka.topic.TopicEntry;
 import io.minikafka.topic.Topics;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -231,14 +231,13 @@ public final class TopicAdministration {
         "topic deletion is disabled, because minikafka.delete-topic-enable is false");
   }
 
-  /** The names of the topic configs whose default was set at run time. */
-  public List<String> dynamicDefaultKeys() {
+  /** The defaults that were set at run time, by topic config. */
+  public Map<String, String> dynamicDefaults() {
     DynamicDefaults defaults = topics.dynamicDefaults();
-    return Stream.of(defaults.cluster(), defaults.node())
-        .flatMap(scope -> scope.own().keySet().stream())
-        .map(SettingKey::key)
-        .distinct()
-        .toList();
+    Map<String, String> values = new TreeMap<>();
+    defaults.cluster().own().forEach((key, value) -> values.put(key.key(), value));
+    defaults.node().own().forEach((key, value) -> values.put(key.key(), value));
+    return values;
   }
 
   /** Changes the defaults of existing and future topics, all or none. */

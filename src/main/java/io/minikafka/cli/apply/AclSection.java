@@ -110,7 +110,7 @@ final class AclSection implements Section {
       plan.check(
           entry.getValue(),
           () -> {
-            plan.validateAndAdd(create(acl));
+            create(plan, acl);
             if ((acl.getDeny() && controlsAdministration(acl, caller))
                 || (isOnCluster(acl) && grants.isEmpty())) {
               refuseLockout(caller);
@@ -150,12 +150,17 @@ final class AclSection implements Section {
     }
   }
 
-  private Step create(Acl acl) {
+  private void create(Plan plan, Acl acl) throws IOException {
     var request = AclServiceCreateRequest.newBuilder().addAcls(acl);
-    return step(
-        Step.Action.CREATE,
-        acl,
-        validate -> admin.acls(stub -> stub.create(request.setValidateOnly(validate).build())));
+    plan.validateAndAdd(
+        step(
+            Step.Action.CREATE,
+            acl,
+            validate ->
+                admin
+                    .acls(stub -> stub.create(request.setValidateOnly(validate).build()))
+                    .getAclsList()
+                    .forEach(created -> plan.warn(created.getWarning()))));
   }
 
   private Step delete(Acl acl) {

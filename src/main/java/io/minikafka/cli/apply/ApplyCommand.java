@@ -150,18 +150,14 @@ public final class ApplyCommand extends ChangeCommand {
 
   private int apply(List<Step> steps) throws IOException {
     int total = changeCount + steps.size();
-    for (Step step : steps) {
-      try {
-        if (!dryRun) {
-          step.call().send(false);
-        }
-      } catch (CallFailedException e) {
-        throw e.withPrefix(
-            "stopped after %d of %s (apply again to continue): cannot %s: "
-                .formatted(changeCount, Counted.of(total, "change"), step.title()));
-      }
-      changeCount++;
-      printResult(step.json(dryRun), step.text(dryRun));
+    if (dryRun) {
+      steps.forEach(this::report);
+    } else if (StepRunner.run(steps, this::report).orElse(null)
+        instanceof StepRunner.Failure(Step step, IOException cause)) {
+      String progress =
+          "stopped after %d of %s (apply again to continue): cannot %s: "
+              .formatted(changeCount, Counted.of(total, "change"), step.title());
+      throw cause instanceof CallFailedException call ? call.withPrefix(progress) : cause;
     }
     if (!output.isJson()) {
       out()
@@ -171,5 +167,10 @@ public final class ApplyCommand extends ChangeCommand {
                   : Counted.of(total, "change") + (dryRun ? " needed" : " made"));
     }
     return dryRun && total > 0 ? DRIFT : 0;
+  }
+
+  private void report(Step step) {
+    changeCount++;
+    printResult(step.json(dryRun), step.text(dryRun));
   }
 }

@@ -59,6 +59,9 @@ record Configs(Map<String, String> effective, Map<String, String> own) {
   }
 
   private String show(String key) {
+    if (!effective.containsKey(key)) {
+      return "(default)";
+    }
     return (get(key).isEmpty() ? "\"\"" : withUnit(key, get(key)))
         + (own.containsKey(key) ? "" : " (default)");
   }

@@ -90,8 +90,11 @@ final class Plan {
     last.add(step);
   }
 
+  /** Ignores an empty text, which is how the broker reports no warning. */
   void warn(String warning) {
-    warnings.add(warning);
+    if (!warning.isEmpty()) {
+      warnings.add("warning: " + warning);
+    }
   }
 
   /** Nothing is deleted before its replacement exists. */

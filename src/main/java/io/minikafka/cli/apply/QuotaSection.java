@@ -67,7 +67,7 @@ final class QuotaSection implements Section {
     for (var entry : declared.entrySet()) {
       Quota quota = entry.getKey();
       Quota current = existing.remove(quota.getUser());
-      Step step = step(current == null ? Map.of() : rates(current), quota);
+      Step step = step(plan, current == null ? Map.of() : rates(current), quota);
       if (!step.details().isEmpty()) {
         plan.check(entry.getValue(), () -> plan.validateAndAdd(step));
       }
@@ -75,11 +75,11 @@ final class QuotaSection implements Section {
     for (Quota quota : plan.toPrune("quota", List.copyOf(existing.values()))) {
       Quota unset =
           quota.toBuilder().clearProduceBytesPerSecond().clearFetchBytesPerSecond().build();
-      plan.checkPruning(() -> plan.validateAndAdd(step(rates(quota), unset)));
+      plan.checkPruning(() -> plan.validateAndAdd(step(plan, rates(quota), unset)));
     }
   }
 
-  private Step step(Map<String, String> before, Quota quota) {
+  private Step step(Plan plan, Map<String, String> before, Quota quota) {
     Map<String, String> after = rates(quota);
     List<String> changes = new ArrayList<>();
     for (String key : List.of("produce", "fetch")) {
@@ -104,7 +104,12 @@ final class QuotaSection implements Section {
         "quota",
         name(quota),
         changes,
-        validate -> admin.quotas(stub -> stub.set(request.setValidateOnly(validate).build())));
+        validate ->
+            plan.warn(
+                admin
+                    .quotas(stub -> stub.set(request.setValidateOnly(validate).build()))
+                    .getQuota()
+                    .getWarning()));
   }
 
   @Override

@@ -1,6 +1,7 @@
 package io.minikafka.cli.apply;
 
 import io.minikafka.Counted;
+import io.minikafka.Names;
 import io.minikafka.admin.v1.Setting;
 import io.minikafka.admin.v1.Topic;
 import io.minikafka.admin.v1.TopicServiceAddPartitionsRequest;
@@ -61,11 +62,20 @@ final class TopicSection implements Section {
   @Override
   public void plan(Plan plan) throws IOException {
     Map<String, Topic> existing = new TreeMap<>();
-    list().getTopicsList().forEach(topic -> existing.put(topic.getName(), topic));
+    TopicServiceListResponse listing = list();
+    listing.getTopicsList().forEach(topic -> existing.put(topic.getName(), topic));
+    Map<TopicServiceCreateRequest, List<String>> validated = new HashMap<>();
     for (Declared topic : declared) {
       Topic current = existing.remove(topic.name);
       if (current == null) {
-        plan.check(topic.item, () -> create(plan, topic));
+        // New topics that differ only in name share one validation, unless the name could be
+        // refused.
+        boolean nameIsAccepted =
+            listing.getMayCreateAny()
+                && Names.topicNameError(topic.name).isEmpty()
+                && !topic.name.startsWith(Names.INTERNAL_PREFIX);
+        plan.check(
+            topic.item, () -> create(plan, topic, nameIsAccepted ? validated : new HashMap<>()));
         continue;
       }
       plan.check(topic.item, () -> configure(plan, topic));
@@ -79,7 +89,9 @@ final class TopicSection implements Section {
     }
   }
 
-  private void create(Plan plan, Declared topic) throws IOException {
+  private void create(
+      Plan plan, Declared topic, Map<TopicServiceCreateRequest, List<String>> validated)
+      throws IOException {
     var request =
         TopicServiceCreateRequest.newBuilder()
             .setName(topic.name)
@@ -91,11 +103,16 @@ final class TopicSection implements Section {
                 admin
                     .call(stub -> stub.create(request.setValidateOnly(validate).build()))
                     .getSettingsList());
-    List<String> details =
-        new ArrayList<>(List.of(Counted.of(request.getPartitionCount(), "partition")));
-    Configs.withUnits(topic.configs.validate(create).own())
-        .forEach((key, value) -> details.add(key + "=" + value));
-    plan.add(new Step(Step.Action.CREATE, "topic", topic.name, details, create::send));
+    TopicServiceCreateRequest unnamed = request.clone().clearName().build();
+    if (!validated.containsKey(unnamed)) {
+      List<String> details =
+          new ArrayList<>(List.of(Counted.of(request.getPartitionCount(), "partition")));
+      Configs.withUnits(topic.configs.validate(create).own())
+          .forEach((key, value) -> details.add(key + "=" + value));
+      validated.put(unnamed, details);
+    }
+    plan.add(
+        new Step(Step.Action.CREATE, "topic", topic.name, validated.get(unnamed), create::send));
   }
 
   private void configure(Plan plan, Declared topic) throws IOException {
@@ -103,10 +120,11 @@ final class TopicSection implements Section {
     if (before.own().equals(topic.configs.values())) {
       return;
     }
+    // Sends every value: the broker reports effective ones, which may differ from those it stores.
     var request =
         TopicServiceUpdateConfigRequest.newBuilder()
             .setName(topic.name)
-            .putAllSet(topic.configs.toSet(before))
+            .putAllSet(topic.configs.values())
             .addAllReset(topic.configs.toReset(before));
     DeclaredConfigs.Request update =
         validate ->
@@ -157,7 +175,7 @@ final class TopicSection implements Section {
   @Override
   public List<Map<String, Object>> export(Consumer<String> warnings) throws IOException {
     TopicServiceListResponse all = list();
-    Set<String> dynamic = new TreeSet<>(all.getDynamicDefaultKeysList());
+    Set<String> dynamic = new TreeSet<>(all.getDynamicDefaultsMap().keySet());
     if (!dynamic.isEmpty()) {
       warnings.accept(
           "apply does not set dynamic broker defaults, so each exported topic has its own value of "
@@ -165,9 +183,8 @@ final class TopicSection implements Section {
     }
     List<Map<String, Object>> items = new ArrayList<>();
     for (Topic topic : all.getTopicsList()) {
-      Configs configs = configs(topic.getName());
-      Map<String, String> values = new TreeMap<>(configs.effective());
-      values.keySet().removeIf(key -> !configs.own().containsKey(key) && !dynamic.contains(key));
+      Map<String, String> values = new TreeMap<>(all.getDynamicDefaultsMap());
+      values.putAll(configs(topic.getName()).own());
       Map<String, Object> item = new LinkedHashMap<>();
       item.put("name", topic.getName());
       item.put("partitions", topic.getPartitionCount());
@@ -190,7 +207,8 @@ final class TopicSection implements Section {
   /** All pages, merged. */
   private TopicServiceListResponse list() throws IOException {
     var all = TopicServiceListResponse.newBuilder();
-    var request = TopicServiceListRequest.newBuilder().setPageSize(1000);
+    var request =
+        TopicServiceListRequest.newBuilder().setPageSize(1000).setIncludeCreationInfo(true);
     do {
       TopicServiceListResponse page = admin.call(stub -> stub.list(request.build()));
       all.mergeFrom(page);

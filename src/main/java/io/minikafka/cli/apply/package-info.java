@@ -1,6 +1,6 @@
 /**
  * The commands {@code apply} and {@code export}. Each section of the file has a class that parses,
- * plans and exports it. Everything runs on the command's thread.
+ * plans and exports it. Only {@code StepRunner} uses other threads than the command's.
  */
 @NullMarked
 package io.minikafka.cli.apply;

@@ -44,11 +44,11 @@ import java.net.NoRouteToHostException;
 import java.net.UnknownHostException;
 import java.nio.channels.UnresolvedAddressException;
 import java.util.Base64;
-import java.util.HashMap;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
@@ -105,9 +105,9 @@ public final class AdminOption {
     return admin;
   }
 
-  /** Reuses connections between the calls of one thread, until the result is closed. */
+  /** Reuses connections between calls, until the result is closed. */
   public Closeable keepConnections() {
-    Map<String, ManagedChannel> channels = new HashMap<>();
+    Map<String, ManagedChannel> channels = new ConcurrentHashMap<>();
     kept = channels;
     return () -> {
       kept = null;

@@ -1,5 +1,6 @@
 package io.minikafka.frontend.grpc;
 
+import static io.minikafka.security.Operation.CREATE;
 import static io.minikafka.security.Operation.DESCRIBE_CONFIGS;
 import static io.minikafka.security.ResourceType.TOPIC;
 
@@ -37,6 +38,7 @@ import io.smallrye.common.annotation.Blocking;
 import io.smallrye.mutiny.Multi;
 import io.smallrye.mutiny.Uni;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -87,6 +89,9 @@ public class TopicGrpcService implements TopicService {
   }
 
   private Uni<TopicServiceListResponse> list(TopicServiceListRequest request, Access access) {
+    boolean withDefaults =
+        request.getIncludeCreationInfo() && access.allowsCluster(DESCRIBE_CONFIGS);
+    boolean mayCreateAny = request.getIncludeCreationInfo() && access.allowsCluster(CREATE);
     PageToken page = PageToken.of("TopicService.List", request.getIncludeInternal());
     return ask(
         (topics, caller) ->
@@ -99,6 +104,9 @@ public class TopicGrpcService implements TopicService {
                     .map(
                         found ->
                             listed(found, topics, request.getIncludeUsage())
+                                .putAllDynamicDefaults(
+                                    withDefaults ? topics.dynamicDefaults() : Map.of())
+                                .setMayCreateAny(mayCreateAny)
                                 .setNextPageToken(page.after(found.next())))),
         field -> field,
         TopicServiceListResponse.Builder::build);
@@ -106,8 +114,7 @@ public class TopicGrpcService implements TopicService {
 
   private static TopicServiceListResponse.Builder listed(
       TopicPage page, TopicAdministration topics, boolean withUsage) {
-    var response =
-        TopicServiceListResponse.newBuilder().addAllDynamicDefaultKeys(topics.dynamicDefaultKeys());
+    var response = TopicServiceListResponse.newBuilder();
     for (TopicEntry entry : page.topics()) {
       Topic topic = TopicMessages.topic(entry);
       response.addTopics(
