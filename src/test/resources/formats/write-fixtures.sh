@@ -53,7 +53,42 @@ printf X | dd of="$(grep -rl batch-2- data)" bs=1 seek=300 conv=notrunc
 "$m" consume orders --group audit
 "$m" group reset audit --to-earliest --yes
 
-# Format version 2.
+# Format and catalog version 5: a protected topic, a negative commit, and failed records of share groups.
+create jobs --config deletion.protection.enable=true
+create dlq.sent --config errors.deadletterqueue.group.enable=true
+seq 4 | "$m" produce jobs
+for group in sent waiting; do
+  "$m" group alter $group --config share.auto.offset.reset=earliest --config share.retry.backoff.ms=1d \
+    --config errors.deadletterqueue.topic.name=dlq.$group --config errors.deadletterqueue.copy.record.enable=true
+done
+cat >Worker.java <<'JAVA'
+import org.apache.kafka.clients.consumer.*;
+import org.apache.kafka.common.serialization.StringDeserializer;
+
+void main() {
+  for (String group : List.of("sent", "waiting")) {
+    Map<String, Object> config = Map.of(
+        "bootstrap.servers", System.getenv("MINIKAFKA_BROKER"), "group.id", group, "share.acknowledgement.mode", "explicit");
+    try (var worker = new KafkaShareConsumer<>(config, new StringDeserializer(), new StringDeserializer())) {
+      worker.subscribe(List.of("jobs"));
+      worker.poll(Duration.ofMinutes(1)).forEach(
+          record -> worker.acknowledge(record, record.offset() < 3 ? AcknowledgeType.REJECT : AcknowledgeType.RELEASE));
+      worker.commitSync();
+    }
+  }
+}
+JAVA
+"${JAVA_HOME:+$JAVA_HOME/bin/}java" -cp "$3" Worker.java
+"$m" consume dlq.sent --follow --max 3
+"$m" group redrive sent --letter 0:1 --yes
+/usr/bin/python3 - <<'EOF'
+import os
+from kafka import KafkaConsumer, OffsetAndMetadata, TopicPartition
+consumer = KafkaConsumer(bootstrap_servers=os.environ["MINIKAFKA_BROKER"], group_id="negative", api_version=(2, 1, 0))
+consumer.commit({TopicPartition("jobs", 0): OffsetAndMetadata(-2, "")})
+EOF
+
+# Format version 2. This comes later, because its member and its transaction time out.
 create kafka --config message.timestamp.type=LogAppendTime
 create kafka-compacted --config cleanup.policy=compact --config min.cleanable.dirty.ratio=0.01
 send() { kcat -P -b "$MINIKAFKA_BROKER" -X enable.idempotence=true -X linger.ms=200 -K : "$@"; }
@@ -94,41 +129,6 @@ echo secret-password | "$m" user create alice --new-password-file /dev/stdin
 
 # Catalog version 3.
 create mirrored --config compression.zstd.level=5 --config max.message.bytes=2147483647
-
-# Format and catalog version 5: a protected topic, a negative commit, and failed records of share groups.
-create jobs --config deletion.protection.enable=true
-create dlq.sent --config errors.deadletterqueue.group.enable=true
-seq 4 | "$m" produce jobs
-for group in sent waiting; do
-  "$m" group alter $group --config share.auto.offset.reset=earliest --config share.retry.backoff.ms=1d \
-    --config errors.deadletterqueue.topic.name=dlq.$group --config errors.deadletterqueue.copy.record.enable=true
-done
-cat >Worker.java <<'JAVA'
-import org.apache.kafka.clients.consumer.*;
-import org.apache.kafka.common.serialization.StringDeserializer;
-
-void main() {
-  for (String group : List.of("sent", "waiting")) {
-    Map<String, Object> config = Map.of(
-        "bootstrap.servers", System.getenv("MINIKAFKA_BROKER"), "group.id", group, "share.acknowledgement.mode", "explicit");
-    try (var worker = new KafkaShareConsumer<>(config, new StringDeserializer(), new StringDeserializer())) {
-      worker.subscribe(List.of("jobs"));
-      worker.poll(Duration.ofMinutes(1)).forEach(
-          record -> worker.acknowledge(record, record.offset() < 3 ? AcknowledgeType.REJECT : AcknowledgeType.RELEASE));
-      worker.commitSync();
-    }
-  }
-}
-JAVA
-"${JAVA_HOME:+$JAVA_HOME/bin/}java" -cp "$3" Worker.java
-"$m" consume dlq.sent --follow --max 3
-"$m" group redrive sent --letter 0:1 --yes
-/usr/bin/python3 - <<'EOF'
-import os
-from kafka import KafkaConsumer, OffsetAndMetadata, TopicPartition
-consumer = KafkaConsumer(bootstrap_servers=os.environ["MINIKAFKA_BROKER"], group_id="negative", api_version=(2, 1, 0))
-consumer.commit({TopicPartition("jobs", 0): OffsetAndMetadata(-2, "")})
-EOF
 
 "$m" backup create archive.backup
 gzip -9n <archive.backup >"$out/archive.backup.gz"
