@@ -20,12 +20,15 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(300)
 @Slow
 class DeadLettersIT {
-  /** Whether every visible cell of the first row is inside the window and clear of the others. */
+  /**
+   * Whether every visible cell of the first row is low, inside the window and clear of the others.
+   */
   private static final String ROW_IS_READABLE =
       """
       const cells = [...document.querySelector('tbody tr').cells]
         .filter(cell => cell.checkVisibility()).map(cell => cell.getBoundingClientRect());
-      return cells.every((cell, i) => cell.right <= innerWidth && (i === 0 || cell.left >= cells[i - 1].right - 1));
+      return cells.every((cell, i) => cell.right <= innerWidth && cell.height < 100
+        && (i === 0 || cell.left >= cells[i - 1].right - 1));
       """;
 
   @TempDir Path dir;
@@ -98,7 +101,9 @@ class DeadLettersIT {
           .press("Dead letters")
           .sees("does not exist", "Recently dropped");
       createDeadLetterTopic(rig);
-      browser.sees("jobs 0:3", "Offset rejected by client.").screenshot("dead-letters");
+      browser
+          .sees("jobs 0:3", "Offset rejected by client.", "Send all back")
+          .screenshot("dead-letters");
       browser
           .pressIn("jobs 0:2", "Send back")
           .seesIn("dialog", "dead letter 0:1")

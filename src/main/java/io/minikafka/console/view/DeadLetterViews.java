@@ -41,10 +41,13 @@ public final class DeadLetterViews {
 
   public static Page show(Request request) {
     String group = request.query("group");
-    Page page = GroupViews.page(request, GroupViews.describe(request));
+    var described = GroupViews.describe(request);
+    Page page = GroupViews.page(request, described);
     GroupServiceListDeadLettersResponse found = list(request);
-    if (found.getLettersCount() > 0
-        && ResetActions.mayReset(request, group, found.getLetters(0).getSourceTopic())) {
+    // Also without letters, because a refresh adds rows but no actions.
+    if (!found.getTopic().isEmpty()
+        && described.getPartitionsList().stream()
+            .anyMatch(one -> ResetActions.mayReset(request, group, one.getTopic()))) {
       page.action(Link.action("Send all back", Urls.group(group, "redrive")).primary());
     }
     page.add(Region.stack("problems", alerts(group, found)));
