@@ -11,6 +11,7 @@ import io.minikafka.result.Result;
 import io.minikafka.topic.SettingChange;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -114,6 +115,17 @@ public final class EmbeddedBroker implements AutoCloseable {
       return value;
     }
     throw new AssertionError(result);
+  }
+
+  /** From now on, the matching files cannot be created because the disk is full. */
+  public void noSpaceFor(Predicate<Path> files) {
+    bench.disk.beforeOpen =
+        file -> {
+          if (files.test(file) && Files.notExists(file)) {
+            throw new DiskFullException(
+                "the disk is full", new IOException("No space left on device"));
+          }
+        };
   }
 
   /** From now on, each fsync first runs this, which may block. */

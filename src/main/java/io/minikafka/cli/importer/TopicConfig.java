@@ -38,7 +38,7 @@ record TopicConfig(Map<String, String> copied, List<String> ignored) {
           "message.timestamp.before.max.ms",
           "message.timestamp.after.max.ms");
 
-  /** Tuning, for which the target's defaults are better than the source's. */
+  /** For these, the target's defaults are better than the source's. */
   private static final Set<String> IF_SET =
       Set.of(
           "segment.bytes",
@@ -50,7 +50,8 @@ record TopicConfig(Map<String, String> copied, List<String> ignored) {
           "flush.ms",
           "flush.messages",
           "flush.policy",
-          "flush.interval.ms");
+          "flush.interval.ms",
+          "errors.deadletterqueue.group.enable");
 
   /** What may remove records. The limits are -1 if there are none. */
   record Cleanup(boolean compacts, long retentionMs, long retentionBytes) {}

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 import io.minikafka.Caller;
 import io.minikafka.app.EmbeddedBroker;
 import io.minikafka.bucket.MemoryBucket;
+import io.minikafka.cli.importer.ImportRun;
 import io.minikafka.group.config.GroupConfig;
 import io.minikafka.it.BufferLeaks;
 import io.minikafka.result.BrokerError;
@@ -25,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -198,6 +200,39 @@ class DeadLetterQueuesTest {
     await(() -> lag("g") == 0);
     TestAcls.set(security, "allow alice all topic dlq.t");
     assertRefused(BrokerError.FORBIDDEN, queues().redrive(alice, all));
+  }
+
+  @Test
+  @Slow
+  void recordWaitsWhileTheDeadLetterTopicIsFull() throws Exception {
+    start();
+    UUID id = broker.createTopic(DLQ, 1, ENABLE, "true");
+    // The first letter has to create a segment.
+    broker.noSpaceFor(file -> file.toString().contains(id.toString()));
+    produce("bad");
+    work("g", 1, AcknowledgeType.REJECT);
+    broker.awaitGauge("minikafka.share.blocked.records", 1);
+    assertEquals(1, lag("g"));
+    broker.noSpaceFor(_ -> false);
+    await(() -> lag("g") == 0);
+    assertEquals(List.of("bad trace=1"), letters(1));
+  }
+
+  @Test
+  @Slow
+  void importedLettersCanBeSentBack() throws Exception {
+    start("group.dead-letter-auto-create", "true");
+    value(alterGroup(Caller.BROKER, "g", Map.of(COPY, "false")));
+    produce("job");
+    work("g", 1, AcknowledgeType.REJECT);
+    await(() -> lag("g") == 0);
+    try (var source = broker) {
+      broker = EmbeddedBroker.start(directory.resolve("target"));
+      new ImportRun(source.address(), broker.address()).expect(0);
+    }
+    assertEquals(List.of(1, 0, 0), redrive(false));
+    assertEquals(List.of("job#1 [trace]"), work("g", 1, AcknowledgeType.REJECT));
+    assertEquals(2, letters(2).size());
   }
 
   @Test
