@@ -109,12 +109,17 @@ public record TransactionFiles(Disk disk, Path directory) {
   }
 
   /** Tells a log without transactions from one that has lost its snapshot. */
-  public boolean hasFlag() throws IOException {
+  private boolean hasFlag() throws IOException {
     return disk.exists(flag());
   }
 
   public boolean hasSnapshot() throws IOException {
     return disk.exists(directory.resolve(SNAPSHOT));
+  }
+
+  /** Whether the log has had a transaction. Either file proves that, so one may be lost. */
+  public boolean exist() throws IOException {
+    return hasFlag() || hasSnapshot();
   }
 
   /** Durable with the next {@link #write}. */

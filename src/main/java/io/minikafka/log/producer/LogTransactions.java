@@ -82,7 +82,7 @@ public final class LogTransactions implements TransactionIndex {
 
   private void recover(boolean useSnapshot) {
     try {
-      if (state == null && !files().hasFlag()) {
+      if (state == null && !files().exist()) {
         return;
       }
       LogState now = log.state();
@@ -92,6 +92,7 @@ public final class LogTransactions implements TransactionIndex {
               .filter(
                   found -> useSnapshot && found.end() >= now.start() && found.end() <= now.end());
       if (saved.isEmpty()) {
+        files().createFlag();
         // After a truncation it describes offsets that will be reused.
         files().deleteSnapshot();
         log.context().forceDirectory(log.directory(), log.id().toString());

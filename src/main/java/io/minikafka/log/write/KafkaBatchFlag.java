@@ -25,9 +25,11 @@ public final class KafkaBatchFlag {
     this.log = log;
     this.meta = meta;
     try {
+      // Only Kafka clients have transactions, and a lost flag must not reveal aborted records.
       set =
           meta.formatVersion() >= FormatVersion.KAFKA
-              && log.disk().exists(LogFiles.kafkaBatches(log.directory()));
+              && (log.disk().exists(LogFiles.kafkaBatches(log.directory()))
+                  || log.transactions().files().exist());
     } catch (IOException e) {
       log.goOffline("cannot read the partition directory: " + e.getMessage());
     }

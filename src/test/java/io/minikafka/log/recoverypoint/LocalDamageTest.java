@@ -42,6 +42,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Removes, truncates and corrupts each file of a directory. No wrong point may look sound. */
 @Scaled
@@ -151,6 +152,24 @@ class LocalDamageTest {
       }
     }
     assertEquals("", String.join("\n", wrong));
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "kafka-batches",
+        "transactional",
+        "kafka-batches|transactional",
+        "kafka-batches|transactions"
+      })
+  void aRestartWithoutAFlagFileStillHidesAbortedRecords(String names) throws IOException {
+    SimDisk disk = copy();
+    for (Path file : FILES.keySet()) {
+      if (file.getFileName().toString().matches(names)) {
+        disk.delete(file);
+      }
+    }
+    assertEquals(Opened.on(copy()).content(), Opened.on(disk).content());
   }
 
   private static RecoveryPoint storeDamaged(PointRig rig, When when, Path file, Harm harm)
