@@ -4,6 +4,7 @@ import io.minikafka.Pressure;
 import io.minikafka.disk.DiskFullException;
 import io.minikafka.disk.OpenFileLimitException;
 import io.minikafka.kafkabatch.TransactionFlags;
+import io.minikafka.log.backup.LogSummary.Retention;
 import io.minikafka.log.compact.LogCleaner;
 import io.minikafka.log.compact.LogCompactor;
 import io.minikafka.log.file.DamageRange;
@@ -343,6 +344,9 @@ public final class PartitionLog implements PartitionStore, LogMaintenance {
   @Override
   public void configure(StoreSettings settings) {
     StoreSettings before = log.settings();
+    if (Retention.of(settings).isLowerThan(Retention.of(before))) {
+      log.checkpoint().onRetentionLowered();
+    }
     log.configure(settings);
     LogState now = log.state();
     if (now.durable() < now.end() && !before.equals(settings)) {

@@ -1,6 +1,7 @@
 package io.minikafka.undo;
 
 import io.minikafka.Timers;
+import io.minikafka.log.backup.LogSummary;
 import io.minikafka.partition.PartitionSettings;
 import io.minikafka.result.Futures;
 import io.minikafka.text.Listing;
@@ -34,7 +35,6 @@ final class Captures {
   /** An application that deletes what it has consumed must not cause a point each time. */
   private static final long RECORD_DELETION_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-  private static final String STREAMS_SUFFIX = "-repartition";
   private static final System.Logger LOG = System.getLogger(Captures.class.getName());
 
   private final Supplier<CompletableFuture<?>> capture;
@@ -138,7 +138,7 @@ final class Captures {
   }
 
   CompletableFuture<Void> beforeRecordDeletion(Topic topic, Consumer<String> warnings) {
-    if (topic.name().endsWith(STREAMS_SUFFIX)) {
+    if (LogSummary.isPurgedByStreams(topic.name())) {
       return CompletableFuture.completedFuture(null);
     }
     String change = "records of topic '%s' were deleted".formatted(topic.name());

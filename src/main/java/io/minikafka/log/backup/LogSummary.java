@@ -30,7 +30,7 @@ public record LogSummary(
   public record Retention(long ms, long bytes, boolean compacts) {
     public static final Retention UNLIMITED = new Retention(Long.MAX_VALUE, Long.MAX_VALUE, false);
 
-    static Retention of(StoreSettings settings) {
+    public static Retention of(StoreSettings settings) {
       boolean deletes = settings.cleanup().deletes();
       return new Retention(
           deletes && settings.retentionMs() >= 0 ? settings.retentionMs() : Long.MAX_VALUE,
@@ -58,8 +58,15 @@ public record LogSummary(
    * @param assumedStart the start that recovery took from the files, because no checkpoint had one;
    *     otherwise 0
    * @param requestedStart the highest offset of a DeleteRecords request
+   * @param retentionLoweredMs when the retention was last lowered; otherwise {@code Long.MIN_VALUE}
    */
-  public record SinceOpen(long openOffset, long assumedStart, long requestedStart) {}
+  public record SinceOpen(
+      long openOffset, long assumedStart, long requestedStart, long retentionLoweredMs) {}
+
+  /** Kafka Streams deletes the consumed records of such a topic twice a minute. */
+  public static boolean isPurgedByStreams(String topic) {
+    return topic.endsWith("-repartition");
+  }
 
   public LogSummary withDurable(long offset) {
     return new LogSummary(
@@ -79,7 +86,8 @@ public record LogSummary(
         new SinceOpen(
             state.epoch().openOffset(),
             log.checkpoint().assumedStart(),
-            log.checkpoint().requestedStart()));
+            log.checkpoint().requestedStart(),
+            log.checkpoint().retentionLoweredMs()));
   }
 
   private static List<RemoteSegment> remoteSegments(OpenLog log, LogState state) {

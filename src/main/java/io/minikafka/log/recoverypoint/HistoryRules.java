@@ -23,7 +23,7 @@ final class HistoryRules {
   /** With a short interval, the rest of the last hour has one point a minute. */
   private static final int MAX_RECENT = 120;
 
-  /** Kafka Streams deletes records twice a minute, and a crash loop restarts as often. */
+  /** An application may delete records every minute, and a crash loop restarts as often. */
   private static final int MAX_REPEATS = 10;
 
   /** Limits the size of a head. */

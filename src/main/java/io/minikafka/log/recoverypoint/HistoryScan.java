@@ -102,7 +102,9 @@ final class HistoryScan {
                 - points.index().objects().values().stream().mapToLong(bytes -> bytes).sum()));
     points.index().remoteSegments().forEach(segment -> live.add(segment.id()));
     Set<UUID> incomplete =
-        segments.checkAlso(List.copyOf(historyOnly.values())).bySegment().keySet();
+        segments.checkAlso(List.copyOf(historyOnly.values())).bySegment().keySet().stream()
+            .map(RemoteSegment::id)
+            .collect(Collectors.toSet());
     Predicate<UUID> missing =
         id -> (needed.isMissing(id) || incomplete.contains(id)) && !live.contains(id);
     boolean anyMissing =

@@ -36,13 +36,16 @@ public final class PartCheck {
 
   private int pages;
 
-  /** The offsets that cannot be read, by segment ID. */
-  public record Missing(Map<UUID, List<OffsetRange>> bySegment) {
+  /**
+   * The offsets that cannot be read. A segment's ID is not enough as a key, because a topic and its
+   * restored copy can have different parts under one ID.
+   */
+  public record Missing(Map<RemoteSegment, List<OffsetRange>> bySegment) {
     /** The ranges of one partition from its log start, ascending and merged. */
     public List<OffsetRange> in(List<RemoteSegment> segments, long start) {
       List<OffsetRange> ranges = new ArrayList<>();
       for (RemoteSegment segment : segments) {
-        for (OffsetRange range : bySegment.getOrDefault(segment.id(), List.of())) {
+        for (OffsetRange range : bySegment.getOrDefault(segment, List.of())) {
           if (range.to() > start) {
             append(ranges, Math.max(start, range.from()), range.to());
           }
@@ -61,7 +64,7 @@ public final class PartCheck {
   /** Fails if the bucket does not respond, which says nothing about the parts. */
   public Missing run(Collection<RemoteSegment> segments) throws IOException {
     List<RemoteSegment> unknown = changed(segments);
-    Map<UUID, List<OffsetRange>> missing = new ConcurrentHashMap<>();
+    Map<RemoteSegment, List<OffsetRange>> missing = new ConcurrentHashMap<>();
     ParallelRequests.run(
         executor,
         parallelism,
@@ -69,7 +72,7 @@ public final class PartCheck {
         i -> {
           List<OffsetRange> ranges = check(unknown.get(i));
           if (!ranges.isEmpty()) {
-            missing.put(unknown.get(i).id(), ranges);
+            missing.put(unknown.get(i), ranges);
           }
         });
     return new Missing(missing);

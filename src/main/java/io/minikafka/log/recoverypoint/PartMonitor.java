@@ -15,9 +15,12 @@ import java.lang.System.Logger.Level;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -42,7 +45,7 @@ public final class PartMonitor {
   private final Executor executor;
   private final long retryNanos;
 
-  private volatile PartCheck.Missing missing = new PartCheck.Missing(Map.of());
+  private volatile Findings findings = new Findings(new PartCheck.Missing(Map.of()), Map.of());
   private volatile String error = "";
   private volatile List<RemoteSegment> historyOnly = List.of();
 
@@ -53,6 +56,32 @@ public final class PartMonitor {
   private long idleUntilNanos;
   private int checkedHash;
   private boolean stopped;
+
+  /**
+   * @param incomplete each log's segments that lack parts, as they were at the check
+   */
+  private record Findings(
+      PartCheck.Missing missing, Map<PartitionId, List<RemoteSegment>> incomplete) {
+    static Findings of(PartCheck.Missing missing, List<RemoteLog> logs) {
+      Map<PartitionId, List<RemoteSegment>> incomplete = new HashMap<>();
+      for (RemoteLog log : logs) {
+        incomplete.put(
+            log.id(), log.segments().stream().filter(missing.bySegment()::containsKey).toList());
+      }
+      incomplete.values().removeIf(List::isEmpty);
+      return new Findings(missing, incomplete);
+    }
+
+    /** Compares IDs, because a segment that has grown since still lacks its parts. */
+    List<OffsetRange> in(RemoteLog log) {
+      Set<UUID> ids = log.segments().stream().map(RemoteSegment::id).collect(Collectors.toSet());
+      return missing.in(
+          incomplete.getOrDefault(log.id(), List.of()).stream()
+              .filter(segment -> ids.contains(segment.id()))
+              .toList(),
+          log.start());
+    }
+  }
 
   /**
    * @param logs those with remote segments; must not block
@@ -94,10 +123,10 @@ public final class PartMonitor {
 
   /** What the last check found, without the records that have been deleted since. */
   public Map<PartitionId, List<OffsetRange>> missing() {
-    PartCheck.Missing last = missing;
+    Findings last = findings;
     Map<PartitionId, List<OffsetRange>> found = new HashMap<>();
-    if (!last.bySegment().isEmpty()) {
-      logs.get().forEach(log -> found.put(log.id(), last.in(log.segments(), log.start())));
+    if (!last.incomplete.isEmpty()) {
+      logs.get().forEach(log -> found.put(log.id(), last.in(log)));
       found.values().removeIf(List::isEmpty);
     }
     return found;
@@ -106,7 +135,7 @@ public final class PartMonitor {
   /** See {@link BucketBackup.RemoteSegments#checkAlso}. */
   public PartCheck.Missing checkAlso(List<RemoteSegment> segments) {
     historyOnly = segments;
-    return missing;
+    return findings.missing;
   }
 
   /** Why {@link #missing} may be out of date; otherwise empty. */
@@ -117,10 +146,12 @@ public final class PartMonitor {
   private void run() {
     long delayNanos = retryNanos;
     try {
-      List<RemoteSegment> segments = segments();
+      List<RemoteLog> checked = logs.get();
+      List<RemoteSegment> segments = segments(checked);
       boolean wasComplete = missing().isEmpty();
-      missing =
+      PartCheck.Missing missing =
           check.run(Stream.concat(segments.stream(), historyOnly.stream()).distinct().toList());
+      findings = Findings.of(missing, checked);
       error = "";
       onChecked(segments.hashCode());
       delayNanos = INTERVAL_NANOS;
@@ -134,13 +165,13 @@ public final class PartMonitor {
     }
   }
 
-  private List<RemoteSegment> segments() {
-    return logs.get().stream().flatMap(log -> log.segments().stream()).toList();
+  private static List<RemoteSegment> segments(List<RemoteLog> logs) {
+    return logs.stream().flatMap(log -> log.segments().stream()).toList();
   }
 
   private synchronized void onChecked(int hash) {
     checkedHash = hash;
-    long requests = Math.max(check.listingPages(), missing.bySegment().size());
+    long requests = Math.max(check.listingPages(), findings.missing.bySegment().size());
     earliestNanos =
         timers.nanoTime()
             + Math.clamp((requests - 1) * ON_DEMAND_NANOS_PER_REQUEST, 0, INTERVAL_NANOS);
@@ -158,7 +189,7 @@ public final class PartMonitor {
     schedule(error.isEmpty() ? INTERVAL_NANOS : retryNanos);
     if (!error.isEmpty()
         || timers.nanoTime() - idleUntilNanos >= 0
-        || segments().hashCode() != checkedHash) {
+        || segments(logs.get()).hashCode() != checkedHash) {
       var _ = checkNow();
     }
   }

@@ -31,20 +31,24 @@ final class PointChanges {
     logs.forEach(log -> names.put(log.id().topicId(), log.topic()));
   }
 
-  /** The deletions that users have asked for. */
-  List<Event> events() {
+  /** The deletions that users have asked for, between the snapshots of these times. */
+  List<Event> events(long beforeMs, long nowMs) {
     Set<UUID> lowered = new HashSet<>();
     Set<UUID> truncated = new HashSet<>();
     for (LogSummary log : logs) {
       UUID id = log.id().topicId();
-      if (before
-          .topic(id)
-          .filter(old -> log.retention().isLowerThan(old.retention()))
-          .isPresent()) {
+      // The retention may have been raised again, after it deleted records.
+      long loweredMs = log.sinceOpen().retentionLoweredMs();
+      if ((beforeMs <= loweredMs && loweredMs <= nowMs)
+          || before
+              .topic(id)
+              .filter(old -> log.retention().isLowerThan(old.retention()))
+              .isPresent()) {
         lowered.add(id);
       }
       long deletedTo = Math.min(log.start(), log.sinceOpen().requestedStart());
-      if (before.partition(log.id()).filter(old -> deletedTo > old.start()).isPresent()) {
+      if (!LogSummary.isPurgedByStreams(log.topic())
+          && before.partition(log.id()).filter(old -> deletedTo > old.start()).isPresent()) {
         truncated.add(id);
       }
     }

@@ -42,9 +42,9 @@ final class PointCheck {
     List<RemoteSegment> unknown = all.stream().filter(one -> !checked.containsKey(one)).toList();
     PartCheck.Missing found =
         new PartCheck(prefix.bucket(), executor, PARALLEL_REQUESTS).run(unknown);
-    unknown.forEach(one -> checked.put(one, found.bySegment().getOrDefault(one.id(), List.of())));
-    Map<UUID, List<OffsetRange>> missing = new HashMap<>();
-    all.forEach(one -> missing.put(one.id(), checked.getOrDefault(one, List.of())));
+    unknown.forEach(one -> checked.put(one, found.bySegment().getOrDefault(one, List.of())));
+    Map<RemoteSegment, List<OffsetRange>> missing = new HashMap<>();
+    all.forEach(one -> missing.put(one, checked.getOrDefault(one, List.of())));
     missing.values().removeIf(List::isEmpty);
     return new PartCheck.Missing(missing);
   }

@@ -162,6 +162,11 @@ final class PointExtraction {
     return LogFiles.baseOffset(path.substring(path.lastIndexOf('/') + 1), ".log");
   }
 
+  /** The problems that {@link #skipLosses} leaves in the point. */
+  int problemsInFiles() {
+    return point.problems().size() + lostFiles.size();
+  }
+
   /** Whether the point has passed {@link #verify} without any problem. */
   boolean isComplete() {
     return point.problems().isEmpty() && lostFiles.isEmpty() && lostParts.isEmpty();

@@ -50,10 +50,10 @@ public record PointHistory(long clockMs, List<HistoryEntry> entries) {
   }
 
   /** The history once a restore has made this point the latest. */
-  PointHistory restoring(UUID point, long timeMs) {
+  PointHistory restoring(UUID point, long timeMs, int problems) {
     return latest().point().equals(point)
         ? this
-        : append(point, HistoryEntry.NO_INDEX, timeMs, 0, List.of(Event.of(Kind.REPLACED)));
+        : append(point, HistoryEntry.NO_INDEX, timeMs, problems, List.of(Event.of(Kind.REPLACED)));
   }
 
   /**

@@ -133,7 +133,7 @@ final class PointWriter {
     }
     losses.forEach(loss -> found.add(changes.problem(loss)));
     long elapsedMs = NANOSECONDS.toMillis(nowNanos - timeNanos);
-    List<Event> events = new ArrayList<>(changes.events());
+    List<Event> events = new ArrayList<>(changes.events(timeMs, nowMs));
     events.addAll(brokerEvents(found, nowMs - timeMs - elapsedMs));
     append(
         new RecoveryPoint(taken.manifest(), found, taken.files()),

@@ -112,7 +112,7 @@ final class RestoreSource implements Restore.Source {
     }
     Head head =
         restored.isAmended()
-            ? amended(current.head, restored.store(extracted.point()), timeMs(extracted.entry()))
+            ? amended(current.head, restored.store(extracted.point()), extracted)
             : released(current.head);
     if (!claim(new Ownership(prefix, files.meta()), current.key, epoch, head, extracted)) {
       selected = currentHead();
@@ -150,11 +150,15 @@ final class RestoreSource implements Restore.Source {
     return new Head(head.point(), head.timeMs(), true, head.deleteDelayMs(), head.history());
   }
 
-  private static Head amended(Head replaced, UUID point, long originalMs) {
+  private Head amended(Head replaced, UUID point, PointExtraction original) {
     // The original's exact time must still select the original.
-    long timeMs = originalMs + 1;
+    long timeMs = timeMs(original.entry()) + 1;
     return new Head(
-        point, timeMs, true, replaced.deleteDelayMs(), replaced.history().restoring(point, timeMs));
+        point,
+        timeMs,
+        true,
+        replaced.deleteDelayMs(),
+        replaced.history().restoring(point, timeMs, original.problemsInFiles()));
   }
 
   /** Returns false if the old owner stored a newer point just before it lost the prefix. */

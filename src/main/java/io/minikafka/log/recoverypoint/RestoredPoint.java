@@ -110,7 +110,7 @@ final class RestoredPoint {
     RemoteManifest manifest = RemoteManifest.load(files.disk(), directory);
     List<RemoteSegment> segments = new ArrayList<>();
     for (RemoteSegment segment : manifest.segments()) {
-      List<OffsetRange> lost = missing.bySegment().get(segment.id());
+      List<OffsetRange> lost = missing.bySegment().get(segment);
       segments.add(
           lost == null
               ? segment

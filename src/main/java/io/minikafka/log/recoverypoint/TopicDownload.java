@@ -131,9 +131,8 @@ public final class TopicDownload {
         };
     new PointDownload(source.bucket, source.executor, writer).run(source.point, this::isWanted);
     for (PointIndex.Partition partition : partitions) {
-      if (partition.remote().stream()
-          .map(RemoteSegment::id)
-          .anyMatch(missing.bySegment()::containsKey)) {
+      if (partition.remote().stream().anyMatch(missing.bySegment()::containsKey)) {
+
         files.replaceRemote(partition.number(), withGaps(partition.remote()));
       }
     }
@@ -147,7 +146,7 @@ public final class TopicDownload {
   private List<RemoteSegment> withGaps(List<RemoteSegment> segments) throws IOException {
     List<RemoteSegment> repaired = new ArrayList<>();
     for (RemoteSegment segment : segments) {
-      List<OffsetRange> lost = missing.bySegment().get(segment.id());
+      List<OffsetRange> lost = missing.bySegment().get(segment);
       repaired.add(
           lost == null
               ? segment

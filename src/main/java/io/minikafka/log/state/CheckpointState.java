@@ -13,6 +13,7 @@ public final class CheckpointState {
   private volatile long pendingStart;
   private volatile long durableStart;
   private volatile long assumedStart;
+  private volatile long retentionLoweredMs = Long.MIN_VALUE;
   private final AtomicLong requestedStart = new AtomicLong();
   private volatile Optional<CheckpointEntry> override = Optional.empty();
 
@@ -61,6 +62,14 @@ public final class CheckpointState {
 
   public long requestedStart() {
     return requestedStart.get();
+  }
+
+  public void onRetentionLowered() {
+    retentionLoweredMs = log.context().wallClock().millis();
+  }
+
+  public long retentionLoweredMs() {
+    return retentionLoweredMs;
   }
 
   /** Files may be deleted only below this offset. */

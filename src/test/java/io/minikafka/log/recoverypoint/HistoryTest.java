@@ -12,14 +12,19 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.minikafka.bucket.MemoryBucket;
 import io.minikafka.disk.Disk;
 import io.minikafka.log.LogBench;
+import io.minikafka.log.backup.Restore;
 import io.minikafka.partition.Backup;
 import io.minikafka.partition.FormatVersion;
 import io.minikafka.partition.admin.PointSummary;
+import io.minikafka.sim.SimDisk;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -277,6 +282,52 @@ class HistoryTest {
         PointListing.list(cluster.bucket, Runnable::run, "t").stream()
             .map(PointSummary::offsets)
             .toList());
+  }
+
+  @Test
+  void aWrongRetentionThatIsCorrectedBeforeTheNextPointCanBeUndone() throws IOException {
+    HistoryEntry point = rig.points().history().latest();
+    rig.configure("orders", LogBench.retention(1000, -1, 1));
+    rig.bench.advanceMs(10 * MINUTE);
+    assertTrue(rig.stores.get("orders").snapshot().start() > 0);
+    rig.configure("orders", LogBench.segments(1000));
+    rig.pass(MINUTE);
+    rig.passHours(3 * 24);
+    assertEquals(records, rig.restore(point, Set.of("orders")).read("orders"));
+  }
+
+  @Test
+  void thePurgesOfKafkaStreamsDoNotDisplaceAMistake() throws IOException {
+    List<String> topics = IntStream.range(0, 33).mapToObj(i -> i + "-repartition").toList();
+    for (String topic : topics) {
+      rig.configure(topic, LogBench.storeSettings());
+    }
+    rig.pass(MINUTE);
+    HistoryEntry point = rig.points().history().latest();
+    rig.stores.get("orders").trimTo(40);
+    for (int i = 1; i <= 11; i++) {
+      for (String topic : topics) {
+        rig.append(topic, "x");
+        rig.stores.get(topic).trimTo(i);
+      }
+      rig.pass(MINUTE);
+    }
+    rig.passHours(4);
+    assertEquals(records, rig.restore(point, Set.of("orders")).read("orders"));
+  }
+
+  @Test
+  void theRestoreOfAPointWithProblemsIsNotListedAsSound() throws IOException {
+    rig.disk.processKill();
+    Disk.deleteTree(rig.disk, BackupRig.directory("orders"));
+    rig.start();
+    rig.passHours(1);
+    Instant at = Instant.ofEpochMilli(rig.points().history().latest().timeMs());
+    new Restore(new SimDisk(2), BackupRig.DATA)
+        .run(
+            new BucketRestore(rig.bucket, Runnable::run, () -> 0)
+                .open(new BucketRestore.Options(true, Optional.of(at), true)));
+    assertFalse(rig.points().history().latest().isSound());
   }
 
   private void restartWithDeleteDelay(long delayMs) throws IOException {

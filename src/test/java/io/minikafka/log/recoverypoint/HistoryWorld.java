@@ -276,9 +276,10 @@ final class HistoryWorld {
         bug == Bug.SEGMENTS_NOT_INDEXED ? List.of() : log.remote(),
         switch (bug) {
           case DAMAGE_UNREPORTED ->
-              new LogSummary.SinceOpen(Long.MAX_VALUE, 0, since.requestedStart());
+              new LogSummary.SinceOpen(
+                  Long.MAX_VALUE, 0, since.requestedStart(), since.retentionLoweredMs());
           case DELETION_UNNOTICED ->
-              new LogSummary.SinceOpen(since.openOffset(), since.assumedStart(), 0);
+              new LogSummary.SinceOpen(since.openOffset(), since.assumedStart(), 0, Long.MIN_VALUE);
           default -> since;
         });
   }

@@ -3,14 +3,18 @@ package io.minikafka.log.recoverypoint;
 import static io.minikafka.app.EngineBench.await;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.minikafka.Caller;
+import io.minikafka.broker.topics.TopicHistory;
 import io.minikafka.bucket.MemoryBucket;
 import io.minikafka.bucket.RequestCounters.Operation;
 import io.minikafka.disk.LocalDisk;
 import io.minikafka.log.backup.Restore;
 import io.minikafka.log.recoverypoint.BucketRestore.Options;
+import io.minikafka.result.Result;
 import io.minikafka.suite.Slow;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -19,8 +23,10 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
+import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -156,6 +162,38 @@ class MissingObjectsTest {
         .runIfEmpty(new LocalDisk(), root.resolve("second"));
     rig.start("second");
     assertEquals(List.of(0, 1, 2, 3, 4, 5), rig.consume());
+  }
+
+  @Test
+  void aLossInOneTopicSparesTheCopyThatSharesItsSegment() throws Exception {
+    OptionalLong at = OptionalLong.of(rig.awaitPoint().toEpochMilli());
+    var topics = rig.broker.controls().topics();
+    var _ =
+        topics.restore(
+            Caller.BROKER, new TopicHistory.Request("orders", at, "copy", false, false, false));
+    await(() -> topics.describe("copy") instanceof Result.Done<?>);
+    extendSegment();
+    rig.removePart(4);
+    await(() -> problems().toString().contains("orders-0: offsets 0 to 4 are missing"));
+    String problems = problems().toString();
+
+    rig.start("second", "bucket.restore", "true", "bucket.restore-accept-loss", "true");
+    assertEquals(List.of(0, 1, 2, 3, 4), rig.consume(new TopicPartition("copy", 0)));
+    assertFalse(problems.contains("copy-0"), problems);
+  }
+
+  @Test
+  void aLossIsStillReportedAfterItsSegmentHasGrown() throws Exception {
+    rig.removePart(1);
+    await(() -> problems().toString().contains("are missing"));
+    extendSegment();
+    assertContains("orders-0: offsets 1 to 1 are missing", rig.admin().status().problems());
+  }
+
+  private void extendSegment() throws Exception {
+
+    rig.produce(5, 6);
+    await(() -> rig.admin().status().offload().offloadedBytes() > 5 * RestoreRig.RECORD_BYTES);
   }
 
   private String refusal() {

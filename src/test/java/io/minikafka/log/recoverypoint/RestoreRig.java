@@ -22,7 +22,7 @@ import org.apache.kafka.common.TopicPartition;
 /** One broker at a time on a bucket. Each record of its topic fills a segment and a part. */
 final class RestoreRig implements AutoCloseable {
   static final TopicPartition PARTITION = new TopicPartition("orders", 0);
-  private static final int RECORD_BYTES = 600_000;
+  static final int RECORD_BYTES = 600_000;
 
   final MemoryBucket bucket = new MemoryBucket();
   final Path root;
@@ -61,12 +61,16 @@ final class RestoreRig implements AutoCloseable {
 
   /** The numbers of all records that a Kafka consumer gets. */
   List<Integer> consume() {
+    return consume(PARTITION);
+  }
+
+  List<Integer> consume(TopicPartition partition) {
     try (var consumer =
         broker.consumer("auto.offset.reset", "earliest", "fetch.max.wait.ms", "20")) {
-      consumer.assign(List.of(PARTITION));
-      long end = consumer.endOffsets(List.of(PARTITION)).get(PARTITION);
+      consumer.assign(List.of(partition));
+      long end = consumer.endOffsets(List.of(partition)).get(partition);
       List<Integer> numbers = new ArrayList<>();
-      while (consumer.position(PARTITION) < end) {
+      while (consumer.position(partition) < end) {
         for (var record : consumer.poll(Duration.ofMillis(20))) {
           numbers.add(
               Integer.parseInt(
