@@ -99,8 +99,8 @@ settings do, so that other upgrades restart no broker. Takes (list $ checksum).
 {{- $live := include "minikafka.lookup" (list $root "apps/v1" "StatefulSet" (include "minikafka.name" $root)) | fromJson | dig "metadata" "annotations" dict -}}
 {{- $version := get $live "minikafka/settings-version" | int -}}
 {{- if and $live (ne (get $live "minikafka/settings-checksum") (last .)) -}}
-{{- /* A rollback lowers the live version, but not the revision. */ -}}
-{{- $version = max (add1 $version) $root.Release.Revision -}}
+{{- /* The time in minutes, because after a rollback or reinstall the cluster has more than the live version. */ -}}
+{{- $version = max (add1 $version) (div (unixEpoch now) 60) -}}
 {{- end -}}
 {{ max $version $root.Values.cluster.settingsVersion }}
 {{- end }}

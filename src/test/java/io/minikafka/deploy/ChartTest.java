@@ -175,7 +175,10 @@ class ChartTest {
   void theSettingsVersionRisesOnlyWithAChangedSetting() throws Exception {
     String values = CLUSTER + ",settings.MINIKAFKA_LOG_RETENTION_MS=30d";
     var changed = Chart.seeing(install(CLUSTER), dir).render(values, UPGRADE);
-    assertEquals("1", variable(changed.get(BROKERS), "MINIKAFKA_CLUSTER_SETTINGS_VERSION"));
+    int version =
+        Integer.parseInt(variable(changed.get(BROKERS), "MINIKAFKA_CLUSTER_SETTINGS_VERSION"));
+    assertTrue(
+        version > 1000, "must exceed the version that an uninstalled release left in the cluster");
     assertEquals(
         changed.get(BROKERS), Chart.seeing(changed, dir).render(values, UPGRADE).get(BROKERS));
   }
