@@ -255,6 +255,24 @@ class HistoryTest {
   }
 
   @Test
+  void routineEventsOfManyTopicsDoNotDisplaceADeletedTopic() {
+    PointHistory history = PointHistory.of(new UUID(1, 0), 0);
+    for (int i = 1; i <= 1100; i++) {
+      var kind = i == 1 ? HistoryEntry.Kind.TOPIC_DELETED : HistoryEntry.Kind.RECORDS_DELETED;
+      UUID id = new UUID(1, i);
+      history =
+          history
+              .after(MINUTE)
+              .append(id, id, i, 0, List.of(new HistoryEntry.Event(kind, id, "t" + i)));
+    }
+    assertTrue(
+        HistoryRules.thin(history, 7 * DAY)
+            .entries()
+            .getFirst()
+            .precedes(HistoryEntry.Kind.TOPIC_DELETED));
+  }
+
+  @Test
   void aClusterWritesHeadsOfTheLastReleaseUntilAllItsBrokersAreUpgraded() throws IOException {
     BackupRig cluster = new BackupRig(2, new MemoryBucket());
     cluster.start();
