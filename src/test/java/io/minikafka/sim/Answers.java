@@ -1,5 +1,6 @@
 package io.minikafka.sim;
 
+import io.minikafka.TopicIds;
 import io.minikafka.kafkabatch.KafkaBatch;
 import io.minikafka.kafkabatch.KafkaBatches;
 import io.minikafka.partition.PartitionStore.Snapshot;
@@ -142,7 +143,7 @@ final class Answers {
     BatchMarker marker = BatchMarker.read(in, at);
     if (marker.baseOffset() != next
         || marker.durableOffset() > next
-        || marker.partitionHash() != PartitionHash.of(model.id)
+        || marker.partitionHash() != PartitionHash.of(TopicIds.original(model.id))
         || marker.logEpoch() < epoch
         || marker.logEpoch() > now.epoch()
         || marker.appendTime() < appendTime) {
