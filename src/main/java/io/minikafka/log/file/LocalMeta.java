@@ -64,8 +64,12 @@ public final class LocalMeta implements MetaStore {
   public record Stamp(long version, int bytes, int checksum) {
     /** Throws if the content is corrupt. */
     public static Stamp of(Path file, ByteBuffer content) throws IOException {
+      return of(decode(file, content), content);
+    }
+
+    private static Stamp of(Versioned value, ByteBuffer content) {
       return new Stamp(
-          decode(file, content).version(),
+          value.version(),
           content.remaining(),
           content.slice().getInt(content.remaining() - TrailingCrc.BYTES));
     }
@@ -100,8 +104,9 @@ public final class LocalMeta implements MetaStore {
     if (content.isEmpty()) {
       return Optional.empty();
     }
-    stamps.putIfAbsent(name, Stamp.of(file, content.get()));
-    return Optional.of(decode(file, content.get()));
+    Versioned value = decode(file, content.get());
+    stamps.putIfAbsent(name, Stamp.of(value, content.get()));
+    return Optional.of(value);
   }
 
   /** What the files that this process has read or written should hold, by name. */
@@ -145,7 +150,7 @@ public final class LocalMeta implements MetaStore {
     ByteBuffer content = ENVELOPE.withVersion(format).encode(0, BODY, value);
     try {
       way.run(() -> AtomicFile.replace(disk, file(name), content.duplicate()));
-      stamps.put(name, Stamp.of(file(name), content));
+      stamps.put(name, Stamp.of(value, content));
     } catch (FsyncFailedException e) {
       onForceFailure.accept(file(name).toString(), e);
       throw e;

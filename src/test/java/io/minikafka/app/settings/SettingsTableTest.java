@@ -26,8 +26,11 @@ import org.junit.jupiter.api.Test;
 /** docs/SETTINGS.md matches the declarations. {@code -Dsettings=write} updates its rows. */
 class SettingsTableTest {
   private static final Path PAGE = Path.of("docs/SETTINGS.md");
+
+  /** One name that starts with {@code errors.} is a topic config, which has another table. */
   private static final Pattern ROW =
-      Pattern.compile("\\| `(minikafka\\.(?:[\\w-]+\\.)?|consumer\\.|errors\\.|share\\.)");
+      Pattern.compile(
+          "\\| `(minikafka\\.(?:[\\w-]+\\.)?|consumer\\.|errors\\.(?!deadletterqueue\\.group)|share\\.)");
 
   @Test
   void pageListsEverySettingAsDeclared() throws IOException {
