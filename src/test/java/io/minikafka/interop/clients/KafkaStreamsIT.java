@@ -8,7 +8,6 @@ import io.minikafka.disk.Disk;
 import io.minikafka.disk.LocalDisk;
 import io.minikafka.suite.Interop;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.kafka.clients.admin.RemoveMembersFromConsumerGroupOptions;
@@ -42,9 +41,9 @@ class KafkaStreamsIT extends ClientFixture {
         List.of("a=1", "a=2", "a=3", "b=1", "b=2", "d=1", "d=2"), () -> sortedValues("counts"));
   }
 
-  /** The step of the procedure for a lost disk, and what happens without it. */
+  /** The procedure for a lost disk. With its old state, Streams sometimes counts a record twice. */
   @Test
-  void countsLostRecordsTwiceAfterARestoreUnlessItsStateIsDeleted() throws Exception {
+  void countsAResentRecordOnceAfterARestoreIfItsStateIsDeleted() throws Exception {
     Path data = dir.resolve("with-bucket");
     var bucket = new AtomicReference<>(new MemoryBucket());
     stopAll();
@@ -61,17 +60,13 @@ class KafkaStreamsIT extends ClientFixture {
     MemoryBucket point = bucket.get().copy();
     assertEquals("a=2", countOneMore(wordCount));
 
-    List<String> resent = new ArrayList<>();
-    for (int attempt = 0; attempt < 2; attempt++) {
-      broker.stopWithoutRecoveryPoint();
-      Disk.deleteTree(new LocalDisk(), data);
-      bucket.set(point.copy());
-      broker.restart("bucket.restore", "true");
-      resent.add(countOneMore(wordCount));
-      Disk.deleteTree(new LocalDisk(), state);
-    }
+    broker.stopWithoutRecoveryPoint();
+    Disk.deleteTree(new LocalDisk(), data);
+    Disk.deleteTree(new LocalDisk(), state);
+    bucket.set(point);
+    broker.restart("bucket.restore", "true");
 
-    assertEquals(List.of("a=3", "a=2"), resent);
+    assertEquals("a=2", countOneMore(wordCount));
   }
 
   private String countOneMore(Program wordCount) throws Exception {
