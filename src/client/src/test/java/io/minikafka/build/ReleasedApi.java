@@ -1,0 +1,65 @@
+package io.minikafka.build;
+
+import japicmp.cmp.JApiCmpArchive;
+import japicmp.cmp.JarArchiveComparator;
+import japicmp.cmp.JarArchiveComparatorOptions;
+import japicmp.model.JApiClass;
+import japicmp.model.JApiCompatibility;
+import java.io.File;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+import javassist.CtClass;
+import javassist.Modifier;
+import javassist.NotFoundException;
+
+/** Compares the public API of a jar with that of a released one. */
+final class ReleasedApi {
+  private static final Path RELEASED = Path.of("src/test-data/released");
+  private static final Pattern SPRING = Pattern.compile("org\\.springframework\\..*");
+
+  private ReleasedApi() {}
+
+  /**
+   * One line for each change that breaks a program's source or binary.
+   *
+   * @param release such as client-0.3.0
+   */
+  static String incompatibilities(String release, Path jar) throws NotFoundException {
+    File released = RELEASED.resolve("minikafka-" + release + ".jar").toFile();
+    JarArchiveComparatorOptions options = new JarArchiveComparatorOptions();
+    // The JUnit extension's optional dependency is not on the class path.
+    options.getIgnoreMissingClasses().setIgnoreMissingClassRegularExpression(List.of(SPRING));
+    List<JApiClass> types =
+        new JarArchiveComparator(options)
+            .compare(
+                new JApiCmpArchive(released, release), new JApiCmpArchive(jar.toFile(), "current"));
+    StringBuilder report = new StringBuilder();
+    for (JApiClass type : types) {
+      if (type.getOldClass().isPresent() && !isAccessible(type.getOldClass().get())) {
+        continue;
+      }
+      List<JApiCompatibility> parts = new ArrayList<>(List.of(type, type.getSuperclass()));
+      parts.addAll(type.getInterfaces());
+      parts.addAll(type.getConstructors());
+      parts.addAll(type.getMethods());
+      parts.addAll(type.getFields());
+      for (JApiCompatibility part : parts) {
+        for (var change : part.getCompatibilityChanges()) {
+          if (!change.isBinaryCompatible() || !change.isSourceCompatible()) {
+            report.append(
+                "%s: %s in %s%n".formatted(type.getFullyQualifiedName(), change.getType(), part));
+          }
+        }
+      }
+    }
+    return report.toString();
+  }
+
+  /** Types nested in a package-private interface are marked public, but no program can use them. */
+  private static boolean isAccessible(CtClass type) throws NotFoundException {
+    CtClass outer = type.getDeclaringClass();
+    return outer == null || (Modifier.isPublic(outer.getModifiers()) && isAccessible(outer));
+  }
+}

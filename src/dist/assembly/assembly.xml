@@ -1,0 +1,57 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<assembly xmlns="http://maven.apache.org/ASSEMBLY/2.2.0">
+  <id>dist</id>
+  <formats>
+    <format>tar.gz</format>
+  </formats>
+  <files>
+    <file>
+      <source>${root.directory}/src/dist/assembly/forward</source>
+      <destName>bin/minikafka</destName>
+      <fileMode>0755</fileMode>
+    </file>
+    <file>
+      <source>${root.directory}/src/dist/assembly/forward</source>
+      <destName>bin/minikafka-train</destName>
+      <fileMode>0755</fileMode>
+    </file>
+  </files>
+  <fileSets>
+    <fileSet>
+      <directory>${root.directory}/src/dist/launcher</directory>
+      <outputDirectory>libexec</outputDirectory>
+      <fileMode>0755</fileMode>
+      <directoryMode>0755</directoryMode>
+    </fileSet>
+    <fileSet>
+      <directory>${dist.directory}</directory>
+      <outputDirectory>libexec</outputDirectory>
+      <includes>
+        <include>quarkus-app/**</include>
+        <include>report/**</include>
+      </includes>
+      <!-- AOT caches only work with the JDK that built them. bin/minikafka-train creates them. -->
+      <excludes>
+        <exclude>quarkus-app/*.aot*</exclude>
+      </excludes>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
+    </fileSet>
+    <fileSet>
+      <directory>${root.directory}</directory>
+      <outputDirectory/>
+      <includes>
+        <include>README.md</include>
+        <include>docs/**</include>
+        <include>deploy/**</include>
+        <include>proto/**</include>
+        <!-- The manual links to these. -->
+        <include>src/*/src/main/java/**</include>
+        <include>src/test-data/golden/**</include>
+        <include>src/test-data/authorization-rules.txt</include>
+      </includes>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
+    </fileSet>
+  </fileSets>
+</assembly>

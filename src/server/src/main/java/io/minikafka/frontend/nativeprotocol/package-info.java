@@ -1,0 +1,26 @@
+/**
+ * The native protocol on the data port: request framing and handlers. Called on event loops; never
+ * blocks.
+ *
+ * <p>To add an API or version, after the common steps in docs/HACKING.md:
+ *
+ * <ol>
+ *   <li>In {@code protocol}, add the {@code Api} constant or raise its highest version. Define the
+ *       request and response records and a {@code Call}, as in {@code InitProducer}. Released
+ *       records are public API, so new fields need new records.
+ *   <li>Add the {@code Call} to {@code protocol.Calls}. Widen its {@code TABLE} for a version above
+ *       3.
+ *   <li>Write a handler in {@code frontend.nativeprotocol}, register it in {@code
+ *       RequestDispatcher}, and add a case to {@code NativeRules}.
+ *   <li>Add a request and a response to {@code FrameExamples}, and their hex dumps to {@code
+ *       src/test-data/golden}, named like {@code v1-init-producer-request.hex}.
+ *   <li>In PROTOCOL.md, update the API table, and add a {@code layout} block and a link to each
+ *       dump.
+ *   <li>Older brokers lack the call, so the Java client must check the Hello response first, as
+ *       {@code client.Link} does.
+ * </ol>
+ */
+@NullMarked
+package io.minikafka.frontend.nativeprotocol;
+
+import org.jspecify.annotations.NullMarked;

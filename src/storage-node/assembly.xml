@@ -1,0 +1,31 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<assembly xmlns="http://maven.apache.org/ASSEMBLY/2.2.0">
+  <id>storage</id>
+  <formats>
+    <format>tar.gz</format>
+  </formats>
+  <files>
+    <file>
+      <source>${root.directory}/src/dist/assembly/forward</source>
+      <destName>bin/minikafka</destName>
+      <fileMode>0755</fileMode>
+    </file>
+    <file>
+      <source>${root.directory}/src/dist/launcher/minikafka</source>
+      <destName>libexec/minikafka</destName>
+      <fileMode>0755</fileMode>
+    </file>
+    <file>
+      <source>${root.directory}/docs/CLUSTER.md</source>
+      <fileMode>0644</fileMode>
+    </file>
+  </files>
+  <fileSets>
+    <fileSet>
+      <directory>${dist.directory}/storage</directory>
+      <outputDirectory>libexec/storage</outputDirectory>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
+    </fileSet>
+  </fileSets>
+</assembly>

@@ -1,0 +1,60 @@
+package io.minikafka.deploy;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class AlertRulesTest {
+  private static final Path RULES = Path.of("deploy/k8s/monitoring/rules.yaml");
+  private static final Path CASES = Path.of("src/test-data/deploy/rules-test.yaml");
+
+  @Test
+  void eachAlertFiresOnlyForTheBrokenBroker(@TempDir Path dir) throws Exception {
+    Files.writeString(dir.resolve("rules.yaml"), Files.readString(RULES).split("\nspec:\n", 2)[1]);
+    Files.copy(CASES, dir.resolve("cases.yaml"));
+    Tools.run(dir, "promtool", "test", "rules", "cases.yaml");
+  }
+
+  @Test
+  void eachAlertHasATestCaseAndARunbookEntry() throws IOException {
+    List<String> alerts = matches(RULES, "alert: (\\w+)");
+    assertEquals(alerts, matches(CASES, "ALERTS\\{alertname=\"(\\w+)"));
+    assertEquals(alerts, matches(Path.of("docs/MONITORING.md"), "### (Minikafka\\w+)"));
+    assertEquals(
+        alerts.stream().map(name -> name.toLowerCase(Locale.ROOT)).toList(),
+        matches(RULES, "MONITORING.md#(\\w+)"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"rules.yaml", "minikafka-dashboard.json"})
+  void queriesUseOnlyDocumentedMetrics(String file) throws IOException {
+    List<String> documented = matches(Path.of("docs/METRICS.md"), "\\| `(minikafka_\\w+)`");
+    for (String metric : matches(RULES.resolveSibling(file), "(minikafka_\\w+)")) {
+      assertTrue(
+          documented.contains(metric.replaceFirst("_seconds_(bucket|count|sum)$", "_seconds")),
+          metric);
+    }
+  }
+
+  private static List<String> matches(Path file, String regex) throws IOException {
+    List<String> found =
+        Pattern.compile(regex)
+            .matcher(Files.readString(file))
+            .results()
+            .map(match -> match.group(1))
+            .toList();
+    assertFalse(found.isEmpty(), regex);
+    return found;
+  }
+}

@@ -1,0 +1,45 @@
+package io.minikafka.interop;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.minikafka.suite.Interop;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+@Interop
+class KafkaComparisonIT {
+  @TempDir Path dir;
+
+  @Test
+  void comparisonFillsEveryTableWithKafkaLoggingNormally() throws Exception {
+    Path output = dir.resolve("output");
+    String command =
+        "src/benchmarks/run compare --sides kafka,minikafka --partitions 3 --reps 1"
+            + " --warm-up-ms 0 --produce-mb 8 --fetch-ms 50 --client-ms 100 --out \"$0\"";
+    Process run =
+        new ProcessBuilder("sh", "-c", "exec " + command, dir.toString())
+            .redirectErrorStream(true)
+            .redirectOutput(output.toFile())
+            .start();
+    try {
+      assertTrue(run.waitFor(15, TimeUnit.MINUTES));
+    } finally {
+      run.destroy();
+    }
+    assertEquals(0, run.exitValue(), Files.readString(output));
+
+    List<String> log = Files.readAllLines(dir.resolve("kafka.log"));
+    assertTrue(log.stream().anyMatch(line -> line.contains("] INFO ")));
+    assertEquals(
+        List.of(), log.stream().filter(line -> line.matches(".*] (DEBUG|TRACE) .*")).toList());
+    String tables = Files.readString(dir.resolve("comparison.md"));
+    assertEquals(10, tables.lines().filter(line -> line.startsWith("| 3 |")).count(), tables);
+    assertEquals(5, tables.lines().filter(line -> line.startsWith("| 16, TLS |")).count(), tables);
+    assertTrue(Files.readString(dir.resolve("comparison.svg")).contains(">16, TLS<"));
+  }
+}

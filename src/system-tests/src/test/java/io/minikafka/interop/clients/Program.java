@@ -1,0 +1,105 @@
+package io.minikafka.interop.clients;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assumptions.abort;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.minikafka.interop.KafkaInstallation;
+import java.io.ByteArrayOutputStream;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import javax.tools.ToolProvider;
+
+/** A command line to which tests append arguments. */
+record Program(List<String> command) {
+  private static final Path SOURCES = Path.of("src/system-tests/programs");
+
+  /** Debian's Python packages are visible only to Debian's interpreter. */
+  private static final String PYTHON = System.getProperty("interop.python", "/usr/bin/python3");
+
+  /** Skips the test unless kcat is installed. */
+  static Program kcat() throws InterruptedException {
+    assumeSucceeds("kcat", "-V");
+    return new Program(List.of("kcat"));
+  }
+
+  /** Skips the test unless the comma-separated modules are installed. */
+  static Program python(String script, String modules) throws InterruptedException {
+    assumeSucceeds(PYTHON, "-c", "import " + modules);
+    return new Program(List.of(PYTHON, "-B", "-Xutf8", SOURCES.resolve(script).toString()));
+  }
+
+  /** Skips the test unless the module is on NODE_PATH. */
+  static Program node(String script, String module) throws InterruptedException {
+    assumeSucceeds("node", "-e", "require.resolve('" + module + "')");
+    return new Program(List.of("node", SOURCES.resolve(script).toString()));
+  }
+
+  /** A main class of Kafka's distribution. */
+  static Program kafka(String mainClass) throws IOException, InterruptedException {
+    return jvm(KafkaInstallation.resolve(), mainClass);
+  }
+
+  static Program connectWorker() throws IOException, InterruptedException {
+    return jvm(
+        KafkaInstallation.resolve(SOURCES.resolve("connect/pom.xml")),
+        "org.apache.kafka.connect.cli.ConnectDistributed");
+  }
+
+  static Program mirrorMaker() throws IOException, InterruptedException {
+    return jvm(
+        KafkaInstallation.resolve(SOURCES.resolve("mirror/pom.xml")),
+        "org.apache.kafka.connect.mirror.MirrorMaker");
+  }
+
+  /** Compiles a main class into {@code classes}, against the pom.xml in its directory. */
+  static Program compile(String directory, String mainClass, Path classes)
+      throws IOException, InterruptedException {
+    Path home = SOURCES.resolve(directory);
+    String libraries = KafkaInstallation.resolve(home.resolve("pom.xml")).classPath();
+    String[] args = {
+      "-cp",
+      libraries,
+      "-d",
+      classes.toString(),
+      home.resolve(mainClass + ".java").toString(),
+      "src/system-tests/src/test/java/" + RecordLine.class.getName().replace('.', '/') + ".java"
+    };
+    var errors = new ByteArrayOutputStream();
+    int status = ToolProvider.getSystemJavaCompiler().run(null, null, errors, args);
+    assertEquals(0, status, errors.toString(UTF_8));
+    return jvm(new KafkaInstallation(classes + File.pathSeparator + libraries), mainClass);
+  }
+
+  Program with(String... args) {
+    return with(List.of(args));
+  }
+
+  Program with(List<String> args) {
+    return new Program(Stream.concat(command.stream(), args.stream()).toList());
+  }
+
+  private static Program jvm(KafkaInstallation installation, String mainClass) {
+    List<String> options = new ArrayList<>(KafkaInstallation.FAST_START);
+    options.add("-Dstdout.encoding=UTF-8");
+    return new Program(installation.command(options, mainClass).command());
+  }
+
+  private static void assumeSucceeds(String... command) throws InterruptedException {
+    String reason = "not installed (see .ci/tools.txt): " + String.join(" ", command);
+    var probe =
+        new ProcessBuilder(command)
+            .redirectErrorStream(true)
+            .redirectOutput(ProcessBuilder.Redirect.DISCARD);
+    try {
+      assumeTrue(probe.start().waitFor() == 0, reason);
+    } catch (IOException e) {
+      abort(reason);
+    }
+  }
+}

@@ -1,8 +1,0 @@
-/**
- * Runs Kafka clients, tools and applications as child processes against an in-process broker. Their
- * sources are in {@code src/test/kafka}. Calls block the test thread.
- */
-@NullMarked
-package io.minikafka.interop.clients;
-
-import org.jspecify.annotations.NullMarked;
