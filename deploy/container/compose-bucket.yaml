@@ -1,4 +1,4 @@
-# A broker with a bucket, for trying a restore; see docs/BUCKET.md. The keys are not secret, and the
+# A broker with a bucket, for trying a restore; see docs/operate/bucket.md. The keys are not secret, and the
 # bucket is on the same machine. For real data, remove the other services and name your own bucket.
 services:
   broker:

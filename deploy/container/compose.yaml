@@ -1,4 +1,4 @@
-# A broker for the host (localhost:9092) and for other services (kafka:19092). docs/TESTING.md builds the image.
+# A broker for the host (localhost:9092) and for other services (kafka:19092). docs/develop/testing.md builds the image.
 services:
   kafka:
     image: minikafka-kafka:0.5.0-SNAPSHOT

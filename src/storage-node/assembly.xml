@@ -15,15 +15,17 @@
       <destName>libexec/minikafka</destName>
       <fileMode>0755</fileMode>
     </file>
-    <file>
-      <source>${root.directory}/docs/CLUSTER.md</source>
-      <fileMode>0644</fileMode>
-    </file>
   </files>
   <fileSets>
     <fileSet>
       <directory>${dist.directory}/storage</directory>
       <outputDirectory>libexec/storage</outputDirectory>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
+    </fileSet>
+    <fileSet>
+      <directory>${root.directory}/docs</directory>
+      <outputDirectory>docs</outputDirectory>
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>
     </fileSet>

@@ -1,4 +1,4 @@
-# docs/HELM.md has examples. NAME is the release's name if that contains "minikafka", and otherwise
+# docs/operate/helm.md has examples. NAME is the release's name if that contains "minikafka", and otherwise
 # RELEASE-minikafka.
 
 image:
@@ -9,7 +9,7 @@ image:
   pullPolicy: ""
 imagePullSecrets: []
 
-# The broker's settings as variables, such as MINIKAFKA_LOG_RETENTION_MS: 30d; see docs/SETTINGS.md.
+# The broker's settings as variables, such as MINIKAFKA_LOG_RETENTION_MS: 30d; see docs/reference/settings.md.
 settings: {}
 
 # Each broker sizes itself from its memory limit. What is not heap serves reads as page cache.

@@ -13,7 +13,7 @@ stops when Kubernetes refuses to change an immutable ConfigMap.
 {{- $suffix := print "-data-" $key }}
 {{- $recorded := include "minikafka.lookup" (list $ "v1" "ConfigMap" (print $name $suffix)) | fromJson | dig "data" $key "" }}
 {{- if and $recorded (ne $recorded $wanted) }}
-{{- fail (printf "changing the %s from %q to %q would strand this release's data; see docs/HELM.md#refused-changes. If that data is no longer needed, uninstall the release and run: kubectl -n %s delete configmap %s%s" $key $recorded $wanted $.Release.Namespace $name $suffix) }}
+{{- fail (printf "changing the %s from %q to %q would strand this release's data; see docs/operate/helm.md#refused-changes. If that data is no longer needed, uninstall the release and run: kubectl -n %s delete configmap %s%s" $key $recorded $wanted $.Release.Namespace $name $suffix) }}
 {{- end }}
 ---
 apiVersion: v1
@@ -34,9 +34,9 @@ data:
 {{- $wanted := print $volume.size " " $volume.storageClass | trim }}
 {{- $current := dig "metadata" "annotations" "minikafka/volume" $wanted $live }}
 {{- if ne $current $wanted }}
-{{- fail (printf "the volumes of StatefulSet %s cannot change from %q to %q in an upgrade; follow docs/DEPLOYING.md#grow-a-volume" $set $current $wanted) }}
+{{- fail (printf "the volumes of StatefulSet %s cannot change from %q to %q in an upgrade; follow docs/operate/kubernetes.md#grow-a-volume" $set $current $wanted) }}
 {{- end }}
 
 {{- if and .Values.cluster.enabled (lt (int $storage.nodes) (dig "spec" "replicas" 0 $live | int)) }}
-{{- fail "lowering cluster.storage.nodes would strand the data of the removed nodes; follow docs/RECOVERY.md#remove-a-node" }}
+{{- fail "lowering cluster.storage.nodes would strand the data of the removed nodes; follow docs/recover/cluster.md#remove-a-node" }}
 {{- end }}

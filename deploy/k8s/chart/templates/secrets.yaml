@@ -46,5 +46,5 @@ data:
 {{- end }}
 
 {{- else if or $needsPassword $needsCertificates }}
-# Rendered without access to Kubernetes, so no Secret was generated; see docs/HELM.md#argo-cd.
+# Rendered without access to Kubernetes, so no Secret was generated; see docs/operate/helm.md#argo-cd.
 {{- end }}

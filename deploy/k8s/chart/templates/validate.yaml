@@ -26,7 +26,7 @@
 {{- else if eq (empty .roleArn) (eq .credentials "webIdentity") }}
 {{- fail "bucket.credentials=webIdentity and bucket.roleArn need each other" }}
 {{- else if and .restore $.Values.cluster.enabled }}
-{{- fail "bucket.restore is only for a single broker; docs/BACKUP.md shows how to restore a cluster" }}
+{{- fail "bucket.restore is only for a single broker; docs/recover/restore-archive.md shows how to restore a cluster" }}
 {{- end }}
 {{- end }}
 

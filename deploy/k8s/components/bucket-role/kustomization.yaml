@@ -1,5 +1,5 @@
 # Replaces the Secret of components/bucket, which must come first, by EKS Pod Identity or the node's
-# instance role; see docs/BUCKET.md.
+# instance role; see docs/operate/kubernetes.md#pod-identity-or-an-instance-role.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 resources:

@@ -1,5 +1,5 @@
 # Replaces the Secret of components/bucket, which must come first, by a role that the broker assumes
-# with its service account's token. Needs the setting AWS_ROLE_ARN; see docs/BUCKET.md.
+# with its service account's token. Needs the setting AWS_ROLE_ARN; see docs/operate/kubernetes.md#web-identity.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 resources:

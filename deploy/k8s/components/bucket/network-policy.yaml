@@ -1,5 +1,5 @@
 # Brokers may reach DNS, and HTTPS on any address, because a provider's addresses change. Other
-# connections need a policy of their own; see docs/DEPLOYING.md#outgoing-connections.
+# connections need a policy of their own; see docs/operate/kubernetes.md#outgoing-connections.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:

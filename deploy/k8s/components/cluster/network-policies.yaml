@@ -54,7 +54,7 @@ spec:
           protocol: TCP
 ---
 # Brokers can reach only the cluster and DNS. This blocks OAuth key servers and schema registries;
-# docs/DEPLOYING.md#outgoing-connections shows how to allow them.
+# docs/operate/kubernetes.md#outgoing-connections shows how to allow them.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:

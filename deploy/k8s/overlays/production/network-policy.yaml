@@ -7,7 +7,7 @@ spec:
     matchLabels:
       app.kubernetes.io/name: minikafka
   # Without egress rules, the broker can open no connection. This blocks OAuth key servers and
-  # schema registries; docs/DEPLOYING.md#outgoing-connections shows how to allow them.
+  # schema registries; docs/operate/kubernetes.md#outgoing-connections shows how to allow them.
   policyTypes:
     - Ingress
     - Egress

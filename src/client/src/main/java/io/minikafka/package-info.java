@@ -4,7 +4,7 @@
  * ({@link io.minikafka.Caller}) and injectable timers ({@link io.minikafka.Timers}). All are
  * immutable values or interfaces, for use on any thread.
  *
- * <p>docs/DESIGN.md lists the packages in dependency order.
+ * <p>docs/internals/design.md lists the packages in dependency order.
  */
 @NullMarked
 package io.minikafka;

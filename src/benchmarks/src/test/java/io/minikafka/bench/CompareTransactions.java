@@ -164,7 +164,8 @@ final class CompareTransactions implements Callable<Integer> {
         for (int partition = 0; partition < PARTITIONS; partition++) {
           var _ = producer.send(new ProducerRecord<>(TOPIC, partition, null, VALUE));
         }
-        // Without this, kafka-clients can send EndTxn before the records (docs/TRANSACTIONS.md).
+        // Without this, kafka-clients can send EndTxn before the records
+        // (docs/develop/transactions.md).
         producer.flush();
         // Throws if a send failed.
         producer.commitTransaction();

@@ -33,7 +33,7 @@ final class NumberedTopic {
   private static final byte[] VALUE = RecordValues.value(RECORD_BYTES);
   private static final long SETTLE_MS = 500;
 
-  /** The timeouts that docs/CLUSTER.md recommends. */
+  /** The timeouts that docs/operate/cluster.md recommends. */
   private static final Map<String, Object> FAILOVER_SETTINGS =
       Map.of(
           ProducerConfig.REQUEST_TIMEOUT_MS_CONFIG, 3_000,

@@ -11,7 +11,7 @@
  * <p>In a consumer group, {@link io.minikafka.client.Subscription} takes on and releases partitions
  * on the polling thread. {@link io.minikafka.client.Membership} joins, heartbeats and sends commits
  * on a virtual thread. They share {@link io.minikafka.client.Ownership} and {@link
- * io.minikafka.client.CommitQueue}. docs/CLIENT.md states the guarantees.
+ * io.minikafka.client.CommitQueue}. docs/develop/native-client.md states the guarantees.
  */
 @NullMarked
 package io.minikafka.client;

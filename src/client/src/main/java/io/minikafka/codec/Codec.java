@@ -19,7 +19,8 @@ public interface Codec<T> {
   T read(ByteBuffer in);
 
   /**
-   * The layout in the notation of docs/PROTOCOL.md, for example {@code str topic, u32 partition}.
+   * The layout in the notation of docs/internals/native-protocol.md, for example {@code str topic,
+   * u32 partition}.
    */
   String layout();
 

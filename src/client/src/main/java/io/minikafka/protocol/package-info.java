@@ -1,5 +1,6 @@
 /**
- * The messages of the native protocol, shared by client and broker; docs/PROTOCOL.md specifies it.
+ * The messages of the native protocol, shared by client and broker;
+ * docs/internals/native-protocol.md specifies it.
  *
  * <p>{@link io.minikafka.protocol.Api} lists the APIs and {@link io.minikafka.protocol.ErrorCode}
  * the errors. Each API has one class. A {@link io.minikafka.protocol.Call} is one version of an

@@ -1,6 +1,6 @@
 /**
  * The native format of records and batches, which is the same on the wire and on disk; see
- * docs/FORMAT.md.
+ * docs/internals/storage-format.md.
  *
  * <p>{@link io.minikafka.record.Entry} accesses the fields of an entry in a buffer, and {@link
  * io.minikafka.record.RecordCursor} iterates over entries. {@link io.minikafka.record.BatchMarker}

@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The tables of docs/CLIENT.md say what the code says. */
+/** The tables of docs/develop/native-client.md say what the code says. */
 class SettingsTableTest {
   private static final ServerAddress SERVER = new ServerAddress("h", 1);
 
@@ -140,7 +140,7 @@ class SettingsTableTest {
     String name = settings.getClass().getSimpleName();
     Map<String, Row> rows = new LinkedHashMap<>();
     boolean here = false;
-    for (String line : Files.readAllLines(Path.of("docs/CLIENT.md"))) {
+    for (String line : Files.readAllLines(Path.of("docs/develop/native-client.md"))) {
       here |= line.equals("`" + name + "`:") || line.startsWith("`" + name + ".builder(");
       if (here && line.startsWith("| `")) {
         String[] cells = line.replace("`", "").split("\\|", -1);

@@ -14,7 +14,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** docs/PROTOCOL.md says what the code says, and the code nothing that it does not. */
+/**
+ * docs/internals/native-protocol.md says what the code says, and the code nothing that it does not.
+ */
 class ProtocolDocumentTest {
   private static final Pattern LAYOUT =
       Pattern.compile("```layout (\\w+) (\\d+) (request|response)\n(.*?)```", Pattern.DOTALL);
@@ -22,7 +24,7 @@ class ProtocolDocumentTest {
   private final String document;
 
   ProtocolDocumentTest() throws IOException {
-    document = Files.readString(Path.of("docs/PROTOCOL.md"));
+    document = Files.readString(Path.of("docs/internals/native-protocol.md"));
   }
 
   @Test

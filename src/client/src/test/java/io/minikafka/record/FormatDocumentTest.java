@@ -10,12 +10,12 @@ import java.util.List;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** The field tables of docs/FORMAT.md say what the constants of the code say. */
+/** The field tables of docs/internals/storage-format.md say what the constants of the code say. */
 class FormatDocumentTest {
   private final String document;
 
   FormatDocumentTest() throws IOException {
-    document = Files.readString(Path.of("docs/FORMAT.md"));
+    document = Files.readString(Path.of("docs/internals/storage-format.md"));
   }
 
   @Test

@@ -72,7 +72,7 @@ final class Calls {
       case BKException.Code.UnexpectedConditionException ->
           "a storage node gave an unexpected response; it may still be checking or refilling its copy";
       case BKException.Code.NoSuchEntryException, BKException.Code.NoSuchLedgerExistsException ->
-          "no storage node has the entry; see docs/RECOVERY.md";
+          "no storage node has the entry; see docs/recover/cluster.md";
       default -> "BookKeeper: " + e.getMessage();
     };
   }

@@ -129,7 +129,7 @@ public final class StorageNodes {
     }
     if (hasLostItsSnapshot()) {
       notices.add(
-          "snapshot of this cluster is lost, so no broker can take over; see docs/RECOVERY.md");
+          "snapshot of this cluster is lost, so no broker can take over; see docs/recover/cluster.md");
     }
     return notices;
   }

@@ -153,7 +153,8 @@ public final class LedgerReplica implements Replica {
     if (!root.refresh()) {
       // Not fatal: the broker stays up, so that the cluster's status can name the problem.
       throw new IOException(
-          "the cluster has %d ledgers but no root record; see docs/RECOVERY.md".formatted(ledgers));
+          "the cluster has %d ledgers but no root record; see docs/recover/cluster.md"
+              .formatted(ledgers));
     }
   }
 

@@ -4,7 +4,7 @@
  * <p>A partition's log is a sequence of segments; only the newest, active one grows. Each has a
  * sparse offset index and a time index. The indexes are caches: only the log is authoritative.
  * Group commit makes many logs durable with few fsyncs. Recovery restores what was acknowledged as
- * durable and truncates torn writes. docs/FORMAT.md describes the files.
+ * durable and truncates torn writes. docs/internals/storage-format.md describes the files.
  *
  * <p>{@link io.minikafka.log.LogDirectory} holds all logs of one data directory; {@code app} opens
  * and closes it. {@link io.minikafka.log.OfflineLog} lets the command line read a log without a

@@ -11,7 +11,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class ActiveSegmentLimitTest {
-  /** The sizes behind the cost table in docs/BUCKET.md, for 8 MiB a second, spread evenly. */
+  /**
+   * The sizes behind the cost table in docs/operate/sizing.md#bucket-costs, for 8 MiB a second,
+   * spread evenly.
+   */
   @ParameterizedTest
   @CsvSource({"100,10,5120", "2000,10,1100", "2000,2,256"})
   void meanSizeOfTheRolledSegments(int partitions, long volumeGib, double expectedKib) {

@@ -10,14 +10,14 @@ import java.util.List;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** The topic settings in docs/SETTINGS.md match the code. */
+/** The topic settings in docs/reference/settings.md match the code. */
 class SettingTableTest {
   private static final String NO_EFFECT = "No effect.";
 
   @Test
   void tableInTheDocsIsTheOneInTheCode() throws IOException {
     List<String> documented =
-        Files.readAllLines(Path.of("docs/SETTINGS.md")).stream()
+        Files.readAllLines(Path.of("docs/reference/settings.md")).stream()
             .dropWhile(line -> !line.startsWith("| Topic setting |"))
             .skip(2)
             .takeWhile(line -> line.startsWith("|"))
@@ -32,7 +32,7 @@ class SettingTableTest {
 
   @Test
   void theOtherSettingsAreListedByName() throws IOException {
-    String page = Files.readString(Path.of("docs/SETTINGS.md")).replace('\n', ' ');
+    String page = Files.readString(Path.of("docs/reference/settings.md")).replace('\n', ' ');
     assertEquals(
         Arrays.stream(SettingKey.values())
             .filter(key -> key.doc().equals(NO_EFFECT))

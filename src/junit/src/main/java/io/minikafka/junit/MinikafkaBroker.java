@@ -66,7 +66,7 @@ public final class MinikafkaBroker implements MinikafkaExtension.Resource {
     // The broker would ignore a Kafka setting such as num.partitions.
     if (parts.length < 2 || !parts[0].matches("(minikafka|quarkus)\\..+")) {
       throw new IllegalArgumentException(
-          "The setting '%s' is not of the form minikafka.NAME=VALUE; see SETTINGS.md"
+          "The setting '%s' is not of the form minikafka.NAME=VALUE; see docs/reference/settings.md"
               .formatted(setting));
     }
     // The broker has another working directory than the test.

@@ -23,7 +23,7 @@ import picocli.CommandLine.Spec;
     footer = {
       "",
       "Topics can override the segment, index, retention and flush options. Sizes and "
-          + "durations accept units (64MiB, 7d). See docs/SETTINGS.md for all settings.",
+          + "durations accept units (64MiB, 7d). See docs/reference/settings.md for all settings.",
       "",
       "Examples:",
       "  minikafka serve",

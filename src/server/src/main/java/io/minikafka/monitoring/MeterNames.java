@@ -3,8 +3,8 @@ package io.minikafka.monitoring;
 import java.util.List;
 
 /**
- * All metrics. docs/METRICS.md has a row for each under its Prometheus name, and a test checks that
- * the two lists match.
+ * All metrics. docs/reference/metrics.md has a row for each under its Prometheus name, and a test
+ * checks that the two lists match.
  */
 public enum MeterNames {
   PRODUCED_RECORDS("produced.records", Kind.COUNTER, "", "Records written to logs."),

@@ -85,7 +85,7 @@ public final class Mistakes {
           ? Optional.empty()
           : found(
               SUSPECT,
-              "'%s' matches no certificate; write the subject in RFC 2253 form, as in the broker's log of denials (see docs/SECURITY.md)"
+              "'%s' matches no certificate; write the subject in RFC 2253 form, as in the broker's log of denials (see docs/operate/security.md)"
                   .formatted(user));
     }
     return user.contains("=") ? Optional.empty() : inLiteral("user", user);
@@ -157,7 +157,7 @@ public final class Mistakes {
         : found(NO_EFFECT, "no request needs %s on a %s".formatted(operation, acl.type().label()));
   }
 
-  /** What requests check; see the table in docs/SECURITY.md. */
+  /** What requests check; see the table in docs/operate/security.md. */
   private static List<Operation> operations(ResourceType type) {
     return switch (type) {
       case TOPIC ->

@@ -25,7 +25,7 @@ import picocli.CommandLine.Help.Ansi;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 
-/** What docs/CLI.md promises of every command, whatever it does. */
+/** What docs/reference/command-line.md promises of every command, whatever it does. */
 class CommandLineContractTest {
   /** Nobody listens there. */
   private static final String NOWHERE = "127.0.0.1:1";

@@ -13,7 +13,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** docs/METRICS.md says what Prometheus sees. */
+/** docs/reference/metrics.md says what Prometheus sees. */
 class MeterTableTest {
   @Test
   void everyMetricStandsInTheDocumentWithItsTypeAndLabels() throws IOException {
@@ -53,7 +53,7 @@ class MeterTableTest {
 
   private static Map<String, String> ofTheDocument() throws IOException {
     Map<String, String> rows = new TreeMap<>();
-    for (String line : Files.readAllLines(Path.of("docs/METRICS.md"))) {
+    for (String line : Files.readAllLines(Path.of("docs/reference/metrics.md"))) {
       if (line.startsWith("| `minikafka_") && !line.contains("| `minikafka_storage_node_")) {
         String[] cells = line.split("\\|", -1);
         String labels = cells[3].replace("`", "").strip().lines().collect(Collectors.joining());

@@ -9,7 +9,8 @@ import java.util.UUID;
 import java.util.zip.CRC32C;
 
 /**
- * Bytes as PROTOCOL.md and FORMAT.md write them, put together without any of the product's code.
+ * Bytes as docs/internals/native-protocol.md and docs/internals/storage-format.md write them, put
+ * together without any of the product's code.
  */
 final class Wire {
   private final ByteArrayOutputStream out = new ByteArrayOutputStream();

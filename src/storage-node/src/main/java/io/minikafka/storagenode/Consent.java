@@ -31,7 +31,7 @@ final class Consent {
   boolean isGiven(String loss) throws IOException {
     Optional<String> text =
         Optional.of(
-            "%s. See docs/RECOVERY.md; to accept the loss, run on that node: touch %s"
+            "%s. See docs/recover/cluster.md; to accept the loss, run on that node: touch %s"
                 .formatted(loss, file));
     boolean created = Files.deleteIfExists(file);
     if (!text.equals(request)) {

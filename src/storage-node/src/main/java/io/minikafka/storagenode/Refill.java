@@ -327,7 +327,7 @@ final class Refill {
     String text = loss.describe(gaps);
     if (brokersRun) {
       consent.withdraw();
-      return text + ". See docs/RECOVERY.md; to accept the loss, first stop all brokers";
+      return text + ". See docs/recover/cluster.md; to accept the loss, first stop all brokers";
     }
     if (consent.isGiven(text)) {
       loss.accept(gaps);

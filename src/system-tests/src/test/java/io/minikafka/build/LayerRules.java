@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 
 /**
  * What each package may import and call. The order of the packages is read from the table in
- * docs/DESIGN.md. In the rules below, a name also covers its sub-packages.
+ * docs/internals/design.md. In the rules below, a name also covers its sub-packages.
  */
 final class LayerRules {
   private static final String ROOT = "root";
@@ -101,7 +101,7 @@ final class LayerRules {
   /** Takes the package that holds the layers, so that the rules can be tested on bad examples. */
   LayerRules(String base) throws IOException {
     this.base = base;
-    Files.readAllLines(Path.of("docs/DESIGN.md")).stream()
+    Files.readAllLines(Path.of("docs/internals/design.md")).stream()
         .dropWhile(line -> !line.startsWith("| Package |"))
         .takeWhile(line -> line.startsWith("|"))
         .flatMap(row -> Pattern.compile("`([\\w.]+)`").matcher(row.split("\\|", -1)[1]).results())
@@ -113,7 +113,7 @@ final class LayerRules {
     for (JavaClass type : classes) {
       String from = ownName(type).orElseThrow();
       if (layer(from) < 0) {
-        found.add("package " + from + " is not listed in docs/DESIGN.md");
+        found.add("package " + from + " is not listed in docs/internals/design.md");
         continue;
       }
       for (Dependency dependency : type.getDirectDependenciesFromSelf()) {

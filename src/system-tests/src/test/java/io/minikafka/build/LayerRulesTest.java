@@ -74,7 +74,7 @@ class LayerRulesTest {
         log may not call InstantSource.system (ReadsClocks.java)
         log may not call System.currentTimeMillis (ReadsClocks.java)
         log may not call System.nanoTime (ReadsClocks.java)
-        package attic is not listed in docs/DESIGN.md
+        package attic is not listed in docs/internals/design.md
         partition may not call CompletableFuture.thenApplyAsync (MakesThreads.java)
         partition may not call Executors.newCachedThreadPool (MakesThreads.java)
         partition may not call Thread.<init> (MakesThreads.java)

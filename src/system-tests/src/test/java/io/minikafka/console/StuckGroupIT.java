@@ -37,8 +37,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The walk-through of CONSOLE.md: a consumer fails on an Avro record, and a visitor corrects and
- * skips it. {@code -Dbrowser.screenshots=DIR} saves each step in a wide and a narrow window.
+ * The walk-through of docs/operate/console.md: a consumer fails on an Avro record, and a visitor
+ * corrects and skips it. {@code -Dbrowser.screenshots=DIR} saves each step in a wide and a narrow
+ * window.
  */
 @Timeout(300)
 @Slow

@@ -30,16 +30,17 @@ class AlertRulesTest {
   void eachAlertHasATestCaseAndARunbookEntry() throws IOException {
     List<String> alerts = matches(RULES, "alert: (\\w+)");
     assertEquals(alerts, matches(CASES, "ALERTS\\{alertname=\"(\\w+)"));
-    assertEquals(alerts, matches(Path.of("docs/MONITORING.md"), "### (Minikafka\\w+)"));
+    assertEquals(alerts, matches(Path.of("docs/recover/alerts.md"), "### (Minikafka\\w+)"));
     assertEquals(
         alerts.stream().map(name -> name.toLowerCase(Locale.ROOT)).toList(),
-        matches(RULES, "MONITORING.md#(\\w+)"));
+        matches(RULES, "docs/recover/alerts.md#(\\w+)"));
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"rules.yaml", "minikafka-dashboard.json"})
   void queriesUseOnlyDocumentedMetrics(String file) throws IOException {
-    List<String> documented = matches(Path.of("docs/METRICS.md"), "\\| `(minikafka_\\w+)`");
+    List<String> documented =
+        matches(Path.of("docs/reference/metrics.md"), "\\| `(minikafka_\\w+)`");
     for (String metric : matches(RULES.resolveSibling(file), "(minikafka_\\w+)")) {
       assertTrue(
           documented.contains(metric.replaceFirst("_seconds_(bucket|count|sum)$", "_seconds")),

@@ -50,7 +50,7 @@ class BackupJobsIT {
   void onlyASuccessfulJobReplacesAnArchiveOrTheData() throws Exception {
     var cronJob = (CronJob) Manifests.resources(Files.readString(CRON_JOB)).getFirst();
     JobSpec backup = cronJob.getSpec().getJobTemplate().getSpec();
-    String yaml = ManualPage.blocks("BACKUP", "yaml").get(1);
+    String yaml = ManualPage.blocks("recover/restore-archive", "yaml").getFirst();
     assertEquals(List.of(), Manifests.problems(yaml));
     JobSpec restore = ((Job) Manifests.resources(yaml).getLast()).getSpec();
     for (String name : List.of(OLDEST, OLDER, "manual.backup", "minikafka-1.partial")) {

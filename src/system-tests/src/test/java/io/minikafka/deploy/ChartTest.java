@@ -32,7 +32,7 @@ class ChartTest {
 
   @Test
   void theManualsExamplesRenderAndNameAllResourcesAfterTheRelease() throws Exception {
-    List<String> examples = ManualPage.blocks("HELM", "yaml");
+    List<String> examples = ManualPage.blocks("operate/helm", "yaml");
     assertFalse(examples.isEmpty());
     String all = valuesFile(String.join("", examples));
     Tools.run(Chart.DIRECTORY, "helm", "lint", ".", "--strict", all);

@@ -220,7 +220,7 @@ class KustomizeTest {
 
   @Test
   void theManualsRestoreJobReachesTheStorageNodesAsABrokerDoes() throws Exception {
-    String yaml = ManualPage.blocks("BACKUP", "yaml").getLast();
+    String yaml = ManualPage.blocks("recover/restore-archive", "yaml").getLast();
     assertEquals(List.of(), Manifests.problems(yaml));
     var job = ((Job) Manifests.resources(yaml).getLast()).getSpec().getTemplate();
     List<HasMetadata> resources = Manifests.resources(build(CLUSTER));
@@ -244,7 +244,8 @@ class KustomizeTest {
     Path base = dir.toRealPath().relativize(Path.of("deploy/k8s/base").toRealPath());
     Files.writeString(
         dir.resolve("kustomization.yaml"),
-        "resources: [%s]\n%s".formatted(base, ManualPage.blocks("DEPLOYING", "yaml").get(1)));
+        "resources: [%s]\n%s"
+            .formatted(base, ManualPage.block("operate/kubernetes", "Grow a volume", "yaml")));
     StatefulSet set = only(StatefulSet.class, Manifests.resources(build(dir))).getFirst();
     var claim = set.getSpec().getVolumeClaimTemplates().getFirst().getSpec();
     assertEquals("100Gi", claim.getResources().getRequests().get("storage").toString());
@@ -255,7 +256,8 @@ class KustomizeTest {
     Path root = dir.toRealPath().relativize(Path.of("").toRealPath());
     Files.writeString(
         dir.resolve("kustomization.yaml"),
-        ManualPage.blocks("BUCKET", "yaml").getFirst().replace("../minikafka", root.toString()));
+        ManualPage.block("operate/kubernetes", "Bucket", "yaml")
+            .replace("../minikafka", root.toString()));
     List<HasMetadata> resources = Manifests.resources(build(dir));
     Map<String, String> settings = settings(broker(resources), resources);
     assertEquals("s3://my-bucket/prod", settings.get("MINIKAFKA_BUCKET_URL"));
@@ -311,7 +313,7 @@ class KustomizeTest {
 
   @Test
   void theManualsEgressPolicyIsValidAndSelectsOnlyTheBrokers() throws Exception {
-    String yaml = ManualPage.blocks("DEPLOYING", "yaml").getLast();
+    String yaml = ManualPage.block("operate/kubernetes", "Outgoing connections", "yaml");
     assertEquals(List.of(), Manifests.problems(yaml));
     var policy = (NetworkPolicy) Manifests.resources(yaml).getFirst();
     assertEquals(

@@ -11,8 +11,26 @@ final class ManualPage {
   private ManualPage() {}
 
   static List<String> blocks(String page, String language) throws IOException {
+    return blocksIn(read(page), language);
+  }
+
+  /** The first block after a heading. */
+  static String block(String page, String heading, String language) throws IOException {
+    String text = read(page);
+    int start = text.indexOf("# " + heading + "\n");
+    if (start < 0) {
+      throw new IllegalArgumentException(page + " has no heading " + heading);
+    }
+    return blocksIn(text.substring(start), language).getFirst();
+  }
+
+  private static String read(String page) throws IOException {
+    return Files.readString(Path.of("docs", page + ".md"));
+  }
+
+  private static List<String> blocksIn(String text, String language) {
     return Pattern.compile("(?s)( *)```" + language + "\n(.*?) *```")
-        .matcher(Files.readString(Path.of("docs", page + ".md")))
+        .matcher(text)
         .results()
         .map(block -> block.group(2).indent(-block.group(1).length()))
         .toList();

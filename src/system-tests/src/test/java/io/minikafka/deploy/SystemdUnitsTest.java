@@ -11,7 +11,7 @@ import org.junit.jupiter.api.io.TempDir;
 class SystemdUnitsTest {
   @Test
   void systemdAcceptsTheManualsUnits(@TempDir Path dir) throws Exception {
-    List<String> units = ManualPage.blocks("DEPLOYING", "ini");
+    List<String> units = ManualPage.blocks("operate/install", "ini");
     assertEquals(2, units.size());
     for (String unit : units) {
       // The program must exist.

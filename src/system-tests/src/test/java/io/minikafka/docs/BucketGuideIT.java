@@ -30,7 +30,13 @@ import org.junit.jupiter.params.provider.FieldSource;
  */
 @Interop
 class BucketGuideIT {
-  static final List<Path> PAGES = List.of(Path.of("docs/BUCKET.md"), Path.of("docs/HISTORY.md"));
+  private static final Path BUCKET = Path.of("docs/operate/bucket.md");
+
+  /** The pages of each example, in the order in which the reader follows them. */
+  static final List<List<Path>> EXAMPLES =
+      List.of(
+          List.of(BUCKET, Path.of("docs/recover/lost-disk.md")),
+          List.of(Path.of("docs/operate/history.md"), Path.of("docs/recover/corruption.md")));
 
   private static final Duration LIMIT = Duration.ofMinutes(2);
 
@@ -40,16 +46,20 @@ class BucketGuideIT {
   @TempDir Path dir;
 
   @ParameterizedTest
-  @FieldSource("PAGES")
-  void theCommandsPrintWhatThePageShows(Path file) throws Exception {
-    String page = Files.readString(file).replace("my-bucket", S3Server.BUCKET);
+  @FieldSource("EXAMPLES")
+  void theCommandsPrintWhatThePageShows(List<Path> files) throws Exception {
+    StringBuilder text = new StringBuilder();
+    for (Path file : files) {
+      text.append(Files.readString(file));
+    }
+    String page = text.toString().replace("my-bucket", S3Server.BUCKET);
     Likeness likeness = new Likeness();
     List<String> different = new ArrayList<>();
     try (Garage garage = Garage.start(dir.resolve("garage"));
         PageShell shell = new PageShell(dir, port, httpPort, environment(garage))) {
       for (Step step : new Transcript(page).steps()) {
         if (step.line().startsWith("sleep ")) {
-          if (file.endsWith("BUCKET.md")) {
+          if (files.contains(BUCKET)) {
             await(
                 metrics ->
                     value(metrics, "remote_bytes") > 0 && value(metrics, "offload_lag_bytes") == 0);

@@ -15,14 +15,14 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the commands that docs/CLUSTER.md starts with, on free ports. */
+/** Runs the commands that docs/operate/cluster.md starts with, on free ports. */
 @Chaos
 class ClusterGuideIT {
   private static final Pattern BLOCK = Pattern.compile("```sh\n(.*?)```", Pattern.DOTALL);
 
   @Test
   void theRecordOutlivesTheLeader(@TempDir Path dir) throws Exception {
-    String section = Files.readString(Path.of("docs/CLUSTER.md")).split("\n## ", -1)[1];
+    String section = Files.readString(Path.of("docs/operate/cluster.md")).split("\n## ", -1)[1];
     int httpPort = FreePorts.next();
     int dataPort = FreePorts.next();
     String script =

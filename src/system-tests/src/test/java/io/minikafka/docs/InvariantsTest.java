@@ -18,7 +18,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Every invariant of docs/DESIGN.md is held by a test that exists. */
+/** Every invariant of docs/internals/invariants.md is held by a test that exists. */
 class InvariantsTest {
   private static final Pattern ROW = Pattern.compile("\\| I(\\d+) \\|.*\\|(.*)\\|");
   private static final Pattern HOLDER = Pattern.compile("`(\\w+)(?:#(\\w+))?`");
@@ -28,7 +28,7 @@ class InvariantsTest {
     Map<String, Path> tests = tests();
     List<String> missing = new ArrayList<>();
     List<Integer> numbers = new ArrayList<>();
-    for (String line : Files.readAllLines(Path.of("docs/DESIGN.md"))) {
+    for (String line : Files.readAllLines(Path.of("docs/internals/invariants.md"))) {
       Matcher row = ROW.matcher(line);
       if (!row.matches()) {
         continue;

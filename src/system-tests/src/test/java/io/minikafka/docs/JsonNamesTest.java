@@ -28,7 +28,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** A field of {@code --output json} is called as in gRPC, or is in the table of docs/CLI.md. */
+/**
+ * A field of {@code --output json} is called as in gRPC, or is in the table of
+ * docs/reference/command-line.md.
+ */
 class JsonNamesTest {
   private static final Path SOURCES = Path.of("src/cli/src/main/java/io/minikafka/cli");
   private static final List<FileDescriptor> FILES =
@@ -87,7 +90,7 @@ class JsonNamesTest {
 
   /** The first column of the table of other names. */
   private static Set<String> documented() throws IOException {
-    String text = Files.readString(Path.of("docs/CLI.md"));
+    String text = Files.readString(Path.of("docs/reference/command-line.md"));
     String table = text.substring(text.indexOf("| JSON field |"));
     Set<String> names = new TreeSet<>();
     table

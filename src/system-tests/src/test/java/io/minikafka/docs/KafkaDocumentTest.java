@@ -26,7 +26,7 @@ class KafkaDocumentTest {
               .sorted(Comparator.comparingInt(ApiVersion::apiKey))
               .map(KafkaDocumentTest::entry)
               .toList(),
-          Files.readAllLines(Path.of("docs/KAFKA.md")).stream()
+          Files.readAllLines(Path.of("docs/reference/kafka-differences.md")).stream()
               .dropWhile(line -> !line.equals("## APIs and versions"))
               .filter(line -> line.matches("\\| \\d.*"))
               .toList());

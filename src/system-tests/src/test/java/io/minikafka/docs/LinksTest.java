@@ -55,7 +55,7 @@ class LinksTest {
   }
 
   static List<Path> documents() throws IOException {
-    try (Stream<Path> files = Files.list(Path.of("docs"))) {
+    try (Stream<Path> files = Files.walk(Path.of("docs"))) {
       List<Path> documents =
           new ArrayList<>(files.filter(file -> file.toString().endsWith(".md")).toList());
       documents.add(Path.of("README.md"));

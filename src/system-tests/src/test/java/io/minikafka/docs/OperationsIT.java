@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * grpcurl is skipped if grpcurl is not on the path. Without kcat or Python's Kafka client, the
  * page's other commands are still checked.
  *
- * <p>{@code -Dtranscripts=write} replaces outdated output in the pages, and {@code -Dpage=BACKUP}
+ * <p>{@code -Dtranscripts=write} replaces outdated output in the pages, and {@code -Dpage=backup}
  * runs one page.
  */
 class OperationsIT {
@@ -68,9 +68,9 @@ class OperationsIT {
         pages.add(page);
       }
     }
-    assertTrue(pages.contains(Path.of("docs/ADMIN.md")), pages::toString);
+    assertTrue(pages.contains(Path.of("docs/operate/grpcurl.md")), pages::toString);
     // These pages have tests that start their own brokers.
-    pages.removeAll(BucketGuideIT.PAGES);
+    BucketGuideIT.EXAMPLES.forEach(pages::removeAll);
     pages.remove(SchemaGuideIT.PAGE);
     pages.remove(UndoGuideIT.PAGE);
     String only = System.getProperty("page");

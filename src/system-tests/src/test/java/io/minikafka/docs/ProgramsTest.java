@@ -20,7 +20,10 @@ import org.junit.jupiter.api.io.TempDir;
 class ProgramsTest {
   private static final List<Path> DOCUMENTS =
       List.of(
-          Path.of("docs/GETTING-STARTED.md"), Path.of("docs/CLIENT.md"), Path.of("docs/QUEUES.md"));
+          Path.of("docs/getting-started.md"),
+          Path.of("docs/develop/native-client.md"),
+          Path.of("docs/develop/queues.md"),
+          Path.of("docs/develop/transactions.md"));
 
   /** One that begins with its imports. */
   private static final Pattern PROGRAM =
@@ -39,7 +42,7 @@ class ProgramsTest {
       }
     }
     assertEquals(List.of(), problems);
-    assertEquals(List.of("Orders", "Hello", "Billing", "Worker"), compiled);
+    assertEquals(List.of("Orders", "Hello", "Billing", "Worker", "Invoices"), compiled);
   }
 
   private List<String> problems(String name, String program) throws IOException {

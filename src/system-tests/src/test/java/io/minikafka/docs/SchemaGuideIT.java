@@ -12,9 +12,9 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the commands of SCHEMAS.md against a broker with a registry. */
+/** Runs the commands of docs/develop/schemas.md against a broker with a registry. */
 class SchemaGuideIT {
-  static final Path PAGE = Path.of("docs/SCHEMAS.md");
+  static final Path PAGE = Path.of("docs/develop/schemas.md");
 
   @Test
   void commandsPrintWhatThePageShows(@TempDir Path temp) throws Exception {

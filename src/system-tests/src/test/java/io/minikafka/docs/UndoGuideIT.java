@@ -16,11 +16,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the topic procedures of docs/UNDO.md against Garage, and then a restore in the console. */
+/**
+ * Runs the topic procedures of docs/recover/undo.md against Garage, and then a restore in the
+ * console.
+ */
 @Interop
 @Timeout(600)
 class UndoGuideIT {
-  static final Path PAGE = Path.of("docs/UNDO.md");
+  static final Path PAGE = Path.of("docs/recover/undo.md");
   private static final Pattern TIME = Pattern.compile("\\d{4}-\\d\\d-\\d\\dT\\S+Z");
 
   @Test

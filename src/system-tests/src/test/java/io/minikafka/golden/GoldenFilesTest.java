@@ -16,8 +16,8 @@ import org.junit.jupiter.api.Test;
 
 /** The examples in the documents are the golden bytes that the tests of the code use. */
 class GoldenFilesTest {
-  private static final Path FORMAT = Path.of("docs/FORMAT.md");
-  private static final Path PROTOCOL = Path.of("docs/PROTOCOL.md");
+  private static final Path FORMAT = Path.of("docs/internals/storage-format.md");
+  private static final Path PROTOCOL = Path.of("docs/internals/native-protocol.md");
   private static final Pattern LINK = Pattern.compile("/golden/([\\w-]+)\\.hex\\)");
 
   @Test

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the OAuth setup of docs/SECURITY.md with an issuer on loopback. */
+/** Runs the OAuth setup of docs/operate/security.md with an issuer on loopback. */
 @Timeout(300)
 @Slow
 class OAuthGuideIT {
@@ -42,7 +42,7 @@ class OAuthGuideIT {
         "needs curl and jq");
     Path password = Files.writeString(dir.resolve("admin.txt"), "password");
     try (var issuer = new TestIssuer()) {
-      String page = Files.readString(Path.of("docs/SECURITY.md"));
+      String page = Files.readString(Path.of("docs/operate/security.md"));
       String steps =
           page.substring(page.indexOf("### OAuth"), page.indexOf("#### Claims"))
               .replace(TestKey.ISSUER + "/", issuer.url("/"));

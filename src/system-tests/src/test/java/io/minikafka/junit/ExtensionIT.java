@@ -39,7 +39,7 @@ class ExtensionIT {
           System.getProperty("it.artifact.prefix")
                   .replaceFirst("minikafka-(?=[^/]*$)", "minikafka-junit-")
               + ".jar");
-  private static final Path GUIDE = Path.of("docs/TESTING.md");
+  private static final Path GUIDE = Path.of("docs/develop/testing.md");
   private static final Path JAVA_17 = Path.of("/usr/lib/jvm/java-17-openjdk-amd64");
   private static final String LIBRARIES =
       ".*/(junit-(jupiter|platform)-|opentest4j|apiguardian|kafka-clients|slf4j-api)[^/]*";

@@ -22,7 +22,7 @@ import picocli.CommandLine.Spec;
     description = "Run a storage node of a cluster until SIGTERM or Ctrl-C.",
     footer = {
       "",
-      "See docs/CLUSTER.md.",
+      "See docs/operate/cluster.md.",
       "",
       "Examples:",
       "  minikafka storage --id 1 --peers s1,s2,s3 --data-dir /data --bootstrap",

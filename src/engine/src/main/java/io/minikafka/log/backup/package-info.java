@@ -1,6 +1,6 @@
 /**
- * Snapshots of a data directory, the archive format, and restore; see docs/BACKUP.md. Calls block.
- * Each object is used by one thread at a time.
+ * Snapshots of a data directory, the archive format, and restore; see docs/operate/backup.md. Calls
+ * block. Each object is used by one thread at a time.
  */
 @NullMarked
 package io.minikafka.log.backup;

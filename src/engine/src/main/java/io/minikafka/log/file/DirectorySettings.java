@@ -3,7 +3,7 @@ package io.minikafka.log.file;
 import java.util.function.LongSupplier;
 
 /**
- * The settings of a data directory; docs/SETTINGS.md explains how to tune them.
+ * The settings of a data directory; docs/reference/settings.md explains how to tune them.
  *
  * @param unflushedBytes limit on bytes written but not yet fsynced, across all logs whose flush
  *     policy is not {@code none}

@@ -16,7 +16,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Says which journal entries apply; see docs/FORMAT.md. Without this file there is no journal.
+ * Says which journal entries apply; see docs/internals/storage-format.md. Without this file there
+ * is no journal.
  *
  * @param salt starts every frame; clients do not know it, so a record value cannot pose as a frame
  * @param firstSequence of the oldest frame that is still needed

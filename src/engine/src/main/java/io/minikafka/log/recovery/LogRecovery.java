@@ -32,8 +32,8 @@ import java.util.Set;
 import java.util.function.LongPredicate;
 
 /**
- * Brings the files of a log into a state that can be served, as docs/FORMAT.md says under
- * "Recovery": look at everything, decide, and only then touch anything.
+ * Brings the files of a log into a state that can be served, as docs/internals/storage-format.md
+ * says under "Recovery": look at everything, decide, and only then touch anything.
  *
  * <p><b>What is left to the caller.</b> A checkpoint with the new epochs must be forced before the
  * first append, one for as many logs as were opened together; the clean mark must be taken away

@@ -6,9 +6,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What is to be done with what a survey found; the rules of docs/FORMAT.md, "Recovery", as a pure
- * function. Below D, the durable offset, everything was promised: what is bad there is damage, and
- * every byte is kept. The first bad place at or above D, with all that follows, is the torn tail.
+ * What is to be done with what a survey found; the rules of docs/internals/storage-format.md,
+ * "Recovery", as a pure function. Below D, the durable offset, everything was promised: what is bad
+ * there is damage, and every byte is kept. The first bad place at or above D, with all that
+ * follows, is the torn tail.
  *
  * @param start log start offset
  * @param end log end offset, never below D

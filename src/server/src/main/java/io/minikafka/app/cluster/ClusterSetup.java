@@ -81,7 +81,7 @@ public final class ClusterSetup {
         .filter(pod -> settings.cluster().peers().isEmpty() && pod.matches(".*-[1-9][0-9]*"))
         .map(
             ("the pod %s would keep a separate log behind the same Service. Scale the StatefulSet back to 1, and"
-                    + " use cluster mode for more brokers (docs/CLUSTER.md). For independent brokers, clear minikafka.statefulset-pod")
+                    + " use cluster mode for more brokers (docs/operate/cluster.md). For independent brokers, clear minikafka.statefulset-pod")
                 ::formatted);
   }
 

@@ -60,7 +60,7 @@ final class ClusterVariables {
       variables.warn(
           ("This broker runs alone and joins no cluster, despite %s. If other brokers are started"
                   + " with it, each keeps its own topics and clients see only part of the records:"
-                  + " run one broker, or see docs/CLUSTER.md")
+                  + " run one broker, or see docs/operate/cluster.md")
               .formatted(String.join(" and ", hints.stream().map(variables::name).toList())));
     }
   }
@@ -97,6 +97,6 @@ final class ClusterVariables {
         key,
         why
             + ", but minikafka brokers do not join a Kafka cluster; run one broker without this"
-            + " variable, or see docs/CLUSTER.md");
+            + " variable, or see docs/operate/cluster.md");
   }
 }

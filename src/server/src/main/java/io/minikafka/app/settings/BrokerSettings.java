@@ -10,9 +10,9 @@ import java.util.Optional;
  * The broker's settings, {@code minikafka.*}. They are read once at startup and are immutable.
  *
  * <p>Each method here and in the nested groups is the only declaration of its setting: the name,
- * default, range and description. docs/SETTINGS.md is written from them, so descriptions may
- * contain Markdown links. The config library checks only types; {@link SettingBounds} checks the
- * ranges.
+ * default, range and description. docs/reference/settings.md is written from them, so descriptions
+ * may contain Markdown links. The config library checks only types; {@link SettingBounds} checks
+ * the ranges.
  */
 @ConfigMapping(prefix = "minikafka")
 public interface BrokerSettings {
@@ -48,7 +48,7 @@ public interface BrokerSettings {
   @WithDefault(ListenerConfig.DEFAULT_NAME)
   String listenerName();
 
-  /** Further [listeners](DEPLOYING.md#listeners): {@code NAME://HOST:PORT,...}. */
+  /** Further [listeners](../operate/listeners.md#listeners): {@code NAME://HOST:PORT,...}. */
   @WithDefault("")
   Optional<String> listeners();
 

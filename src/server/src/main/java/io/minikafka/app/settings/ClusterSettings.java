@@ -31,7 +31,7 @@ public interface ClusterSettings {
 
   /**
    * Raise it on every broker together with a change of the [settings that brokers
-   * share](CLUSTER.md#change-settings).
+   * share](../operate/cluster.md#change-settings).
    */
   @WithDefault("0")
   @Range(min = 0, max = Integer.MAX_VALUE)
@@ -69,8 +69,9 @@ public interface ClusterSettings {
   long snapshotBytes();
 
   /**
-   * Time after which a snapshot is taken. One that would [free little](CLUSTER.md#snapshots) waits
-   * for up to 24 intervals, and at most six hours.
+   * Time after which a snapshot is taken. One that would [free
+   * little](../internals/cluster.md#cluster-snapshots) waits for up to 24 intervals, and at most
+   * six hours.
    */
   @WithDefault("900000")
   @Range(min = 1_000, max = DAY_MS)

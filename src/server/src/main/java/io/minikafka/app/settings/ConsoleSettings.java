@@ -6,7 +6,7 @@ import java.util.Optional;
 
 /** The web console, {@code minikafka.console.*}. */
 public interface ConsoleSettings {
-  /** Whether the HTTP port serves the [console](CONSOLE.md). */
+  /** Whether the HTTP port serves the [console](../operate/console.md). */
   @WithDefault("true")
   @WithConverter(TrueOrFalse.class)
   boolean enabled();

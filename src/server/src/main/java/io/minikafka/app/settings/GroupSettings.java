@@ -29,8 +29,8 @@ public interface GroupSettings {
   int maxTopics();
 
   /**
-   * Heap for all group state. New groups [stop at three quarters](GROUPS.md#limits). 0 uses the
-   * groups' whole share of the heap. Capped by memory.
+   * Heap for all group state. New groups [stop at three quarters](../develop/groups.md#limits). 0
+   * uses the groups' whole share of the heap. Capped by memory.
    */
   @WithDefault("0")
   @Range(min = 64 * KIB, or = 0)
@@ -67,7 +67,10 @@ public interface GroupSettings {
   @KafkaProperty("offsets.retention.minutes")
   long offsetsRetentionMs();
 
-  /** Whether offsets always [expire](GROUPS.md#committed-offsets) after that time, as in Kafka. */
+  /**
+   * Whether offsets always [expire](../develop/groups.md#committed-offsets) after that time, as in
+   * Kafka.
+   */
   @WithDefault("false")
   @WithConverter(TrueOrFalse.class)
   @KafkaProperty({})
@@ -95,16 +98,16 @@ public interface GroupSettings {
   int rebalancesKept();
 
   /**
-   * Defaults of [group configs](GROUPS.md#group-configs) for all groups, for example {@code
-   * share.delivery.count.limit=10,share.auto.offset.reset=earliest}.
+   * Defaults of [group configs](../develop/groups.md#group-configs) for all groups, for example
+   * {@code share.delivery.count.limit=10,share.auto.offset.reset=earliest}.
    */
   @WithDefault("")
   @KafkaProperty({})
   Optional<String> defaults();
 
   /**
-   * What the name of a [dead-letter topic](QUEUES.md#dead-letters) must start with. Empty allows
-   * any name.
+   * What the name of a [dead-letter topic](../develop/queues.md#dead-letters) must start with.
+   * Empty allows any name.
    */
   @WithDefault("dlq.")
   @KafkaProperty("errors.deadletterqueue.topic.name.prefix")

@@ -26,7 +26,7 @@ public interface KafkaSettings {
 
   /**
    * Session timeout of consumers with {@code group.protocol=consumer}, unless a [group
-   * config](GROUPS.md#group-configs) overrides it.
+   * config](../develop/groups.md#group-configs) overrides it.
    */
   @WithDefault("45000")
   @Range(min = 100, max = 1_800_000)
@@ -44,8 +44,8 @@ public interface KafkaSettings {
   int maxReplicationFactor();
 
   /**
-   * Transactional ids that the broker keeps. [Memory](TRANSACTIONS.md#limits) can limit them
-   * earlier.
+   * Transactional ids that the broker keeps. [Memory](../develop/transactions.md#limits) can limit
+   * them earlier.
    */
   @WithDefault("100000")
   @Range(min = 1, max = 10_000_000)

@@ -5,7 +5,7 @@ import java.util.Optional;
 
 /** The decoding and encoding of records, {@code minikafka.schema-registry.*}. */
 public interface SchemaRegistrySettings {
-  /** A Confluent-compatible registry, for [decoding and encoding](SCHEMAS.md). */
+  /** A Confluent-compatible registry, for [decoding and encoding](../develop/schemas.md). */
   @WithDefault("")
   Optional<String> url();
 

@@ -40,8 +40,9 @@ public interface SecuritySettings {
   long authenticationTimeoutMs();
 
   /**
-   * Time after which a SASL connection must [authenticate again](SECURITY.md#re-authentication). 0
-   * limits only connections with a token, to its expiry.
+   * Time after which a SASL connection must [authenticate
+   * again](../operate/security.md#re-authentication). 0 limits only connections with a token, to
+   * its expiry.
    */
   @WithDefault("0")
   @Range(min = 1, max = 365 * Range.DAY_MS, or = 0)

@@ -53,7 +53,7 @@ record Setting(String name, String defaultValue, Method method, Optional<ValidRa
       return (min <= value && value <= max) || special.equals(OptionalLong.of(value));
     }
 
-    /** The wording of error messages and docs/SETTINGS.md. */
+    /** The wording of error messages and docs/reference/settings.md. */
     String text() {
       String range = (max == Long.MAX_VALUE ? "at least " + min : min + " to " + max) + unitSuffix;
       return special.isPresent() ? special.getAsLong() + " or " + range : range;

@@ -65,7 +65,9 @@ public final class SettingsFile extends PropertiesConfigSource {
         .formatted(
             name,
             where,
-            equivalent(name).map("did you mean %s?"::formatted).orElse("see docs/SETTINGS.md"));
+            equivalent(name)
+                .map("did you mean %s?"::formatted)
+                .orElse("see docs/reference/settings.md"));
   }
 
   /** The setting that Kafka's name, or a name without the prefix, corresponds to. */

@@ -65,7 +65,7 @@ public record StartupTopic(
     return differences.isEmpty()
         ? Optional.empty()
         : Optional.of(
-            "Topic '%s' has %s. minikafka.topics (MINIKAFKA_TOPICS) only creates missing topics; change this one with `minikafka apply` (see docs/APPLY.md)"
+            "Topic '%s' has %s. minikafka.topics (MINIKAFKA_TOPICS) only creates missing topics; change this one with `minikafka apply` (see docs/operate/apply.md)"
                 .formatted(name, String.join(", ", differences)));
   }
 

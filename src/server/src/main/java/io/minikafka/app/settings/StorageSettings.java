@@ -19,8 +19,8 @@ public interface StorageSettings {
   long unflushedBytes();
 
   /**
-   * Size limit of the [shared journal](DESIGN.md#shared-journal), capped at a sixteenth of the
-   * volume. A smaller one needs more background fsyncs. 0 disables it.
+   * Size limit of the [shared journal](../internals/design.md#shared-journal), capped at a
+   * sixteenth of the volume. A smaller one needs more background fsyncs. 0 disables it.
    */
   @WithDefault("268435456")
   @Range(min = 0)
@@ -91,7 +91,8 @@ public interface StorageSettings {
   long compactionBytesPerSecond();
 
   /**
-   * Pause between passes of the [background scrub](MONITORING.md#background-scrub). 0 disables it.
+   * Pause between passes of the [background scrub](../operate/monitoring.md#background-scrub). 0
+   * disables it.
    */
   @WithDefault("604800000")
   @Range(min = 300_000, or = 0)

@@ -78,7 +78,7 @@ public final class UnreadVariables {
                     name,
                     suggestion(name, known)
                         .map("; did you mean %s?"::formatted)
-                        .orElse("; see docs/SETTINGS.md")));
+                        .orElse("; see docs/reference/settings.md")));
       }
     }
     return warnings;

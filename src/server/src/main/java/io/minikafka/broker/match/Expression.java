@@ -16,7 +16,7 @@ import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
-/** A compiled CEL expression about a record, as docs/SEARCH.md describes it. Immutable. */
+/** A compiled CEL expression about a record, as docs/develop/search.md describes it. Immutable. */
 public final class Expression {
   /** The estimated heap for a node of the program or an instruction of a regular expression. */
   private static final int NODE_BYTES = 150;

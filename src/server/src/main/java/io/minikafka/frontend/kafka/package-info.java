@@ -2,7 +2,7 @@
  * The Kafka protocol on the data port: framing, bounded decoding and dispatch. The sub-packages
  * hold the handlers. Requests start on the connection's event loop and may complete on any thread.
  *
- * <p>To add an API, after the common steps in docs/HACKING.md:
+ * <p>To add an API, after the common steps in docs/internals/contributing.md:
  *
  * <ol>
  *   <li>Implement {@code KafkaHandler} in the API family's package under {@code frontend.kafka}.
@@ -13,8 +13,8 @@
  *   <li>Add a case to {@code KafkaRules}. For {@code PER_RESOURCE}, the handler must check each
  *       resource with {@code KafkaCall.access}.
  *   <li>If the request can wait for other clients, add its key to {@code KafkaApi.mayPark}.
- *   <li>Add it to the API list in KAFKA.md, and update that page's differences and unsupported
- *       features.
+ *   <li>Add it to the API list in docs/reference/kafka-differences.md, and update that page's
+ *       differences and unsupported features.
  * </ol>
  */
 @NullMarked

@@ -21,7 +21,10 @@ import java.nio.ByteOrder;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** The request framing of docs/PROTOCOL.md. It accepts any connection, so list it last. */
+/**
+ * The request framing of docs/internals/native-protocol.md. It accepts any connection, so list it
+ * last.
+ */
 public final class NativeProtocol implements WireProtocol {
   public static final Framing FRAMING =
       new Framing(ByteOrder.LITTLE_ENDIAN, Frames.REQUEST_HEADER_BYTES);

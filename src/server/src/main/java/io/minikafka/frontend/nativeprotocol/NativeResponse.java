@@ -18,7 +18,7 @@ import java.io.UncheckedIOException;
 import java.nio.ByteOrder;
 import java.util.Optional;
 
-/** A reply in the response framing of docs/PROTOCOL.md. */
+/** A reply in the response framing of docs/internals/native-protocol.md. */
 public record NativeResponse<R>(
     int correlationId, Call<?, R> call, Reply<R> reply, int maxFrameBytes) implements Response {
   private static final System.Logger LOG = System.getLogger(NativeResponse.class.getName());

@@ -2,7 +2,7 @@
  * The native protocol on the data port: request framing and handlers. Called on event loops; never
  * blocks.
  *
- * <p>To add an API or version, after the common steps in docs/HACKING.md:
+ * <p>To add an API or version, after the common steps in docs/internals/contributing.md:
  *
  * <ol>
  *   <li>In {@code protocol}, add the {@code Api} constant or raise its highest version. Define the
@@ -14,8 +14,8 @@
  *       RequestDispatcher}, and add a case to {@code NativeRules}.
  *   <li>Add a request and a response to {@code FrameExamples}, and their hex dumps to {@code
  *       src/test-data/golden}, named like {@code v1-init-producer-request.hex}.
- *   <li>In PROTOCOL.md, update the API table, and add a {@code layout} block and a link to each
- *       dump.
+ *   <li>In docs/internals/native-protocol.md, update the API table, and add a {@code layout} block
+ *       and a link to each dump.
  *   <li>Older brokers lack the call, so the Java client must check the Hello response first, as
  *       {@code client.Link} does.
  * </ol>

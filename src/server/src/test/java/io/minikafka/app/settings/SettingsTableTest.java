@@ -23,9 +23,11 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** docs/SETTINGS.md matches the declarations. {@code -Dsettings=write} updates its rows. */
+/**
+ * docs/reference/settings.md matches the declarations. {@code -Dsettings=write} updates its rows.
+ */
 class SettingsTableTest {
-  private static final Path PAGE = Path.of("docs/SETTINGS.md");
+  private static final Path PAGE = Path.of("docs/reference/settings.md");
 
   /** One name that starts with {@code errors.} is a topic config, which has another table. */
   private static final Pattern ROW =

@@ -18,7 +18,7 @@ class UnreadVariablesTest {
                 + "MINIKAFKA_LOG_SEGMENT_BYTES?",
             "Ignoring unknown environment variable MINIKAFKA_SEGMENT_BYTES; did you mean "
                 + "MINIKAFKA_LOG_SEGMENT_BYTES?",
-            "Ignoring unknown environment variable MINIKAFKA_ZOOKEEPER; see docs/SETTINGS.md"),
+            "Ignoring unknown environment variable MINIKAFKA_ZOOKEEPER; see docs/reference/settings.md"),
         UnreadVariables.warnings(
             Map.of(
                 "MINIKAFKA_LOG_SEGMNT_BYTES", "2048",
@@ -36,7 +36,7 @@ class UnreadVariablesTest {
     "KAFKA_LOG_RETENTION_HOURS, did you mean MINIKAFKA_LOG_RETENTION_MS?",
     "KAFKA_LOG_DIRS, did you mean MINIKAFKA_DATA_DIR?",
     "KAFKA_SASL_ENABLED_MECHANISMS, did you mean MINIKAFKA_SECURITY_ENABLED?",
-    "KAFKA_PROCESS_ROLES, see docs/SETTINGS.md"
+    "KAFKA_PROCESS_ROLES, see docs/reference/settings.md"
   })
   void warnsOfKafkasVariables(String name, String hint) {
     assertEquals(

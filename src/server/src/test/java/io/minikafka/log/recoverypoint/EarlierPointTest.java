@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Returns a whole broker to an earlier time, as docs/UNDO.md describes. */
+/** Returns a whole broker to an earlier time, as docs/recover/undo.md describes. */
 @Timeout(120)
 class EarlierPointTest {
   @TempDir Path root;

@@ -81,7 +81,7 @@ class ImportIT {
 
   private static final String SOURCE = "127.0.0.1:" + FreePorts.next();
   private static final String SASL = "127.0.0.1:" + FreePorts.next();
-  private static final Path MANUAL = Path.of("docs/MIGRATING.md");
+  private static final Path MANUAL = Path.of("docs/operate/migrating.md");
 
   @TempDir static Path shared;
   private static TestIssuer issuer;

@@ -101,7 +101,10 @@ class ClusterHealthIT {
     assertEquals(expiry, metric(probes, "storage_node_certificate_expiry_timestamp_seconds"));
   }
 
-  /** The steps of docs/CLUSTER.md. The restarts in the later tests need the new files in use. */
+  /**
+   * The steps of docs/operate/cluster.md. The restarts in the later tests need the new files in
+   * use.
+   */
   @Test
   @Order(2)
   void aNewCaAndNewCertificatesEndTheWarningsWithoutARestart() throws Exception {

@@ -18,8 +18,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Follows the upgrade steps of docs/CLUSTER.md under idempotent, transactional and compacted
- * traffic: from the previous release to this build, back, and forward again.
+ * Follows the upgrade steps of docs/operate/upgrade.md#cluster under idempotent, transactional and
+ * compacted traffic: from the previous release to this build, back, and forward again.
  */
 @Chaos
 @Upgrade

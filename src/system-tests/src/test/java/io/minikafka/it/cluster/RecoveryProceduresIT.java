@@ -28,7 +28,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The procedures of docs/RECOVERY.md that lose data. Stopping a node decides who holds what. */
+/**
+ * The procedures of docs/recover/cluster.md that lose data. Stopping a node decides who holds what.
+ */
 @Chaos
 class RecoveryProceduresIT {
   private static final String SERVES = " serves: ";

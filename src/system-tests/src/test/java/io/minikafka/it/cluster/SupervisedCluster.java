@@ -101,7 +101,8 @@ final class SupervisedCluster implements AutoCloseable {
       node.start("--bootstrap");
     }
     for (int i = 0; i < 2; i++) {
-      // Brokers that advertise their own addresses need their own IDs (docs/CLUSTER.md, Clients).
+      // Brokers that advertise their own addresses need their own IDs (docs/operate/cluster.md,
+      // Clients).
       List<String> flags = new ArrayList<>(List.of(BROKER_FLAGS));
       flags.add("-Dminikafka.node-id=" + (i + 1));
       brokers.add(cluster.addBroker(flags.toArray(String[]::new)));

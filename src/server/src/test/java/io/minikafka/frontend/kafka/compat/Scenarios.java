@@ -90,7 +90,10 @@ abstract class Scenarios {
     }
   }
 
-  /** The expected value where the brokers differ. List the difference in docs/KAFKA.md. */
+  /**
+   * The expected value where the brokers differ. List the difference in
+   * docs/reference/kafka-differences.md.
+   */
   <T> T differs(T kafka, T minikafka) {
     return broker.apacheKafka() ? kafka : minikafka;
   }

@@ -1,6 +1,7 @@
 /**
  * Scenarios that run with the same assertions against minikafka and Apache Kafka, one at a time on
- * a shared broker. Every use of {@code differs} is a difference listed in docs/KAFKA.md.
+ * a shared broker. Every use of {@code differs} is a difference listed in
+ * docs/reference/kafka-differences.md.
  */
 @NullMarked
 package io.minikafka.frontend.kafka.compat;
