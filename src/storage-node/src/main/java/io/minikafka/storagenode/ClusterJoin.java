@@ -96,7 +96,7 @@ final class ClusterJoin {
     }
   }
 
-  private boolean mayVote(OtherVoters others) throws InterruptedException {
+  boolean mayVote(OtherVoters others) throws InterruptedException {
     // A voter that stayed up cannot have been restored, and two restarts should not cost a wait.
     boolean besideRunningVoter = others.running().size() == 1 && others.absent().size() == 1;
     if (directory.clusterInstance().isEmpty()
@@ -120,7 +120,7 @@ final class ClusterJoin {
   }
 
   /** Only one of two empty voters asks for a vote, or they could elect each other. */
-  private boolean mayReplaceLostVoter(OtherVoters others) throws IOException, InterruptedException {
+  boolean mayReplaceLostVoter(OtherVoters others) throws IOException, InterruptedException {
     Optional<Peer> empty = others.emptyBesideSurvivor();
     if (empty.isPresent() && config.voters().indexOf(empty.get()) >= config.id()) {
       Thread.sleep(RETRY);
@@ -140,7 +140,7 @@ final class ClusterJoin {
     return Peer.diagnose(config.otherVoters(), tls);
   }
 
-  private Optional<String> newerThan(ClusterMetadata cluster) {
+  Optional<String> newerThan(ClusterMetadata cluster) {
     return !acceptedOlderCluster && status.counter() > cluster.counter(config.self()) + 1
         ? Optional.of(
             "has newer data than ZooKeeper, which went back in time. Joining discards what only this node knows")
@@ -206,7 +206,7 @@ final class ClusterJoin {
     }
   }
 
-  private void check(ClusterMetadata cluster) {
+  void check(ClusterMetadata cluster) {
     String voters = Peer.join(config.voters());
     if (!cluster.peers().orElse(voters).equals(voters)) {
       throw new NodeFailure(

@@ -196,7 +196,7 @@ final class Refill {
   }
 
   /** One pass. Open ledgers go first, because a takeover may wait for them. */
-  private boolean checkAll(BookieClient client)
+  boolean checkAll(BookieClient client)
       throws IOException,
           BookieException,
           KeeperException,
