@@ -26,6 +26,14 @@ public interface Bucket extends AutoCloseable {
   interface Source {
     /** Has the contract of {@link DiskFile#read}. */
     int read(ByteBuffer target, long position) throws IOException;
+
+    static Source of(byte[] content) {
+      return (target, position) -> {
+        int count = Math.min(target.remaining(), content.length - (int) position);
+        target.put(content, (int) position, count);
+        return count;
+      };
+    }
   }
 
   /** Receives a download on the calling thread. {@link DiskFile#write} is a sink. */
@@ -66,13 +74,7 @@ public interface Bucket extends AutoCloseable {
   }
 
   default void put(String key, byte[] content) throws IOException {
-    Source source =
-        (target, position) -> {
-          int count = Math.min(target.remaining(), content.length - (int) position);
-          target.put(content, (int) position, count);
-          return count;
-        };
-    put(key, source, 0, content.length);
+    put(key, Source.of(content), 0, content.length);
   }
 
   /**

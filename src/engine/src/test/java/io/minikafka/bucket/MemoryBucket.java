@@ -6,14 +6,18 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /** A bucket on the heap, with injected faults. It has no threads, clock or retries. */
-public final class MemoryBucket implements Bucket {
+public final class MemoryBucket implements ConditionalBucket {
   /** What happens to one request. */
   public enum Fault {
     NONE,
@@ -43,6 +47,7 @@ public final class MemoryBucket implements Bucket {
   private volatile Hook hook = (operation, key) -> Fault.NONE;
   private volatile int pageSize = 1000;
   private volatile boolean closed;
+  private volatile boolean ignoresConditions;
 
   public MemoryBucket() {
     this(new ConcurrentSkipListMap<>(), new CopyOnWriteArrayList<>());
@@ -78,6 +83,12 @@ public final class MemoryBucket implements Bucket {
     return this;
   }
 
+  /** Makes every conditional write of this client succeed, as on Garage. */
+  public MemoryBucket ignoreConditions() {
+    ignoresConditions = true;
+    return this;
+  }
+
   /** The live objects, which a test may inspect, corrupt or remove without a request. */
   public NavigableMap<String, byte[]> objects() {
     return objects;
@@ -101,12 +112,55 @@ public final class MemoryBucket implements Bucket {
 
   @Override
   public void put(String key, Source source, long position, int length) throws IOException {
+    byte[] content = content(key, source, position, length);
+    change(Operation.PUT, key, () -> objects.put(key, content));
+    requests.addBytes(Operation.PUT, length);
+  }
+
+  /** A late write checks its condition when it is delivered. */
+  @Override
+  public Optional<String> putIf(String key, String etag, Source source, int length)
+      throws IOException {
+    byte[] content = content(key, source, 0, length);
+    AtomicBoolean stored = new AtomicBoolean();
+    change(Operation.PUT, key, () -> stored.compareAndSet(false, store(key, etag, content)));
+    requests.addBytes(Operation.PUT, stored.get() ? length : 0);
+    return stored.get() ? Optional.of(etag(content)) : Optional.empty();
+  }
+
+  private boolean store(String key, String etag, byte[] content) {
+    if (ignoresConditions) {
+      objects.put(key, content);
+      return true;
+    }
+    if (etag == null) {
+      return objects.putIfAbsent(key, content) == null;
+    }
+    byte[] old = objects.get(key);
+    return old != null && etag(old).equals(etag) && objects.replace(key, old, content);
+  }
+
+  @Override
+  public Optional<Tagged> read(String key, int maxBytes) throws IOException {
+    if (isLost(begin(Operation.GET, key))) {
+      throw failure(Kind.UNAVAILABLE, Operation.GET, key);
+    }
+    return Optional.ofNullable(objects.get(key))
+        .map(all -> new Tagged(Arrays.copyOf(all, Math.min(all.length, maxBytes)), etag(all)));
+  }
+
+  /** An MD5 hash as on S3, so equal bytes have equal ETags. */
+  private static String etag(byte[] content) {
+    return UUID.nameUUIDFromBytes(content).toString();
+  }
+
+  private static byte[] content(String key, Source source, long position, int length)
+      throws IOException {
     ByteBuffer content = ByteBuffer.allocate(length);
     if (source.read(content, position) < length) {
       throw new EOFException("the source of " + key + " ends early");
     }
-    change(Operation.PUT, key, () -> objects.put(key, content.array()));
-    requests.addBytes(Operation.PUT, length);
+    return content.array();
   }
 
   @Override

@@ -73,7 +73,7 @@ public abstract class S3Server implements AutoCloseable {
     return port;
   }
 
-  public Bucket open(String prefix) {
+  public ConditionalBucket open(String prefix) {
     return S3Bucket.open(url(prefix), environment());
   }
 

@@ -2,6 +2,7 @@ package io.minikafka.bucket;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.bucket.BucketException.Kind;
 import io.minikafka.bucket.s3.S3Bucket;
@@ -32,6 +33,15 @@ class GarageIT extends S3ServerContract {
   @Override
   int keysToList() {
     return Scale.of(20, super.keysToList());
+  }
+
+  @Test
+  void isRefusedBecauseItIgnoresConditions() {
+    try (ConditionalBucket probed = garage.open("conditions")) {
+      var e = assertThrows(BucketException.class, () -> ConditionalWriteProbe.check(probed));
+      assertEquals(Kind.REFUSED, e.kind());
+      assertTrue(e.getMessage().contains("PUTs with the same If-None-Match"), e.getMessage());
+    }
   }
 
   @Test

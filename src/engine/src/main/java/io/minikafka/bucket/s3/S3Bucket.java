@@ -4,11 +4,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static software.amazon.awssdk.utils.http.SdkHttpUtils.urlEncode;
 import static software.amazon.awssdk.utils.http.SdkHttpUtils.urlEncodeIgnoreSlashes;
 
-import io.minikafka.bucket.Bucket;
 import io.minikafka.bucket.BucketException;
+import io.minikafka.bucket.ConditionalBucket;
 import io.minikafka.bucket.RequestCounters;
 import io.minikafka.bucket.RequestCounters.Operation;
 import io.minikafka.bucket.s3.S3Requests.Request;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.URLDecoder;
 import java.net.http.HttpResponse.ResponseInfo;
@@ -18,6 +19,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 
@@ -25,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * A bucket on an S3-compatible server. An attempt fails after 10 s without progress. A call makes
  * up to four, within 30 s plus 1 s for each 64 KiB; see {@link Limits}.
  */
-public final class S3Bucket implements Bucket {
+public final class S3Bucket implements ConditionalBucket {
   private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(10);
 
   private final S3Location location;
@@ -45,7 +47,7 @@ public final class S3Bucket implements Bucket {
    * @param environment the process's variables
    * @throws IllegalArgumentException with one line that names the bad setting
    */
-  public static Bucket open(String url, Map<String, String> environment) {
+  public static ConditionalBucket open(String url, Map<String, String> environment) {
     return new S3Bucket(url, environment, Clock.systemUTC(), IDLE_TIMEOUT);
   }
 
@@ -70,20 +72,38 @@ public final class S3Bucket implements Bucket {
 
   @Override
   public void put(String key, Source source, long position, int length) throws IOException {
-    Upload upload = new Upload(source, position, length);
+    upload(key, new Upload(source, position, length), Map.of());
+  }
+
+  @Override
+  public Optional<String> putIf(String key, @Nullable String etag, Source source, int length)
+      throws IOException {
+    return upload(
+        key,
+        new Upload(source, 0, length),
+        etag == null ? Map.of(Request.IF_NONE_MATCH, "*") : Map.of(Request.IF_MATCH, etag));
+  }
+
+  private Optional<String> upload(String key, Upload upload, Map<String, String> condition)
+      throws IOException {
     Map<String, String> headers = new HashMap<>(encryption);
+    headers.putAll(condition);
     headers.put("Content-MD5", md5(upload));
     headers.put("Content-Type", "application/octet-stream");
-    requests.call(
-        new Request(Operation.PUT, name(key), path(key), () -> headers, upload, length),
+    return requests.call(
+        new Request(Operation.PUT, name(key), path(key), () -> headers, upload, upload.length()),
         (response, body) -> {
+          if (response.statusCode() / 100 != 2) {
+            return Optional.empty();
+          }
           // The caller deletes its local copy next, so a 200 from any web server is not enough.
-          if (body.readAll().length > 0 || response.headers().firstValue("ETag").isEmpty()) {
+          Optional<String> etag = response.headers().firstValue("ETag");
+          if (body.readAll().length > 0 || etag.isEmpty()) {
             throw errors.notS3();
           }
-          return true;
+          requests().addBytes(Operation.PUT, upload.length());
+          return etag;
         });
-    requests().addBytes(Operation.PUT, length);
   }
 
   private String md5(Upload upload) throws IOException {
@@ -97,13 +117,32 @@ public final class S3Bucket implements Bucket {
 
   @Override
   public int get(String key, long position, int length, Sink sink) throws IOException {
+    return download(key, position, length, sink).received;
+  }
+
+  @Override
+  public Optional<Tagged> read(String key, int maxBytes) throws IOException {
+    ByteArrayOutputStream content = new ByteArrayOutputStream();
+    try {
+      String etag = download(key, 0, maxBytes, Sink.into(content)).etag;
+      return Optional.of(new Tagged(content.toByteArray(), etag));
+    } catch (BucketException e) {
+      if (e.isMissing()) {
+        return Optional.empty();
+      }
+      throw e;
+    }
+  }
+
+  private Download download(String key, long position, int length, Sink sink) throws IOException {
     if (length <= 0) {
       throw new IllegalArgumentException("length must be positive: " + length);
     }
     Download download = new Download(position, length, sink);
-    return requests.call(
+    requests.call(
         new Request(Operation.GET, name(key), path(key), download::headers, null, length),
         download::read);
+    return download;
   }
 
   @Override

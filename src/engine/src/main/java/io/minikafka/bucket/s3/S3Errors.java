@@ -48,6 +48,19 @@ record S3Errors(String bucket, S3Endpoint endpoint, InstantSource clock) {
         "%s (%s)%s".formatted(advice, reported, skew(response.headers())));
   }
 
+  /** S3 responds with 404 to If-Match for an object that does not exist. */
+  static boolean isFailedCondition(int status, Xml body) {
+    return status == 412 || (status == 404 && body.text("Error/Code").equals("NoSuchKey"));
+  }
+
+  /** For the status 409 or 501 in response to a conditional PUT. */
+  static RequestFailure ofCondition(int status, Xml body) {
+    String reported = " (" + describe(status, body.text("Error/Code"), "") + ")";
+    return status == 409
+        ? RequestFailure.unavailable("another write of the object is in progress" + reported)
+        : RequestFailure.refused("the server does not implement conditional writes" + reported);
+  }
+
   /** For a successful status from something else, such as the server's web console. */
   RequestFailure notS3() {
     return RequestFailure.refused(notS3Advice());

@@ -39,9 +39,17 @@ final class S3Requests {
       String target,
       Supplier<Map<String, String>> headers,
       @Nullable Upload upload,
-      int bytes) {}
+      int bytes) {
+    static final String IF_MATCH = "If-Match";
+    static final String IF_NONE_MATCH = "If-None-Match";
 
-  /** Reads a response with the status 2xx or 416. */
+    boolean isConditional() {
+      Map<String, String> sent = headers.get();
+      return sent.containsKey(IF_MATCH) || sent.containsKey(IF_NONE_MATCH);
+    }
+  }
+
+  /** Reads a response with the status 2xx or 416, or without its body, a failed condition. */
   interface Reader<T> {
     T read(ResponseInfo response, HttpExchange body) throws IOException, RequestFailure;
   }
@@ -97,6 +105,10 @@ final class S3Requests {
         if (failure.kind != Kind.MISSING) {
           counters.addFailure(request.operation());
         }
+        // Only a request whose keys were rejected has certainly had no effect.
+        if (request.isConditional() && failure.retry != RequestFailure.Retry.WITH_NEW_KEYS) {
+          throw failure;
+        }
         switch (failure.retry) {
           case NEVER -> throw failure;
           case SOON -> backOff(failure, attempt, limits.idleNanos() / 100, limits);
@@ -143,6 +155,12 @@ final class S3Requests {
           return reader.read(response, exchange);
         }
         Xml error = Xml.parse(exchange.readAll());
+        if (request.isConditional() && S3Errors.isFailedCondition(status, error)) {
+          return reader.read(response, exchange);
+        }
+        if (request.isConditional() && (status == 409 || status == 501)) {
+          throw S3Errors.ofCondition(status, error);
+        }
         Optional<URI> target =
             response.headers().firstValue("Location").flatMap(endpoint::redirect);
         if (status != 307 || target.isEmpty() || redirects == MAX_REDIRECTS) {

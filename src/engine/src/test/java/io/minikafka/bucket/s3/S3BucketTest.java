@@ -21,6 +21,7 @@ import io.minikafka.bucket.Bucket.Item;
 import io.minikafka.bucket.Bucket.Page;
 import io.minikafka.bucket.BucketException;
 import io.minikafka.bucket.BucketException.Kind;
+import io.minikafka.bucket.ConditionalBucket;
 import io.minikafka.bucket.RequestCounters.Operation;
 import io.minikafka.bucket.S3Server;
 import io.minikafka.security.TestCertificate;
@@ -32,6 +33,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -48,7 +50,9 @@ class S3BucketTest {
   private static final Duration IMPATIENT = Duration.ofMillis(100);
 
   @AutoClose private final ScriptedServer server = new ScriptedServer();
-  @AutoClose private final Bucket bucket = S3Bucket.open("s3://logs/eu", server.environment());
+
+  @AutoClose
+  private final ConditionalBucket bucket = S3Bucket.open("s3://logs/eu", server.environment());
 
   S3BucketTest() throws IOException {}
 
@@ -70,6 +74,31 @@ class S3BucketTest {
     assertTrue(server.lastHeader("Authorization").contains("content-md5"));
     assertEquals(2, bucket.requests().requests(Operation.PUT));
     assertEquals(1, bucket.requests().failures(Operation.PUT));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "500,InternalError,UNAVAILABLE,the server failed",
+    "503,SlowDown,UNAVAILABLE,throttles",
+    "409,ConditionalRequestConflict,UNAVAILABLE,another write",
+    "501,NotImplemented,REFUSED,does not implement conditional writes",
+    "404,NoSuchBucket,REFUSED,does not exist"
+  })
+  void sendsAConditionalWriteOnce(int status, String code, Kind kind, String cause) {
+    server.script(error(status, code, ""), STORED);
+    assertFails(kind, cause, () -> bucket.create("key", ABC));
+    assertEquals(1, server.received.size());
+    assertEquals("*", server.lastHeader("If-None-Match"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"412,PreconditionFailed", "404,NoSuchKey"})
+  void aFailedConditionIsAResult(int status, String code) throws IOException {
+    server.script(error(status, code, "", "ETag", "other"));
+    assertEquals(Optional.empty(), bucket.replace("key", "\"1\"", ABC));
+    assertEquals("\"1\"", server.lastHeader("If-Match"));
+    assertEquals(0, bucket.requests().failures(Operation.PUT));
+    assertFails(Kind.REFUSED, code, () -> bucket.put("key", ABC));
   }
 
   @Test

@@ -1,0 +1,96 @@
+package io.minikafka.bucket;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.minikafka.bucket.BucketException.Kind;
+import io.minikafka.bucket.ConditionalBucket.Tagged;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Checks that a server enforces conditional writes, by racing them on a temporary object. It takes
+ * five round trips. Any number of brokers may probe at once.
+ */
+public final class ConditionalWriteProbe {
+  /** An interrupted probe may leave a small object under this prefix. */
+  public static final String PREFIX = "probe/";
+
+  private static final int WRITERS = 4;
+
+  private final ConditionalBucket bucket;
+  private final String key = PREFIX + UUID.randomUUID();
+
+  private ConditionalWriteProbe(ConditionalBucket bucket) {
+    this.bucket = bucket;
+  }
+
+  /**
+   * Returns only if the server was seen to enforce both conditions.
+   *
+   * @throws BucketException {@code REFUSED}, with the reason, if the server broke a condition or
+   *     refused a request; {@code UNAVAILABLE} if the probe has to be repeated
+   */
+  public static void check(ConditionalBucket bucket) throws IOException {
+    ConditionalWriteProbe probe = new ConditionalWriteProbe(bucket);
+    try {
+      probe.race("If-Match", probe.race("If-None-Match", null));
+    } finally {
+      try {
+        bucket.delete(probe.key);
+      } catch (BucketException e) {
+        // The object is harmless, and this failure must not replace the result.
+      }
+    }
+  }
+
+  /** Returns the winner's ETag. */
+  private String race(String header, @Nullable String etag) throws IOException {
+    List<String> winners = new CopyOnWriteArrayList<>();
+    List<BucketException> failures = new CopyOnWriteArrayList<>();
+    ParallelRequests.run(
+        task -> Thread.ofPlatform().daemon().name("bucket-probe").start(task),
+        WRITERS,
+        WRITERS,
+        _ -> {
+          try {
+            write(etag).ifPresent(winners::add);
+          } catch (BucketException e) {
+            failures.add(e);
+          }
+        });
+    if (winners.isEmpty()) {
+      throw failures.isEmpty()
+          ? refusal("it rejected every PUT with " + header + " although the condition held")
+          : failures.getFirst();
+    }
+    if (winners.size() + failures.size() == WRITERS && winners.size() == 1) {
+      // Conflicts and timeouts do not show that the server checks the condition.
+      write(etag).ifPresent(winners::add);
+    }
+    if (winners.size() > 1) {
+      throw refusal(
+          "it accepted %d PUTs with the same %s, of which only one may succeed"
+              .formatted(winners.size(), header));
+    }
+    if (!bucket.read(key, 1).map(Tagged::etag).equals(Optional.of(winners.getFirst()))) {
+      throw refusal("a GET did not return the object that a PUT with " + header + " had stored");
+    }
+    return winners.getFirst();
+  }
+
+  private Optional<String> write(@Nullable String etag) throws IOException {
+    byte[] content = UUID.randomUUID().toString().getBytes(UTF_8);
+    return bucket.putIf(key, etag, Bucket.Source.of(content), content.length);
+  }
+
+  private BucketException refusal(String reason) {
+    return new BucketException(
+        Kind.REFUSED,
+        "the server of %s does not enforce conditional writes, which a cluster needs: %s"
+            .formatted(bucket, reason));
+  }
+}
