@@ -30,7 +30,7 @@ class AlertRulesTest {
   void eachAlertHasATestCaseAndARunbookEntry() throws IOException {
     List<String> alerts = matches(RULES, "alert: (\\w+)");
     assertEquals(alerts, matches(CASES, "ALERTS\\{alertname=\"(\\w+)"));
-    assertEquals(alerts, matches(Path.of("docs/recover/alerts.md"), "### (Minikafka\\w+)"));
+    assertEquals(alerts, matches(Path.of("docs/recover/alerts.md"), "## (Minikafka\\w+)"));
     assertEquals(
         alerts.stream().map(name -> name.toLowerCase(Locale.ROOT)).toList(),
         matches(RULES, "docs/recover/alerts.md#(\\w+)"));
