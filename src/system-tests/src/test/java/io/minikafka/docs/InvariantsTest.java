@@ -10,7 +10,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -25,7 +24,7 @@ class InvariantsTest {
 
   @Test
   void everyInvariantIsHeldByTestsThatExist() throws IOException {
-    Map<String, Path> tests = tests();
+    Map<String, List<Path>> tests = tests();
     List<String> missing = new ArrayList<>();
     List<Integer> numbers = new ArrayList<>();
     for (String line : Files.readAllLines(Path.of("docs/internals/invariants.md"))) {
@@ -51,26 +50,26 @@ class InvariantsTest {
     assertEquals(List.of(), missing);
   }
 
-  private static boolean exists(String holder, Map<String, Path> tests) throws IOException {
+  private static boolean exists(String holder, Map<String, List<Path>> tests) throws IOException {
     Matcher name = HOLDER.matcher(holder);
     if (!name.matches()) {
       return false;
     }
-    Path file = tests.get(name.group(1));
-    return file != null
-        && (name.group(2) == null
-            || Files.readString(file).contains("void " + name.group(2) + "("));
+    // Several packages can have a test of this name.
+    for (Path file : tests.getOrDefault(name.group(1), List.of())) {
+      if (name.group(2) == null || Files.readString(file).contains("void " + name.group(2) + "(")) {
+        return true;
+      }
+    }
+    return false;
   }
 
-  private static Map<String, Path> tests() throws IOException {
+  private static Map<String, List<Path>> tests() throws IOException {
     try (Stream<Path> files = TestSources.all().stream()) {
       return files
           .filter(file -> file.toString().endsWith("Test.java"))
           .collect(
-              Collectors.toMap(
-                  file -> file.getFileName().toString().replace(".java", ""),
-                  Function.identity(),
-                  (one, other) -> one));
+              Collectors.groupingBy(file -> file.getFileName().toString().replace(".java", "")));
     }
   }
 }
