@@ -47,7 +47,7 @@
     <long>false</long>
 
     <!-- Those that boot Quarkus, and those whose threads race. -->
-    <tests.apart>%regex[io/minikafka/(frontend/grpc/.*|it/HttpWindows|.*(Race|Races|Stress))Test.class]</tests.apart>
+    <tests.apart>%regex[io/minikafka/(frontend/grpc/.*|monitoring/HttpWindows|.*(Race|Races|Stress))Test.class]</tests.apart>
 
     <quarkus.version>3.33.2</quarkus.version>
     <!-- Newer than in the Quarkus BOM, for the HTTP/2 security fixes of 4.1.138. -->

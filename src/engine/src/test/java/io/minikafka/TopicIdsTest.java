@@ -3,7 +3,7 @@ package io.minikafka;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import io.minikafka.partition.LeaderEpochs;
+import io.minikafka.directory.LeaderEpochs;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.List;

@@ -3,13 +3,13 @@ package io.minikafka.bookkeeper;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.minikafka.bookkeeper.peer.ReportZnodes;
+import io.minikafka.directory.StoredFormat;
 import io.minikafka.membership.BrokerProfile;
 import io.minikafka.membership.BrokerStatus;
 import io.minikafka.membership.BrokerStatus.Role;
 import io.minikafka.membership.Certificates.Use;
 import io.minikafka.membership.ClockSample;
 import io.minikafka.membership.NodeReport;
-import io.minikafka.partition.StoredFormat;
 import java.io.IOException;
 import java.net.URLDecoder;
 import java.net.URLEncoder;

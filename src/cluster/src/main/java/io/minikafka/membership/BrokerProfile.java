@@ -1,6 +1,6 @@
 package io.minikafka.membership;
 
-import io.minikafka.partition.StoredFormat;
+import io.minikafka.directory.StoredFormat;
 import java.util.Map;
 import java.util.Set;
 

@@ -1,6 +1,7 @@
 package io.minikafka.coordinator;
 
 import io.minikafka.coordinator.GroupReply.Failed;
+import io.minikafka.directory.FormatVersion;
 import io.minikafka.group.Answer;
 import io.minikafka.group.GroupEvent;
 import io.minikafka.group.GroupNews;
@@ -9,7 +10,6 @@ import io.minikafka.group.GroupRecordCodec;
 import io.minikafka.group.GroupResult;
 import io.minikafka.group.Groups;
 import io.minikafka.group.Step;
-import io.minikafka.partition.FormatVersion;
 import io.minikafka.partition.Partition;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Futures;

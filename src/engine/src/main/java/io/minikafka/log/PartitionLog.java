@@ -1,6 +1,7 @@
 package io.minikafka.log;
 
 import io.minikafka.Pressure;
+import io.minikafka.directory.MetaStore;
 import io.minikafka.disk.DiskFullException;
 import io.minikafka.disk.OpenFileLimitException;
 import io.minikafka.kafkabatch.TransactionFlags;
@@ -30,7 +31,6 @@ import io.minikafka.log.write.LogWriter;
 import io.minikafka.log.write.RemoteRetention;
 import io.minikafka.partition.AppendTimeLookup;
 import io.minikafka.partition.FlushPolicy;
-import io.minikafka.partition.MetaStore;
 import io.minikafka.partition.NoRoomException;
 import io.minikafka.partition.PartitionStore;
 import io.minikafka.partition.ProducerStates;

@@ -1,6 +1,8 @@
 package io.minikafka.partition;
 
 import io.minikafka.PartitionId;
+import io.minikafka.directory.Backup;
+import io.minikafka.directory.MetaStore;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package io.minikafka.topic;
 
 import io.minikafka.Names;
-import io.minikafka.partition.FormatVersion;
+import io.minikafka.directory.FormatVersion;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashSet;

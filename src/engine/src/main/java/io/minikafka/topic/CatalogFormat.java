@@ -9,7 +9,7 @@ import io.minikafka.codec.Codecs;
 import io.minikafka.codec.Field;
 import io.minikafka.codec.MalformedException;
 import io.minikafka.codec.Messages;
-import io.minikafka.partition.StoredFormat;
+import io.minikafka.directory.StoredFormat;
 import io.minikafka.record.Crc32c;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;

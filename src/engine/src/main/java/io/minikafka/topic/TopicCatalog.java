@@ -1,10 +1,10 @@
 package io.minikafka.topic;
 
 import io.minikafka.codec.MalformedException;
+import io.minikafka.directory.MetaStore;
+import io.minikafka.directory.StoredFormat;
 import io.minikafka.disk.DiskFullException;
-import io.minikafka.partition.MetaStore;
 import io.minikafka.partition.NoRoomException;
-import io.minikafka.partition.StoredFormat;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Refusal;
 import java.io.IOException;

@@ -3,7 +3,7 @@ package io.minikafka.topic;
 import io.minikafka.Names;
 import io.minikafka.PartitionId;
 import io.minikafka.TopicPartition;
-import io.minikafka.partition.Backup;
+import io.minikafka.directory.Backup;
 import io.minikafka.partition.Cleanup;
 import io.minikafka.partition.CleanupPolicy;
 import io.minikafka.partition.FlushPolicy;

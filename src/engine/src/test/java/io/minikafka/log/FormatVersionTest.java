@@ -6,11 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.PartitionId;
+import io.minikafka.directory.FormatVersion;
 import io.minikafka.disk.NewerVersionException;
 import io.minikafka.kafkabatch.Compression;
 import io.minikafka.kafkabatch.KafkaBatches;
 import io.minikafka.log.file.LogFiles;
-import io.minikafka.partition.FormatVersion;
 import io.minikafka.partition.PartitionStore;
 import io.minikafka.partition.StampedBatch;
 import io.minikafka.record.BatchMarker;

@@ -8,7 +8,7 @@ import io.minikafka.disk.Disk;
 import io.minikafka.disk.LocalDisk;
 import io.minikafka.log.file.DirectorySettings;
 import io.minikafka.log.file.LogFiles;
-import io.minikafka.log.remote.BucketSetup;
+import io.minikafka.log.remote.offload.BucketSetup;
 import io.minikafka.partition.FlushPolicy;
 import io.minikafka.partition.PartitionStore;
 import io.minikafka.partition.ReadResult;

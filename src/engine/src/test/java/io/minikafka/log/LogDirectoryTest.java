@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.EngineObserver;
 import io.minikafka.PartitionId;
+import io.minikafka.directory.FormatVersion;
 import io.minikafka.disk.AlreadyLockedException;
 import io.minikafka.disk.DiskFullException;
 import io.minikafka.disk.FsyncFailedException;
@@ -16,7 +17,6 @@ import io.minikafka.log.file.Checkpoint;
 import io.minikafka.log.file.CheckpointEntry;
 import io.minikafka.log.file.CleanEnd;
 import io.minikafka.log.file.LogFiles;
-import io.minikafka.partition.FormatVersion;
 import io.minikafka.partition.PartitionStore;
 import io.minikafka.partition.ReadResult.Entries;
 import io.minikafka.record.Crc32c;

@@ -2,6 +2,8 @@ package io.minikafka.partition;
 
 import io.minikafka.PartitionId;
 import io.minikafka.codec.Blob;
+import io.minikafka.directory.FormatVersion;
+import io.minikafka.directory.MetaStore;
 import io.minikafka.disk.Disk;
 import io.minikafka.disk.DiskFile;
 import io.minikafka.disk.DiskFullException;

@@ -8,7 +8,7 @@ import io.minikafka.bucket.RequestCounters;
 import io.minikafka.disk.Disk;
 import io.minikafka.log.LogDirectory;
 import io.minikafka.log.PartitionLog;
-import io.minikafka.log.remote.BucketSetup;
+import io.minikafka.log.remote.offload.BucketSetup;
 import io.minikafka.partition.PartitionStore;
 import io.minikafka.partition.PartitionStores;
 import io.minikafka.partition.StoreSettings;

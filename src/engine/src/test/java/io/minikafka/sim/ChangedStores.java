@@ -1,7 +1,7 @@
 package io.minikafka.sim;
 
 import io.minikafka.PartitionId;
-import io.minikafka.partition.MetaStore;
+import io.minikafka.directory.MetaStore;
 import io.minikafka.partition.PartitionStore;
 import io.minikafka.partition.PartitionStores;
 import io.minikafka.partition.StoreSettings;

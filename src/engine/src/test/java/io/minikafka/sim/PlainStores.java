@@ -2,10 +2,10 @@ package io.minikafka.sim;
 
 import io.minikafka.PartitionId;
 import io.minikafka.Timers;
+import io.minikafka.directory.MetaStore;
 import io.minikafka.disk.AtomicFile;
 import io.minikafka.disk.Disk;
 import io.minikafka.disk.DiskFile;
-import io.minikafka.partition.MetaStore;
 import io.minikafka.partition.PartitionStore;
 import io.minikafka.partition.PartitionStores;
 import io.minikafka.partition.StoreSettings;

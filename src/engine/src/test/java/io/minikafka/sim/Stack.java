@@ -5,7 +5,7 @@ import io.minikafka.disk.Disk;
 import io.minikafka.log.DirectorySettingsBuilder;
 import io.minikafka.log.LogDirectory;
 import io.minikafka.log.file.DirectorySettings;
-import io.minikafka.log.remote.BucketSetup;
+import io.minikafka.log.remote.offload.BucketSetup;
 import io.minikafka.partition.PartitionStores;
 import java.io.IOException;
 import java.util.Optional;

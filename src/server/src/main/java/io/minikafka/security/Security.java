@@ -3,7 +3,7 @@ package io.minikafka.security;
 import io.minikafka.Caller;
 import io.minikafka.EngineObserver;
 import io.minikafka.Timers;
-import io.minikafka.partition.MetaStore;
+import io.minikafka.directory.MetaStore;
 import io.minikafka.protocol.Authenticate;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Refusal;

@@ -5,7 +5,7 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import io.minikafka.Counted;
 import io.minikafka.Timers;
-import io.minikafka.partition.MetaStore;
+import io.minikafka.directory.MetaStore;
 import io.minikafka.text.Printable;
 import io.minikafka.time.LogRateLimiter;
 import java.io.IOException;

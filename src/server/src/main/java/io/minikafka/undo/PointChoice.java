@@ -3,7 +3,7 @@ package io.minikafka.undo;
 import io.minikafka.TopicIds;
 import io.minikafka.broker.topics.TopicHistory;
 import io.minikafka.broker.topics.TopicHistory.Request;
-import io.minikafka.log.recoverypoint.SavedTopic;
+import io.minikafka.log.recoverypoint.restore.SavedTopic;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Echo;
 import io.minikafka.topic.Topic;

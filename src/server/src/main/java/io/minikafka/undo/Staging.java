@@ -6,7 +6,7 @@ import io.minikafka.broker.groups.GroupTopics;
 import io.minikafka.coordinator.SavedTopicState;
 import io.minikafka.group.RestoreOffsets;
 import io.minikafka.log.LogDirectory;
-import io.minikafka.log.recoverypoint.TopicDownload;
+import io.minikafka.log.recoverypoint.restore.TopicDownload;
 import io.minikafka.log.write.TopicFiles;
 import io.minikafka.partition.OpenTransaction;
 import io.minikafka.partition.Partition;

@@ -6,7 +6,7 @@ import io.minikafka.codec.BufferSink;
 import io.minikafka.codec.Codec;
 import io.minikafka.codec.Codecs;
 import io.minikafka.codec.Messages;
-import io.minikafka.partition.MetaStore;
+import io.minikafka.directory.MetaStore;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;

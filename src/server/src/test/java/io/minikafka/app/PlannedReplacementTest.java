@@ -10,7 +10,7 @@ import io.minikafka.bucket.RequestCounters.Operation;
 import io.minikafka.disk.LocalDisk;
 import io.minikafka.it.bucket.ReplacementLoad;
 import io.minikafka.log.backup.Restore;
-import io.minikafka.log.recoverypoint.BucketRestore;
+import io.minikafka.log.recoverypoint.restore.BucketRestore;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

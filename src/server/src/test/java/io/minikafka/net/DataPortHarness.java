@@ -4,7 +4,6 @@ import io.minikafka.EngineObserver;
 import io.minikafka.HandTimers;
 import io.minikafka.broker.TestBroker;
 import io.minikafka.broker.api.BrokerLimits;
-import io.minikafka.it.BufferLeaks;
 import io.minikafka.net.memory.NetMemory;
 import io.minikafka.partition.FlushPolicy;
 import io.minikafka.security.LoginPolicy;

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.frontend.nativeprotocol.NativeProtocol;
-import io.minikafka.it.BufferLeaks;
 import io.minikafka.net.WireProtocol.Framing;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.broker.api.Endpoint;
-import io.minikafka.it.BufferLeaks;
 import io.minikafka.it.cluster.Node;
 import io.minikafka.net.relay.RelayHandshake;
 import io.minikafka.net.relay.RelayKey;

@@ -17,7 +17,6 @@ import io.minikafka.disk.DiskFile;
 import io.minikafka.disk.FileSlice;
 import io.minikafka.disk.LocalDisk;
 import io.minikafka.frontend.nativeprotocol.NativeResponse;
-import io.minikafka.it.BufferLeaks;
 import io.minikafka.net.memory.NetMemory;
 import io.minikafka.protocol.ErrorCode;
 import io.minikafka.protocol.Frames;

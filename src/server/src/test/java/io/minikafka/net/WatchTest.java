@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.frontend.nativeprotocol.NativeProtocol;
-import io.minikafka.it.BufferLeaks;
 import io.minikafka.net.WireProtocol.Framing;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;

@@ -2,8 +2,8 @@ package io.minikafka.security;
 
 import io.minikafka.EngineObserver;
 import io.minikafka.Timers;
+import io.minikafka.directory.MetaStore;
 import io.minikafka.partition.FakeStores;
-import io.minikafka.partition.MetaStore;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 

@@ -16,7 +16,7 @@ import io.minikafka.broker.topics.TopicHistory.Request;
 import io.minikafka.bucket.MemoryBucket;
 import io.minikafka.disk.LocalDisk;
 import io.minikafka.log.file.LogFiles;
-import io.minikafka.log.part.RemoteManifest;
+import io.minikafka.log.remote.RemoteManifest;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Refusal;
 import io.minikafka.topic.TopicEntry;

@@ -65,18 +65,18 @@ final class LayerRules {
           // The client jar contains none of these.
           entry(
               "record protocol client",
-              "text time disk kafkabatch result partition log admin.v1 " + SERVER),
+              "text time disk kafkabatch result directory partition log admin.v1 " + SERVER),
           entry("bench cli", SERVER),
           // These know partitions by offset only, not by file.
           entry("transaction group security coordinator broker", "disk log"),
           entry("topic net frontend.kafka frontend.nativeprotocol", "log"),
-          entry("transaction group", "partition"),
+          entry("transaction group", "directory partition"),
           entry("log cluster broker frontend monitoring", "bucket.s3"),
           // Only app knows whether the disk is replicated on ledgers.
           entry(
               "transaction group topic security coordinator broker net frontend monitoring",
               "cluster bookkeeper"),
-          entry("partition log transaction group topic coordinator", "protocol"),
+          entry("directory partition log transaction group topic coordinator", "protocol"),
           entry("group.classic group.consumer", "group.nativeprotocol"),
           entry("group.classic", "group.consumer"),
           entry("group.share", "group.nativeprotocol group.classic group.consumer"),
@@ -88,7 +88,7 @@ final class LayerRules {
 
   /** These receive their threads and clocks through constructors. */
   private static final String ENGINE =
-      "root codec time record protocol disk kafkabatch result partition log cluster transaction group topic security coordinator broker net frontend monitoring";
+      "root codec time record protocol disk kafkabatch result directory partition log cluster transaction group topic security coordinator broker net frontend monitoring";
 
   private static final String MAY_ACCESS_FILES = "disk net";
   private static final Pattern FILE_API =

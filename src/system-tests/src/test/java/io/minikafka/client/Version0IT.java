@@ -4,7 +4,7 @@ import static io.minikafka.client.Clients.bytes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.minikafka.TopicPartition;
-import io.minikafka.it.BrokerProcess;
+import io.minikafka.it.fixture.BrokerProcess;
 import io.minikafka.protocol.ErrorCode;
 import io.minikafka.protocol.ListOffsets;
 import io.minikafka.record.BatchBuilder;

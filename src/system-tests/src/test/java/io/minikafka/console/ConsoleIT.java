@@ -19,7 +19,7 @@ import io.minikafka.admin.v1.TopicPartitions;
 import io.minikafka.admin.v1.TopicServiceCreateRequest;
 import io.minikafka.admin.v1.TopicServiceGrpc;
 import io.minikafka.console.ui.Url;
-import io.minikafka.it.BrokerProcess;
+import io.minikafka.it.fixture.BrokerProcess;
 import io.minikafka.suite.Slow;
 import java.io.IOException;
 import java.io.RandomAccessFile;

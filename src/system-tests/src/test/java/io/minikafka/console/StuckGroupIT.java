@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.minikafka.broker.schema.FakeRegistry;
-import io.minikafka.it.BrokerProcess;
+import io.minikafka.it.fixture.BrokerProcess;
 import io.minikafka.suite.Slow;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.minikafka.FreePorts;
 import io.minikafka.bucket.S3Server;
-import io.minikafka.it.BrokerProcess;
+import io.minikafka.it.fixture.BrokerProcess;
 import io.minikafka.suite.Interop;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,7 +3,7 @@ package io.minikafka.deploy;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.minikafka.FreePorts;
-import io.minikafka.it.BrokerProcess;
+import io.minikafka.it.fixture.BrokerProcess;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.minikafka.FreePorts;
-import io.minikafka.it.BrokerProcess;
+import io.minikafka.it.fixture.BrokerProcess;
 import io.minikafka.suite.Interop;
 import java.io.IOException;
 import java.net.URI;

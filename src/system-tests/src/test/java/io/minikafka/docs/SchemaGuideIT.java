@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.minikafka.broker.schema.FakeRegistry;
-import io.minikafka.it.BrokerProcess;
+import io.minikafka.it.fixture.BrokerProcess;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;

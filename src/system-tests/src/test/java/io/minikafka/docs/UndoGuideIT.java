@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.minikafka.bucket.Garage;
 import io.minikafka.bucket.S3Server;
 import io.minikafka.console.Browser;
-import io.minikafka.it.BrokerProcess;
+import io.minikafka.it.fixture.BrokerProcess;
 import io.minikafka.suite.Interop;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -9,7 +9,7 @@ import io.minikafka.app.EmbeddedBroker;
 import io.minikafka.cli.importer.ImportRun;
 import io.minikafka.frontend.kafka.DataRequests;
 import io.minikafka.frontend.kafka.KafkaWire;
-import io.minikafka.it.BrokerProcess;
+import io.minikafka.it.fixture.BrokerProcess;
 import io.minikafka.kafkabatch.ImportRange;
 import io.minikafka.result.Result;
 import io.minikafka.suite.Interop;

@@ -9,7 +9,7 @@ import io.minikafka.cli.command.AdminCommand;
 import io.minikafka.cli.output.Formats;
 import io.minikafka.cli.output.JsonObject;
 import io.minikafka.cli.output.Table;
-import io.minikafka.log.recoverypoint.PointListing;
+import io.minikafka.log.recoverypoint.restore.PointListing;
 import io.minikafka.partition.admin.PointSummary;
 import java.io.IOException;
 import java.util.List;

@@ -21,7 +21,7 @@ import java.util.stream.Stream;
  * Each process prints to a file of its own beside the directory. One thread.
  */
 public final class Node implements AutoCloseable {
-  static final int LIMIT_S = 120;
+  public static final int LIMIT_S = 120;
 
   private final Path home;
   private final List<String> command;
@@ -35,13 +35,13 @@ public final class Node implements AutoCloseable {
   /**
    * @param command without {@code --data-dir}
    */
-  Node(Path dataDir, List<String> command) {
+  public Node(Path dataDir, List<String> command) {
     this.home = dataDir;
     this.dataDir = dataDir;
     this.command = List.copyOf(command);
   }
 
-  static String launcher() {
+  public static String launcher() {
     return Path.of(System.getProperty("it.launcher", "target/minikafka"))
         .toAbsolutePath()
         .toString();
@@ -57,7 +57,7 @@ public final class Node implements AutoCloseable {
   }
 
   /** Sets further JVM options for the processes that start from now on. */
-  Node javaOptions(String options) {
+  public Node javaOptions(String options) {
     javaOptions = options;
     return this;
   }
@@ -147,7 +147,7 @@ public final class Node implements AutoCloseable {
     delete(dataDir);
   }
 
-  static void delete(Path directory) throws IOException {
+  public static void delete(Path directory) throws IOException {
     try (Stream<Path> tree = Files.walk(directory)) {
       for (Path path : tree.sorted(Comparator.reverseOrder()).toList()) {
         if (!path.equals(directory) || !Volume.isMountPoint(directory)) {
@@ -199,7 +199,7 @@ public final class Node implements AutoCloseable {
     signal("-CONT");
   }
 
-  void signal(String name) throws Exception {
+  public void signal(String name) throws Exception {
     assertEquals(0, new ProcessBuilder("kill", name, "" + process.pid()).start().waitFor());
   }
 

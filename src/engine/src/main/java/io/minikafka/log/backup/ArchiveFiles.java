@@ -1,11 +1,11 @@
 package io.minikafka.log.backup;
 
+import io.minikafka.directory.Backup;
 import io.minikafka.disk.Disk;
 import io.minikafka.log.file.LogFiles;
 import io.minikafka.log.file.OffsetRange;
 import io.minikafka.log.state.LogContext;
 import io.minikafka.log.state.LogState;
-import io.minikafka.partition.Backup;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;

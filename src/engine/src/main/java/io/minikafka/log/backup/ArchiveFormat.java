@@ -5,8 +5,8 @@ import static io.minikafka.codec.Field.field;
 import io.minikafka.codec.Codec;
 import io.minikafka.codec.Codecs;
 import io.minikafka.codec.Messages;
-import io.minikafka.partition.Backup.Manifest;
-import io.minikafka.partition.Backup.Problem;
+import io.minikafka.directory.Backup.Manifest;
+import io.minikafka.directory.Backup.Problem;
 import java.util.regex.Pattern;
 
 /**

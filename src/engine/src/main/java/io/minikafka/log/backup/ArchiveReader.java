@@ -4,7 +4,7 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import io.minikafka.codec.Codecs;
 import io.minikafka.codec.MalformedException;
-import io.minikafka.partition.Backup;
+import io.minikafka.directory.Backup;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;

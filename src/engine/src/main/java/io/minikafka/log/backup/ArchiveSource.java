@@ -1,9 +1,9 @@
 package io.minikafka.log.backup;
 
 import io.minikafka.PartitionId;
+import io.minikafka.directory.LeaderEpochs;
 import io.minikafka.log.file.Checkpoint;
 import io.minikafka.log.file.CheckpointEntry;
-import io.minikafka.partition.LeaderEpochs;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;

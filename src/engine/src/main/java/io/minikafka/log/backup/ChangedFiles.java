@@ -1,16 +1,16 @@
 package io.minikafka.log.backup;
 
+import io.minikafka.directory.Backup;
 import io.minikafka.disk.AtomicFile;
 import io.minikafka.disk.Disk;
 import io.minikafka.log.backup.IncrementalSnapshot.File;
 import io.minikafka.log.file.LocalMeta;
 import io.minikafka.log.file.LogFiles;
-import io.minikafka.log.part.RemoteManifest;
-import io.minikafka.log.part.RemoteSegment;
+import io.minikafka.log.remote.RemoteManifest;
+import io.minikafka.log.remote.RemoteSegment;
 import io.minikafka.log.segment.SegmentFile;
 import io.minikafka.log.state.LogContext;
 import io.minikafka.log.state.LogState;
-import io.minikafka.partition.Backup;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;

@@ -1,6 +1,8 @@
 package io.minikafka.log.backup;
 
 import io.minikafka.PartitionId;
+import io.minikafka.directory.Backup;
+import io.minikafka.directory.FormatVersion;
 import io.minikafka.disk.Disk;
 import io.minikafka.log.backup.FileOrigin.Kind;
 import io.minikafka.log.file.Checkpoint;
@@ -13,8 +15,6 @@ import io.minikafka.log.segment.SealedSegment;
 import io.minikafka.log.state.LogContext;
 import io.minikafka.log.state.LogState;
 import io.minikafka.log.state.OpenLog;
-import io.minikafka.partition.Backup;
-import io.minikafka.partition.FormatVersion;
 import io.minikafka.partition.ProducerStates;
 import java.io.IOException;
 import java.nio.ByteBuffer;

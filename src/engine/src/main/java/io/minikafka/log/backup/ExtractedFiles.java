@@ -1,11 +1,11 @@
 package io.minikafka.log.backup;
 
+import io.minikafka.directory.MetaStore;
 import io.minikafka.disk.AtomicFile;
 import io.minikafka.disk.Disk;
 import io.minikafka.log.file.LocalMeta;
 import io.minikafka.log.file.LogFiles;
 import io.minikafka.log.file.Reserve;
-import io.minikafka.partition.MetaStore;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;

@@ -1,5 +1,6 @@
 package io.minikafka.log.backup;
 
+import io.minikafka.directory.Backup;
 import io.minikafka.disk.AtomicFile;
 import io.minikafka.disk.Disk;
 import io.minikafka.disk.DiskFile;
@@ -15,7 +16,6 @@ import io.minikafka.log.segment.TimeIndex;
 import io.minikafka.log.segment.Window;
 import io.minikafka.log.state.LogState;
 import io.minikafka.log.state.OpenLog;
-import io.minikafka.partition.Backup;
 import io.minikafka.record.BatchMarker;
 import io.minikafka.record.Entry;
 import java.io.Closeable;

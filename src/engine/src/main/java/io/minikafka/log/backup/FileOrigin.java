@@ -1,7 +1,7 @@
 package io.minikafka.log.backup;
 
+import io.minikafka.directory.Backup;
 import io.minikafka.log.state.LogState;
-import io.minikafka.partition.Backup;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 

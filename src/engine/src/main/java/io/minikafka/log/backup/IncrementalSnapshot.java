@@ -1,8 +1,8 @@
 package io.minikafka.log.backup;
 
+import io.minikafka.directory.Backup;
 import io.minikafka.disk.Disk;
 import io.minikafka.disk.DiskFile;
-import io.minikafka.partition.Backup;
 import java.io.Closeable;
 import java.io.EOFException;
 import java.io.IOException;

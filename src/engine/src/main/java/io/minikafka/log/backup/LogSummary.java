@@ -1,8 +1,8 @@
 package io.minikafka.log.backup;
 
 import io.minikafka.PartitionId;
-import io.minikafka.log.part.RemoteManifest;
-import io.minikafka.log.part.RemoteSegment;
+import io.minikafka.log.remote.RemoteManifest;
+import io.minikafka.log.remote.RemoteSegment;
 import io.minikafka.log.state.LogState;
 import io.minikafka.log.state.OpenLog;
 import io.minikafka.partition.StoreSettings;

@@ -2,13 +2,13 @@ package io.minikafka.log.backup;
 
 import static io.minikafka.log.backup.ExtractedFiles.STAGED_CHECKPOINT;
 
+import io.minikafka.directory.Backup;
+import io.minikafka.directory.FormatVersion;
 import io.minikafka.disk.AtomicFile;
 import io.minikafka.disk.Disk;
 import io.minikafka.disk.DiskFile;
 import io.minikafka.log.file.Checkpoint;
 import io.minikafka.log.file.LogFiles;
-import io.minikafka.partition.Backup;
-import io.minikafka.partition.FormatVersion;
 import java.io.ByteArrayInputStream;
 import java.io.Closeable;
 import java.io.IOException;

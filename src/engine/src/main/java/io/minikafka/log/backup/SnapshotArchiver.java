@@ -1,13 +1,13 @@
 package io.minikafka.log.backup;
 
 import io.minikafka.bucket.BucketException;
+import io.minikafka.directory.Backup;
 import io.minikafka.disk.Disk;
 import io.minikafka.disk.DiskFile;
 import io.minikafka.disk.OpenFileLimitException;
 import io.minikafka.log.file.OffsetRange;
 import io.minikafka.log.segment.SegmentScan;
 import io.minikafka.log.segment.Window;
-import io.minikafka.partition.Backup;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;

@@ -1,11 +1,11 @@
 package io.minikafka.log.backup;
 
+import io.minikafka.directory.Backup;
 import io.minikafka.log.file.DamageRange;
 import io.minikafka.log.file.OffsetRange;
 import io.minikafka.log.segment.LogRules;
 import io.minikafka.log.segment.SegmentFile;
 import io.minikafka.log.state.OpenLog;
-import io.minikafka.partition.Backup;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;

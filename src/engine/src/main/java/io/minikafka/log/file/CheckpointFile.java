@@ -2,11 +2,11 @@ package io.minikafka.log.file;
 
 import io.minikafka.PartitionId;
 import io.minikafka.codec.MalformedException;
+import io.minikafka.directory.FormatVersion;
 import io.minikafka.disk.AtomicFile;
 import io.minikafka.disk.Disk;
 import io.minikafka.disk.DiskFile;
 import io.minikafka.disk.NewerVersionException;
-import io.minikafka.partition.FormatVersion;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

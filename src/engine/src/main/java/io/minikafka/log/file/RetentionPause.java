@@ -1,6 +1,6 @@
 package io.minikafka.log.file;
 
-import io.minikafka.partition.MetaStore;
+import io.minikafka.directory.MetaStore;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 

@@ -2,7 +2,7 @@ package io.minikafka.log.recovery;
 
 import io.minikafka.PartitionId;
 import io.minikafka.log.file.DamageRanges;
-import io.minikafka.log.part.RemoteSegment;
+import io.minikafka.log.remote.RemoteSegment;
 import io.minikafka.log.segment.SegmentIndexes;
 import java.util.List;
 import java.util.Optional;

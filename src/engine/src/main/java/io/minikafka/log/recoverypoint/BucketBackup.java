@@ -4,10 +4,13 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import io.minikafka.Timers;
 import io.minikafka.bucket.Bucket;
+import io.minikafka.directory.Backup;
+import io.minikafka.directory.MetaStore;
 import io.minikafka.log.backup.IncrementalSnapshot;
-import io.minikafka.log.part.RemoteSegment;
-import io.minikafka.partition.Backup;
-import io.minikafka.partition.MetaStore;
+import io.minikafka.log.recoverypoint.store.PointHistory;
+import io.minikafka.log.recoverypoint.store.Prefix;
+import io.minikafka.log.recoverypoint.store.Requests;
+import io.minikafka.log.remote.RemoteSegment;
 import io.minikafka.result.Result;
 import java.io.IOException;
 import java.lang.System.Logger.Level;

@@ -4,7 +4,10 @@ import io.minikafka.bucket.Bucket;
 import io.minikafka.codec.BufferSink;
 import io.minikafka.codec.Codecs;
 import io.minikafka.codec.MalformedException;
-import io.minikafka.partition.MetaStore;
+import io.minikafka.directory.MetaStore;
+import io.minikafka.log.recoverypoint.store.OwnerKey;
+import io.minikafka.log.recoverypoint.store.Ownership;
+import io.minikafka.log.recoverypoint.store.Prefix;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;
@@ -91,7 +94,7 @@ public final class CleanStop {
   }
 
   /** Steps 2 and 3. Call it after the claim, if the latest head's point was restored unchanged. */
-  void onRestored(OwnerKey head, int leaderEpoch) throws IOException {
+  public void onRestored(OwnerKey head, int leaderEpoch) throws IOException {
     if (list(key(head)).equals(List.of(key(head) + CLEAN))) {
       put(head, RESUMED);
       store(meta, leaderEpoch);

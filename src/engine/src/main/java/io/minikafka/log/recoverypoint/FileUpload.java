@@ -1,14 +1,17 @@
 package io.minikafka.log.recoverypoint;
 
+import io.minikafka.directory.Backup;
 import io.minikafka.disk.OpenFileLimitException;
 import io.minikafka.log.backup.FileCheck;
 import io.minikafka.log.backup.FileOrigin;
 import io.minikafka.log.backup.IncrementalSnapshot;
 import io.minikafka.log.backup.IncrementalSnapshot.File;
-import io.minikafka.log.recoverypoint.RecoveryPoint.Extent;
+import io.minikafka.log.recoverypoint.store.ExtentChecksum;
+import io.minikafka.log.recoverypoint.store.Pack;
+import io.minikafka.log.recoverypoint.store.RecoveryPoint;
+import io.minikafka.log.recoverypoint.store.RecoveryPoint.Extent;
 import io.minikafka.log.segment.Window;
 import io.minikafka.log.state.IoSupplier;
-import io.minikafka.partition.Backup;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -1,6 +1,10 @@
 package io.minikafka.log.recoverypoint;
 
-import io.minikafka.log.part.RemoteSegment;
+import io.minikafka.log.recoverypoint.store.HistoryEntry;
+import io.minikafka.log.recoverypoint.store.PointIndex;
+import io.minikafka.log.recoverypoint.store.Prefix;
+import io.minikafka.log.recoverypoint.store.StoredPoints;
+import io.minikafka.log.remote.RemoteSegment;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.util.HashMap;

@@ -3,6 +3,11 @@ package io.minikafka.log.recoverypoint;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import io.minikafka.Counted;
+import io.minikafka.log.recoverypoint.store.HistoryEntry;
+import io.minikafka.log.recoverypoint.store.Pack;
+import io.minikafka.log.recoverypoint.store.PointHistory;
+import io.minikafka.log.recoverypoint.store.PointIndex;
+import io.minikafka.log.recoverypoint.store.Prefix;
 import java.io.IOException;
 import java.util.UUID;
 import java.util.function.BooleanSupplier;

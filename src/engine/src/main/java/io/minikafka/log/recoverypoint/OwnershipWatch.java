@@ -1,7 +1,10 @@
 package io.minikafka.log.recoverypoint;
 
 import io.minikafka.bucket.Bucket;
-import io.minikafka.partition.MetaStore;
+import io.minikafka.directory.MetaStore;
+import io.minikafka.log.recoverypoint.store.OwnerKey;
+import io.minikafka.log.recoverypoint.store.Ownership;
+import io.minikafka.log.recoverypoint.store.Prefix;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.time.Duration;

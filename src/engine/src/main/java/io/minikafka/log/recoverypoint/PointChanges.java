@@ -1,11 +1,12 @@
 package io.minikafka.log.recoverypoint;
 
+import io.minikafka.directory.Backup;
 import io.minikafka.log.backup.LogSummary;
-import io.minikafka.log.recoverypoint.HistoryEntry.Event;
-import io.minikafka.log.recoverypoint.HistoryEntry.Kind;
-import io.minikafka.log.recoverypoint.PointIndex.Loss;
-import io.minikafka.log.recoverypoint.PointIndex.Partition;
-import io.minikafka.partition.Backup;
+import io.minikafka.log.recoverypoint.store.HistoryEntry.Event;
+import io.minikafka.log.recoverypoint.store.HistoryEntry.Kind;
+import io.minikafka.log.recoverypoint.store.PointIndex;
+import io.minikafka.log.recoverypoint.store.PointIndex.Loss;
+import io.minikafka.log.recoverypoint.store.PointIndex.Partition;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -1,9 +1,11 @@
 package io.minikafka.log.recoverypoint;
 
+import io.minikafka.directory.Backup;
 import io.minikafka.log.backup.IncrementalSnapshot;
 import io.minikafka.log.backup.IncrementalSnapshot.File;
+import io.minikafka.log.recoverypoint.store.PointIndex;
+import io.minikafka.log.recoverypoint.store.RecoveryPoint;
 import io.minikafka.log.segment.Window;
-import io.minikafka.partition.Backup;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

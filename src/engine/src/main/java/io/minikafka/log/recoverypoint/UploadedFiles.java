@@ -1,7 +1,10 @@
 package io.minikafka.log.recoverypoint;
 
 import io.minikafka.log.backup.IncrementalSnapshot;
-import io.minikafka.log.recoverypoint.RecoveryPoint.Extent;
+import io.minikafka.log.recoverypoint.store.ExtentChecksum;
+import io.minikafka.log.recoverypoint.store.Pack;
+import io.minikafka.log.recoverypoint.store.RecoveryPoint;
+import io.minikafka.log.recoverypoint.store.RecoveryPoint.Extent;
 import java.nio.ByteBuffer;
 import java.util.Collections;
 import java.util.Comparator;

@@ -1,8 +1,8 @@
 /**
  * The continuous backup in a bucket: recovery points, the ownership of the prefix, restore, and the
  * deletion of unused objects. {@link io.minikafka.log.recoverypoint.BucketBackup} runs in a broker,
- * and {@link io.minikafka.log.recoverypoint.BucketRestore} before one starts. Calls block unless
- * they say otherwise, and the other classes are used by one thread at a time.
+ * and {@link io.minikafka.log.recoverypoint.restore.BucketRestore} before one starts. Calls block
+ * unless they say otherwise, and the other classes are used by one thread at a time.
  *
  * <pre>
  * owner/RANK      a head; the highest one names the owner and the latest recovery point

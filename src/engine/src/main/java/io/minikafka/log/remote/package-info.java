@@ -1,6 +1,7 @@
 /**
- * Moves sealed segments to the bucket. A check on the worker finds them, and the upload threads
- * move them. Nothing that an append, a local read or startup needs waits for the bucket.
+ * Remote segments: their manifest, the names of their objects, their cache on the local disk, and
+ * the order of their downloads. Thread-safe. A reader that may block downloads on its own thread;
+ * downloads for fetches and read-ahead run on the transfer threads.
  */
 @NullMarked
 package io.minikafka.log.remote;

@@ -10,8 +10,8 @@ import io.minikafka.codec.Messages;
 import io.minikafka.disk.NewerVersionException;
 import io.minikafka.log.file.DamageRange;
 import io.minikafka.log.file.MetadataEnvelope;
-import io.minikafka.log.part.ObjectRange;
-import io.minikafka.log.part.RemoteSegment;
+import io.minikafka.log.remote.ObjectRange;
+import io.minikafka.log.remote.RemoteSegment;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -31,7 +31,7 @@ import java.util.function.LongPredicate;
  *
  * <p>Immutable.
  */
-record Footer(List<Part> parts, OffsetIndex offsets, TimeIndex times) {
+public record Footer(List<Part> parts, OffsetIndex offsets, TimeIndex times) {
   /** A footer is downloaded before the first read, so its indexes take at most 48 KiB. */
   private static final int MAX_OFFSET_ENTRIES = 4096;
 
@@ -61,7 +61,7 @@ record Footer(List<Part> parts, OffsetIndex offsets, TimeIndex times) {
           field("offsets", Codecs.BYTES, Body::offsets),
           field("times", Codecs.BYTES, Body::times));
 
-  ByteBuffer encode(UUID segment) {
+  public ByteBuffer encode(UUID segment) {
     List<Row> rows = new ArrayList<>();
     for (Part part : parts) {
       int span = Math.toIntExact(part.nextOffset() - part.firstOffset());
@@ -81,7 +81,8 @@ record Footer(List<Part> parts, OffsetIndex offsets, TimeIndex times) {
   /**
    * @throws MalformedException if the bytes are corrupt or describe another segment
    */
-  static Footer decode(RemoteSegment segment, ByteBuffer bytes) throws NewerVersionException {
+  public static Footer decode(RemoteSegment segment, ByteBuffer bytes)
+      throws NewerVersionException {
     Path name = Path.of(RemoteSegment.key(segment.id(), segment.footer().part()));
     Body body = BODY.readAll(ENVELOPE.decode(name, bytes).body());
     List<Part> parts = new ArrayList<>(body.rows.size());
@@ -168,7 +169,7 @@ record Footer(List<Part> parts, OffsetIndex offsets, TimeIndex times) {
     return Floor.ordinal(parts.size(), i -> parts.get(i).firstOffset(), offset);
   }
 
-  Part partByOffset(long offset) {
+  public Part partByOffset(long offset) {
     return parts.get(ordinalByOffset(offset));
   }
 

@@ -3,12 +3,12 @@ package io.minikafka.log.segment;
 import io.minikafka.bucket.BucketException;
 import io.minikafka.codec.MalformedException;
 import io.minikafka.log.file.OffsetRange;
-import io.minikafka.log.part.CachedPart;
-import io.minikafka.log.part.ObjectRange;
-import io.minikafka.log.part.Prefetcher;
-import io.minikafka.log.part.Prefetcher.Priority;
-import io.minikafka.log.part.RemoteSegment;
-import io.minikafka.log.part.RemoteStore;
+import io.minikafka.log.remote.CachedPart;
+import io.minikafka.log.remote.ObjectRange;
+import io.minikafka.log.remote.Prefetcher;
+import io.minikafka.log.remote.Prefetcher.Priority;
+import io.minikafka.log.remote.RemoteSegment;
+import io.minikafka.log.remote.RemoteStore;
 import io.minikafka.partition.NonBlockingReader;
 import io.minikafka.partition.NonBlockingReader.Scope;
 import java.io.IOException;
@@ -232,7 +232,7 @@ public final class OffloadedSegment extends SealedSegment {
   }
 
   /** Reads the stored footer, and closes the file. */
-  static Footer readFooter(RemoteStore store, RemoteSegment remote, CachedPart file)
+  public static Footer readFooter(RemoteStore store, RemoteSegment remote, CachedPart file)
       throws IOException {
     try (file) {
       ByteBuffer bytes = ByteBuffer.allocate(file.range().bytes());

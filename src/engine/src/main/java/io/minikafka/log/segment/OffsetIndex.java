@@ -28,7 +28,7 @@ public final class OffsetIndex {
   private long[] pairs = new long[4];
   private volatile int count;
 
-  OffsetIndex(long baseOffset) {
+  public OffsetIndex(long baseOffset) {
     this.baseOffset = baseOffset;
   }
 
@@ -51,14 +51,14 @@ public final class OffsetIndex {
   }
 
   /** Adds a pair unless it does not lie after the last one, or after the segment's start. */
-  void addIfRising(long offset, int position) {
+  public void addIfRising(long offset, int position) {
     int last = count - 1;
     if (offset > (last < 0 ? baseOffset : offset(last)) && position > positionOrZero(last)) {
       add(offset, position);
     }
   }
 
-  long baseOffset() {
+  public long baseOffset() {
     return baseOffset;
   }
 

@@ -1,6 +1,6 @@
 package io.minikafka.log.segment;
 
-import io.minikafka.log.part.ObjectRange;
+import io.minikafka.log.remote.ObjectRange;
 
 /**
  * The whole batches that one object contributes to a remote segment.

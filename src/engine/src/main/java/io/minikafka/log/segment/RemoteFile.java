@@ -2,9 +2,9 @@ package io.minikafka.log.segment;
 
 import io.minikafka.disk.DiskFile;
 import io.minikafka.disk.FileSlice;
-import io.minikafka.log.part.CachedPart;
-import io.minikafka.log.part.RemoteSegment;
-import io.minikafka.log.part.RemoteStore;
+import io.minikafka.log.remote.CachedPart;
+import io.minikafka.log.remote.RemoteSegment;
+import io.minikafka.log.remote.RemoteStore;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.NonWritableChannelException;

@@ -1,7 +1,7 @@
 package io.minikafka.log.segment;
 
 import io.minikafka.log.file.OffsetRange;
-import io.minikafka.log.part.RemoteSegment;
+import io.minikafka.log.remote.RemoteSegment;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 

@@ -30,7 +30,7 @@ public final class TimeIndex {
   private long[] fields = new long[STRIDE];
   private volatile int count;
 
-  TimeIndex(long baseOffset) {
+  public TimeIndex(long baseOffset) {
     this.baseOffset = baseOffset;
   }
 
@@ -39,7 +39,7 @@ public final class TimeIndex {
    * @param appendTime of this batch, ms
    * @param offset the batch's base offset
    */
-  void add(long maxTimestamp, long appendTime, long offset) {
+  public void add(long maxTimestamp, long appendTime, long offset) {
     int n = count;
     if (offset < baseOffset || offset - baseOffset > Integer.MAX_VALUE) {
       throw new IllegalArgumentException("offset %d is not in the segment".formatted(offset));

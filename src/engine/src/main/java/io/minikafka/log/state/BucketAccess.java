@@ -1,6 +1,6 @@
 package io.minikafka.log.state;
 
-import io.minikafka.log.part.RemoteStore;
+import io.minikafka.log.remote.RemoteStore;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 

@@ -1,11 +1,11 @@
 package io.minikafka.log.write;
 
+import io.minikafka.directory.FormatVersion;
+import io.minikafka.directory.MetaStore;
 import io.minikafka.disk.Disk;
 import io.minikafka.kafkabatch.KafkaBatch;
 import io.minikafka.log.file.LogFiles;
 import io.minikafka.log.state.OpenLog;
-import io.minikafka.partition.FormatVersion;
-import io.minikafka.partition.MetaStore;
 import io.minikafka.partition.StampedBatch;
 import io.minikafka.record.BatchMarker;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package io.minikafka.log.write;
 
-import io.minikafka.log.part.RemoteSegment;
 import io.minikafka.log.read.LogTimes;
+import io.minikafka.log.remote.RemoteSegment;
 import io.minikafka.log.segment.OffloadedSegment;
 import io.minikafka.log.segment.SealedSegment;
 import io.minikafka.log.segment.Section;

@@ -6,11 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.minikafka.directory.Backup;
+import io.minikafka.directory.FormatVersion;
 import io.minikafka.disk.NewerVersionException;
 import io.minikafka.log.file.CheckpointFile;
 import io.minikafka.log.file.LogFiles;
-import io.minikafka.partition.Backup;
-import io.minikafka.partition.FormatVersion;
 import io.minikafka.sim.SimDisk;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;

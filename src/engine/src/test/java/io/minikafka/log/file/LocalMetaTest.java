@@ -5,12 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.minikafka.directory.MetaStore;
 import io.minikafka.disk.Disk;
 import io.minikafka.disk.DiskFullException;
 import io.minikafka.disk.FsyncFailedException;
 import io.minikafka.disk.LocalDisk;
 import io.minikafka.log.WatchedDisk;
-import io.minikafka.partition.MetaStore;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

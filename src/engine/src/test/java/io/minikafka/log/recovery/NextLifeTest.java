@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.minikafka.directory.MetaStore;
 import io.minikafka.disk.OpenFileLimitException;
 import io.minikafka.log.LogBench;
 import io.minikafka.log.RecoveryRig;
@@ -11,7 +12,6 @@ import io.minikafka.log.UnforcedDisk;
 import io.minikafka.log.WrittenLog;
 import io.minikafka.log.file.CheckpointEntry;
 import io.minikafka.log.file.CheckpointFile;
-import io.minikafka.partition.MetaStore;
 import io.minikafka.partition.PartitionStore;
 import io.minikafka.sim.PowerOff;
 import io.minikafka.sim.SimDisk;

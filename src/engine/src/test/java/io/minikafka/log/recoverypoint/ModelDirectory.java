@@ -1,15 +1,15 @@
 package io.minikafka.log.recoverypoint;
 
 import io.minikafka.PartitionId;
+import io.minikafka.directory.Backup;
 import io.minikafka.disk.Disk;
 import io.minikafka.log.backup.IncrementalSnapshot;
 import io.minikafka.log.backup.LogSummary;
 import io.minikafka.log.file.Checkpoint;
 import io.minikafka.log.file.LocalMeta;
 import io.minikafka.log.file.Reserve;
-import io.minikafka.log.part.ObjectRange;
-import io.minikafka.log.part.RemoteSegment;
-import io.minikafka.partition.Backup;
+import io.minikafka.log.remote.ObjectRange;
+import io.minikafka.log.remote.RemoteSegment;
 import io.minikafka.result.Result;
 import io.minikafka.sim.SimDisk;
 import java.io.IOException;

@@ -6,8 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.bucket.MemoryBucket;
 import io.minikafka.bucket.MemoryBucket.Fault;
+import io.minikafka.directory.MetaStore;
 import io.minikafka.log.recoverypoint.BucketBackup.State;
-import io.minikafka.partition.MetaStore;
+import io.minikafka.log.recoverypoint.store.Head;
+import io.minikafka.log.recoverypoint.store.OwnerKey;
+import io.minikafka.log.recoverypoint.store.Ownership;
+import io.minikafka.log.recoverypoint.store.PointHistory;
+import io.minikafka.log.recoverypoint.store.Prefix;
 import io.minikafka.sim.SimClock;
 import io.minikafka.sim.SimDisk;
 import java.io.IOException;

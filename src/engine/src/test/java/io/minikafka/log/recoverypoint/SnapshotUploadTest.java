@@ -10,6 +10,8 @@ import io.minikafka.bucket.MemoryBucket;
 import io.minikafka.bucket.MemoryBucket.Fault;
 import io.minikafka.disk.Disk;
 import io.minikafka.log.LogBench;
+import io.minikafka.log.recoverypoint.store.Prefix;
+import io.minikafka.log.recoverypoint.store.RecoveryPoint;
 import io.minikafka.partition.PartitionStore;
 import io.minikafka.sim.SimDisk;
 import java.io.IOException;

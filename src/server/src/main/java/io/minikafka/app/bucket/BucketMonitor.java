@@ -12,7 +12,7 @@ import io.minikafka.log.LogDirectory;
 import io.minikafka.log.file.OffsetRange;
 import io.minikafka.log.recoverypoint.BucketBackup;
 import io.minikafka.log.recoverypoint.PartMonitor;
-import io.minikafka.log.remote.OffloadStats;
+import io.minikafka.log.remote.offload.OffloadStats;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Result;
 import io.minikafka.topic.Topics;

@@ -1,6 +1,6 @@
 package io.minikafka.broker.data;
 
-import io.minikafka.partition.MetaStore;
+import io.minikafka.directory.MetaStore;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Result;
 import java.io.IOException;

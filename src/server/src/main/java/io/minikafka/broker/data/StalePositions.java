@@ -2,7 +2,7 @@ package io.minikafka.broker.data;
 
 import io.minikafka.PartitionId;
 import io.minikafka.Timers;
-import io.minikafka.partition.LeaderEpochs;
+import io.minikafka.directory.LeaderEpochs;
 import io.minikafka.partition.Partition;
 import java.time.Duration;
 import java.util.Map;

@@ -4,7 +4,7 @@ import io.minikafka.Caller;
 import io.minikafka.Counted;
 import io.minikafka.Timers;
 import io.minikafka.broker.api.Feed;
-import io.minikafka.partition.Backup;
+import io.minikafka.directory.Backup;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.ReadErrors;
 import io.minikafka.result.Refusal;

@@ -13,7 +13,7 @@ import io.minikafka.broker.data.ParkedFetches;
 import io.minikafka.broker.records.AppendedRecord;
 import io.minikafka.broker.records.TailItem;
 import io.minikafka.coordinator.Coordinator;
-import io.minikafka.partition.Backup;
+import io.minikafka.directory.Backup;
 import io.minikafka.partition.Durability;
 import io.minikafka.partition.PartitionStore;
 import io.minikafka.partition.admin.Repair;

@@ -6,7 +6,7 @@ import io.minikafka.EngineObserver;
 import io.minikafka.PartitionId;
 import io.minikafka.Timers;
 import io.minikafka.codec.MalformedException;
-import io.minikafka.partition.MetaStore;
+import io.minikafka.directory.MetaStore;
 import io.minikafka.partition.Partition;
 import io.minikafka.partition.admin.LogCheck;
 import io.minikafka.topic.Topics;

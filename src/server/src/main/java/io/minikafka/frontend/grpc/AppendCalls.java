@@ -7,6 +7,7 @@ import io.minikafka.admin.v1.LogServiceAppendRequest;
 import io.minikafka.broker.ControlPlane;
 import io.minikafka.broker.logs.LogAdministration;
 import io.minikafka.broker.records.AppendedRecord;
+import io.minikafka.frontend.grpc.convert.LogMessages;
 import io.minikafka.partition.Durability;
 import io.minikafka.record.Partitioner;
 import io.minikafka.result.BrokerError;

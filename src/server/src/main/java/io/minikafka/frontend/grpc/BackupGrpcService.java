@@ -5,7 +5,7 @@ import io.minikafka.admin.v1.BackupProblem;
 import io.minikafka.admin.v1.BackupService;
 import io.minikafka.admin.v1.BackupServiceCreateRequest;
 import io.minikafka.admin.v1.BackupServiceCreateResponse;
-import io.minikafka.partition.Backup;
+import io.minikafka.directory.Backup;
 import io.quarkus.grpc.GrpcService;
 import io.smallrye.mutiny.Multi;
 

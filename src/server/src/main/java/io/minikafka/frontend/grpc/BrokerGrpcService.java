@@ -11,6 +11,8 @@ import io.minikafka.admin.v1.BrokerServiceDescribeResponse;
 import io.minikafka.admin.v1.BrokerServiceListConnectionsRequest;
 import io.minikafka.admin.v1.BrokerServiceListConnectionsResponse;
 import io.minikafka.broker.BrokerAdministration;
+import io.minikafka.frontend.grpc.convert.BrokerMessages;
+import io.minikafka.frontend.grpc.convert.PageToken;
 import io.minikafka.result.Result;
 import io.minikafka.security.Access;
 import io.quarkus.grpc.GrpcService;

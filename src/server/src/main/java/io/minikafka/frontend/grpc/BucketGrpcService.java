@@ -22,6 +22,8 @@ import io.minikafka.admin.v1.BucketServiceResumeRetentionResponse;
 import io.minikafka.broker.BucketAdministration;
 import io.minikafka.broker.BucketStatus;
 import io.minikafka.bucket.RequestCounters.Operation;
+import io.minikafka.frontend.grpc.convert.BrokerMessages;
+import io.minikafka.frontend.grpc.convert.GroupMessages;
 import io.minikafka.partition.admin.PointSummary;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Result;

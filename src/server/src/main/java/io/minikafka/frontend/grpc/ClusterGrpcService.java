@@ -15,6 +15,8 @@ import io.minikafka.admin.v1.StorageNodeState;
 import io.minikafka.broker.ClusterAdministration;
 import io.minikafka.broker.ControlPlane;
 import io.minikafka.broker.SingleNodeAdministration;
+import io.minikafka.frontend.grpc.convert.BrokerMessages;
+import io.minikafka.frontend.grpc.convert.GroupMessages;
 import io.minikafka.membership.BrokerStatus;
 import io.minikafka.membership.ClusterDeletion;
 import io.minikafka.membership.ClusterStatus;

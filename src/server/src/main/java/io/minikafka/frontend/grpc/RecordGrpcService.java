@@ -14,6 +14,8 @@ import io.minikafka.admin.v1.RecordServiceSearchResponse;
 import io.minikafka.broker.ControlPlane;
 import io.minikafka.broker.api.Feed;
 import io.minikafka.broker.records.RecordAccess.Location;
+import io.minikafka.frontend.grpc.convert.RecordMessages;
+import io.minikafka.frontend.grpc.convert.SearchRequests;
 import io.minikafka.result.Result;
 import io.quarkus.grpc.GrpcService;
 import io.smallrye.common.annotation.Blocking;

@@ -11,6 +11,7 @@ import io.minikafka.admin.v1.SchemaServiceListResponse;
 import io.minikafka.broker.schema.RecordEncoder;
 import io.minikafka.broker.schema.RegisteredSchema;
 import io.minikafka.broker.schema.Subjects;
+import io.minikafka.frontend.grpc.convert.LogMessages;
 import io.minikafka.security.Access;
 import io.minikafka.serde.Role;
 import io.quarkus.grpc.GrpcService;

@@ -11,7 +11,7 @@ import io.minikafka.app.EmbeddedBroker;
 import io.minikafka.bucket.MemoryBucket;
 import io.minikafka.cli.importer.ImportRun;
 import io.minikafka.group.config.GroupConfig;
-import io.minikafka.it.BufferLeaks;
+import io.minikafka.net.BufferLeaks;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Result;
 import io.minikafka.security.Access;

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.Caller;
 import io.minikafka.HandTimers;
-import io.minikafka.partition.Backup;
+import io.minikafka.directory.Backup;
 import io.minikafka.result.Result;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

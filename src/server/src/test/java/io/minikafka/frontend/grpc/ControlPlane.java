@@ -25,10 +25,10 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
 /** A client of the control plane over a real channel, and what it is told. */
-final class ControlPlane implements AutoCloseable {
-  final ManagedChannel channel;
-  final TopicServiceGrpc.TopicServiceBlockingStub topics;
-  final LogServiceGrpc.LogServiceBlockingStub logs;
+public final class ControlPlane implements AutoCloseable {
+  public final ManagedChannel channel;
+  public final TopicServiceGrpc.TopicServiceBlockingStub topics;
+  public final LogServiceGrpc.LogServiceBlockingStub logs;
 
   ControlPlane(URI http) {
     channel =
@@ -58,7 +58,7 @@ final class ControlPlane implements AutoCloseable {
     return TopicServiceCreateRequest.newBuilder().setName(name).setPartitionCount(partitions);
   }
 
-  String create(String name, int partitions) {
+  public String create(String name, int partitions) {
     return topics.create(request(name, partitions).build()).getTopic().getId();
   }
 
@@ -68,9 +68,10 @@ final class ControlPlane implements AutoCloseable {
    * @param reason of the ErrorInfo
    * @param fields field violations by their field
    */
-  record Refusal(Status.Code code, String reason, String message, Map<String, String> fields) {}
+  public record Refusal(
+      Status.Code code, String reason, String message, Map<String, String> fields) {}
 
-  static Refusal refused(Supplier<?> call) {
+  public static Refusal refused(Supplier<?> call) {
     StatusRuntimeException failure = assertThrows(StatusRuntimeException.class, call::get);
     String reason = "";
     Map<String, String> fields = new LinkedHashMap<>();

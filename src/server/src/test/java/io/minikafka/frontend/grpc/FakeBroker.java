@@ -335,7 +335,7 @@ public class FakeBroker implements BrokerAccess {
     return false;
   }
 
-  FakeConnections connections() {
+  public FakeConnections connections() {
     return connections;
   }
 

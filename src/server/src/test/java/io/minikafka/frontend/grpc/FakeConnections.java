@@ -11,10 +11,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 
 /** Connections that are there because the test says so. */
-final class FakeConnections implements Connections {
+public final class FakeConnections implements Connections {
   final NavigableMap<Long, ConnectionDescription> open = new ConcurrentSkipListMap<>();
 
-  void add(long id) {
+  public void add(long id) {
     open.put(
         id,
         new ConnectionDescription(

@@ -34,16 +34,16 @@ import org.junit.jupiter.api.BeforeEach;
  * What tests of changes to groups share: a client over a real channel, before a broker in memory
  * with topic {@code a} of three partitions of 100 records and topic {@code b} of one without any.
  */
-abstract class GroupChangesBench {
+public abstract class GroupChangesBench {
   private static final long CONNECTION = FakeBroker.CONNECTION;
   private static final int SESSION_MS = 10_000;
 
-  @Inject FakeBroker broker;
+  @Inject public FakeBroker broker;
 
   @TestHTTPResource URI http;
 
-  ControlPlane client;
-  GroupServiceGrpc.GroupServiceBlockingStub groups;
+  public ControlPlane client;
+  public GroupServiceGrpc.GroupServiceBlockingStub groups;
 
   @BeforeEach
   void connect() {
@@ -83,7 +83,7 @@ abstract class GroupChangesBench {
   }
 
   /** By nobody, as a tool does. */
-  void commit(String group, String topic, int partition, long offset) {
+  public void commit(String group, String topic, int partition, long offset) {
     GroupResult result = commitBy(group, "", 0, topic, partition, offset);
     if (!(result instanceof NativeResult.Committed committed && committed.written())) {
       throw new AssertionError(result);

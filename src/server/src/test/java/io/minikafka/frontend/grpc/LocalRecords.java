@@ -17,6 +17,8 @@ import io.minikafka.broker.records.RecordAccess;
 import io.minikafka.broker.records.RecordAccess.Location;
 import io.minikafka.cli.recordjson.FoundRecords;
 import io.minikafka.cli.recordjson.RecordJson;
+import io.minikafka.frontend.grpc.convert.RecordMessages;
+import io.minikafka.frontend.grpc.convert.SearchRequests;
 import io.minikafka.partition.Durability;
 import io.minikafka.record.Header;
 import io.minikafka.record.Partitioner;

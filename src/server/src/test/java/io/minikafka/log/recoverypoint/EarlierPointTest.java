@@ -10,6 +10,7 @@ import io.minikafka.Caller;
 import io.minikafka.disk.Disk;
 import io.minikafka.disk.LocalDisk;
 import io.minikafka.log.backup.Restore;
+import io.minikafka.log.recoverypoint.restore.BucketRestore;
 import io.minikafka.result.Result;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -9,6 +9,7 @@ import io.minikafka.bucket.MemoryBucket;
 import io.minikafka.disk.LocalDisk;
 import io.minikafka.log.backup.ArchiveReader;
 import io.minikafka.log.backup.Restore;
+import io.minikafka.log.recoverypoint.restore.BucketRestore;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.broker.api.BufferPool;
-import io.minikafka.it.BufferLeaks;
+import io.minikafka.net.BufferLeaks;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.minikafka.admin.v1.TopicServiceDeleteRequest;
 import io.minikafka.admin.v1.TopicServiceDescribeRequest;
-import io.minikafka.it.BrokerProcess;
 import io.minikafka.it.cluster.OnCluster;
+import io.minikafka.it.fixture.BrokerProcess;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.Map;

@@ -10,7 +10,7 @@ import io.minikafka.FreePorts;
 import io.minikafka.cli.importer.ShareWorker;
 import io.minikafka.interop.KafkaInstallation;
 import io.minikafka.interop.KafkaNode;
-import io.minikafka.it.BrokerProcess;
+import io.minikafka.it.fixture.BrokerProcess;
 import io.minikafka.security.TestIssuer;
 import io.minikafka.security.TestKey;
 import io.minikafka.suite.Interop;

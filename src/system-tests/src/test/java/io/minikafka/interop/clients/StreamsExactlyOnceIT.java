@@ -1,6 +1,6 @@
 package io.minikafka.interop.clients;
 
-import io.minikafka.it.BrokerProcess;
+import io.minikafka.it.fixture.BrokerProcess;
 import io.minikafka.suite.Chaos;
 import java.nio.file.Path;
 import java.util.Map;

@@ -14,7 +14,7 @@ import io.minikafka.bucket.Garage;
 import io.minikafka.bucket.S3Server;
 import io.minikafka.bucket.s3.S3Bucket;
 import io.minikafka.disk.LocalDisk;
-import io.minikafka.log.recoverypoint.BucketRestore;
+import io.minikafka.log.recoverypoint.restore.BucketRestore;
 import io.minikafka.suite.Chaos;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -6,11 +6,11 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.function.Executable;
 
 /** A thread of a test, whose first failure the test's own thread can throw. */
-final class Background implements AutoCloseable {
+public final class Background implements AutoCloseable {
   private final AtomicReference<Throwable> failure = new AtomicReference<>();
   private final Thread thread;
 
-  Background(String name, Executable work) {
+  public Background(String name, Executable work) {
     thread = Thread.ofPlatform().daemon().name(name).start(() -> run(work));
   }
 
@@ -26,7 +26,7 @@ final class Background implements AutoCloseable {
     failure.compareAndSet(null, e);
   }
 
-  void check() {
+  public void check() {
     if (failure.get() != null) {
       throw new AssertionError(thread.getName() + " failed: " + failure.get(), failure.get());
     }

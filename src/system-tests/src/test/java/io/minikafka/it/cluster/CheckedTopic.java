@@ -32,13 +32,13 @@ import org.apache.kafka.common.serialization.StringSerializer;
  * transaction is aborted, so the consumer knows which record must come next. Neither client ever
  * gives up, and any error that reaches one is a failure.
  */
-final class CheckedTopic implements Workload {
+public final class CheckedTopic implements Workload {
   private static final int PARTITIONS = 3;
   private static final int TRANSACTION = 10 * PARTITIONS;
   private static final int KEY_PERIOD = 100 * PARTITIONS;
   private static final int MAX_IN_FLIGHT = 100;
 
-  enum Kind {
+  public enum Kind {
     IDEMPOTENT,
     /** Every third transaction is aborted after its records were acknowledged. */
     TRANSACTIONAL,
@@ -59,7 +59,7 @@ final class CheckedTopic implements Workload {
   private volatile boolean stopped;
 
   /** Creates the topic and starts both clients. */
-  CheckedTopic(Kind kind, Map<String, Object> config) throws Exception {
+  public CheckedTopic(Kind kind, Map<String, Object> config) throws Exception {
     this.kind = kind;
     this.topic = kind.name().toLowerCase(Locale.ROOT);
     this.config = config;

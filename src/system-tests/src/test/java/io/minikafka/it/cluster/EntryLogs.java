@@ -9,7 +9,7 @@ import java.util.Random;
 import java.util.stream.Stream;
 
 /** Corrupts the files in which a bookie keeps its entries, as a failing disk would. */
-final class EntryLogs {
+public final class EntryLogs {
   private static final int FILE_HEADER_BYTES = 1024;
 
   /** The ledger, the entry, the last confirmed entry, the ledger's length and a CRC32C. */
@@ -23,7 +23,7 @@ final class EntryLogs {
    *
    * @return the number of changed entries
    */
-  static int corrupt(Node storage, int oneIn, Random random) throws IOException {
+  public static int corrupt(Node storage, int oneIn, Random random) throws IOException {
     List<Path> logs;
     try (Stream<Path> files = Files.list(storage.dataDir().resolve("ledgers/current"))) {
       logs = files.filter(file -> file.toString().endsWith(".log")).sorted().toList();

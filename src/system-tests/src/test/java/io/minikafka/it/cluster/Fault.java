@@ -7,14 +7,14 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * One step of {@link ClusterChaosIT}.
+ * One step of {@code ClusterChaosIT}.
  *
  * @param brief whether the fault ends after {@code durationMs}, perhaps in the middle of the
  *     failover. Otherwise it also lasts until the cluster has made progress without its victims.
  * @param storageNode the index of the victim, for the targets that need one
  * @param delayMs how far into its moment the fault strikes
  */
-record Fault(
+public record Fault(
     Action action,
     Target target,
     Moment moment,
@@ -23,7 +23,7 @@ record Fault(
     int storageNode,
     int delayMs) {
 
-  enum Action {
+  public enum Action {
     KILL,
     WIPE,
     SIGSTOP,
@@ -42,12 +42,12 @@ record Fault(
     FREEZE;
 
     /** The other actions may also strike while the cluster still recovers from the last fault. */
-    boolean needsHealthyCluster() {
+    public boolean needsHealthyCluster() {
       return List.of(OUTAGE, RESTORE, CORRUPT, FREEZE).contains(this);
     }
   }
 
-  enum Target {
+  public enum Target {
     LEADER,
     STANDBY,
     STORAGE_NODE,
@@ -58,13 +58,13 @@ record Fault(
   }
 
   /** What the leader is doing, and the lines that it logs before and after. */
-  enum Moment {
+  public enum Moment {
     ANY("", ""),
     SNAPSHOT("Taking a snapshot", "Published a snapshot"),
     DELETION("Deleting ledger", "Deleted ledger");
 
-    final String begin;
-    final String end;
+    public final String begin;
+    public final String end;
 
     Moment(String begin, String end) {
       this.begin = begin;
@@ -73,7 +73,7 @@ record Fault(
   }
 
   /** Each 50 faults have the same mix, in an order and with details that the seed decides. */
-  static List<Fault> schedule(long seed, int count) {
+  public static List<Fault> schedule(long seed, int count) {
     Random random = new Random(seed);
     List<Fault> faults = new ArrayList<>();
     while (faults.size() < count) {

@@ -32,7 +32,7 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
  * Keeps a cluster nearly full. It writes large records while space is left, and deletes its oldest
  * ones as other traffic needs the space.
  */
-final class Filler implements Workload {
+public final class Filler implements Workload {
   private static final TopicPartition PARTITION = new TopicPartition("filler", 0);
   private static final int RECORD_BYTES = 256 << 10;
   private static final int RECORDS_PER_STEP = 16;
@@ -55,7 +55,7 @@ final class Filler implements Workload {
   /**
    * @param usableBytes empty while the figure is unknown or lowered by a fault
    */
-  Filler(Map<String, Object> config, Supplier<OptionalLong> usableBytes) throws Exception {
+  public Filler(Map<String, Object> config, Supplier<OptionalLong> usableBytes) throws Exception {
     this.config = config;
     this.usableBytes = usableBytes;
     admin = Admin.create(new HashMap<>(config));
@@ -117,7 +117,7 @@ final class Filler implements Workload {
   }
 
   /** Whether the cluster has been nearly full. */
-  boolean hasFilled() {
+  public boolean hasFilled() {
     return filled;
   }
 

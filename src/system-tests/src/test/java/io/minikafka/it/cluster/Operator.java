@@ -69,7 +69,7 @@ public record Operator(String adminAddress) {
     return run(exitCode, line, Node.LIMIT_S);
   }
 
-  String run(int exitCode, String line, int timeoutS) throws Exception {
+  public String run(int exitCode, String line, int timeoutS) throws Exception {
     List<String> words = new ArrayList<>(List.of(Node.launcher()));
     words.addAll(List.of((line + " --admin " + adminAddress).split(" ", -1)));
     Path out = Files.createTempFile("command", ".out");

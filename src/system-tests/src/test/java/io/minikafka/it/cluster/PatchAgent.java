@@ -25,7 +25,7 @@ import java.util.jar.Manifest;
  */
 public final class PatchAgent implements ClassFileTransformer {
   /** What a process prints when the method has been changed. */
-  static final String APPLIED = "has been patched";
+  public static final String APPLIED = "has been patched";
 
   private static final AtomicBoolean DELAYED = new AtomicBoolean();
 
@@ -40,12 +40,12 @@ public final class PatchAgent implements ClassFileTransformer {
   }
 
   /** The JVM options that make a boolean method return true. */
-  static String returnTrue(Path dir, String target) throws IOException {
+  public static String returnTrue(Path dir, String target) throws IOException {
     return options(dir, target + "#0");
   }
 
   /** The JVM options that delay the first call of a method. */
-  static String delayOnce(Path dir, String target, int delayMs) throws IOException {
+  public static String delayOnce(Path dir, String target, int delayMs) throws IOException {
     return options(dir, target + "#" + delayMs);
   }
 

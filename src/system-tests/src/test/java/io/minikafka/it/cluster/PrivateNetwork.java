@@ -22,7 +22,7 @@ import java.util.Map;
  * <p>The namespaces have no names. Each is held by a process that ends with this JVM, so a killed
  * test leaves nothing behind. Close all clients first. One thread.
  */
-final class PrivateNetwork implements AutoCloseable {
+public final class PrivateNetwork implements AutoCloseable {
   /** No interface has this address, so frames to it are dropped without an error. */
   private static final String NOWHERE = "02:00:00:00:00:00";
 
@@ -32,7 +32,7 @@ final class PrivateNetwork implements AutoCloseable {
   private final String clientLink;
 
   /** Skips the test if this process may not create namespaces. */
-  PrivateNetwork(List<String> nodes) throws IOException {
+  public PrivateNetwork(List<String> nodes) throws IOException {
     try {
       long bridge = newNamespace();
       // RFC 2544 reserves 198.18.0.0/15 for tests.
@@ -89,12 +89,12 @@ final class PrivateNetwork implements AutoCloseable {
     return subnet + port;
   }
 
-  Machine machine(String node) {
+  public Machine machine(String node) {
     return machines.get(node);
   }
 
   /** Where the nodes reach the test. */
-  InetAddress clientAddress() {
+  public InetAddress clientAddress() {
     return InetAddress.ofLiteral(subnet + 1);
   }
 
@@ -103,7 +103,7 @@ final class PrivateNetwork implements AutoCloseable {
   }
 
   /** Drops all packets between the two groups, in both directions. */
-  void partition(Collection<Node> some, Collection<Node> others) {
+  public void partition(Collection<Node> some, Collection<Node> others) {
     some.forEach(node -> drop(node, others));
     others.forEach(node -> drop(node, some));
   }
@@ -119,7 +119,7 @@ final class PrivateNetwork implements AutoCloseable {
   }
 
   /** Ends all partitions. */
-  void heal() {
+  public void heal() {
     machines.values().forEach(node -> ip(node.prefix(), "neighbour flush dev eth0 nud permanent"));
   }
 

@@ -6,12 +6,12 @@ import java.util.Map;
 import java.util.function.BooleanSupplier;
 
 /** Feeds the {@link Bank}'s Streams application, which is never restarted. */
-final class StreamsTotals implements Workload {
+public final class StreamsTotals implements Workload {
   private final Bank bank;
   private final Background feeding;
   private volatile boolean stopped;
 
-  StreamsTotals(Map<String, Object> config, Path dir) throws Exception {
+  public StreamsTotals(Map<String, Object> config, Path dir) throws Exception {
     bank = new Bank(config, dir);
     bank.startApplication(
         "request.timeout.ms=3000",

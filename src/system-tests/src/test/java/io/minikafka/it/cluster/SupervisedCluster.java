@@ -19,6 +19,9 @@ import java.net.Proxy;
 import java.net.Socket;
 import java.net.URI;
 import java.nio.file.Path;
+import java.time.LocalTime;
+import java.time.ZoneId;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -37,8 +40,8 @@ import javax.net.SocketFactory;
  * and with frequent snapshots, archives, compactions and deletions. The storage nodes have small
  * volumes, and the brokers' caches can be frozen. One thread.
  */
-final class SupervisedCluster implements AutoCloseable {
-  static final List<String> NODES =
+public final class SupervisedCluster implements AutoCloseable {
+  public static final List<String> NODES =
       List.of("storage1", "storage2", "storage3", "broker1", "broker2");
 
   private static final Pattern LEFT = Pattern.compile("broker (left|is leaving) its cluster: .*");
@@ -71,7 +74,7 @@ final class SupervisedCluster implements AutoCloseable {
   private int brokerExits;
   private int fullestPercent;
 
-  SupervisedCluster(Path root, PrivateNetwork network, boolean tls) throws Exception {
+  public SupervisedCluster(Path root, PrivateNetwork network, boolean tls) throws Exception {
     cluster = new TestCluster(root, network::machine).smallVolumes();
     // Most restarts end before the others replace a node's copies, and an outage does not.
     cluster.storageFlags(
@@ -91,7 +94,7 @@ final class SupervisedCluster implements AutoCloseable {
    *
    * @param bucket null for none
    */
-  void bootstrap(BucketProxy bucket) throws IOException {
+  public void bootstrap(BucketProxy bucket) throws IOException {
     if (bucket != null) {
       cluster.bucket(bucket);
     }
@@ -112,29 +115,29 @@ final class SupervisedCluster implements AutoCloseable {
     }
   }
 
-  String dataAddresses() {
+  public String dataAddresses() {
     return cluster.dataAddresses();
   }
 
-  List<Node> storage() {
+  public List<Node> storage() {
     return cluster.storage();
   }
 
-  List<Node> brokers() {
+  public List<Node> brokers() {
     return brokers.stream().map(Broker::node).toList();
   }
 
-  List<Node> nodes() {
+  public List<Node> nodes() {
     return Stream.concat(brokers().stream(), storage().stream()).toList();
   }
 
   /** The node's process is about to be ended on purpose. */
-  void keepDown(Node node) {
+  public void keepDown(Node node) {
     keptDown.add(node);
   }
 
   /** Deletes the data of a node that is kept down. */
-  void wipe(Node node) throws IOException {
+  public void wipe(Node node) throws IOException {
     node.wipe();
     if (storage().contains(node)) {
       refilling.add(node);
@@ -142,18 +145,18 @@ final class SupervisedCluster implements AutoCloseable {
   }
 
   /** Puts an earlier copy on the volume of a storage node that is kept down. */
-  void restore(Node node, Path copy) throws Exception {
+  public void restore(Node node, Path copy) throws Exception {
     node.restoreData(copy);
     refilling.add(node);
   }
 
   /** Blocks all writes to a broker's cache until the result is closed. */
-  Closeable freeze(Node broker) throws IOException {
+  public Closeable freeze(Node broker) throws IOException {
     return volumes.get(broker).freeze();
   }
 
   /** Starts the nodes that were kept down. */
-  void restart() throws IOException {
+  public void restart() throws IOException {
     for (Node node : keptDown) {
       node.start();
     }
@@ -161,14 +164,14 @@ final class SupervisedCluster implements AutoCloseable {
   }
 
   /** Restarts a broker that has left its cluster. No process may end for another reason. */
-  void supervise() throws Exception {
+  public void supervise() throws Exception {
     for (Node node : nodes()) {
       if (!node.isAlive() && !keptDown.contains(node)) {
         String output = node.output();
         Matcher left = LEFT.matcher(output);
         assertTrue(left.find(), () -> node + " has ended:\n" + output);
         assertEquals(1, node.exitCode(), output);
-        ClusterChaosIT.log("  %s: %s", node, left.group());
+        log("  %s: %s", node, left.group());
         brokerExits++;
         node.start();
       }
@@ -179,11 +182,11 @@ final class SupervisedCluster implements AutoCloseable {
   }
 
   /** The highest usage of a storage node's volume that {@link #supervise} has seen. */
-  int fullestPercent() {
+  public int fullestPercent() {
     return fullestPercent;
   }
 
-  List<Integer> usedPercent() throws IOException {
+  public List<Integer> usedPercent() throws IOException {
     List<Integer> used = new ArrayList<>();
     for (Node node : storage()) {
       used.add(volumes.get(node).usedPercent());
@@ -192,7 +195,7 @@ final class SupervisedCluster implements AutoCloseable {
   }
 
   /** What {@code cluster status} prints, if a broker responds. Any thread. */
-  Optional<ClusterServiceDescribeResponse> status() {
+  public Optional<ClusterServiceDescribeResponse> status() {
     for (Broker broker : brokers) {
       try {
         return Optional.of(new Operator(broker.adminAddress()).status(STATUS_TIMEOUT_S));
@@ -204,7 +207,7 @@ final class SupervisedCluster implements AutoCloseable {
   }
 
   /** Empty unless all storage nodes are up. Any thread. */
-  OptionalLong usableBytes() {
+  public OptionalLong usableBytes() {
     return status().stream()
         .filter(status -> status.hasUsableBytes() && status.getStorageNodesCount() == 3)
         .filter(
@@ -215,16 +218,16 @@ final class SupervisedCluster implements AutoCloseable {
         .findAny();
   }
 
-  Operator operator(Node broker) {
+  public Operator operator(Node broker) {
     return new Operator(brokers.get(brokers().indexOf(broker)).adminAddress());
   }
 
-  int brokerExits() {
+  public int brokerExits() {
     return brokerExits;
   }
 
   /** The broker that serves, if the other one stands by. */
-  Optional<Node> leader() throws IOException {
+  public Optional<Node> leader() throws IOException {
     List<Node> leaders = new ArrayList<>();
     for (Broker broker : brokers) {
       if (broker.hasTakenOver()) {
@@ -256,7 +259,7 @@ final class SupervisedCluster implements AutoCloseable {
   }
 
   /** ZooKeeper's leader, if every storage node follows it, is registered and has all its data. */
-  Optional<Node> zooKeeperLeader() throws IOException {
+  public Optional<Node> zooKeeperLeader() throws IOException {
     for (Node node : storage()) {
       String output = node.output();
       boolean refilled = output.contains("this node has all its data");
@@ -289,7 +292,7 @@ final class SupervisedCluster implements AutoCloseable {
   }
 
   /** For the message of a stall. */
-  String describe() throws IOException {
+  public String describe() throws IOException {
     List<String> zooKeeper =
         cluster.voters().stream()
             .map(peer -> peer + ": " + ask(peer, "srvr") + ask(peer, "dump"))
@@ -300,5 +303,13 @@ final class SupervisedCluster implements AutoCloseable {
   @Override
   public void close() throws IOException {
     cluster.close();
+  }
+
+  @SuppressWarnings("AnnotateFormatMethod")
+  public static void log(String format, Object... arguments) {
+    System.out.printf(
+        "%s chaos: %s%n",
+        LocalTime.now(ZoneId.systemDefault()).truncatedTo(ChronoUnit.MILLIS),
+        format.formatted(arguments));
   }
 }

@@ -4,7 +4,7 @@ import java.util.Map;
 import java.util.function.BooleanSupplier;
 
 /** Traffic that runs on its own threads and checks what it reads. */
-interface Workload extends AutoCloseable {
+public interface Workload extends AutoCloseable {
   /** For Kafka clients that notice a silent broker soon, and never give up. */
   static Map<String, Object> clientConfig(String servers) {
     return Map.of(

@@ -18,7 +18,7 @@ import io.minikafka.client.Producer;
 import io.minikafka.client.ProducerRecord;
 import io.minikafka.client.ProducerSettings;
 import io.minikafka.client.ServerAddress;
-import io.minikafka.it.BrokerProcess;
+import io.minikafka.it.fixture.BrokerProcess;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -3,10 +3,10 @@ package io.minikafka.frontend.kafka.data;
 import static io.minikafka.security.Operation.DESCRIBE;
 import static io.minikafka.security.ResourceType.TOPIC;
 
+import io.minikafka.directory.LeaderEpochs;
 import io.minikafka.frontend.kafka.KafkaBroker;
 import io.minikafka.frontend.kafka.KafkaCall;
 import io.minikafka.frontend.kafka.KafkaHandler;
-import io.minikafka.partition.LeaderEpochs;
 import io.minikafka.partition.Partition;
 import java.util.Optional;
 import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData;

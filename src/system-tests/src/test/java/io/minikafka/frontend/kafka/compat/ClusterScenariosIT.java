@@ -3,10 +3,10 @@ package io.minikafka.frontend.kafka.compat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.minikafka.it.BrokerProcess;
 import io.minikafka.it.cluster.Node;
 import io.minikafka.it.cluster.OnCluster;
 import io.minikafka.it.cluster.SharedStorage;
+import io.minikafka.it.fixture.BrokerProcess;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;

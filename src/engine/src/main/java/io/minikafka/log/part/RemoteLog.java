@@ -1,7 +1,0 @@
-package io.minikafka.log.part;
-
-import io.minikafka.PartitionId;
-import java.util.List;
-
-/** The remote segments of one partition, oldest first, and its log start offset. */
-public record RemoteLog(PartitionId id, long start, List<RemoteSegment> segments) {}

@@ -1,0 +1,128 @@
+package io.minikafka.log.recoverypoint.restore;
+
+import io.minikafka.bucket.Bucket;
+import io.minikafka.bucket.BucketException;
+import io.minikafka.bucket.ParallelRequests;
+import io.minikafka.log.file.Checkpoint;
+import io.minikafka.log.file.CheckpointEntry;
+import io.minikafka.log.file.LocalMeta;
+import io.minikafka.log.recoverypoint.store.HistoryEntry;
+import io.minikafka.log.recoverypoint.store.PointHistory;
+import io.minikafka.log.recoverypoint.store.PointIndex;
+import io.minikafka.log.recoverypoint.store.RecoveryPoint;
+import io.minikafka.log.recoverypoint.store.StoredPoints;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.function.Consumer;
+
+/** Finds topics in the history of a prefix. Thread-safe; blocks. */
+public final class TopicPoints {
+  static final String CATALOG = "meta/topics";
+
+  /** Each holds an index on the heap. */
+  private static final int PARALLEL_READS = 4;
+
+  private final Bucket bucket;
+  private final Executor executor;
+  private final StoredPoints points;
+  private final CatalogReader catalogs;
+
+  /** Finds the topics' names in the value of a catalog. */
+  public interface CatalogReader {
+    Map<UUID, String> names(ByteBuffer catalog) throws IOException;
+  }
+
+  public TopicPoints(Bucket bucket, Executor executor, CatalogReader catalogs) {
+    this.bucket = bucket;
+    this.executor = executor;
+    this.points = new StoredPoints(bucket, executor);
+    this.catalogs = catalogs;
+  }
+
+  /**
+   * Visits every topic of every point, newest first. Returns the points that are missing or
+   * corrupt.
+   */
+  public List<HistoryEntry> forEach(Consumer<SavedTopic> visitor) throws IOException {
+    List<HistoryEntry> entries = points.history().entries().reversed();
+    List<HistoryEntry> unreadable = new ArrayList<>();
+    for (int from = 0; from < entries.size(); from += PARALLEL_READS) {
+      List<HistoryEntry> some =
+          entries.subList(from, Math.min(entries.size(), from + PARALLEL_READS));
+      var found = new AtomicReferenceArray<Optional<List<SavedTopic>>>(some.size());
+      ParallelRequests.run(
+          executor, PARALLEL_READS, some.size(), i -> found.set(i, ifReadable(some.get(i))));
+      for (int i = 0; i < some.size(); i++) {
+        HistoryEntry entry = some.get(i);
+        found
+            .get(i)
+            .ifPresentOrElse(topics -> topics.forEach(visitor), () -> unreadable.add(entry));
+      }
+    }
+    return unreadable;
+  }
+
+  private Optional<List<SavedTopic>> ifReadable(HistoryEntry entry) throws IOException {
+    try {
+      return Optional.of(topics(entry));
+    } catch (IOException e) {
+      if (e instanceof BucketException failure && !failure.isMissing()) {
+        throw e;
+      }
+      return Optional.empty();
+    }
+  }
+
+  private List<SavedTopic> topics(HistoryEntry entry) throws IOException {
+    PointIndex index = points.index(entry);
+    // An index that was derived from a point's files lacks names.
+    boolean unnamed =
+        index.topics().stream().anyMatch(topic -> topic.name().equals(topic.id().toString()));
+    Map<UUID, String> names =
+        unnamed
+            ? catalogs.names(catalog(points.read(points.files(entry, index), CATALOG::equals)))
+            : Map.of();
+    return index.topics().stream()
+        .map(topic -> SavedTopic.of(entry, topic, names.getOrDefault(topic.id(), topic.name())))
+        .toList();
+  }
+
+  /** The topic in the latest point. */
+  public Optional<SavedTopic> latest(UUID id) throws IOException {
+    PointHistory history = points.history();
+    return history.entries().isEmpty()
+        ? Optional.empty()
+        : topics(history.latest()).stream().filter(topic -> topic.id().equals(id)).findAny();
+  }
+
+  public TopicDownload open(SavedTopic topic) throws IOException {
+    PointIndex index = points.index(topic.entry());
+    RecoveryPoint point = points.files(topic.entry(), index);
+    Map<String, ByteBuffer> files =
+        points.read(point, path -> path.equals(CATALOG) || path.equals("checkpoint"));
+    List<CheckpointEntry> checkpoint =
+        Checkpoint.decode(Path.of("checkpoint"), required(files, "checkpoint")).entries();
+    return new TopicDownload(
+        new TopicDownload.Source(bucket, executor, point, index, checkpoint, catalog(files)),
+        topic.id(),
+        topic.name());
+  }
+
+  private static ByteBuffer catalog(Map<String, ByteBuffer> files) throws IOException {
+    return LocalMeta.decode(Path.of(CATALOG), required(files, CATALOG)).value();
+  }
+
+  private static ByteBuffer required(Map<String, ByteBuffer> files, String path)
+      throws IOException {
+    return Optional.ofNullable(files.get(path))
+        .orElseThrow(() -> new IOException("the recovery point has no file " + path));
+  }
+}

@@ -1,0 +1,126 @@
+package io.minikafka.log.remote;
+
+import io.minikafka.Timers;
+import io.minikafka.bucket.Bucket;
+import io.minikafka.disk.Disk;
+import io.minikafka.log.file.FreeSpace;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.random.RandomGenerator;
+
+/** What the remote segments of one data directory share. Any thread. */
+public final class RemoteStore implements AutoCloseable {
+  private static final int COLD_READERS = 12;
+
+  /** The transfer threads: for downloads, for cold readers, and two for each of four uploads. */
+  public static final int THREADS = Prefetcher.MAX_DOWNLOADS + COLD_READERS + 8;
+
+  /**
+   * @param partBytes the size of a part, unless one batch is larger
+   * @param keepFreeBytes the cache shrinks to leave this much of the volume free
+   */
+  public record Limits(int partBytes, long cacheBytes, long keepFreeBytes) {
+    public static final int PART_BYTES = 4 << 20;
+    private static final long MAX_CACHE_BYTES = 4L << 30;
+
+    /** The defaults for the volume that holds {@code data}. */
+    public static Limits of(Disk disk, Path data) throws IOException {
+      long volume = disk.totalBytes(data);
+      return new Limits(
+          PART_BYTES, Math.min(MAX_CACHE_BYTES, volume / 4), 2 * FreeSpace.defaultReserve(volume));
+    }
+  }
+
+  private final Bucket bucket;
+  private final Limits limits;
+  private final Executor transfers;
+  private final Executor coldReader;
+  private final RandomGenerator random;
+  private final PartCache cache;
+  private final Prefetcher prefetcher;
+  private final Map<UUID, Integer> openFiles = new ConcurrentHashMap<>();
+
+  /**
+   * Empties the cache. Does not contact the bucket.
+   *
+   * @param disk this broker's own disk
+   * @param transfers runs tasks that wait for the bucket, on up to {@link #THREADS} threads
+   */
+  public RemoteStore(
+      Bucket bucket,
+      Disk disk,
+      Path data,
+      Limits limits,
+      Executor transfers,
+      Timers timers,
+      RandomGenerator random)
+      throws IOException {
+    this.bucket = bucket;
+    this.limits = limits;
+    this.transfers = transfers;
+    this.coldReader = new LimitedExecutor(transfers, COLD_READERS);
+    this.random = random;
+    this.prefetcher =
+        new Prefetcher(transfers, timers, limits.partBytes(), () -> cache().capacity());
+    this.cache = new PartCache(bucket, disk, data, limits, prefetcher::isProtected);
+  }
+
+  public Bucket bucket() {
+    return bucket;
+  }
+
+  public Limits limits() {
+    return limits;
+  }
+
+  public Executor transfers() {
+    return transfers;
+  }
+
+  /** See {@link io.minikafka.partition.PartitionStores#coldReader}. */
+  public Executor coldReader() {
+    return coldReader;
+  }
+
+  public PartCache cache() {
+    return cache;
+  }
+
+  public Prefetcher prefetcher() {
+    return prefetcher;
+  }
+
+  /** A random ID for a segment or a part. */
+  public synchronized UUID newId() {
+    return new UUID(random.nextLong(), random.nextLong());
+  }
+
+  /** Evicts cached parts for an append, and returns whether there were any. */
+  public boolean releaseSpace(long bytes) {
+    return cache.release(bytes);
+  }
+
+  public void onFileOpened(UUID segment) {
+    openFiles.merge(segment, 1, Integer::sum);
+  }
+
+  public void onFileClosed(UUID segment) {
+    openFiles.computeIfPresent(segment, (_, count) -> count == 1 ? null : count - 1);
+  }
+
+  /** The segments that a reader or a backup has open. Their objects must not be deleted. */
+  public Set<UUID> inUse() {
+    return Set.copyOf(openFiles.keySet());
+  }
+
+  /** Starts no further download. The bucket stays open. */
+  @Override
+  public void close() {
+    prefetcher.close();
+  }
+}

@@ -1,0 +1,43 @@
+package io.minikafka.it.cluster.api;
+
+import io.minikafka.client.Version0IT;
+import io.minikafka.it.cli.ProduceConsumeIT;
+import io.minikafka.it.client.ClientIT;
+import io.minikafka.it.client.LongPollIT;
+import io.minikafka.it.client.TopicRebirthIT;
+import io.minikafka.it.cluster.OnCluster;
+import io.minikafka.it.group.GroupClientIT;
+import io.minikafka.it.group.OffsetsLogIT;
+import org.junit.jupiter.api.Disabled;
+import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Test;
+
+/** The process tests of the native protocol, against a cluster. */
+@OnCluster
+class ClusterNativeIT {
+  @Nested
+  class Client extends ClientIT {}
+
+  @Nested
+  class Groups extends GroupClientIT {}
+
+  @Nested
+  class LongPolls extends LongPollIT {}
+
+  @Nested
+  class Version0 extends Version0IT {}
+
+  @Nested
+  class Offsets extends OffsetsLogIT {}
+
+  @Nested
+  class RecreatedTopics extends TopicRebirthIT {}
+
+  @Nested
+  class ProduceAndConsume extends ProduceConsumeIT {
+    @Override
+    @Test
+    @Disabled("it replaces a local segment file")
+    protected void offlinePartitionFailsEveryMode() {}
+  }
+}

@@ -1,0 +1,172 @@
+package io.minikafka.it.group;
+
+import static io.minikafka.app.EngineBench.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertLinesMatch;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.minikafka.console.Browser;
+import io.minikafka.it.fixture.CommandLineRig;
+import io.minikafka.it.fixture.Launcher;
+import io.minikafka.suite.Slow;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.consumer.AcknowledgeType;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The failed records of a share group in the CLI and the console. */
+@Timeout(300)
+@Slow
+public class DeadLettersIT {
+  /**
+   * Whether every visible cell of the first row is low, inside the window and clear of the others.
+   */
+  private static final String ROW_IS_READABLE =
+      """
+      const cells = [...document.querySelector('tbody tr').cells]
+        .filter(cell => cell.checkVisibility()).map(cell => cell.getBoundingClientRect());
+      return cells.every((cell, i) => cell.right <= innerWidth && cell.height < 100
+        && (i === 0 || cell.left >= cells[i - 1].right - 1));
+      """;
+
+  @TempDir Path dir;
+
+  @Test
+  void commandsFindDropsAndSendLettersBack() throws Exception {
+    try (var rig = start()) {
+      reject(rig, 2);
+      assertLinesMatch(
+          List.of(
+              "the group has no dead-letter topic.*",
+              "",
+              "DROPPED .*",
+              ".* jobs +0 +0 +2 +rejected"),
+          rig.ok("group", "dead-letters", "g").lines().toList());
+      assertTrue(
+          rig.broker().output().contains("group 'g' dropped offsets of jobs/0: 0 to 1 (rejected)"));
+      assertTrue(
+          rig.broker()
+              .body("/q/metrics")
+              .contains("minikafka_share_dropped_records_total{reason=\"rejected\"} 2.0"));
+
+      configure(rig);
+      reject(rig, 3);
+      assertFails(
+          1,
+          "(3 records waiting): topic 'dlq.jobs' does not exist",
+          rig.run("group", "dead-letters", "g"));
+      assertTrue(rig.ok("lag").contains("jobs-0 has 3 records waiting for the dead-letter topic"));
+      rig.broker().kill();
+      rig.startAgain();
+      createDeadLetterTopic(rig);
+      await(
+          () ->
+              rig.run("group", "dead-letters", "g", "--output", "json")
+                  .out()
+                  .contains("\"sourceOffset\":4"));
+
+      assertFails(2, "--yes", rig.run("group", "redrive", "g"));
+      assertFails(2, "PARTITION:OFFSET", rig.run("group", "redrive", "g", "--letter", "1"));
+      assertEquals(
+          "would send 3 dead letters back to group g\n",
+          rig.ok("group", "redrive", "g", "--dry-run"));
+      rig.ok("group", "redrive", "g", "--letter", "0:1", "--yes");
+      assertFails(
+          1, "sent back before", rig.run("group", "redrive", "g", "--letter", "0:1", "--yes"));
+      assertTrue(
+          rig.broker()
+              .output()
+              .contains(
+                  "1 dead letter in offsets 1 to 1 of dlq.jobs-0 back to group 'g', by anonymous at 127.0.0.1"));
+      rig.ok("topic", "delete-records", "jobs", "0", "--before", "3");
+      assertFails(1, "cannot send back 1 dead letter", rig.run("group", "redrive", "g", "--yes"));
+      assertEquals(
+          "sent 1 dead letter back to group g (1 appended for all groups)\n",
+          rig.ok("group", "redrive", "g", "--append-missing", "--yes"));
+    }
+  }
+
+  @Test
+  void consoleSendsLettersBackAndFitsAPhone() throws Exception {
+    try (var rig = start();
+        var browser = new Browser(dir, rig.broker().httpPort())) {
+      reject(rig, 1);
+      configure(rig);
+      reject(rig, 3);
+      browser
+          .open("/ui/groups/lag?group=g")
+          .sees("3 failed records waiting")
+          .press("Dead letters")
+          .sees("does not exist", "Recently dropped");
+      createDeadLetterTopic(rig);
+      browser
+          .sees("jobs 0:3", "Offset rejected by client.", "Send all back")
+          .screenshot("dead-letters");
+      browser
+          .pressIn("jobs 0:2", "Send back")
+          .seesIn("dialog", "dead letter 0:1")
+          .press("Send back")
+          .sees("Sent 1 dead letter back.");
+      browser
+          .press("Send all back")
+          .seesIn("dialog", "all dead letters")
+          .press("Send back")
+          .sees("Sent 2 dead letters back.");
+
+      rig.ok("topic", "create", "shop-orders");
+      rig.produce("shop-orders", 0, 1200);
+      rig.ok("group", "reset", "billing", "--topic", "shop-orders", "--to-offset", "7", "--yes");
+      for (String group : List.of("billing", "g")) {
+        browser
+            .open("/ui/groups/lag?group=" + group)
+            .sees("Committed")
+            .emulatePhone("group-" + group);
+        assertEquals(true, browser.script(ROW_IS_READABLE), group);
+      }
+      browser.assertNoErrors();
+    }
+  }
+
+  private CommandLineRig start() throws Exception {
+    var rig = new CommandLineRig(dir);
+    rig.ok("topic", "create", "jobs");
+    rig.ok("group", "alter", "g", "--config", "share.auto.offset.reset=earliest");
+    return rig;
+  }
+
+  static void configure(CommandLineRig rig) throws Exception {
+    rig.ok(
+        "group",
+        "alter",
+        "g",
+        "--config",
+        "errors.deadletterqueue.topic.name=dlq.jobs",
+        "--config",
+        "errors.deadletterqueue.copy.record.enable=true");
+  }
+
+  static void createDeadLetterTopic(CommandLineRig rig) throws Exception {
+    rig.ok("topic", "create", "dlq.jobs", "--config", "errors.deadletterqueue.group.enable=true");
+  }
+
+  private static void reject(CommandLineRig rig, int count) throws Exception {
+    rig.produce("jobs", 0, count);
+    try (var worker =
+        ShareWorker.open(
+            rig.broker().port(), "g", Map.of("share.acknowledgement.mode", "explicit"))) {
+      var records = worker.poll(Duration.ofSeconds(60));
+      assertEquals(count, records.count());
+      records.forEach(record -> worker.acknowledge(record, AcknowledgeType.REJECT));
+      worker.commitSync();
+    }
+  }
+
+  private static void assertFails(int code, String text, Launcher.Result result) {
+    assertEquals(code, result.exitCode(), result::err);
+    assertTrue(result.err().contains(text), result::err);
+  }
+}

@@ -1,0 +1,137 @@
+package io.minikafka.it.startup;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.minikafka.it.fixture.Launcher;
+import io.minikafka.it.fixture.Launcher.Result;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * How the launcher sizes a command from the free memory of its cgroup. A copy of the launcher reads
+ * fake kernel files and starts a fake Java that prints its arguments.
+ */
+@ParameterizedClass
+@ValueSource(ints = {1, 2})
+class LauncherMemoryTest {
+  private final int cgroupVersion;
+
+  @TempDir Path dir;
+
+  LauncherMemoryTest(int cgroupVersion) {
+    this.cgroupVersion = cgroupVersion;
+  }
+
+  @BeforeEach
+  void install() throws IOException {
+    write("jdk/bin/java", "#!/bin/sh\nprintf '%s\\n' \"$@\"\n");
+    assertTrue(dir.resolve("jdk/bin/java").toFile().setExecutable(true));
+    write("jdk/release", "JAVA_VERSION=\"25.0.1\"\n");
+    write("quarkus-app/quarkus-run.jar", "");
+    write(
+        "minikafka",
+        Files.readString(Path.of("src/dist/launcher/minikafka"))
+            .replace("/sys/fs/cgroup", dir + "/cgroup")
+            .replace("/proc/", dir + "/proc/"));
+    write("proc/meminfo", "MemTotal: 16000000 kB\n");
+    write("proc/self/oom_score_adj", "0\n");
+    write("proc/self/cgroup", cgroupVersion == 1 ? "4:memory:/pod/box\n0::/\n" : "0::/pod/box\n");
+  }
+
+  @Test
+  void pageCacheCountsAsFree() throws Exception {
+    cgroup("", 256, 150, 0);
+    String withoutCache = last("-Xmx", launch("", "consume"));
+    cgroup("", 256, 150, 106);
+    Result result = launch("", "consume");
+    assertEquals(withoutCache, last("-Xmx", result));
+    assertEquals("40m", last("-Xmx", result));
+    assertEquals("15m", last("-XX:MaxDirectMemorySize=", result));
+    assertEquals("1", last("-XX:TieredStopAtLevel=", result));
+    assertEquals("1000\n", Files.readString(dir.resolve("proc/self/oom_score_adj")));
+  }
+
+  @Test
+  void theFullestAncestorDecides() throws Exception {
+    cgroup("/pod/box", 512, 100, 0);
+    cgroup("/pod", 256, 150, 0);
+    assertEquals("40m", last("-Xmx", launch("", "consume")));
+  }
+
+  @Test
+  void refusesWhenTooLittleIsFree() throws Exception {
+    cgroup("", 256, 220, 30);
+    Result result = launch("", "topic");
+    assertEquals(1, result.exitCode());
+    assertEquals("", result.out());
+    assertTrue(result.err().startsWith("minikafka: only 36 MiB of the 256 MiB"), result::err);
+  }
+
+  /** A command inherits the container's JAVA_OPTS, which are meant for the broker. */
+  @Test
+  void javaOptsCanLowerTheHeapButNotRaiseIt() throws Exception {
+    cgroup("", 256, 150, 0);
+    Result result = launch("-Xms96m -Xmx96m", "consume");
+    assertEquals("40m", last("-Xmx", result));
+    assertEquals("10m", last("-Xms", result));
+    assertEquals("24m", last("-Xmx", launch("-Xmx24m", "consume")));
+  }
+
+  @Test
+  void leavesCommandsAloneWhenMemoryIsPlentiful() throws Exception {
+    assertFalse(launch("", "consume").out().contains("-Xmx"));
+    write("cgroup/memory.max", "max\n");
+    cgroup("/pod", Long.MAX_VALUE >> 20, 150, 0);
+    Result result = launch("", "consume");
+    assertEquals(0, result.exitCode(), result::err);
+    assertFalse(result.out().contains("-Xmx"), result::out);
+    assertEquals("0\n", Files.readString(dir.resolve("proc/self/oom_score_adj")));
+  }
+
+  @Test
+  void theBrokerIsSizedFromTheLimit() throws Exception {
+    cgroup("", 256, 220, 0);
+    assertEquals("64m", last("-Xmx", launch("", "serve")));
+    assertEquals("0\n", Files.readString(dir.resolve("proc/self/oom_score_adj")));
+  }
+
+  private void cgroup(String path, long limitMib, long anonymousMib, long cacheMib)
+      throws IOException {
+    boolean v1 = cgroupVersion == 1;
+    String files = (v1 ? "cgroup/memory" : "cgroup") + path + "/memory.";
+    write(files + (v1 ? "limit_in_bytes" : "max"), (limitMib << 20) + "\n");
+    write(files + (v1 ? "usage_in_bytes" : "current"), ((anonymousMib + cacheMib) << 20) + "\n");
+    String cache = "active_file %1$d\ninactive_file %1$d\n".formatted(cacheMib << 19);
+    write(files + "stat", v1 ? cache + cache.replaceAll("(?m)^", "total_") : cache);
+  }
+
+  private void write(String name, String text) throws IOException {
+    Files.createDirectories(dir.resolve(name).getParent());
+    Files.writeString(dir.resolve(name), text);
+  }
+
+  /** Java takes the last occurrence of an option. */
+  private static String last(String option, Result result) {
+    return result
+        .out()
+        .lines()
+        .filter(line -> line.startsWith(option))
+        .reduce("", (_, line) -> line.substring(option.length()));
+  }
+
+  private Result launch(String javaOpts, String command) throws Exception {
+    return Launcher.runCommand(
+        Map.of("JAVA_HOME", dir + "/jdk", "JAVA_OPTS", javaOpts),
+        List.of("sh", dir + "/minikafka", command));
+  }
+}

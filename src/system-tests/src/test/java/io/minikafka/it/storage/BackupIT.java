@@ -1,0 +1,64 @@
+package io.minikafka.it.storage;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.minikafka.it.fixture.BrokerProcess;
+import io.minikafka.it.fixture.Launcher;
+import io.minikafka.it.fixture.WarmCommands;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The backup commands against a broker with security enabled. */
+class BackupIT {
+  @TempDir Path dir;
+
+  @Test
+  void backsUpAndRestoresASecuredBroker() throws Exception {
+    Path password = Files.writeString(dir.resolve("password"), "correct-horse");
+    String admin = " --user admin --password-file " + password;
+    String alice = " --user alice --password-file " + password;
+    String[] settings = {
+      "-Dminikafka.security.enabled=true", "-Dminikafka.security.admin-password-file=" + password
+    };
+    Path backups = Files.createDirectory(dir.resolve("backups"));
+    Path file = backups.resolve("one");
+    String records = ("x".repeat(999) + "\n").repeat(3000);
+    try (var _ = BrokerProcess.startForCommands(dir.resolve("data"), settings)) {
+      run(0, "topic create t" + admin);
+      run(0, "produce t --file " + Files.writeString(dir.resolve("records"), records) + admin);
+      run(0, "user create alice --new-password-file " + password + admin);
+      run(0, "acl create alice --producer --topic t" + admin);
+
+      assertTrue(
+          run(1, "backup create --output json " + file + alice)
+              .err()
+              .contains("PERMISSION_DENIED"));
+      assertEquals(0, backups.toFile().list().length);
+
+      assertTrue(
+          run(0, "backup create --output json " + file + admin)
+              .out()
+              .contains("\"problemCount\":0"));
+      assertEquals("rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(file)));
+      assertTrue(run(1, "backup create " + file + admin).err().contains("already exists"));
+    }
+    run(0, "backup verify " + file);
+    run(1, "backup verify " + password);
+    run(0, "backup restore " + file + " --data-dir " + dir.resolve("restored"));
+    try (var _ = BrokerProcess.startForCommands(dir.resolve("restored"), settings)) {
+      assertTrue(run(0, "offsets t --output json" + admin).out().contains("\"recordCount\":3000"));
+      run(0, "log verify" + admin);
+      run(0, "produce t --file " + password + alice);
+    }
+  }
+
+  private static Launcher.Result run(int exitCode, String line) throws Exception {
+    Launcher.Result result = WarmCommands.run(line.split(" "));
+    assertEquals(exitCode, result.exitCode(), result::err);
+    return result;
+  }
+}

@@ -1,0 +1,110 @@
+package io.minikafka.it.storage;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.minikafka.it.fixture.CommandLineRig;
+import io.minikafka.it.fixture.Launcher;
+import io.minikafka.it.fixture.WarmCommands;
+import io.minikafka.suite.Scale;
+import io.minikafka.suite.Scaled;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import java.util.zip.GZIPInputStream;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Opens the data directories and backups that earlier builds wrote with {@code write-fixtures.sh}.
+ */
+@Timeout(240)
+@Scaled
+public class StoredFormatsIT {
+  private static final ObjectMapper JSON = new ObjectMapper();
+
+  /**
+   * The short form kills and restarts the broker only on these: the oldest, and one with a journal.
+   */
+  private static final Set<String> RESTARTED = Set.of("v1", "v2-journal");
+
+  @TempDir Path dir;
+
+  static List<Path> fixtures() throws IOException {
+    try (Stream<Path> files = Files.walk(Path.of("src/test-data/formats").toAbsolutePath())) {
+      return files.filter(file -> file.toString().endsWith(".gz")).sorted().toList();
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource("fixtures")
+  void opensWholeAndAcceptsWrites(Path fixture) throws Exception {
+    Launcher.Result unpacked = unpack(fixture, dir);
+    assertEquals(0, unpacked.exitCode(), unpacked::err);
+
+    try (CommandLineRig rig = new CommandLineRig(dir)) {
+      String expected = Files.readString(fixture.resolveSibling("expected.txt"));
+      assertTranscript(rig, expected);
+      rig.ok("group", "undo", "audit", "--yes");
+      rig.ok("log", "append", "orders", "0", "--value", "after upgrade");
+
+      if (Scale.of(RESTARTED.contains(fixture.getParent().getFileName().toString()), true)) {
+        rig.broker().kill();
+        rig.startAgain();
+      }
+
+      assertEquals("after upgrade\n", rig.ok("consume", "orders", "--group", "audit"));
+      rig.ok("log", "verify");
+      if (fixture.getParent().endsWith("v2-catalog-5")) {
+        assertEquals(1, rig.run("topic", "delete", "orders", "--yes").exitCode());
+      }
+      if (expected.contains("consume transactions")) {
+        assertOpenTransactionTimesOut(rig);
+      }
+    }
+  }
+
+  /**
+   * Makes {@code dir/data} a single broker's directory. A backup stays as {@code archive.backup}.
+   */
+  public static Launcher.Result unpack(Path fixture, Path dir) throws Exception {
+    if (fixture.toString().endsWith(".tar.gz")) {
+      return Launcher.runCommand(
+          Map.of(), List.of("tar", "-xzf", fixture.toString(), "-C", dir.toString()));
+    }
+    Path archive = dir.resolve("archive.backup");
+    try (var in = new GZIPInputStream(Files.newInputStream(fixture))) {
+      Files.copy(in, archive);
+    }
+    return WarmCommands.run(
+        "backup", "restore", archive.toString(), "--data-dir", dir.resolve("data").toString());
+  }
+
+  private static void assertOpenTransactionTimesOut(CommandLineRig rig) throws Exception {
+    rig.ok("log", "append", "transactions", "0", "--value", "later");
+    assertEquals("committed\nlater\n", rig.ok("consume", "transactions", "--follow", "--max", "2"));
+  }
+
+  /** Compares only the recorded fields, because later builds may print more. */
+  public static void assertTranscript(CommandLineRig rig, String transcript) throws Exception {
+    for (String step : transcript.substring(2).split("\n\\$ ", -1)) {
+      List<String> expected = step.lines().toList();
+      String command = expected.getFirst();
+      List<String> actual = rig.ok((command + " --output json").split(" ", -1)).lines().toList();
+      assertEquals(expected.size() - 1, actual.size(), command);
+      for (int i = 0; i < actual.size(); i++) {
+        JsonNode row = JSON.readTree(actual.get(i));
+        for (var field : JSON.readTree(expected.get(i + 1)).properties()) {
+          assertEquals(field.getValue(), row.get(field.getKey()), command + ": " + field.getKey());
+        }
+      }
+    }
+  }
+}
