@@ -7,6 +7,7 @@ import io.minikafka.Caller;
 import io.minikafka.app.bucket.BucketRuntime;
 import io.minikafka.app.listener.DataPorts;
 import io.minikafka.app.listener.Listeners;
+import io.minikafka.app.process.DataDirectory;
 import io.minikafka.app.process.NodeThreads;
 import io.minikafka.app.process.StartRefused;
 import io.minikafka.app.settings.BrokerSettings;
@@ -32,6 +33,7 @@ import io.minikafka.net.Listener;
 import io.minikafka.net.http.HttpConnections;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
+import io.minikafka.security.Security;
 import io.minikafka.topic.Topics;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
@@ -69,7 +71,7 @@ final class Engine {
   // Constant after construction.
   private final BrokerSettings settings;
   private final Consumer<String> fatal;
-  private final Assembly assembly;
+  private final Resources resources;
   private final @Nullable BucketRuntime bucket;
   private final StopSignal stopping = new StopSignal();
   private final CountDownLatch startEnded = new CountDownLatch(1);
@@ -93,7 +95,7 @@ final class Engine {
   private volatile boolean lastPointBegun;
   private volatile Optional<String> lastPointFailure = Optional.empty();
 
-  /** Guarded by {@link #assembly}. */
+  /** Guarded by {@link #resources}. */
   private boolean takenDown;
 
   private enum Phase {
@@ -110,8 +112,8 @@ final class Engine {
   Engine(BrokerSettings settings, Assembly.Around around, Consumer<String> fatal) {
     this.settings = settings;
     this.fatal = fatal;
-    this.assembly = new Assembly(settings, around);
-    this.bucket = assembly.bucket();
+    this.resources = new Resources(settings, around, id -> topics.flatMap(made -> made.nameOf(id)));
+    this.bucket = resources.bucket();
   }
 
   /**
@@ -121,7 +123,7 @@ final class Engine {
    * @throws StartRefused one line for the operator
    */
   boolean start() {
-    return start(() -> true, FormatGate.OPEN);
+    return start(() -> Optional.of(Storage.local(resources.around().disk())));
   }
 
   /**
@@ -132,19 +134,13 @@ final class Engine {
   boolean start(Supplier<Optional<Disk>> takeover, BooleanSupplier lease, FormatGate formats) {
     // Early, so that a standby has the result by the time it has caught up.
     var _ = checkBucketAccess();
-    return start(
-        () -> {
-          Optional<Disk> disk = takeover.get();
-          disk.ifPresent(replicated -> assembly.useCluster(replicated, lease));
-          return disk.isPresent();
-        },
-        formats);
+    return start(() -> takeover.get().map(disk -> new Storage(disk, formats, Optional.of(lease))));
   }
 
-  private boolean start(BooleanSupplier prepare, FormatGate formats) {
+  private boolean start(Supplier<Optional<Storage>> storage) {
     boolean serves = false;
     try {
-      serves = prepare.getAsBoolean() && bringUp(formats);
+      serves = storage.get().map(this::bringUp).orElse(false);
       return serves;
     } finally {
       if (!serves) {
@@ -158,39 +154,48 @@ final class Engine {
    * Returns the ports that it will serve on, which a standby opens earlier. Call before the start.
    */
   ClusterPorts useClusterPorts() {
-    ClusterPorts made = assembly.makeClusterPorts();
+    ClusterPorts made = resources.makeClusterPorts();
     clusterPorts = made;
     return made;
   }
 
-  private boolean bringUp(FormatGate formats) {
+  private boolean bringUp(Storage storage) {
     if (clusterPorts == null) {
-      lookForFreePort();
+      lookForFreePort(storage.disk());
     }
     if (!restoreIfEmpty()) {
       return false;
     }
+    var assembly = new Assembly(resources, storage);
     LogDirectory openedLogs = assembly.openLogs(this::storageFailed);
     logs = Optional.of(openedLogs);
-    openedLogs.gateFormats(formats);
+    openedLogs.gateFormats(storage.formats());
     warnOfDroppedBucket(openedLogs);
     continueFromCleanStop(openedLogs);
-    assembly.loadSecurity(openedLogs);
-    Topics madeTopics = assembly.makeTopics(openedLogs);
+    Security security = assembly.loadSecurity(openedLogs);
+    Topics madeTopics = assembly.makeTopics(openedLogs, () -> coordinator);
     topics = Optional.of(madeTopics);
-    return enter(Phase.RECOVERING)
-        && recover(madeTopics)
-        && readGroups(madeTopics)
-        && createTopics(madeTopics)
-        && openPort(madeTopics)
-        && enter(Phase.SERVING);
+    if (!enter(Phase.RECOVERING) || !recover(assembly, madeTopics)) {
+      return false;
+    }
+    Coordinator madeCoordinator = assembly.makeCoordinator(madeTopics, openedLogs);
+    coordinator = Optional.of(madeCoordinator);
+    TopicAdministration administration = assembly.makeAdministration(madeTopics);
+    if (!readGroups(madeCoordinator, openedLogs) || !createTopics(madeTopics, administration)) {
+      return false;
+    }
+    serve(
+        assembly,
+        storage,
+        new Assembly.Core(openedLogs, security, madeTopics, administration, madeCoordinator));
+    return enter(Phase.SERVING);
   }
 
   /** False if a stop has interrupted the restore, which the next start repeats. */
   private boolean restoreIfEmpty() {
     try {
       if (bucket != null) {
-        bucket.restoreIfEmpty(assembly.directory());
+        bucket.restoreIfEmpty(resources.directory());
       }
       return true;
     } catch (StartRefused e) {
@@ -248,7 +253,7 @@ final class Engine {
     }
   }
 
-  private boolean recover(Topics made) {
+  private boolean recover(Assembly assembly, Topics made) {
     long began = System.nanoTime();
     try {
       made.start().join();
@@ -269,25 +274,20 @@ final class Engine {
    * Before anything is made in the data directory: a start on a taken port, or on an address of
    * another machine, leaves no trace.
    */
-  private void lookForFreePort() {
+  private void lookForFreePort(Disk disk) {
     for (ListenerConfig listener : listeners().configs()) {
       Optional<BindException> error = DataPorts.tryBind(listener);
       if (error.isPresent()) {
-        throw portRefused(listener, error.get());
+        throw new StartRefused(
+            DataPorts.error(listener, error.get())
+                + DataDirectory.alsoInUse(disk, resources.directory()),
+            error.get());
       }
     }
   }
 
-  private StartRefused portRefused(ListenerConfig listener, Throwable cause) {
-    return new StartRefused(
-        DataPorts.error(listener, cause) + (logs.isPresent() ? "" : assembly.directoryAlsoInUse()),
-        cause);
-  }
-
   /** Groups that cannot be read now are read later; everything else is served meanwhile. */
-  private boolean readGroups(Topics made) {
-    Coordinator madeCoordinator = assembly.makeCoordinator(made, logs.orElseThrow());
-    coordinator = Optional.of(madeCoordinator);
+  private boolean readGroups(Coordinator madeCoordinator, LogDirectory opened) {
     if (phase != Phase.RECOVERING) {
       // The stop has not seen it.
       return false;
@@ -295,7 +295,7 @@ final class Engine {
     try {
       madeCoordinator.start().join();
       if (madeCoordinator.hasServed()) {
-        clearRestoredFlag(logs.orElseThrow());
+        clearRestoredFlag(opened);
       }
     } catch (CompletionException e) {
       throw new IllegalStateException("loading groups failed", e);
@@ -316,14 +316,13 @@ final class Engine {
   }
 
   /** Before the port opens, so that no client can auto-create one with other settings. */
-  private boolean createTopics(Topics made) {
+  private boolean createTopics(Topics made, TopicAdministration administration) {
     for (StartupTopic topic : StartupTopic.all(settings)) {
       made.topic(topic.name())
           .flatMap(found -> topic.mismatch(found.entry().partitions(), made.inForce(found.entry())))
           .ifPresent(warning -> LOG.log(Level.WARNING, warning));
       if (made.topic(topic.name()).isEmpty()
-          && assembly
-                  .makeAdministration(made)
+          && administration
                   .create(Caller.BROKER, topic.name(), topic.partitions(), topic.configs(), false)
                   .join()
               instanceof Result.Refused<?>(Refusal why)
@@ -341,18 +340,16 @@ final class Engine {
     return phase == Phase.RECOVERING;
   }
 
-  private boolean openPort(Topics made) {
+  private void serve(Assembly assembly, Storage storage, Assembly.Core core) {
+    Optional<BooleanSupplier> mayServe = storage.lease();
     if (bucket != null && settings.bucket().requireOwnership()) {
       bucket
           .handover()
-          .watchOwnership(logs.orElseThrow().meta(), made, assembly.threads().timers());
-      assembly.serveOnlyWhile(bucket.handover()::mayServe);
+          .watchOwnership(core.logs().meta(), core.topics(), resources.threads().timers());
+      mayServe = Optional.of(bucket.handover()::mayServe);
     }
-    TopicAdministration madeAdministration = assembly.makeAdministration(made);
-    Coordinator madeCoordinator = coordinator.orElseThrow();
-    DataServer madeServer =
-        assembly.makeServer(
-            logs.orElseThrow(), made, madeAdministration, madeCoordinator, () -> port);
+    var pendingControls = new CompletableFuture<ControlPlane>();
+    DataServer madeServer = assembly.makeServer(core, () -> port, mayServe, pendingControls);
     if (clusterPorts != null) {
       madeServer.useClusterPorts(clusterPorts);
     }
@@ -360,28 +357,16 @@ final class Engine {
       port = madeServer.start().join();
     } catch (CompletionException e) {
       throw e.getCause() instanceof Listener.BindFailure failed
-          ? portRefused(listeners().named(failed.listener()), failed)
+          ? new StartRefused(DataPorts.error(listeners().named(failed.listener()), failed), failed)
           : new IllegalStateException("opening the data port failed", e);
     }
     server = Optional.of(madeServer);
-    assembly.startScrubber(made, logs.orElseThrow(), stopping);
-    controls =
-        Optional.of(
-            assembly.makeControls(
-                made,
-                madeAdministration,
-                madeCoordinator,
-                assembly.makeBrokerAdministration(
-                    logs.orElseThrow(),
-                    made,
-                    madeCoordinator,
-                    madeServer,
-                    recovery.orElseThrow(),
-                    port),
-                assembly.startBucket(made, logs.orElseThrow(), madeAdministration, stopping),
-                stopping));
-    assembly.logMemoryLimits();
-    return true;
+    ControlPlane madeControls =
+        new ControlAssembly(resources, storage, core, stopping)
+            .start(madeServer, port, recovery.orElseThrow());
+    pendingControls.complete(madeControls);
+    controls = Optional.of(madeControls);
+    resources.budget().logLowered();
   }
 
   /** Stops serving, finishes what is under way, forces everything and marks the end clean. */
@@ -414,7 +399,7 @@ final class Engine {
   }
 
   private void takeDown() {
-    synchronized (assembly) {
+    synchronized (resources) {
       if (takenDown) {
         return;
       }
@@ -432,7 +417,7 @@ final class Engine {
               .orElse(true);
       stopBucket(drained);
       flush();
-      assembly.threads().close();
+      resources.threads().close();
       if (bucket != null) {
         bucket.close();
       }
@@ -574,11 +559,11 @@ final class Engine {
   }
 
   HttpUse httpUse() {
-    return assembly.httpUse();
+    return resources.httpUse();
   }
 
   HttpConnections httpConnections() {
-    return assembly.httpConnections();
+    return resources.httpConnections();
   }
 
   /** Present once the data port is open. */
@@ -592,7 +577,7 @@ final class Engine {
   }
 
   Listeners listeners() {
-    return assembly.listeners();
+    return resources.listeners();
   }
 
   /** A listener's port, once it is open. */

@@ -1,0 +1,207 @@
+package io.minikafka.app;
+
+import io.minikafka.app.bucket.BucketRuntime;
+import io.minikafka.app.cluster.ClusterRouting;
+import io.minikafka.app.listener.AdvertisedAddress;
+import io.minikafka.app.listener.Listeners;
+import io.minikafka.app.process.FatalExit;
+import io.minikafka.app.process.MemoryBudget;
+import io.minikafka.app.process.NodeThreads;
+import io.minikafka.app.settings.BrokerSettings;
+import io.minikafka.broker.HttpUse;
+import io.minikafka.broker.api.BrokerIdentity;
+import io.minikafka.broker.api.GroupClients;
+import io.minikafka.broker.data.ParkedFetches;
+import io.minikafka.broker.schema.SchemaRegistry;
+import io.minikafka.disk.SpillFiles;
+import io.minikafka.monitoring.BrokerObserver;
+import io.minikafka.monitoring.EventLog;
+import io.minikafka.monitoring.PartitionMeters;
+import io.minikafka.monitoring.TopicMeters;
+import io.minikafka.net.ClusterPorts;
+import io.minikafka.net.http.HttpConnections;
+import io.minikafka.net.memory.NetMemory;
+import io.minikafka.net.relay.Relays;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.UUID;
+import java.util.function.Function;
+import java.util.function.IntSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The threads, memory and meters that a broker has before it has storage, so a standby has them
+ * too. The constructor starts the threads.
+ */
+final class Resources {
+  private final BrokerSettings settings;
+  private final Assembly.Around around;
+  private final Listeners listeners;
+  private final MemoryBudget budget;
+  private final NodeThreads threads;
+  private final BrokerObserver observers;
+  private final PartitionMeters partitionMeters;
+  private final TopicMeters topicMeters;
+  private final ParkedFetches parkedFetches;
+  private final NetMemory memory;
+  private final Optional<SchemaRegistry> schemaRegistry;
+
+  /** Not an Optional, whose lambdas would load the bucket's classes in every broker. */
+  private final @Nullable BucketRuntime bucket;
+
+  private final HttpConnections httpConnections;
+  private final GroupClients groupClients = new GroupClients();
+
+  /**
+   * @param topicName finds a topic for the event log, also during its recovery
+   */
+  Resources(
+      BrokerSettings settings, Assembly.Around around, Function<UUID, Optional<String>> topicName) {
+    this.settings = settings;
+    this.around = around;
+    this.listeners = new Listeners(settings, around.kafkaEnv().security());
+    this.budget =
+        MemoryBudget.ofEngine(settings.cluster().peers().isPresent(), around.bucket().isPresent());
+    this.bucket =
+        around.bucket().isPresent()
+            ? new BucketRuntime(settings.bucket(), around.bucket().get(), around.clock())
+            : null;
+    this.threads = new NodeThreads(settings.storage().workers(), settings.storage().forcers());
+    this.schemaRegistry = SchemaRegistrySetup.load(settings.schemaRegistry(), budget, threads);
+    this.topicMeters =
+        new TopicMeters(
+            around.registry(), metered("metrics.max-topics", settings.metrics().maxTopics()));
+    this.observers =
+        new BrokerObserver(
+            around.registry(),
+            new EventLog(threads.timers(), topicName),
+            topicMeters,
+            FatalExit::outOfMemory);
+    this.partitionMeters =
+        new PartitionMeters(
+            around.registry(),
+            metered("metrics.max-partitions", settings.metrics().maxPartitions()));
+    this.parkedFetches =
+        new ParkedFetches(
+            settings.net().maxParkedFetches(), budget.bytes(MemoryBudget.Share.FETCH_SESSIONS));
+    this.httpConnections =
+        new HttpConnections(EngineSettings.http(settings), threads.timers(), observers);
+    this.memory =
+        new NetMemory(
+            EngineSettings.netMemoryBytes(settings, budget),
+            budget.bytes(MemoryBudget.Share.REQUESTS),
+            // Always the local disk: a cluster must not replicate responses.
+            new SpillFiles(around.disk(), directory())::write);
+  }
+
+  /** A standby runs no engine, so its relays get the data port's connections and memory. */
+  ClusterPorts makeClusterPorts() {
+    var net = EngineSettings.net(settings, budget);
+    return new ClusterPorts(
+        around.vertx(),
+        listeners.forServer(around.tls()),
+        new Relays.Limits(
+            net.maxConnections(), memory.limitBytes(), ClusterRouting.waitMs(settings)));
+  }
+
+  /** The configured number of metered items, lowered to what the memory allows. */
+  int metered(String setting, int configured) {
+    return (int) budget.atMost(budget.meteredPartitions(), setting, configured);
+  }
+
+  /** The data directory, absolute. */
+  Path directory() {
+    return settings.dataDir().toAbsolutePath().normalize();
+  }
+
+  interface SpaceQuery {
+    long bytes(Path directory) throws IOException;
+  }
+
+  OptionalLong space(SpaceQuery query) {
+    try {
+      return OptionalLong.of(query.bytes(directory()));
+    } catch (IOException e) {
+      return OptionalLong.empty();
+    }
+  }
+
+  BrokerIdentity identity(IntSupplier port) {
+    String host = EngineSettings.advertisedHost(settings);
+    IntSupplier told = EngineSettings.advertisedPort(settings, port);
+    var advertised = new AdvertisedAddress(settings, listeners);
+    String machine =
+        listeners.configs().stream().skip(1).anyMatch(one -> one.advertised().isWildcard())
+            ? AdvertisedAddress.machineName()
+            : host;
+    return new BrokerIdentity(
+        settings.clusterId(),
+        around.version(),
+        () -> new BrokerIdentity.Node(settings.nodeId(), host, told.getAsInt()),
+        endpoint -> advertised.forListener(endpoint, machine));
+  }
+
+  BrokerSettings settings() {
+    return settings;
+  }
+
+  Assembly.Around around() {
+    return around;
+  }
+
+  MemoryBudget budget() {
+    return budget;
+  }
+
+  BrokerObserver observers() {
+    return observers;
+  }
+
+  PartitionMeters partitionMeters() {
+    return partitionMeters;
+  }
+
+  TopicMeters topicMeters() {
+    return topicMeters;
+  }
+
+  ParkedFetches parkedFetches() {
+    return parkedFetches;
+  }
+
+  NetMemory memory() {
+    return memory;
+  }
+
+  Optional<SchemaRegistry> schemaRegistry() {
+    return schemaRegistry;
+  }
+
+  GroupClients groupClients() {
+    return groupClients;
+  }
+
+  Listeners listeners() {
+    return listeners;
+  }
+
+  NodeThreads threads() {
+    return threads;
+  }
+
+  /** Null without a bucket. */
+  @Nullable BucketRuntime bucket() {
+    return bucket;
+  }
+
+  HttpUse httpUse() {
+    return new HttpUse(
+        httpConnections.count(), httpConnections.busyCount(), httpConnections.limit());
+  }
+
+  HttpConnections httpConnections() {
+    return httpConnections;
+  }
+}
