@@ -50,8 +50,8 @@ final class LayerRules {
           entry("bench", "org.HdrHistogram com.fasterxml.jackson com.sun.management"),
           entry("broker.match", "com.google.re2j com.google.common com.fasterxml.jackson dev.cel"),
           entry(
-              "broker.schema",
-              "org.apache.avro com.google.protobuf com.google.type com.fasterxml.jackson com.squareup.wire com.networknt.schema"),
+              "registry.format broker.schema",
+              "org.apache.avro com.google.protobuf com.google.type com.fasterxml.jackson com.squareup.wire com.networknt.schema kotlin"),
           entry("console.schemas", "com.github.difflib"),
           entry("console", GRPC + " jakarta io.vertx io.quarkus.qute com.fasterxml.jackson"),
           entry("bench.report", "org.knowm.xchart"),
