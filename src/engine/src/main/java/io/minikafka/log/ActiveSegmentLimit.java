@@ -1,6 +1,7 @@
 package io.minikafka.log;
 
 import io.minikafka.Timers;
+import io.minikafka.disk.Replication;
 import io.minikafka.log.state.LogContext;
 import io.minikafka.log.state.OpenLog;
 import java.io.IOException;
@@ -8,6 +9,7 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
@@ -62,6 +64,27 @@ final class ActiveSegmentLimit {
     this.context = context;
     this.logs = logs;
     this.limits = limits;
+  }
+
+  /** Limits all logs of a cluster, or the offloaded logs of a single broker with a bucket. */
+  static Optional<ActiveSegmentLimit> ifNeeded(
+      LogContext context, Supplier<Collection<PartitionLog>> logs) throws IOException {
+    Replication replication = context.mode().replication();
+    if (replication != null) {
+      return Optional.of(
+          new ActiveSegmentLimit(context, logs, Limits.ofCluster(replication.maxActiveBytes())));
+    }
+    if (context.bucket().isEmpty()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        new ActiveSegmentLimit(
+            context,
+            () ->
+                logs.get().stream()
+                    .filter(log -> log.openLog().settings().remoteStorage())
+                    .toList(),
+            Limits.ofVolume(context.disk().totalBytes(context.data()))));
   }
 
   synchronized void start() {

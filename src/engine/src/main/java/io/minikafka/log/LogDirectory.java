@@ -6,7 +6,6 @@ import io.minikafka.Timers;
 import io.minikafka.directory.Backup;
 import io.minikafka.directory.FormatGate;
 import io.minikafka.directory.FormatVersion;
-import io.minikafka.directory.LeaderEpochs;
 import io.minikafka.directory.MetaStore;
 import io.minikafka.disk.Disk;
 import io.minikafka.disk.NewerVersionException;
@@ -20,6 +19,7 @@ import io.minikafka.log.file.CheckpointFile;
 import io.minikafka.log.file.CleanEnd;
 import io.minikafka.log.file.DirectorySettings;
 import io.minikafka.log.file.FreeSpace;
+import io.minikafka.log.file.FsyncFailure;
 import io.minikafka.log.file.LocalMeta;
 import io.minikafka.log.file.LogFiles;
 import io.minikafka.log.file.ProducerSnapshotFile;
@@ -29,11 +29,6 @@ import io.minikafka.log.file.RetentionPause;
 import io.minikafka.log.file.RewritePacer;
 import io.minikafka.log.file.StorageMode;
 import io.minikafka.log.file.UnrecognizedFiles;
-import io.minikafka.log.flush.FlushScheduler;
-import io.minikafka.log.flush.GroupCommitter;
-import io.minikafka.log.flush.JournalCommitter;
-import io.minikafka.log.flush.ReplicationCommitter;
-import io.minikafka.log.flush.UnflushedBytes;
 import io.minikafka.log.journal.Journal;
 import io.minikafka.log.journal.JournalReplay;
 import io.minikafka.log.producer.ProducerRegistry;
@@ -52,7 +47,6 @@ import io.minikafka.log.segment.OpenSegments;
 import io.minikafka.log.segment.Pins;
 import io.minikafka.log.state.BatchWriter;
 import io.minikafka.log.state.BucketAccess;
-import io.minikafka.log.state.FsyncFailure;
 import io.minikafka.log.state.LogContext;
 import io.minikafka.log.state.LogState;
 import io.minikafka.log.state.OpenLog;
@@ -110,14 +104,9 @@ public final class LogDirectory implements PartitionStores {
   private final UnrecognizedFiles strangers;
   private final LogRecovery recoverer;
   private final CleanEnd cleanEnd;
-  private volatile boolean restored;
-  private volatile boolean losslessRestore;
-  private final Optional<LeaderEpochs> leaderEpochs;
-  private final boolean newLeaderEpoch;
+  private final RestoreState restore;
   private volatile BooleanSupplier transactionsRecovered;
-  private final JournalCommitter journal;
-  private final FlushScheduler flushes;
-  private final UnflushedBytes unflushed;
+  private final Flushing flushing;
   private final Optional<ActiveSegmentLimit> activeLimit;
   private final Optional<Offloader> offloader;
 
@@ -231,13 +220,11 @@ public final class LogDirectory implements PartitionStores {
     this.settings = settings;
     this.around = around;
     StorageMode mode = StorageMode.of(disk);
-    Optional<Replication> replication = Optional.ofNullable(mode.replication());
     this.cleanEnd = new CleanEnd(disk, data, loaded.clean());
-    this.restored = disk.exists(LogFiles.restored(data));
-    this.transactionsRecovered = () -> !restored;
     this.reserve = new Reserve(disk, LogFiles.reserve(data));
     this.strangers = new UnrecognizedFiles(disk, data, around.observer());
-    Disk localDisk = replication.map(Replication::localDisk).orElse(disk);
+    Disk localDisk =
+        Optional.ofNullable(mode.replication()).map(Replication::localDisk).orElse(disk);
     Optional<BucketAccess> bucket =
         setup.isEmpty()
             ? Optional.empty()
@@ -275,10 +262,8 @@ public final class LogDirectory implements PartitionStores {
       throw new IOException(
           "a restore has paused its retention; start with --bucket, and run 'minikafka bucket resume-retention'");
     }
-    this.leaderEpochs = LeaderEpochs.load(meta);
-    this.newLeaderEpoch =
-        restored
-            && loaded.entries().values().stream().allMatch(entry -> entry.logEpoch() < minEpoch());
+    this.restore = new RestoreState(disk, data, meta, loaded.entries().values());
+    this.transactionsRecovered = () -> !restore.isRestored();
     this.cleaner = new LogCleaner(around.worker(), around.timers(), around.observer(), settings);
     this.context =
         new LogContext(
@@ -314,31 +299,8 @@ public final class LogDirectory implements PartitionStores {
     this.housekeeper = new Housekeeper(context, logs::values);
     this.unreplayed = replayJournal();
     checkpointFile.setJournalInUse(!unreplayed.isEmpty());
-    var committer =
-        new GroupCommitter(
-            around.forcers(), settings.forcers(), around.timers(), around.observer(), failure);
-    long maxUnflushed = replication.map(Replication::maxUnflushedBytes).orElse(Long.MAX_VALUE);
-    this.unflushed = new UnflushedBytes(Math.min(settings.unflushedBytes(), maxUnflushed));
-    this.journal =
-        new JournalCommitter(
-            context,
-            committer,
-            unreplayed.isEmpty() ? settings.journalBytes() : 0,
-            checkpointer::requireJournal);
-    this.flushes =
-        replication.isPresent()
-            ? new ReplicationCommitter(context, committer, replication.get())
-            : journal;
-    var onVolume =
-        ActiveSegmentLimit.Limits.ofVolume(bucket.isEmpty() ? 0 : localDisk.totalBytes(data));
-    this.activeLimit =
-        replication
-            .map(r -> ActiveSegmentLimit.Limits.ofCluster(r.maxActiveBytes()))
-            .map(limits -> new ActiveSegmentLimit(context, logs::values, limits))
-            .or(
-                () ->
-                    bucket.map(
-                        _ -> new ActiveSegmentLimit(context, this::offloadedLogs, onVolume)));
+    this.flushing = Flushing.of(context, around.forcers(), checkpointer, unreplayed.isEmpty());
+    this.activeLimit = ActiveSegmentLimit.ifNeeded(context, logs::values);
   }
 
   private Map<PartitionId, String> replayJournal() throws IOException {
@@ -397,7 +359,7 @@ public final class LogDirectory implements PartitionStores {
       if (offloader.isEmpty() && !recovered.remote().isEmpty()) {
         throw new BucketRequiredException(LogFiles.remote(LogFiles.partition(data, id)));
       }
-      recovered = recovered.withEpochAtLeast(minEpoch());
+      recovered = recovered.withEpochAtLeast(restore.minEpoch());
       OpenLog open = new OpenLog(LogFiles.partition(data, id), recovered, storeSettings, context);
       if (known.isEmpty()) {
         open.checkpoint().onEntryMissing();
@@ -405,17 +367,23 @@ public final class LogDirectory implements PartitionStores {
       ProducerReplay.run(open);
       boolean commits =
           storeSettings.flushPolicy() == FlushPolicy.COMMIT || context.mode().requiresFsync();
-      if (!cleanEnd.holdsFor(id) && !commits && !losslessRestore) {
+      if (!cleanEnd.holdsFor(id) && !commits && !restore.isLossless()) {
         // A power failure may have lost acknowledged batches, which producers cannot resend.
         open.producers().allowGaps();
         open.transactions().noteLostWrites();
         context.producers().changed();
       }
-      if (restored && !losslessRestore) {
+      if (restore.isRestored() && !restore.isLossless()) {
         open.transactions().noteLostWrites();
       }
       PartitionLog log =
-          new PartitionLog(open, meta, cleaner, flushes, unflushed, () -> onClosed(open));
+          new PartitionLog(
+              open,
+              meta,
+              cleaner,
+              flushing.scheduler(),
+              flushing.unflushed(),
+              () -> onClosed(open));
       logs.put(id, log);
       offloader.ifPresent(running -> running.add(open));
       if (context.failure().hasOccurred()) {
@@ -455,10 +423,6 @@ public final class LogDirectory implements PartitionStores {
     log.checkpoint().entry().ifPresent(checkpointer::remember);
     offloader.ifPresent(running -> running.remove(log));
     logs.remove(log.id());
-  }
-
-  private Collection<PartitionLog> offloadedLogs() {
-    return logs.values().stream().filter(log -> log.openLog().settings().remoteStorage()).toList();
   }
 
   private Collection<OpenLog> openLogs() {
@@ -530,29 +494,8 @@ public final class LogDirectory implements PartitionStores {
         .takeIncremental(openLogs(), meta, baseline, heapBytes);
   }
 
-  /** Empty if the data was never restored from a bucket. */
-  public Optional<LeaderEpochs> leaderEpochs() {
-    return leaderEpochs;
-  }
-
-  /** Whether this is the first start since a restore from a bucket that may have lost records. */
-  public boolean hasNewLeaderEpoch() {
-    return leaderEpochs.isPresent() && newLeaderEpoch && !losslessRestore;
-  }
-
-  /** Keeps group members and transactions, because nothing was lost. Call before any log opens. */
-  public void treatRestoreAsRestart() {
-    losslessRestore = true;
-  }
-
-  /** Has this start fence group members and transactional producers. Call before any log opens. */
-  public void treatRestartAsRestore() {
-    restored = true;
-  }
-
-  /** A broker that was lost may have used the log epochs below this. */
-  private int minEpoch() {
-    return leaderEpochs.map(LeaderEpochs::current).orElse(0);
+  public RestoreState restoreState() {
+    return restore;
   }
 
   @Override
@@ -628,11 +571,11 @@ public final class LogDirectory implements PartitionStores {
     }
     return new DirectoryStats(
         bytes,
-        unflushed.bytes(),
+        flushing.unflushed().bytes(),
         context.pins().bytes(),
         context.pins().slices(),
         context.openSegments().count(),
-        journal.usedBytes());
+        flushing.journal().usedBytes());
   }
 
   private void onForceFailed(String what, Throwable cause) {
@@ -650,7 +593,7 @@ public final class LogDirectory implements PartitionStores {
     offloader.ifPresent(Offloader::stop);
     cleaner.end();
     try {
-      journal.close();
+      flushing.journal().close();
       context.producers().close();
       // Read first: a log whose last fsync fails reports that before it is removed.
       boolean allClosed = logs.isEmpty();
@@ -658,7 +601,7 @@ public final class LogDirectory implements PartitionStores {
         return;
       }
       if (transactionsRecovered.getAsBoolean()) {
-        clearRestoredFlag();
+        restore.clearRestoredFlag();
       } else if (!cleanEnd.wasClean() && meta.formatVersion() >= FormatVersion.KAFKA) {
         cleanEnd.spoil();
       }
@@ -690,13 +633,5 @@ public final class LogDirectory implements PartitionStores {
    */
   public void rememberLostWritesUntil(BooleanSupplier transactionsRecovered) {
     this.transactionsRecovered = transactionsRecovered;
-  }
-
-  /** Call once the group members and producers from before a restore are durably fenced. */
-  public void clearRestoredFlag() throws IOException {
-    if (restored && disk.exists(LogFiles.restored(data))) {
-      disk.delete(LogFiles.restored(data));
-      disk.forceDirectory(LogFiles.meta(data));
-    }
   }
 }

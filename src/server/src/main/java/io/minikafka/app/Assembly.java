@@ -19,10 +19,10 @@ import io.minikafka.broker.api.BrokerIdentity;
 import io.minikafka.broker.data.DataPlane;
 import io.minikafka.broker.data.ProducerIds;
 import io.minikafka.broker.data.StalePositions;
-import io.minikafka.broker.groups.GroupTopics;
 import io.minikafka.broker.topics.TopicAdministration;
 import io.minikafka.bucket.Bucket;
 import io.minikafka.coordinator.Coordinator;
+import io.minikafka.coordinator.GroupTopics;
 import io.minikafka.coordinator.Surroundings;
 import io.minikafka.directory.LeaderEpochs;
 import io.minikafka.disk.AlreadyLockedException;
@@ -283,8 +283,8 @@ final class Assembly {
             core.security,
             resources.observers(),
             new StalePositions(
-                logs.leaderEpochs().orElse(LeaderEpochs.INITIAL),
-                logs.hasNewLeaderEpoch(),
+                logs.restoreState().leaderEpochs().orElse(LeaderEpochs.INITIAL),
+                logs.restoreState().hasNewLeaderEpoch(),
                 threads.timers()));
     RequestDispatcher dispatcher =
         new RequestDispatcher(data, core.administration, resources.identity(port));

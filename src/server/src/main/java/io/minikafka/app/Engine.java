@@ -23,6 +23,7 @@ import io.minikafka.coordinator.Status;
 import io.minikafka.directory.FormatGate;
 import io.minikafka.disk.Disk;
 import io.minikafka.log.LogDirectory;
+import io.minikafka.log.RestoreState;
 import io.minikafka.log.backup.DirectorySnapshot;
 import io.minikafka.log.recoverypoint.CleanStop;
 import io.minikafka.monitoring.EngineGauges;
@@ -225,9 +226,10 @@ final class Engine {
     if (!hasCleanStopState(opened)) {
       return;
     }
-    if (opened.hasNewLeaderEpoch()
-        && CleanStop.wasLossless(opened.meta(), opened.leaderEpochs().orElseThrow().current())) {
-      opened.treatRestoreAsRestart();
+    RestoreState restore = opened.restoreState();
+    if (restore.hasNewLeaderEpoch()
+        && CleanStop.wasLossless(opened.meta(), restore.leaderEpochs().orElseThrow().current())) {
+      restore.treatRestoreAsRestart();
       LOG.log(Level.INFO, "The restore has lost nothing, so groups and transactions continue");
     } else if (CleanStop.isPublished(opened.meta())) {
       Optional<String> error =
@@ -235,7 +237,7 @@ final class Engine {
               ? Optional.of("no bucket is set")
               : bucket.handover().revokeCleanStop(opened.meta());
       if (error.isPresent()) {
-        opened.treatRestartAsRestore();
+        restore.treatRestartAsRestore();
         LOG.log(
             Level.WARNING,
             "Fencing transactional producers and group members, because this start cannot be recorded in the bucket: {0}",
@@ -305,7 +307,7 @@ final class Engine {
 
   private static void clearRestoredFlag(LogDirectory directory) {
     try {
-      directory.clearRestoredFlag();
+      directory.restoreState().clearRestoredFlag();
       if (hasCleanStopState(directory) && CleanStop.isPublished(directory.meta())) {
         CleanStop.forget(directory.meta());
       }

@@ -2,7 +2,7 @@ package io.minikafka.undo;
 
 import static io.minikafka.undo.RefusedException.orThrow;
 
-import io.minikafka.broker.groups.GroupTopics;
+import io.minikafka.coordinator.GroupTopics;
 import io.minikafka.coordinator.SavedTopicState;
 import io.minikafka.group.RestoreOffsets;
 import io.minikafka.log.LogDirectory;

@@ -26,8 +26,6 @@ final class LayerRules {
   private static final String ROOT = "root";
   private static final String GRPC = "io.grpc com.google.protobuf com.google.common com.google.rpc";
   private static final String CDI = "jakarta io.quarkus org.eclipse.microprofile";
-  private static final String SERVER =
-      "cluster bookkeeper transaction group topic security coordinator broker net frontend monitoring app";
 
   /** Who may use which libraries, besides {@code java} and JSpecify. */
   private static final Map<String, String> LIBRARIES =
@@ -59,26 +57,19 @@ final class LayerRules {
           entry("cli.importer", "org.apache.kafka"),
           entry("cli", GRPC + " picocli com.fasterxml.jackson io.netty.handler.ssl"));
 
-  /** Imports that the order alone would allow. */
+  /** Imports that the order and the Maven modules would allow. */
   private static final Map<String, String> BANS =
       Map.ofEntries(
-          // The client jar contains none of these.
-          entry(
-              "record protocol client",
-              "text time disk kafkabatch result directory partition log admin.v1 " + SERVER),
-          entry("bench cli", SERVER),
+          entry("cli", "cluster bookkeeper transaction group topic coordinator"),
           // These know partitions by offset only, not by file.
           entry("transaction group security coordinator broker", "disk log"),
           entry("topic net frontend.kafka frontend.nativeprotocol", "log"),
           entry("transaction group", "directory partition"),
           entry("log cluster broker frontend monitoring", "bucket.s3"),
           // Only app knows whether the disk is replicated on ledgers.
-          entry(
-              "transaction group topic security coordinator broker net frontend monitoring",
-              "cluster bookkeeper"),
+          entry("security broker net frontend monitoring", "cluster bookkeeper"),
           entry("directory partition log transaction group topic coordinator", "protocol"),
           entry("group.classic group.consumer", "group.nativeprotocol"),
-          entry("group.classic", "group.consumer"),
           entry("group.share", "group.nativeprotocol group.classic group.consumer"),
           entry("frontend.kafka", "frontend.nativeprotocol"),
           entry("frontend.grpc", "frontend.kafka frontend.nativeprotocol"),

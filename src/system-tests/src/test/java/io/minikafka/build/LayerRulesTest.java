@@ -64,10 +64,10 @@ class LayerRulesTest {
     assertEquals(
         """
         app may not import main.Entrance: app.ImportsMain
+        broker may not import log.ReadsClocks: broker.ImportsLog
         broker may not import io.vertx.core.buffer.Buffer: broker.UsesFrameworks
         broker may not import java.nio.file.Files: broker.UsesFrameworks
         broker may not import java.util.logging.Logger: broker.UsesFrameworks
-        client may not import log.ReadsClocks: client.ImportsLog
         codec may not import record.Entry: codec.ImportsRecord
         log may not call Clock.systemUTC (ReadsClocks.java)
         log may not call Instant.now (ReadsClocks.java)

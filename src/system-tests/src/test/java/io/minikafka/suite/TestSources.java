@@ -11,10 +11,15 @@ public final class TestSources {
   private TestSources() {}
 
   public static List<Path> all() throws IOException {
+    return under("src/test/java");
+  }
+
+  /** The files below this directory of each module. */
+  public static List<Path> under(String directory) throws IOException {
     List<Path> sources = new ArrayList<>();
     try (var modules = Files.newDirectoryStream(Path.of("src"))) {
       for (Path module : modules) {
-        Path root = module.resolve("src/test/java");
+        Path root = module.resolve(directory);
         if (Files.isDirectory(root)) {
           try (var files = Files.walk(root)) {
             files.filter(Files::isRegularFile).forEach(sources::add);

@@ -17,13 +17,12 @@ import static io.minikafka.group.config.GroupConfigKey.SHARE_RETRY_BACKOFF_MS;
 import static io.minikafka.group.config.GroupConfigKey.SHARE_SESSION_TIMEOUT_MS;
 
 import io.minikafka.Caller;
-import io.minikafka.group.GroupTable;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 
 /**
- * The configs of one group. Rules get it from {@link GroupTable#config} for each event, so a change
+ * The configs of one group. Rules get it from {@code GroupTable.config} for each event, so a change
  * applies to a running group. Immutable.
  *
  * @param overrides the values that are set for the group

@@ -1,7 +1,7 @@
 package io.minikafka.log.compact;
 
 import io.minikafka.kafkabatch.TransactionFlags;
-import io.minikafka.log.producer.LogTransactions;
+import io.minikafka.log.state.LogTransactions;
 import io.minikafka.record.BatchMarker;
 import java.io.IOException;
 import java.util.HashSet;

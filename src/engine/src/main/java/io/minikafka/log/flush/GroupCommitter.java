@@ -3,7 +3,7 @@ package io.minikafka.log.flush;
 import io.minikafka.EngineObserver;
 import io.minikafka.Timers;
 import io.minikafka.disk.OpenFileLimitException;
-import io.minikafka.log.state.FsyncFailure;
+import io.minikafka.log.file.FsyncFailure;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.LinkedHashSet;

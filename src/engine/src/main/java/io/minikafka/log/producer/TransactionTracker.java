@@ -53,9 +53,9 @@ public final class TransactionTracker {
   private record Ending(OpenTransaction transaction, long controlOffset, boolean commit) {}
 
   /** A snapshot, and the aborted transactions that its chunks lack. */
-  record Pending(Snapshot snapshot, List<Aborted> unsaved) {}
+  public record Pending(Snapshot snapshot, List<Aborted> unsaved) {}
 
-  TransactionTracker(Snapshot saved) {
+  public TransactionTracker(Snapshot saved) {
     saved.open().forEach(transaction -> open.put(transaction.producerId(), transaction));
     inDoubt = new ArrayList<>(saved.inDoubt());
     chunks = saved.chunks();
@@ -124,7 +124,7 @@ public final class TransactionTracker {
   }
 
   /** Returns whether the first unstable offset rose. */
-  synchronized boolean advance(long durableOffset) {
+  public synchronized boolean advance(long durableOffset) {
     durable = Math.max(durable, Math.min(durableOffset, end));
     while (!ending.isEmpty() && ending.element().controlOffset < durable) {
       Ending ended = ending.remove();
@@ -151,60 +151,60 @@ public final class TransactionTracker {
     return open.isEmpty() ? Long.MAX_VALUE : open.values().iterator().next().firstOffset();
   }
 
-  long firstUnstable() {
+  public long firstUnstable() {
     return firstUnstable;
   }
 
-  long lastAborted() {
+  public long lastAborted() {
     return lastAborted;
   }
 
-  synchronized long committedRecordsEnd() {
+  public synchronized long committedRecordsEnd() {
     return committedRecordsEnd;
   }
 
-  synchronized List<OpenTransaction> open() {
+  public synchronized List<OpenTransaction> open() {
     return List.copyOf(open.values());
   }
 
-  synchronized Optional<OpenTransaction> open(long producerId) {
+  public synchronized Optional<OpenTransaction> open(long producerId) {
     return Optional.ofNullable(open.get(producerId));
   }
 
-  synchronized List<InDoubt> inDoubt() {
+  public synchronized List<InDoubt> inDoubt() {
     return List.copyOf(inDoubt);
   }
 
   /** Visits the aborted transactions in memory, and returns the chunks that hold all others. */
-  synchronized List<Chunk> visitAborted(Consumer<Aborted> visitor) {
+  public synchronized List<Chunk> visitAborted(Consumer<Aborted> visitor) {
     unsaved.forEach(visitor);
     return chunks;
   }
 
   /** Whether a chunk ends below the offset. */
-  synchronized boolean hasChunkBelow(long offset) {
+  public synchronized boolean hasChunkBelow(long offset) {
     return !chunks.isEmpty() && chunks.getFirst().lastOffset() < offset;
   }
 
   /** Compares names, because the chunk may have been extended. */
-  synchronized boolean hasChunk(Chunk chunk) {
+  public synchronized boolean hasChunk(Chunk chunk) {
     return chunks.stream().anyMatch(one -> one.name() == chunk.name());
   }
 
-  synchronized boolean isSaveDue() {
+  public synchronized boolean isSaveDue() {
     return aborts >= SAVE_AFTER_ABORTS || batches >= SAVE_AFTER_BATCHES;
   }
 
-  synchronized int unsavedBatches() {
+  public synchronized int unsavedBatches() {
     return batches;
   }
 
-  synchronized long savedEnd() {
+  public synchronized long savedEnd() {
     return savedEnd;
   }
 
   /** The state as of the durable offset. */
-  synchronized Pending beginSave(long logStart) {
+  public synchronized Pending beginSave(long logStart) {
     batches = 0;
     aborts = 0;
     inDoubt.removeIf(doubt -> doubt.corruptTo() <= logStart);
@@ -226,7 +226,7 @@ public final class TransactionTracker {
         List.copyOf(unsaved));
   }
 
-  synchronized void saved(Pending pending, List<Chunk> written) {
+  public synchronized void saved(Pending pending, List<Chunk> written) {
     unsaved = new ArrayList<>(unsaved.subList(pending.unsaved.size(), unsaved.size()));
     chunks = List.copyOf(written);
     savedEnd = pending.snapshot.end();

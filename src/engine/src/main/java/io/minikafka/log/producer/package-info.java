@@ -1,4 +1,4 @@
-/** The state of idempotent producers and transactions, and its snapshots. Any thread. */
+/** The state of transactions and idempotent producers, and the producers' snapshot. Any thread. */
 @NullMarked
 package io.minikafka.log.producer;
 

@@ -1,10 +1,10 @@
 package io.minikafka.log.read;
 
-import io.minikafka.log.producer.LogTransactions;
 import io.minikafka.log.producer.TransactionTracker;
 import io.minikafka.log.segment.BadEntryException;
 import io.minikafka.log.segment.TimeIndex;
 import io.minikafka.log.state.LogState;
+import io.minikafka.log.state.LogTransactions;
 import io.minikafka.log.state.OpenLog;
 import java.io.IOException;
 

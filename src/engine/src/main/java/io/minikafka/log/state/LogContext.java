@@ -6,6 +6,7 @@ import io.minikafka.disk.Disk;
 import io.minikafka.disk.FsyncFailedException;
 import io.minikafka.log.file.DirectorySettings;
 import io.minikafka.log.file.FreeSpace;
+import io.minikafka.log.file.FsyncFailure;
 import io.minikafka.log.file.Quarantine;
 import io.minikafka.log.file.Reserve;
 import io.minikafka.log.file.RetentionPause;

@@ -5,7 +5,6 @@ import io.minikafka.disk.Disk;
 import io.minikafka.disk.DiskFullException;
 import io.minikafka.disk.OpenFileLimitException;
 import io.minikafka.log.file.Reserve;
-import io.minikafka.log.producer.LogTransactions;
 import io.minikafka.log.recovery.RecoveredLog;
 import io.minikafka.log.segment.LogRules;
 import io.minikafka.partition.PartitionStore;

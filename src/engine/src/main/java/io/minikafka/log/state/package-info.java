@@ -1,4 +1,7 @@
-/** The published state of an open log, its locks, and what all logs share. Any thread. */
+/**
+ * The published state of an open log, its locks and transaction files, and what all logs share. Any
+ * thread.
+ */
 @NullMarked
 package io.minikafka.log.state;
 

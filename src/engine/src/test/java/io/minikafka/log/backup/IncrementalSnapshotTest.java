@@ -129,11 +129,11 @@ class IncrementalSnapshotTest {
     for (int i = 0; i < 3; i++) {
       try (LogBench restored = restore(true);
           PartitionStore log = restored.open(LogBench.segments(2000))) {
-        var epochs = restored.directory.leaderEpochs().orElseThrow();
+        var epochs = restored.directory.restoreState().leaderEpochs().orElseThrow();
         assertTrue(log.snapshot().epoch() > previous);
         assertEquals(epochs.current(), log.snapshot().epoch());
         assertEquals(10, epochs.endOf(LogBench.ID, previous).orElseThrow().offset());
-        assertTrue(restored.directory.hasNewLeaderEpoch());
+        assertTrue(restored.directory.restoreState().hasNewLeaderEpoch());
         restored.append(log, "lost again");
         previous = log.snapshot().epoch() + 100;
       }

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.minikafka.EngineObserver;
 import io.minikafka.HandTimers;
 import io.minikafka.log.HandExecutor;
-import io.minikafka.log.state.FsyncFailure;
+import io.minikafka.log.file.FsyncFailure;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

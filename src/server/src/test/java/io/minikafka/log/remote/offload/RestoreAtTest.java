@@ -115,7 +115,7 @@ class RestoreAtTest {
     restore(Optional.of(second));
 
     assertEquals(records, records());
-    LeaderEpochs epochs = bench.directory.leaderEpochs().orElseThrow();
+    LeaderEpochs epochs = bench.directory.restoreState().leaderEpochs().orElseThrow();
     assertEquals(
         new LeaderEpochs.End(abandoned, 30), epochs.endOf(LogBench.ID, abandoned).orElseThrow());
     assertTrue(log.snapshot().epoch() > abandoned);

@@ -1,4 +1,4 @@
-package io.minikafka.log.state;
+package io.minikafka.log.file;
 
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;

@@ -2,7 +2,6 @@ package io.minikafka.coordinator;
 
 import io.minikafka.EngineObserver;
 import io.minikafka.PartitionId;
-import io.minikafka.broker.groups.GroupTopics;
 import io.minikafka.codec.Bytes;
 import io.minikafka.disk.Disk;
 import io.minikafka.log.DirectorySettingsBuilder;

@@ -1,4 +1,4 @@
-package io.minikafka.log.producer;
+package io.minikafka.log.state;
 
 import io.minikafka.disk.FsyncFailedException;
 import io.minikafka.kafkabatch.TransactionFlags;
@@ -6,8 +6,7 @@ import io.minikafka.log.file.TransactionFiles;
 import io.minikafka.log.file.TransactionFiles.Aborted;
 import io.minikafka.log.file.TransactionFiles.Chunk;
 import io.minikafka.log.file.TransactionFiles.Snapshot;
-import io.minikafka.log.state.LogState;
-import io.minikafka.log.state.OpenLog;
+import io.minikafka.log.producer.TransactionTracker;
 import io.minikafka.partition.OpenTransaction;
 import io.minikafka.partition.StampedBatch;
 import io.minikafka.partition.TransactionIndex;
@@ -39,7 +38,9 @@ public final class LogTransactions implements TransactionIndex {
   /** Fewer batches take less time to replay than a snapshot takes to fsync. */
   private static final int MIN_BATCHES_TO_SAVE_ON_CLOSE = 100;
 
-  private static final System.Logger LOG = System.getLogger(LogTransactions.class.getName());
+  // The released logger name, which log rules may match.
+  private static final System.Logger LOG =
+      System.getLogger("io.minikafka.log.producer.LogTransactions");
 
   private final OpenLog log;
   private final AtomicBoolean saving = new AtomicBoolean();
@@ -56,7 +57,7 @@ public final class LogTransactions implements TransactionIndex {
     void run(TransactionTracker state, Runnable afterBatch) throws IOException;
   }
 
-  public LogTransactions(OpenLog log) {
+  LogTransactions(OpenLog log) {
     this.log = log;
   }
 

@@ -3,8 +3,8 @@ package io.minikafka.sim;
 import static io.minikafka.kafkabatch.TransactionalBatches.committed;
 
 import io.minikafka.EngineObserver;
-import io.minikafka.broker.groups.GroupTopics;
 import io.minikafka.coordinator.Coordinator;
+import io.minikafka.coordinator.GroupTopics;
 import io.minikafka.coordinator.Surroundings;
 import io.minikafka.coordinator.TestCoordinators;
 import io.minikafka.partition.Cleanup;

@@ -1,4 +1,4 @@
-package io.minikafka.build.example.client;
+package io.minikafka.build.example.broker;
 
 import io.minikafka.build.example.log.ReadsClocks;
 

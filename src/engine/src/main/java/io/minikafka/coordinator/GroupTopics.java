@@ -1,9 +1,8 @@
-package io.minikafka.broker.groups;
+package io.minikafka.coordinator;
 
 import io.minikafka.Names;
 import io.minikafka.PartitionId;
 import io.minikafka.TopicPartition;
-import io.minikafka.coordinator.Surroundings;
 import io.minikafka.group.TopicsView;
 import io.minikafka.partition.Partition;
 import io.minikafka.result.Refusal;

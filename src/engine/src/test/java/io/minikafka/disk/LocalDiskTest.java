@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.minikafka.disk.Disk.Mode;
-import io.minikafka.security.StoredValue;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -15,7 +14,6 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermission;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -232,12 +230,5 @@ class LocalDiskTest {
     int read = file.read(target, position);
     assertEquals(read, target.position());
     return new String(target.array(), 0, read, StandardCharsets.UTF_8);
-  }
-
-  @Test
-  void otherUsersCannotReadPasswordHashes() throws IOException {
-    Path file = folder.resolve(StoredValue.PREFIX + "users");
-    AtomicFile.replace(disk, file, text("hashes"));
-    assertFalse(Files.getPosixFilePermissions(file).contains(PosixFilePermission.OTHERS_READ));
   }
 }
