@@ -7,6 +7,7 @@ import io.minikafka.cluster.disk.ReplicatedDisk;
 import io.minikafka.cluster.disk.StorageSpace;
 import io.minikafka.cluster.format.Root;
 import io.minikafka.cluster.ledger.LedgerWriter;
+import io.minikafka.cluster.ledger.StorageProfile;
 import io.minikafka.cluster.log.Lifecycle;
 import io.minikafka.cluster.log.LogFollower;
 import io.minikafka.cluster.log.RootRecord;
@@ -40,6 +41,7 @@ public final class LedgerReplica implements Replica {
 
   private final ReplicaSettings settings;
   private final Surroundings around;
+  private final StorageProfile profile;
   private final CacheDirectory cache;
   private final Lifecycle lifecycle;
   private final RootRecord root;
@@ -75,6 +77,7 @@ public final class LedgerReplica implements Replica {
       throws IOException {
     this.settings = settings;
     this.around = around;
+    this.profile = around.ledgers().profile();
     this.cache = cache;
     this.lifecycle = new Lifecycle(around.fatal());
     this.root = new RootRecord(around.rootStore(), lifecycle);
@@ -83,7 +86,7 @@ public final class LedgerReplica implements Replica {
             around.localDisk(),
             cache.path(),
             settings.cacheBytes(),
-            settings.maxFiles() / 8,
+            settings.maxFiles(profile) / 8,
             around.ledgers(),
             settings.readCacheBytes(),
             lifecycle);
@@ -164,7 +167,8 @@ public final class LedgerReplica implements Replica {
             root,
             writer,
             follower.position(),
-            settings.maxQueuedBytes(),
+            settings.maxQueuedBytes(profile),
+            profile,
             around.timers(),
             lifecycle);
     Maintenance work =
@@ -188,7 +192,7 @@ public final class LedgerReplica implements Replica {
             space,
             scrub,
             settings.activeBytes(),
-            settings.maxFiles());
+            settings.maxFiles(profile));
     log = started;
     started.start();
     maintenance = work;
@@ -225,7 +229,7 @@ public final class LedgerReplica implements Replica {
         usage.storedBytes(),
         usage.unarchivedBytes(),
         usage.files(),
-        settings.maxFiles());
+        settings.maxFiles(profile));
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.minikafka.cluster;
 
+import io.minikafka.cluster.ledger.StorageProfile;
 import java.nio.file.Path;
 
 /**
@@ -58,9 +59,9 @@ public record ReplicaSettings(
         false);
   }
 
-  /** Above this many unconfirmed bytes, writers wait. */
-  long maxQueuedBytes() {
-    return Math.min(memoryBytes / 6, MAX_PART_BYTES);
+  /** Above this many unconfirmed bytes, writers wait. Slow requests need more in flight. */
+  long maxQueuedBytes(StorageProfile storage) {
+    return Math.min(memoryBytes / (storage.isBatched() ? 3 : 6), MAX_PART_BYTES);
   }
 
   /** The heap for recently read archive entries. */
@@ -69,14 +70,17 @@ public record ReplicaSettings(
   }
 
   /** The number of files and directories at which produced records are refused. */
-  long maxFiles() {
-    long transfers = Math.min(memoryBytes / 8, TRANSFER_BYTES);
+  long maxFiles(StorageProfile storage) {
+    long transfers =
+        storage.isBatched()
+            ? Math.min(memoryBytes / 4, TRANSFER_BYTES + storage.bulkWindowBytes())
+            : Math.min(memoryBytes / 8, TRANSFER_BYTES);
     int fileBytes = FILE_BYTES + (hasBucket ? RECOVERY_POINT_FILE_BYTES : 0);
-    return (memoryBytes - maxQueuedBytes() - readCacheBytes() - transfers) / fileBytes;
+    return (memoryBytes - maxQueuedBytes(storage) - readCacheBytes() - transfers) / fileBytes;
   }
 
   /** The direct memory of the ledgers' client, which may buffer each write once for each copy. */
   public long directBytes(int copies) {
-    return copies * maxQueuedBytes() + TRANSFER_BYTES;
+    return copies * maxQueuedBytes(StorageProfile.UNBATCHED) + TRANSFER_BYTES;
   }
 }

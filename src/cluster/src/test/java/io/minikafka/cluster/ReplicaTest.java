@@ -14,6 +14,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.cluster.format.Root;
 import io.minikafka.cluster.ledger.MemoryStorage;
+import io.minikafka.cluster.ledger.StorageProfile;
 import io.minikafka.disk.AlreadyLockedException;
 import io.minikafka.disk.Disk;
 import io.minikafka.disk.DiskFile;
@@ -483,7 +484,8 @@ class ReplicaTest {
   void aBucketLowersTheFileLimitBecauseRecoveryPointsListEveryFile() {
     var without = new ReplicaSettings(DATA, 0, 1 << 30, 1 << 30, 5_000, 0, 48 << 20, false);
     var with = new ReplicaSettings(DATA, 0, 1 << 30, 1 << 30, 5_000, 0, 48 << 20, true);
-    assertEquals(without.maxFiles() / 3, with.maxFiles());
+    assertEquals(
+        without.maxFiles(StorageProfile.UNBATCHED) / 3, with.maxFiles(StorageProfile.UNBATCHED));
   }
 
   @Test

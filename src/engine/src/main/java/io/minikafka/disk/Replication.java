@@ -4,6 +4,7 @@ import io.minikafka.StoredCopies;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 
 /**
  * What the log needs to know about a {@link Disk} that other brokers can take over. Such a disk has
@@ -13,6 +14,17 @@ import java.util.Optional;
 public interface Replication {
   /** Fsyncs every change made so far, to all files and directories, at the cost of one fsync. */
   void forceAll() throws IOException;
+
+  /**
+   * Waits until an fsync can begin, calls {@code prepare}, and if that returns true, fsyncs every
+   * change. Appends that arrive during the wait can thus still join it. One caller at a time.
+   *
+   * @param prepare must not wait for this disk
+   */
+  void forceRound(BooleanSupplier prepare) throws IOException;
+
+  /** Whether an fsync may wait for its turn, so that each one in a row adds a long delay. */
+  boolean limitsFsyncRate();
 
   /** The bytes of all changes since the cluster was created. Never blocks. */
   long logPosition();

@@ -123,7 +123,9 @@ final class ArchiveReader {
       }
       lost.setLost(archive.ledger(), number, entry.isLost());
       if (entry.isLost() && !salvage) {
-        throw new CorruptEntryException("entry %d has no intact copy".formatted(number));
+        throw new CorruptEntryException(
+            "entry %d has no intact copy (corrupt or missing: %s)"
+                .formatted(number, String.join(" and ", entry.bad())));
       }
       long bytes = Math.min(ENTRY_BYTES, archive.ledgerBytes() - number * ENTRY_BYTES);
       best.add(Arrays.copyOf(entry.bytes(), (int) bytes));

@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 
 /**
  * The leader's data directory. Every change is applied locally and queued in the shared log, and an
@@ -219,6 +220,16 @@ public final class ReplicatedDisk implements Disk, Replication {
   @Override
   public void forceAll() throws IOException {
     log.awaitConfirmed(log.end());
+  }
+
+  @Override
+  public void forceRound(BooleanSupplier prepare) throws IOException {
+    log.confirmRound(prepare);
+  }
+
+  @Override
+  public boolean limitsFsyncRate() {
+    return log.isBatched();
   }
 
   @Override

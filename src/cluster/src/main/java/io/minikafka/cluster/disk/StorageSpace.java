@@ -17,7 +17,7 @@ public final class StorageSpace {
   private final Ledgers ledgers;
   private final FileStore store;
 
-  /** Null until a measurement has succeeded. */
+  /** Null until a measurement has succeeded, and for unlimited storage. */
   private volatile Ledgers.@Nullable Space measured;
 
   public StorageSpace(Ledgers ledgers, FileStore store) {
@@ -32,7 +32,7 @@ public final class StorageSpace {
   public void prepare() {
     try {
       Optional<Ledgers.Space> latest = ledgers.latestSpace();
-      measured = latest.isPresent() ? latest.get() : ledgers.space();
+      update(latest.isPresent() ? latest.get() : ledgers.space());
     } catch (IOException _) {
       // The takeover reports what is wrong with the nodes, and maintenance measures again.
     }
@@ -40,7 +40,11 @@ public final class StorageSpace {
 
   /** Asks the storage nodes; blocks. */
   public void measure() throws IOException {
-    measured = ledgers.space();
+    update(ledgers.space());
+  }
+
+  private void update(Ledgers.Space space) {
+    measured = space.equals(Ledgers.Space.UNLIMITED) ? null : space;
   }
 
   /** Whether appends will soon be refused for lack of space on the storage nodes. */

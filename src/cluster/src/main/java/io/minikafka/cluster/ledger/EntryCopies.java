@@ -6,7 +6,7 @@ import java.util.List;
  * The state of every copy of one entry.
  *
  * @param bytes of an intact copy; without one, of a corrupt copy; empty if no node returned any
- * @param bad the nodes whose copy is corrupt or missing
+ * @param bad the nodes or objects whose copy is corrupt or missing
  * @param unchecked the nodes that did not respond, or are still being refilled from an intact copy
  */
 @SuppressWarnings("ArrayRecordComponent")

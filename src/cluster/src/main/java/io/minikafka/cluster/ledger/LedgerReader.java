@@ -34,6 +34,9 @@ public interface LedgerReader extends AutoCloseable {
    */
   default void readAhead(long first, int count) {}
 
+  /** Announces that the rest of the ledger will be read in order. One reader at a time may. */
+  default void beginReplay() {}
+
   /**
    * Reads every copy of {@code count} confirmed entries. A bad copy or a node that is down is part
    * of the result. The default is for storage with a single copy.

@@ -13,13 +13,20 @@ public interface LedgerWriter extends Closeable {
    * limits the bytes in flight.
    *
    * <p>The future succeeds once this entry <b>and all earlier ones</b> are fsynced on every copy.
-   * It fails within a bounded time if the ledger was fenced or too few nodes respond. All later
-   * appends then fail too, and a failed entry may still be part of the ledger. The future may
-   * complete on any thread, and its callbacks, which do not block, may call this method.
+   * It fails if the ledger was fenced or too few nodes respond; on a bucket it outwaits an outage.
+   * All later appends then fail too, and a failed entry may still be part of the ledger. The future
+   * may complete on any thread, and its callbacks, which do not block, may call this method.
    *
    * @param entry 1 to {@link Ledgers#MAX_ENTRY_BYTES} bytes, which the caller does not change again
    */
   CompletableFuture<Void> append(byte[] entry);
+
+  /**
+   * Sends the entries that {@linkplain StorageProfile#isBatched batched} storage has collected.
+   * Call it before waiting for the last of them. Never blocks, and may be called during another
+   * call.
+   */
+  default void flush() {}
 
   /**
    * Whether one of this ledger's nodes has no space for {@code bytes} more, and a new ledger would

@@ -8,8 +8,9 @@ import java.util.Set;
  * The ledgers of one cluster. A ledger is a replicated sequence of entries, numbered from 0, with
  * one writer. Once it is closed or fenced, all readers see the same entries for ever.
  *
- * <p>Any thread. Every call ends within a bounded time. A plain {@link IOException} means that the
- * storage nodes are unavailable and that the call may be repeated.
+ * <p>Any thread. A plain {@link IOException} means that the storage is unavailable and that the
+ * call may be repeated. Reads end within a bounded time. Writes may instead wait for the end of an
+ * outage.
  */
 public interface Ledgers {
   /** No entry is larger than this. */
@@ -46,6 +47,10 @@ public interface Ledgers {
   /** Deletes a ledger, open or closed. It is not an error if it does not exist. */
   void delete(long id) throws IOException;
 
+  default StorageProfile profile() {
+    return StorageProfile.UNBATCHED;
+  }
+
   /** What the scrub knows about these ledgers. */
   ScrubStore scrubStore();
 
@@ -64,5 +69,8 @@ public interface Ledgers {
    * @param totalBytes the same if the nodes were empty
    * @param reserveBytes what work that frees space may append, even if nothing is free
    */
-  record Space(long freeBytes, long totalBytes, long reserveBytes) {}
+  record Space(long freeBytes, long totalBytes, long reserveBytes) {
+    /** Of storage that has no capacity to measure. */
+    public static final Space UNLIMITED = new Space(Long.MAX_VALUE, Long.MAX_VALUE, 0);
+  }
 }

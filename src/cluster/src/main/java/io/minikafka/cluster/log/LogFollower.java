@@ -33,6 +33,15 @@ public final class LogFollower {
    */
   private static final int POLLS_PER_REFRESH = 20;
 
+  /** Batched storage takes as long for a refresh as for several polls. */
+  private static final int BATCHED_POLLS_PER_REFRESH = 4;
+
+  /**
+   * A busy log grows by more than one read while batched storage reports its end. So an end that
+   * was at most this far away still counts when it is reached.
+   */
+  private static final int BATCHED_NEAR_ENTRIES = 512;
+
   private static final long ANY_POSITION = -1;
 
   /** Where operations go. */
@@ -57,6 +66,7 @@ public final class LogFollower {
   private final Source source;
   private final Target target;
   private final Lifecycle lifecycle;
+  private final boolean batched;
 
   /** The ledger being read and its known successors. The last log ledger is never removed. */
   private final ArrayDeque<Link> chain = new ArrayDeque<>();
@@ -64,6 +74,7 @@ public final class LogFollower {
   private final ArrayDeque<Operation> unapplied = new ArrayDeque<>();
   private @Nullable LedgerReader reader;
   private LedgerReader.@Nullable End knownEnd;
+  private boolean knownEndIsNear;
   private long nextEntry;
   private int polls;
   private boolean entriesWereSmall;
@@ -83,6 +94,7 @@ public final class LogFollower {
     this.source = source;
     this.target = target;
     this.lifecycle = lifecycle;
+    this.batched = ledgers.profile().isBatched();
   }
 
   /** How much of the log has been read. */
@@ -97,7 +109,7 @@ public final class LogFollower {
   /** Applies a few entries, and returns whether it reached the end of the log. */
   public boolean poll() throws IOException {
     try {
-      if (chain.size() != 1 || ++polls % POLLS_PER_REFRESH == 0) {
+      if (isRefreshDue()) {
         refresh();
       }
       if (chain.isEmpty()) {
@@ -111,6 +123,13 @@ public final class LogFollower {
     } catch (NoSuchLedgerException | MalformedException e) {
       throw unreadable(e);
     }
+  }
+
+  private boolean isRefreshDue() {
+    if (chain.size() == 1) {
+      return ++polls % POLLS_PER_REFRESH == 0;
+    }
+    return chain.isEmpty() || !batched || ++polls % BATCHED_POLLS_PER_REFRESH == 0;
   }
 
   /** Fences the last ledger of the root record as it was last read, and applies everything. */
@@ -177,9 +196,16 @@ public final class LogFollower {
     }
     // Asking an open ledger transfers its last entry from every node, so not for each read.
     LedgerReader.End known = knownEnd;
-    boolean farBehind = known != null && known.entries() - nextEntry > ENTRIES_PER_READ;
+    if (known == null) {
+      in.beginReplay();
+    }
+    boolean farBehind =
+        known != null && known.entries() - nextEntry > (batched ? 0 : ENTRIES_PER_READ);
     LedgerReader.End end = known != null && farBehind ? known : in.end();
     knownEnd = end;
+    if (!farBehind) {
+      knownEndIsNear = batched && end.entries() - nextEntry <= BATCHED_NEAR_ENTRIES;
+    }
     if (end.closed() && end.entries() < nextEntry) {
       throw new MalformedException("the ledger was closed with fewer entries than it once had");
     }
@@ -195,9 +221,10 @@ public final class LogFollower {
         accept(LogEntry.decode(entry));
         lagEntries = end.entries() - nextEntry;
       }
-      entriesWereSmall = areSmall(count, position - from);
+      // Batched storage reads ahead by itself.
+      entriesWereSmall = !batched && areSmall(count, position - from);
     }
-    if (farBehind || nextEntry < end.entries()) {
+    if ((farBehind && !knownEndIsNear) || nextEntry < end.entries()) {
       return null;
     }
     if (chain.size() == 1) {

@@ -5,6 +5,7 @@ import io.minikafka.cluster.format.LogEntry;
 import io.minikafka.cluster.format.Operation;
 import io.minikafka.cluster.format.Root;
 import io.minikafka.cluster.ledger.LedgerWriter;
+import io.minikafka.cluster.ledger.StorageProfile;
 import io.minikafka.result.Futures;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -23,6 +24,9 @@ import org.jspecify.annotations.Nullable;
  * <p>An entry is sent when it is full, when someone waits for it and few are in flight, or by the
  * timer. A failed append is a failed fsync: it is never retried and ends the replica.
  *
+ * <p>Batched storage collects the entries until the log flushes it. The log does that when someone
+ * waits and the {@link FlushPacer} allows it.
+ *
  * <p>Any thread. The ledger is never called under the lock, because its callbacks take it.
  */
 public final class SharedLog {
@@ -37,12 +41,16 @@ public final class SharedLog {
   /** With more in flight, waiting for a confirmation gathers a larger entry at little cost. */
   private static final int MAX_IN_FLIGHT_FOR_PARTIAL = 2;
 
+  /** A megabyte for each round trip. */
+  private static final int THROTTLED_BATCH_ENTRIES = 4;
+
   private static final long NOT_ROLLING = Long.MAX_VALUE;
 
   private final RootRecord root;
   private final Timers timers;
   private final Lifecycle lifecycle;
   private final long maxQueuedBytes;
+  private final boolean batched;
 
   /** Serializes roll, publish and close. Taken before all other locks. */
   private final Object chainLock = new Object();
@@ -60,6 +68,15 @@ public final class SharedLog {
   private boolean sending;
   private boolean throttled;
 
+  // Guarded by this, and used only for batched storage.
+  private final FlushPacer pacer;
+  private long flushAtEntry;
+  private long flushedEntries;
+  private long flushPosition;
+  private long roundPosition;
+  private boolean roundIsWaiting;
+  private boolean flushTimerIsSet;
+
   // Written under this.
   private volatile long endPosition;
   private volatile long confirmedPosition;
@@ -76,6 +93,7 @@ public final class SharedLog {
       LedgerWriter writer,
       long position,
       long maxQueuedBytes,
+      StorageProfile storage,
       Timers timers,
       Lifecycle lifecycle) {
     this.root = root;
@@ -84,6 +102,14 @@ public final class SharedLog {
     this.endPosition = position;
     this.confirmedPosition = position;
     this.maxQueuedBytes = maxQueuedBytes;
+    this.batched = storage.isBatched();
+    this.pacer =
+        new FlushPacer(
+            storage.flushIntervalNanos(),
+            Math.min(storage.batchBytes() / 2, maxQueuedBytes / 4),
+            timers.nanoTime());
+    this.flushPosition = position;
+    this.roundPosition = position;
     this.timers = timers;
     this.lifecycle = lifecycle;
   }
@@ -147,7 +173,86 @@ public final class SharedLog {
     }
   }
 
-  /** Limits the log to one entry in flight, which leaves the bandwidth to other ledgers. */
+  public boolean isBatched() {
+    return batched;
+  }
+
+  /** See {@link io.minikafka.disk.Replication#forceRound}. */
+  public void confirmRound(BooleanSupplier prepare) throws IOException {
+    if (batched) {
+      awaitConfirmed(flushRound(prepare));
+    } else if (prepare.getAsBoolean()) {
+      awaitConfirmed(endPosition);
+    }
+  }
+
+  /** Other waiters leave the next flush to the round, which would otherwise just miss it. */
+  private long flushRound(BooleanSupplier prepare) throws IOException {
+    try {
+      synchronized (this) {
+        roundIsWaiting = true;
+        await(this::isRoundDue);
+      }
+      if (!prepare.getAsBoolean()) {
+        return 0;
+      }
+      synchronized (this) {
+        requestFlush();
+        roundPosition = endPosition;
+        return endPosition;
+      }
+    } finally {
+      synchronized (this) {
+        roundIsWaiting = false;
+      }
+      send();
+    }
+  }
+
+  private boolean isRoundDue() {
+    return flushPosition == endPosition || mayFlush(endPosition - roundPosition);
+  }
+
+  /** If not, a timer calls {@link #send} when it may. */
+  private boolean mayFlush(long bytes) {
+    long delayNanos = pacer.delayNanos(bytes, timers.nanoTime());
+    if (delayNanos > 0 && !flushTimerIsSet) {
+      flushTimerIsSet = true;
+      timers.after(delayNanos, this::onFlushTimer);
+    }
+    return delayNanos == 0;
+  }
+
+  private void onFlushTimer() {
+    synchronized (this) {
+      flushTimerIsSet = false;
+    }
+    send();
+  }
+
+  private void requestFlushIfDue() {
+    if (roundIsWaiting) {
+      if (isRoundDue()) {
+        notifyAll();
+      }
+    } else if (wantedPosition > Math.max(flushPosition, confirmedPosition)
+        && mayFlush(endPosition - flushPosition)) {
+      requestFlush();
+    }
+  }
+
+  private void requestFlush() {
+    if (flushPosition < endPosition) {
+      if (!builder.isEmpty()) {
+        seal();
+      }
+      flushAtEntry = sentEntries + unsent.size();
+      flushPosition = endPosition;
+      pacer.onFlush(timers.nanoTime());
+    }
+  }
+
+  /** Limits the log to one request in flight, which leaves the bandwidth to other ledgers. */
   public void throttle(boolean on) {
     synchronized (this) {
       throttled = on;
@@ -159,36 +264,58 @@ public final class SharedLog {
   public void send() {
     boolean sender = false;
     while (true) {
-      Entry entry;
-      LedgerWriter target;
+      Runnable call;
       synchronized (this) {
         if (sending && !sender) {
           return;
         }
-        entry = takeDue();
-        sender = entry != null;
+        call = lifecycle.hasEnded() ? null : nextCall(writer);
+        sender = call != null;
         sending = sender;
-        target = writer;
       }
-      if (entry == null) {
+      if (call == null) {
         return;
       }
-      try {
-        var _ = target.append(entry.bytes).whenComplete((_, e) -> completed(target, entry, e));
-      } catch (RuntimeException | Error e) {
-        // Otherwise everyone would wait for this entry for ever.
-        completed(target, entry, e);
-        throw e;
-      }
+      call.run();
+    }
+  }
+
+  private @Nullable Runnable nextCall(LedgerWriter target) {
+    if (batched) {
+      requestFlushIfDue();
+    }
+    Entry entry = takeDue();
+    if (entry != null) {
+      return () -> append(target, entry);
+    }
+    if (flushedEntries < Math.min(sentEntries, flushAtEntry)) {
+      flushedEntries = sentEntries;
+      return target::flush;
+    }
+    return null;
+  }
+
+  private void append(LedgerWriter target, Entry entry) {
+    try {
+      var _ = target.append(entry.bytes).whenComplete((_, e) -> completed(target, entry, e));
+    } catch (RuntimeException | Error e) {
+      // Otherwise everyone would wait for this entry for ever.
+      completed(target, entry, e);
+      throw e;
     }
   }
 
   private @Nullable Entry takeDue() {
     long inFlight = sentEntries - confirmedEntries;
-    if (lifecycle.hasEnded() || sentEntries == rollAtEntry || (throttled && inFlight > 0)) {
+    boolean busy =
+        batched
+            ? confirmedEntries < flushedEntries || inFlight >= THROTTLED_BATCH_ENTRIES
+            : inFlight > 0;
+    if (sentEntries == rollAtEntry || (throttled && busy)) {
       return null;
     }
-    if (unsent.isEmpty()
+    if (!batched
+        && unsent.isEmpty()
         && wantedPosition > builder.start()
         && inFlight < MAX_IN_FLIGHT_FOR_PARTIAL) {
       seal();
@@ -210,8 +337,10 @@ public final class SharedLog {
     if (error != null) {
       var _ =
           lifecycle.fail(
-              "cannot append to ledger %d; another broker has taken over, or too few storage nodes respond"
-                  .formatted(target.id()),
+              "cannot append to ledger %d; another broker has taken over, or %s"
+                  .formatted(
+                      target.id(),
+                      batched ? "this one is stopping" : "too few storage nodes respond"),
               Futures.cause(error));
       return;
     }
@@ -234,7 +363,13 @@ public final class SharedLog {
       idleTicks++;
       boolean due =
           !builder.isEmpty() || idleTicks >= (lastWasEmpty ? HEARTBEAT_TICKS : BURST_TICKS);
-      if (due && unsent.isEmpty() && sentEntries == confirmedEntries) {
+      if (batched) {
+        // Changes that nobody waits for usually go with the next flush, at no cost.
+        if (idleTicks >= HEARTBEAT_TICKS) {
+          idleTicks = 0;
+          wantedPosition = endPosition;
+        }
+      } else if (due && unsent.isEmpty() && sentEntries == confirmedEntries) {
         seal();
       }
     }
@@ -319,7 +454,9 @@ public final class SharedLog {
   }
 
   private synchronized long endLedger() {
-    if (!builder.isEmpty()) {
+    if (batched) {
+      requestFlush();
+    } else if (!builder.isEmpty()) {
       seal();
     }
     rollAtEntry = sentEntries + unsent.size();

@@ -1,5 +1,6 @@
 package io.minikafka.cluster.scrub;
 
+import io.minikafka.cluster.ledger.CorruptEntryException;
 import io.minikafka.cluster.ledger.EntryCopies;
 import io.minikafka.cluster.ledger.LedgerReader;
 import io.minikafka.cluster.ledger.NoSuchLedgerException;
@@ -23,13 +24,16 @@ final class LedgerCheck {
   private static final int STEP_BYTES = 2 << 20;
   private static final int STEP_ENTRIES = 512;
 
+  /** A ledger in a bucket can lose thousands of objects. */
+  private static final int MAX_NAMES = 10;
+
   private final ReplicaLedgers replica;
   private final long ledger;
   private final Set<String> badNodes = new TreeSet<>();
   private long nextEntry;
   private long endEntry = -1;
   private boolean hasLostEntries;
-  private boolean isMissing;
+  private String unreadable = "";
   private String marked = "";
 
   LedgerCheck(ReplicaLedgers replica, long ledger, long firstEntry) {
@@ -52,8 +56,8 @@ final class LedgerCheck {
 
   /** What is wrong with the entries read so far. */
   Optional<String> problem() {
-    if (isMissing) {
-      return Optional.of("it is in use, but ZooKeeper has no record of it");
+    if (!unreadable.isEmpty()) {
+      return Optional.of("it is in use, but " + unreadable);
     }
     if (badNodes.isEmpty()) {
       return Optional.empty();
@@ -88,8 +92,13 @@ final class LedgerCheck {
         bytes += read(reader, (int) Math.min(ENTRIES_PER_READ, until - nextEntry));
       }
       return bytes;
-    } catch (NoSuchLedgerException e) {
-      isMissing = replica.inUse().contains(ledger);
+    } catch (NoSuchLedgerException | CorruptEntryException e) {
+      if (replica.inUse().contains(ledger)) {
+        unreadable =
+            e instanceof NoSuchLedgerException missing
+                ? missing.evidence()
+                : String.valueOf(e.getMessage());
+      }
       mark();
       endEntry = nextEntry;
       return 0;
@@ -103,7 +112,9 @@ final class LedgerCheck {
     for (int i = 0; i < count; i++) {
       EntryCopies entry = entries.get(i);
       bytes += (long) entry.bytes().length * (entry.intactCopies() + entry.bad().size());
-      badNodes.addAll(entry.bad());
+      if (badNodes.size() < MAX_NAMES) {
+        badNodes.addAll(entry.bad());
+      }
       unchecked.addAll(entry.unchecked());
       hasLostEntries |= entry.isLost();
       if (!entry.isUnavailable()) {

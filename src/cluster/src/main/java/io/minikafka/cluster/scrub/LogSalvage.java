@@ -47,14 +47,17 @@ public final class LogSalvage {
                   .formatted(number, ledger, entry.bad(), entry.unchecked()),
               e);
         }
-        entries.add(entry.isLost() ? salvage(ledger, number, entry.bytes()) : entry.bytes());
+        entries.add(entry.isLost() ? salvage(ledger, number, entry) : entry.bytes());
       }
       return entries;
     }
   }
 
-  private byte[] salvage(long ledger, long entry, byte[] bytes) throws IOException {
-    String what = "entry %d of ledger %d has no intact copy".formatted(entry, ledger);
+  private byte[] salvage(long ledger, long entry, EntryCopies copies) throws IOException {
+    byte[] bytes = copies.bytes();
+    String what =
+        "entry %d of ledger %d has no intact copy (corrupt or missing: %s)"
+            .formatted(entry, ledger, String.join(" and ", copies.bad()));
     if (!withLostEntries.contains(ledger)) {
       replica.scrubStore().markCorrupt(ledger, what);
       withLostEntries.add(ledger);
@@ -69,7 +72,7 @@ public final class LogSalvage {
       throw new IOException(
           what
               + ", and the log cannot be replayed without it. A running broker can replace it;"
-              + " otherwise bring back a disk that has it, or restore a backup",
+              + " otherwise bring back a disk or an object that has it, or restore a backup",
           e);
     }
     LOG.log(Level.ERROR, () -> "Replaying a corrupt copy, because " + what);

@@ -12,9 +12,6 @@ import java.util.concurrent.CompletionException;
 final class LedgerOutput implements AutoCloseable {
   private static final System.Logger LOG = System.getLogger(LedgerOutput.class.getName());
 
-  /** More would delay the shared log's entries, which use the same connections. */
-  private static final int MAX_IN_FLIGHT_BYTES = 1 << 20;
-
   /** Runs before every entry, and throws to abort the work. */
   interface Progress {
     void advance() throws IOException;
@@ -37,13 +34,14 @@ final class LedgerOutput implements AutoCloseable {
 
   void append(byte[] entry) throws IOException {
     progress.advance();
-    awaitInFlight(MAX_IN_FLIGHT_BYTES);
+    awaitInFlight(ledgers.profile().bulkWindowBytes());
     inFlight.add(new InFlight(writer.append(entry), entry.length));
     inFlightBytes += entry.length;
   }
 
   /** Waits for every entry, closes the ledger and returns its ID. */
   long finish() throws IOException {
+    writer.flush();
     awaitInFlight(0);
     writer.close();
     finished = true;

@@ -16,9 +16,6 @@ final class SnapshotSchedule {
   /** A snapshot that frees little is postponed for at most so many intervals. */
   private static final int MAX_POSTPONED_INTERVALS = 24;
 
-  /** Replay pays for each entry, so a log of small ones is long before its bytes say so. */
-  private static final int MAX_LOG_ENTRIES = 100_000;
-
   /** A copy of at most this fraction of {@code snapshotBytes} is never put off. */
   private static final int CHEAP_FRACTION = 128;
 
@@ -94,7 +91,8 @@ final class SnapshotSchedule {
   }
 
   private boolean hasManyEntries() {
-    return parts.log().confirmedEntries() - entriesAtCapture >= MAX_LOG_ENTRIES;
+    return parts.log().confirmedEntries() - entriesAtCapture
+        >= parts.ledgers().profile().maxLogEntries();
   }
 
   private boolean isCheap(long copyBytes) {

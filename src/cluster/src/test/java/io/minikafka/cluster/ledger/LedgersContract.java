@@ -38,7 +38,7 @@ public abstract class LedgersContract {
   void aClosedLedgerHasExactlyItsEntries() throws Exception {
     LedgerWriter writer = ledgers(cluster).create();
     List<byte[]> entries = List.of(entry(1), entry(Ledgers.MAX_ENTRY_BYTES), entry(100));
-    entries.stream().map(writer::append).toList().getLast().get();
+    entries.stream().map(entry -> append(writer, entry)).toList().getLast().get();
     writer.close();
     try (LedgerReader reader = ledgers(cluster).open(writer.id())) {
       assertEquals(new End(3, true), reader.end());
@@ -51,7 +51,7 @@ public abstract class LedgersContract {
   void readingAheadChangesNoResult() throws Exception {
     LedgerWriter writer = ledgers(cluster).create();
     List<byte[]> entries = List.of(entry(1), entry(2), entry(3));
-    entries.stream().map(writer::append).toList().getLast().get();
+    entries.stream().map(entry -> append(writer, entry)).toList().getLast().get();
     writer.close();
     try (LedgerReader reader = ledgers(cluster).open(writer.id())) {
       assertEquals(3, reader.end().entries());
@@ -82,16 +82,16 @@ public abstract class LedgersContract {
   void aReaderFollowsTheWriterWithoutDisturbingIt() throws Exception {
     LedgerWriter writer = ledgers(cluster).create();
     try (LedgerReader reader = ledgers(cluster).open(writer.id())) {
-      writer.append(entry(10)).get();
+      append(writer, entry(10)).get();
       for (int confirmed = 1; confirmed < 4; confirmed++) {
-        writer.append(entry(10 + confirmed)).get();
+        append(writer, entry(10 + confirmed)).get();
         int visible = confirmed;
         await(() -> reader.end().entries() >= visible);
         assertFalse(reader.end().closed());
         assertArrayEquals(entry(9 + visible), reader.read(visible - 1, 1).getFirst());
       }
       ledgers(cluster).open(writer.id()).close();
-      writer.append(entry(1)).get();
+      append(writer, entry(1)).get();
       writer.close();
       await(() -> reader.end().closed());
       assertEquals(new End(5, true), reader.end());
@@ -102,13 +102,13 @@ public abstract class LedgersContract {
   @Test
   void fencingKeepsTheLastConfirmedEntryAndStopsTheWriter() throws Exception {
     LedgerWriter writer = ledgers(cluster).create();
-    writer.append(entry(7)).get();
+    append(writer, entry(7)).get();
     try (LedgerReader fenced = ledgers(cluster).fence(writer.id())) {
       assertEquals(new End(1, true), fenced.end());
       assertArrayEquals(entry(7), fenced.read(0, 1).getFirst());
     }
-    assertThrows(ExecutionException.class, writer.append(entry(8))::get);
-    assertThrows(ExecutionException.class, writer.append(entry(9))::get);
+    assertThrows(ExecutionException.class, append(writer, entry(8))::get);
+    assertThrows(ExecutionException.class, append(writer, entry(9))::get);
     assertEquals(new End(1, true), end(ledgers(cluster).open(writer.id())));
   }
 
@@ -116,7 +116,7 @@ public abstract class LedgersContract {
   void fencingABusyWriterKeepsEveryEntryThatIsEverConfirmed() throws Exception {
     LedgerWriter writer = ledgers(cluster).create();
     Ledgers rival = ledgers(cluster);
-    writer.append(entry(1)).get();
+    append(writer, entry(1)).get();
     CompletableFuture<Long> confirmed =
         CompletableFuture.supplyAsync(
             () -> appendUntilFenced(writer), work -> Thread.ofPlatform().start(work));
@@ -129,7 +129,7 @@ public abstract class LedgersContract {
   @Test
   void aCallbackMayAppend() throws Exception {
     LedgerWriter writer = ledgers(cluster).create();
-    writer.append(entry(1)).thenCompose(_ -> writer.append(entry(2))).get();
+    append(writer, entry(1)).thenCompose(_ -> append(writer, entry(2))).get();
     writer.close();
     assertEquals(new End(2, true), end(ledgers(cluster).open(writer.id())));
   }
@@ -149,7 +149,7 @@ public abstract class LedgersContract {
   void aDeletedLedgerIsGoneAndItsIdIsNotReused() throws Exception {
     Ledgers ledgers = ledgers(cluster);
     LedgerWriter writer = ledgers.create();
-    writer.append(entry(1)).get();
+    append(writer, entry(1)).get();
     ledgers.delete(writer.id());
     ledgers.delete(writer.id());
     assertThrows(NoSuchLedgerException.class, () -> ledgers.open(writer.id()));
@@ -186,7 +186,7 @@ public abstract class LedgersContract {
     while (true) {
       List<CompletableFuture<Boolean>> burst = new ArrayList<>();
       for (int i = 0; i < 4; i++) {
-        burst.add(writer.append(entry(20)).handle((_, error) -> error == null));
+        burst.add(append(writer, entry(20)).handle((_, error) -> error == null));
       }
       List<Boolean> outcomes = burst.stream().map(CompletableFuture::join).toList();
       if (outcomes.contains(false)) {
@@ -196,6 +196,12 @@ public abstract class LedgersContract {
       confirmed += outcomes.size();
       LockSupport.parkNanos(100_000);
     }
+  }
+
+  private static CompletableFuture<Void> append(LedgerWriter writer, byte[] entry) {
+    CompletableFuture<Void> confirmed = writer.append(entry);
+    writer.flush();
+    return confirmed;
   }
 
   private static End end(LedgerReader reader) throws IOException {

@@ -12,6 +12,7 @@ import io.minikafka.cluster.format.Operation;
 import io.minikafka.cluster.format.Root;
 import io.minikafka.cluster.ledger.LedgerWriter;
 import io.minikafka.cluster.ledger.MemoryStorage;
+import io.minikafka.cluster.ledger.StorageProfile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -46,7 +47,9 @@ class SharedLogTest {
     LedgerWriter writer = client.create();
     ledger = writer.id();
     root.replace(Root.empty(0).withLog(ledger));
-    log = new SharedLog(root, writer, 0, MAX_QUEUED_BYTES, timers, lifecycle);
+    log =
+        new SharedLog(
+            root, writer, 0, MAX_QUEUED_BYTES, StorageProfile.UNBATCHED, timers, lifecycle);
     log.start();
     client.holdAppends();
   }

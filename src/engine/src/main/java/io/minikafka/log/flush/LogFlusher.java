@@ -26,6 +26,9 @@ import org.jspecify.annotations.Nullable;
 public final class LogFlusher extends FlushTarget {
   private static final long NO_TIMER = Long.MAX_VALUE;
 
+  /** As a limit for staging, it also admits sealed segments and changed names. */
+  private static final int ALL_FILES = Integer.MAX_VALUE;
+
   private final OpenLog log;
   private final FlushScheduler scheduler;
   private final UnflushedBytes unflushed;
@@ -52,7 +55,13 @@ public final class LogFlusher extends FlushTarget {
   private volatile int durablePosition;
 
   /** One log's part of a round, which holds off its other flushes until it is released. */
-  record Staged(LogFlusher flusher, SegmentFile segment, LogState state, long countedBytes) {
+  record Staged(
+      LogFlusher flusher,
+      SegmentFile segment,
+      LogState state,
+      long countedBytes,
+      List<SealedSegment> sealed,
+      long directoryChanges) {
     boolean hasEntry() {
       return state.durable() < state.end();
     }
@@ -64,6 +73,8 @@ public final class LogFlusher extends FlushTarget {
     void release(boolean committed) {
       try {
         if (committed) {
+          sealed.forEach(flusher::markFlushed);
+          flusher.flushedDirectoryChanges = directoryChanges;
           flusher.publishDurable(state, countedBytes);
         }
       } finally {
@@ -73,7 +84,10 @@ public final class LogFlusher extends FlushTarget {
 
     /** Call without locks. */
     void acknowledge() {
-      flusher.acknowledge(state.end());
+      flusher.acknowledge(hasEntry() ? state.end() : -1);
+      if (!sealed.isEmpty()) {
+        flusher.onSealedFlushed.run();
+      }
     }
   }
 
@@ -105,6 +119,11 @@ public final class LogFlusher extends FlushTarget {
     return stage(null, Integer.MAX_VALUE - 1);
   }
 
+  /** Like {@link #stage()}, and also for a log that has rolled. */
+  @Nullable Staged stageAllFiles() {
+    return stage(null, ALL_FILES);
+  }
+
   /** Adds the pending bytes to a journal frame. Null if the log must fsync its own segments. */
   @Nullable Staged stage(@Nullable JournalFrame frame, int maxBytes) {
     // A round must not wait for one log's fsync or repair.
@@ -127,15 +146,24 @@ public final class LogFlusher extends FlushTarget {
     LogState taken = log.state();
     ActiveSegment active = taken.content().active();
     int bytes = pendingBytes(taken);
+    long changes = log.sync().directoryChanges();
+    boolean allFiles = frame == null && maxBytes == ALL_FILES;
     if (active == null
         || bytes > maxBytes
-        || log.sync().directoryChanges() != flushedDirectoryChanges
+        || (changes != flushedDirectoryChanges && !allFiles)
         || failure != null
         || log.isClosed()
         || taken.isOffline()) {
       return null;
     }
-    Staged staged = new Staged(this, active.file(), taken, covered);
+    Staged staged =
+        new Staged(
+            this,
+            active.file(),
+            taken,
+            covered,
+            allFiles ? unflushedSegments(taken) : List.of(),
+            changes);
     if (frame != null && staged.hasEntry()) {
       try (var lease = active.file().use()) {
         frame.add(
@@ -296,9 +324,8 @@ public final class LogFlusher extends FlushTarget {
         // Retention has deleted it.
         continue;
       }
-      segment.forced();
+      markFlushed(segment);
       flushedSealed = true;
-      log.segments().used(segment);
     }
     if (changes != flushedDirectoryChanges) {
       log.context().reserve().run(() -> log.disk().forceDirectory(log.directory()));
@@ -311,6 +338,11 @@ public final class LogFlusher extends FlushTarget {
     }
     publishDurable(taken, covered);
     return rises ? taken.end() : -1;
+  }
+
+  private void markFlushed(SealedSegment segment) {
+    segment.forced();
+    log.segments().used(segment);
   }
 
   /** Flushes, and runs work before any other flush. Call while appends are excluded. */

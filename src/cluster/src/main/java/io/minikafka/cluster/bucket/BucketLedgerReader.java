@@ -1,0 +1,177 @@
+package io.minikafka.cluster.bucket;
+
+import io.minikafka.cluster.bucket.LedgerMetadata.State;
+import io.minikafka.cluster.ledger.CorruptEntryException;
+import io.minikafka.cluster.ledger.EntryCopies;
+import io.minikafka.cluster.ledger.LedgerReader;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * Reads a ledger's objects. Calls run one at a time.
+ *
+ * <p>The end of an open ledger advances in two ways: to the end of the object that begins there, or
+ * to a position that is known to be confirmed. So it never passes a gap that a seal can fill. An
+ * object that is absent below the end is lost, and reading it fails with its key.
+ */
+final class BucketLedgerReader implements LedgerReader {
+  /** A listing costs as much as twelve GETs, but finds any number of objects at once. */
+  private static final int MAX_PROBES = 2 * BucketLedgerWriter.MAX_IN_FLIGHT;
+
+  private final ObjectStore store;
+  private final Watermark watermark;
+  private final long id;
+  private final ObjectDownloads downloads;
+
+  /** The sizes of the objects below the end, by their first entries. It may lack some. */
+  private final NavigableMap<Long, Integer> index = new TreeMap<>();
+
+  private long entries;
+  private boolean closed;
+  private boolean hasListed;
+
+  BucketLedgerReader(ObjectStore store, Watermark watermark, long id, LedgerMetadata metadata) {
+    this.store = store;
+    this.watermark = watermark;
+    this.id = id;
+    this.downloads = new ObjectDownloads(store, id);
+    adopt(metadata);
+  }
+
+  private void adopt(LedgerMetadata metadata) {
+    if (metadata.state() != State.OPEN) {
+      index.putAll(metadata.index());
+      entries = metadata.entries();
+      closed = true;
+      watermark.forget(id);
+    }
+  }
+
+  @Override
+  public synchronized End end() throws IOException {
+    if (!closed) {
+      long before = entries;
+      long confirmed = watermark.entries(id);
+      if (!hasListed || !probe(confirmed, /* isReadSoon= */ true)) {
+        skipConfirmed(confirmed);
+        probe(confirmed, /* isReadSoon= */ false);
+      }
+      watermark.raise(id, entries);
+      if (entries == before) {
+        adopt(LedgerMetadata.read(store, id).metadata());
+      }
+    }
+    return new End(entries, closed);
+  }
+
+  /** Follows the chain of objects, and returns whether it has found where it ends. */
+  private boolean probe(long confirmed, boolean isReadSoon) throws IOException {
+    for (int i = 0; i < MAX_PROBES; i++) {
+      Optional<EntryObject> next;
+      try {
+        next = downloads.probe(entries, isReadSoon);
+      } catch (CorruptEntryException e) {
+        if (entries < confirmed) {
+          return false;
+        }
+        throw e;
+      }
+      if (next.isEmpty() || next.get().isSeal()) {
+        return entries >= confirmed;
+      }
+      index.put(entries, next.get().bytes());
+      entries = next.get().end();
+    }
+    return false;
+  }
+
+  private void skipConfirmed(long confirmed) throws IOException {
+    NavigableMap<Long, Integer> listed = store.list(ObjectKeys.entries(id));
+    long end = Math.max(entries, confirmed);
+    if (!listed.isEmpty() && listed.lastKey() > end) {
+      Optional<EntryObject> last = downloads.probe(listed.lastKey(), /* isReadSoon= */ false);
+      end = Math.max(end, last.map(EntryObject::confirmed).orElse(0L));
+    }
+    index.putAll(listed.headMap(end));
+    entries = end;
+    hasListed = true;
+  }
+
+  /** The metadata for a seal at the present end. */
+  synchronized LedgerMetadata sealed() {
+    return new LedgerMetadata(State.SEALED, entries, new TreeMap<>(index));
+  }
+
+  @Override
+  public synchronized void beginReplay() {
+    downloads.beginReplay();
+  }
+
+  @Override
+  public List<byte[]> read(long first, int count) throws IOException {
+    List<byte[]> intact = new ArrayList<>();
+    for (EntryCopies entry : inspect(first, count)) {
+      if (entry.isLost()) {
+        throw new CorruptEntryException(entry.bad().getFirst() + " is corrupt or missing");
+      }
+      intact.add(entry.bytes());
+    }
+    return intact;
+  }
+
+  @Override
+  public synchronized List<EntryCopies> inspect(long first, int count) throws IOException {
+    long until = first + count;
+    if (until > entries && until > end().entries()) {
+      throw store.missing(ObjectKeys.entries(id, entries));
+    }
+    index.putIfAbsent(0L, EntryObject.MAX_BYTES);
+    List<EntryCopies> found = new ArrayList<>();
+    try {
+      while (found.size() < count) {
+        found.addAll(inspectObject(first + found.size(), until));
+      }
+    } finally {
+      downloads.endRead();
+    }
+    return found;
+  }
+
+  /** Returns nothing if it has only learned of an object that the index lacked. */
+  private List<EntryCopies> inspectObject(long from, long until) throws IOException {
+    long first = Objects.requireNonNull(index.floorKey(from));
+    String key = ObjectKeys.entries(id, first);
+    List<EntryCopies> found;
+    try {
+      EntryObject object = downloads.get(index.tailMap(first, true), until);
+      if (object.isSeal()) {
+        throw store.missing(key);
+      }
+      if (object.end() <= from) {
+        index.put(object.end(), EntryObject.MAX_BYTES);
+        return List.of();
+      }
+      found = object.entries(from, Math.min(until, object.end()));
+    } catch (CorruptEntryException e) {
+      // Throws if the object is absent because the ledger was deleted.
+      var _ = LedgerMetadata.read(store, id);
+      long next = Math.min(until, Objects.requireNonNullElse(index.higherKey(from), until));
+      var lost = new EntryCopies(new byte[0], 0, List.of(store.name(key)), List.of());
+      found = Collections.nCopies((int) (next - from), lost);
+    }
+    if (found.stream().anyMatch(EntryCopies::isLost)) {
+      downloads.discard(first);
+    }
+    return found;
+  }
+
+  /** Downloads in flight end by themselves. */
+  @Override
+  public void close() {}
+}

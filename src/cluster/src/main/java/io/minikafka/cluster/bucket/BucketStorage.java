@@ -1,0 +1,82 @@
+package io.minikafka.cluster.bucket;
+
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+
+import io.minikafka.bucket.Bucket;
+import io.minikafka.bucket.ConditionalBucket;
+import io.minikafka.cluster.ledger.Ledgers;
+import io.minikafka.cluster.ledger.RootStore;
+import io.minikafka.cluster.ledger.StorageProfile;
+import java.io.IOException;
+import java.security.SecureRandom;
+import java.util.concurrent.Executor;
+import java.util.random.RandomGenerator;
+
+/** One broker's connection to a cluster's storage in a bucket. Any thread. */
+public final class BucketStorage implements AutoCloseable {
+  private static final long RETRY_MS = 30;
+
+  /** Under light traffic each entry is an object, which takes a request to replay. */
+  private static final int MAX_LOG_ENTRIES = 3_000;
+
+  private final ObjectStore store;
+  private final Watermark watermark = new Watermark();
+  private final Ledgers ledgers;
+  private final RootStore rootStore;
+
+  /**
+   * Sends no request.
+   *
+   * @param writeIntervalMs the average time between the shared log's PUTs, unless they are large
+   * @param requests gives each task a thread at once; writers and readers limit their own tasks
+   */
+  public BucketStorage(ConditionalBucket bucket, long writeIntervalMs, Executor requests) {
+    this(new ObjectStore(bucket, requests, RETRY_MS), writeIntervalMs, new SecureRandom());
+  }
+
+  BucketStorage(ObjectStore store, long writeIntervalMs, RandomGenerator random) {
+    var profile =
+        new StorageProfile(
+            EntryObject.MAX_DATA_BYTES, MILLISECONDS.toNanos(writeIntervalMs), MAX_LOG_ENTRIES);
+    this.store = store;
+    this.ledgers = new BucketLedgers(store, watermark, random, profile);
+    this.rootStore = new BucketRootStore(store, watermark, random);
+  }
+
+  /** Whether the prefix holds a cluster's root record, or ledgers that have lost it. */
+  public static boolean exists(Bucket bucket) throws IOException {
+    return hasObjects(bucket, ObjectKeys.ROOT) || hasObjects(bucket, ObjectKeys.LEDGERS);
+  }
+
+  private static boolean hasObjects(Bucket bucket, String prefix) throws IOException {
+    Bucket.Page page = bucket.list(prefix, false, null);
+    while (page.objects().isEmpty() && page.next() != null) {
+      page = bucket.list(prefix, false, page.next());
+    }
+    return !page.objects().isEmpty();
+  }
+
+  public Ledgers ledgers() {
+    return ledgers;
+  }
+
+  public RootStore rootStore() {
+    return rootStore;
+  }
+
+  /** What this broker knows to be stored, as up to 250 ASCII characters. Never blocks. */
+  public String watermark() {
+    return watermark.encode();
+  }
+
+  /** Takes any broker's {@link #watermark}. What it covers is reported as lost if it is absent. */
+  public void expect(String stored) {
+    watermark.merge(stored);
+  }
+
+  /** Makes writes that are waiting for the bucket fail. It does not close the bucket. */
+  @Override
+  public void close() {
+    store.close();
+  }
+}

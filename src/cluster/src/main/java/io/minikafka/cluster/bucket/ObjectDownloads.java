@@ -1,0 +1,126 @@
+package io.minikafka.cluster.bucket;
+
+import io.minikafka.bucket.ConditionalBucket.Tagged;
+import java.io.IOException;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+
+/**
+ * The objects of one ledger that a reader holds or is downloading, by their first entries. A replay
+ * takes whole objects. Other readers take only the header of a large one. One thread at a time.
+ */
+final class ObjectDownloads {
+  /** Only a standby replays, so this is the memory that a leader has for its queued writes. */
+  private static final int MAX_BYTES = 4 * EntryObject.MAX_BYTES;
+
+  private static final int MAX_OBJECTS = 32;
+  private static final int SMALL_OBJECT_BYTES = 512 << 10;
+
+  private record Download(CompletableFuture<EntryObject> object, int bytes) {}
+
+  private final ObjectStore store;
+  private final long ledger;
+  private final NavigableMap<Long, Download> downloads = new TreeMap<>();
+  private boolean replaying;
+
+  ObjectDownloads(ObjectStore store, long ledger) {
+    this.store = store;
+    this.ledger = ledger;
+  }
+
+  void beginReplay() {
+    replaying = true;
+  }
+
+  /** Looks for an object that may not exist yet. A replay keeps it, which saves a request. */
+  Optional<EntryObject> probe(long first, boolean isReadSoon) throws IOException {
+    boolean keep = replaying && isReadSoon && fits(EntryObject.MAX_BYTES);
+    String key = ObjectKeys.entries(ledger, first);
+    Optional<Tagged> found =
+        store.bucket().read(key, keep ? EntryObject.MAX_BYTES : EntryObject.MAX_HEADER_BYTES);
+    if (found.isEmpty()) {
+      return Optional.empty();
+    }
+    EntryObject object = new EntryObject(store, key, found.get().content());
+    if (keep) {
+      downloads.put(
+          first, new Download(CompletableFuture.completedFuture(object), object.downloadedBytes()));
+    }
+    return Optional.of(object);
+  }
+
+  /**
+   * Returns the first of some objects, and starts to download those that will be read next.
+   *
+   * @param sizes the ledger's index from that object on
+   * @param untilEntry where the present read ends
+   */
+  EntryObject get(NavigableMap<Long, Integer> sizes, long untilEntry) throws IOException {
+    long first = sizes.firstKey();
+    downloads.headMap(first).clear();
+    Download wanted = start(sizes.firstEntry());
+    for (Map.Entry<Long, Integer> next : sizes.tailMap(first, false).entrySet()) {
+      if (!fits(bytesToRead(next.getValue())) || (!replaying && next.getKey() >= untilEntry)) {
+        break;
+      }
+      start(next);
+    }
+    try {
+      return wanted.object.join();
+    } catch (CompletionException e) {
+      // After an outage, the other downloads have failed too.
+      downloads.values().removeIf(download -> download.object.isCompletedExceptionally());
+      if (e.getCause() instanceof IOException failure) {
+        throw failure;
+      }
+      throw e;
+    }
+  }
+
+  /** The next read downloads the object again, and so finds it if it was restored. */
+  void discard(long first) {
+    downloads.remove(first);
+  }
+
+  /** Many readers of archives stay open, so they keep only headers. */
+  void endRead() {
+    if (!replaying) {
+      downloads.values().removeIf(download -> download.bytes > EntryObject.MAX_HEADER_BYTES);
+    }
+  }
+
+  private boolean fits(int bytes) {
+    return downloads.size() < MAX_OBJECTS
+        && downloads.values().stream().mapToLong(Download::bytes).sum() + bytes <= MAX_BYTES;
+  }
+
+  /** At least a header, because the size may be that of a truncated object that was restored. */
+  private int bytesToRead(int size) {
+    return Math.max(
+        EntryObject.MAX_HEADER_BYTES, replaying || size <= SMALL_OBJECT_BYTES ? size : 0);
+  }
+
+  private Download start(Map.Entry<Long, Integer> sized) {
+    return downloads.computeIfAbsent(
+        sized.getKey(),
+        first -> {
+          int bytes = bytesToRead(sized.getValue());
+          return new Download(
+              CompletableFuture.supplyAsync(() -> download(first, bytes), store.executor()), bytes);
+        });
+  }
+
+  private EntryObject download(long first, int bytes) {
+    String key = ObjectKeys.entries(ledger, first);
+    try {
+      byte[] start = store.read(key, 0, bytes).orElseThrow(() -> store.missing(key));
+      return new EntryObject(store, key, start);
+    } catch (IOException e) {
+      throw new CompletionException(e);
+    }
+  }
+}

@@ -1,0 +1,198 @@
+package io.minikafka.cluster.bucket;
+
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+
+import io.minikafka.bucket.Bucket;
+import io.minikafka.bucket.BucketException;
+import io.minikafka.bucket.ConditionalBucket;
+import io.minikafka.bucket.ConditionalBucket.Tagged;
+import io.minikafka.cluster.ledger.CorruptEntryException;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.lang.System.Logger.Level;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The bucket, with writes that are repeated until their outcome is known. A failed write would end
+ * the leader, and no other broker could do better during an outage. Reads fail as usual. Any
+ * thread.
+ */
+final class ObjectStore {
+  private static final System.Logger LOG = System.getLogger(ObjectStore.class.getName());
+
+  /** An index of over a million objects; a ledger has a few thousand. */
+  private static final int MAX_METADATA_BYTES = 16 << 20;
+
+  /** S3 fails a few requests in normal operation. */
+  private static final int QUIET_ATTEMPTS = 3;
+
+  private static final int MAX_DOUBLINGS = 5;
+
+  private interface Attempt<T> {
+    T run() throws IOException;
+  }
+
+  private final ConditionalBucket bucket;
+  private final Executor executor;
+  private final long retryMs;
+  private final CountDownLatch closed = new CountDownLatch(1);
+  private final AtomicBoolean failing = new AtomicBoolean();
+
+  /**
+   * @param retryMs the first pause between attempts
+   */
+  ObjectStore(ConditionalBucket bucket, Executor executor, long retryMs) {
+    this.bucket = bucket;
+    this.executor = executor;
+    this.retryMs = retryMs;
+  }
+
+  ConditionalBucket bucket() {
+    return bucket;
+  }
+
+  Executor executor() {
+    return executor;
+  }
+
+  String name(String key) {
+    return bucket + "/" + key;
+  }
+
+  CorruptEntryException corrupt(String key) {
+    return new CorruptEntryException(name(key) + " is corrupt");
+  }
+
+  CorruptEntryException missing(String key) {
+    return new CorruptEntryException(name(key) + " is missing");
+  }
+
+  Optional<Tagged> read(String key) throws IOException {
+    return bucket.read(key, MAX_METADATA_BYTES);
+  }
+
+  /** Fewer bytes if the object ends earlier, and empty if it is missing. */
+  Optional<byte[]> read(String key, int position, int length) throws IOException {
+    ByteBuffer range = ByteBuffer.allocate(length);
+    try {
+      int count = bucket.get(key, position, length, (bytes, _) -> range.put(bytes));
+      return Optional.of(count == length ? range.array() : Arrays.copyOf(range.array(), count));
+    } catch (BucketException e) {
+      if (e.isMissing()) {
+        return Optional.empty();
+      }
+      throw e;
+    }
+  }
+
+  /** The sizes of the objects whose keys are the prefix and a number, by that number. */
+  NavigableMap<Long, Integer> list(String prefix) throws IOException {
+    NavigableMap<Long, Integer> sizes = new TreeMap<>();
+    String token = null;
+    do {
+      Bucket.Page page = bucket.list(prefix, false, token);
+      for (Bucket.Item item : page.objects()) {
+        int size = Math.clamp(item.size(), 1, EntryObject.MAX_BYTES);
+        ObjectKeys.numberAfter(prefix, item.key()).ifPresent(number -> sizes.put(number, size));
+      }
+      token = page.next();
+    } while (token != null);
+    return sizes;
+  }
+
+  void put(String key, byte[] content) throws IOException {
+    repeat(
+        () -> {
+          bucket.put(key, content);
+          return true;
+        });
+  }
+
+  /**
+   * Writes an object if it has the ETag, or with null, if it does not exist.
+   *
+   * @param parts the content, which its first part must identify
+   * @return the new ETag; empty if the key holds something else, so that no attempt can succeed
+   */
+  Optional<String> putIf(String key, @Nullable String etag, List<byte[]> parts) throws IOException {
+    return repeat(() -> putAndReadBack(key, etag, parts));
+  }
+
+  private Optional<String> putAndReadBack(String key, @Nullable String etag, List<byte[]> parts)
+      throws IOException {
+    BucketException failure;
+    try {
+      int length = parts.stream().mapToInt(part -> part.length).sum();
+      Optional<String> stored = bucket.putIf(key, etag, (to, at) -> copy(parts, at, to), length);
+      if (stored.isPresent()) {
+        return stored;
+      }
+      failure =
+          new BucketException(
+              BucketException.Kind.UNAVAILABLE,
+              "PUT %s: rejected although its condition holds".formatted(name(key)));
+    } catch (BucketException e) {
+      // A server may reject a large PUT by closing the connection, so this reads back too.
+      failure = e;
+    }
+    Optional<Tagged> found = bucket.read(key, parts.getFirst().length);
+    if (found.map(Tagged::etag).equals(Optional.ofNullable(etag))) {
+      throw failure;
+    }
+    return found.filter(one -> Arrays.equals(one.content(), parts.getFirst())).map(Tagged::etag);
+  }
+
+  private static int copy(List<byte[]> parts, long position, ByteBuffer target) {
+    int start = target.position();
+    long skip = position;
+    for (byte[] part : parts) {
+      int from = (int) Math.min(skip, part.length);
+      target.put(part, from, Math.min(part.length - from, target.remaining()));
+      skip -= from;
+    }
+    return target.position() - start;
+  }
+
+  /** Also after a refusal, because keys can be renewed and a policy corrected. */
+  private <T> T repeat(Attempt<T> attempt) throws IOException {
+    for (int failures = 0; ; failures++) {
+      try {
+        T result = attempt.run();
+        if (failures >= QUIET_ATTEMPTS && failing.getAndSet(false)) {
+          LOG.log(Level.INFO, "The bucket accepts the cluster's writes again");
+        }
+        return result;
+      } catch (BucketException e) {
+        if (awaitClose(retryMs << Math.min(failures, MAX_DOUBLINGS))) {
+          throw e;
+        }
+        if (failures >= QUIET_ATTEMPTS && !failing.getAndSet(true)) {
+          LOG.log(Level.WARNING, "Writes are waiting for the bucket: " + e.getMessage());
+        }
+      }
+    }
+  }
+
+  private boolean awaitClose(long ms) throws InterruptedIOException {
+    try {
+      return closed.await(ms, MILLISECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException("interrupted while waiting for the bucket");
+    }
+  }
+
+  /** From now on, a write that fails is not repeated. */
+  void close() {
+    closed.countDown();
+  }
+}

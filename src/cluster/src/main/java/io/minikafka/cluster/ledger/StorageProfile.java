@@ -1,0 +1,30 @@
+package io.minikafka.cluster.ledger;
+
+/**
+ * How to use a kind of storage efficiently.
+ *
+ * @param batchBytes how much a writer collects for one request unless it is flushed; 0 if it sends
+ *     each entry at once
+ * @param flushIntervalNanos the average time between flushes of small batches
+ * @param maxLogEntries a log with so many entries is slow to replay, however small they are
+ */
+public record StorageProfile(int batchBytes, long flushIntervalNanos, int maxLogEntries) {
+  /** For storage with fast requests that cost nothing. */
+  public static final StorageProfile UNBATCHED = new StorageProfile(0, 0, 100_000);
+
+  /**
+   * Whether requests are slow and billed. Readers of such storage see an entry without another one
+   * after it, so an idle log writes nothing.
+   */
+  public boolean isBatched() {
+    return batchBytes > 0;
+  }
+
+  /**
+   * What an archive or a snapshot keeps in flight. More would delay the shared log's entries, which
+   * use the same network.
+   */
+  public int bulkWindowBytes() {
+    return Math.max(1 << 20, 2 * batchBytes);
+  }
+}

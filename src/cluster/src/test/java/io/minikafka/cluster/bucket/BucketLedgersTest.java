@@ -1,0 +1,52 @@
+package io.minikafka.cluster.bucket;
+
+import io.minikafka.bucket.MemoryBucket;
+import io.minikafka.bucket.MemoryBucket.Fault;
+import io.minikafka.bucket.RequestCounters.Operation;
+import io.minikafka.cluster.ledger.Ledgers;
+import io.minikafka.cluster.ledger.LedgersContract;
+import io.minikafka.cluster.ledger.RootStore;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** The contract, while the first PUT of each key by each connection has a fault. */
+@ParameterizedClass
+@EnumSource(Fault.class)
+class BucketLedgersTest extends LedgersContract {
+  private final Map<String, MemoryBucket> buckets = new HashMap<>();
+  private final Random ids = new Random(1);
+  @Parameter Fault fault;
+
+  @Override
+  protected Ledgers ledgers(String clusterId) {
+    return connect(clusterId).ledgers();
+  }
+
+  @Override
+  protected RootStore rootStore(String clusterId) {
+    return connect(clusterId).rootStore();
+  }
+
+  private BucketStorage connect(String clusterId) {
+    MemoryBucket bucket = buckets.computeIfAbsent(clusterId, _ -> new MemoryBucket());
+    Set<String> written = new HashSet<>();
+    MemoryBucket.Hook hook =
+        (operation, key) -> {
+          if (operation != Operation.PUT) {
+            return Fault.NONE;
+          }
+          synchronized (bucket) {
+            bucket.deliverLate();
+            return written.add(key) ? fault : Fault.NONE;
+          }
+        };
+    var store = new ObjectStore(bucket.newClient().hook(hook), Thread::startVirtualThread, 0);
+    return new BucketStorage(store, 0, ids);
+  }
+}
