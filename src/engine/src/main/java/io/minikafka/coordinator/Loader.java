@@ -7,7 +7,7 @@ import io.minikafka.group.GroupRecordCodec;
 import io.minikafka.group.GroupSummary;
 import io.minikafka.group.Groups;
 import io.minikafka.partition.Partition;
-import io.minikafka.partition.admin.LogCheck;
+import io.minikafka.partition.Replay;
 import io.minikafka.text.Listing;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
@@ -28,8 +28,6 @@ final class Loader implements Replay.Sink {
 
   /** A message names no more. */
   private static final int NAMED_GROUPS = 20;
-
-  private static final int CHECK_STEP_BYTES = 1 << 20;
 
   private final Groups groups;
   private final long maxBytes;
@@ -61,7 +59,7 @@ final class Loader implements Replay.Sink {
     try {
       return new Loader(settings, withMembers).load(offsetsLog, false);
     } catch (Replay.CorruptException e) {
-      check(offsetsLog, e);
+      Replay.check(offsetsLog, e);
     }
     try {
       return new Loader(settings, withMembers).load(offsetsLog, true);
@@ -71,28 +69,15 @@ final class Loader implements Replay.Sink {
   }
 
   private Result load(Partition offsetsLog, boolean afterCheck) throws IOException {
-    Replay.Result result = Replay.of(offsetsLog, this, afterCheck);
+    Replay.Result result = Replay.of(offsetsLog, OffsetsLog.NAME, this, afterCheck);
     return new Result(
         groups,
         new Status.Loaded(groups.list().size(), result.records(), result.bytes(), 0, missing),
         List.copyOf(leftOut));
   }
 
-  /** What is found becomes known damage of the log, and is told by it. */
-  private static void check(Partition offsetsLog, Replay.CorruptException why) throws IOException {
-    try (LogCheck check = offsetsLog.maintenance().check()) {
-      while (!check.isDone()) {
-        check.step(CHECK_STEP_BYTES);
-      }
-    } catch (IOException e) {
-      e.addSuppressed(why);
-      throw new IOException(
-          "%s; verifying the log failed: %s".formatted(why.getMessage(), e.getMessage()), e);
-    }
-  }
-
   @Override
-  public void replay(Bytes key, Optional<Bytes> value) throws IOException {
+  public void replay(long offset, Bytes key, Optional<Bytes> value) throws IOException {
     GroupRecord record =
         GroupRecordCodec.read(GroupProtocols.ALL, key.buffer(), value.map(Bytes::buffer));
     if (withMembers

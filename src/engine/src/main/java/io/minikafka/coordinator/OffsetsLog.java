@@ -30,6 +30,8 @@ import org.jspecify.annotations.Nullable;
  * the answer of an append comes on whichever thread made it durable.
  */
 final class OffsetsLog {
+  static final String NAME = "the offsets log";
+
   private static final int BUFFER_BYTES = 64 << 10;
 
   /** A buffer that has grown beyond it is not kept. */

@@ -7,6 +7,7 @@ import io.minikafka.group.GroupRecord;
 import io.minikafka.group.GroupRecordCodec;
 import io.minikafka.group.RestoreOffsets;
 import io.minikafka.partition.Partition;
+import io.minikafka.partition.Replay;
 import io.minikafka.transaction.Transaction;
 import io.minikafka.transaction.TransactionState;
 import java.io.IOException;
@@ -34,15 +35,12 @@ public final class SavedTopicState {
     var sink =
         new Replay.Sink() {
           @Override
-          public void replay(Bytes key, Optional<Bytes> value) {
+          public void replay(long offset, Bytes key, Optional<Bytes> value) {
             apply(
                 GroupRecordCodec.read(GroupProtocols.ALL, key.buffer(), value.map(Bytes::buffer)));
           }
-
-          @Override
-          public void missing(Replay.Damage damage) {}
         };
-    return Replay.of(offsetsLog, sink, true).damage().isEmpty();
+    return Replay.of(offsetsLog, OffsetsLog.NAME, sink, true).damage().isEmpty();
   }
 
   void apply(GroupRecord record) {

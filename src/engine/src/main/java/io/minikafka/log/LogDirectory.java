@@ -498,6 +498,11 @@ public final class LogDirectory implements PartitionStores {
     return restore;
   }
 
+  /** Throws if so many more bytes would reach into the reserve, which internal logs may use. */
+  public void claimSpace(long bytes) throws IOException {
+    context.freeSpace().claim(bytes);
+  }
+
   @Override
   public Set<UUID> topicsFound() throws IOException {
     Set<UUID> found = new HashSet<>();

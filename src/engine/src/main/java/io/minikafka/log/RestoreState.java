@@ -18,6 +18,7 @@ public final class RestoreState {
   private final Path data;
   private final Optional<LeaderEpochs> leaderEpochs;
   private final boolean newLeaderEpoch;
+  private final boolean everRestored;
   private volatile boolean restored;
   private volatile boolean losslessRestore;
 
@@ -27,12 +28,19 @@ public final class RestoreState {
     this.data = data;
     this.restored = disk.exists(LogFiles.restored(data));
     this.leaderEpochs = LeaderEpochs.load(meta);
+    this.everRestored =
+        restored || leaderEpochs.isPresent() || disk.exists(LogFiles.restoredEarlier(data));
     this.newLeaderEpoch =
         restored && checkpoint.stream().allMatch(entry -> entry.logEpoch() < minEpoch());
   }
 
   boolean isRestored() {
     return restored;
+  }
+
+  /** Whether this start or an earlier one followed a restore. */
+  public boolean wasEverRestored() {
+    return everRestored;
   }
 
   boolean isLossless() {
@@ -67,7 +75,7 @@ public final class RestoreState {
   /** Call once the group members and producers from before a restore are durably fenced. */
   public void clearRestoredFlag() throws IOException {
     if (restored && disk.exists(LogFiles.restored(data))) {
-      disk.delete(LogFiles.restored(data));
+      disk.rename(LogFiles.restored(data), LogFiles.restoredEarlier(data));
       disk.forceDirectory(LogFiles.meta(data));
     }
   }

@@ -9,6 +9,7 @@ import io.minikafka.codec.MalformedException;
 import io.minikafka.partition.FakeStore;
 import io.minikafka.partition.NoRoomException;
 import io.minikafka.partition.ReadResult;
+import io.minikafka.partition.Replay;
 import io.minikafka.record.BatchMarker;
 import io.minikafka.result.BrokerError;
 import java.io.IOException;
@@ -39,7 +40,7 @@ class OffsetsLogTest {
     final List<String> lines = new ArrayList<>();
 
     @Override
-    public void replay(Bytes key, Optional<Bytes> value) {
+    public void replay(long offset, Bytes key, Optional<Bytes> value) {
       if (text(key).equals("unknown")) {
         throw new MalformedException("key type 9");
       }
@@ -58,7 +59,7 @@ class OffsetsLogTest {
 
   private static List<String> replay(TestLog log) throws IOException {
     Lines lines = new Lines();
-    Replay.of(TestLog.partition(log.store), lines, true);
+    Replay.of(TestLog.partition(log.store), OffsetsLog.NAME, lines, true);
     return lines.lines;
   }
 
@@ -166,7 +167,7 @@ class OffsetsLogTest {
     append(log, "b=2", "c=3");
     append(log, "d=4");
     Lines lines = new Lines();
-    Replay.Result result = Replay.of(log.partition, lines, false);
+    Replay.Result result = Replay.of(log.partition, OffsetsLog.NAME, lines, false);
     assertEquals(List.of("a=1", "missing 1 to 3", "d=4"), lines.lines);
     assertEquals(List.of(new Replay.Damage(1, 3, TestLog.CLOCK.millis())), result.damage());
     assertEquals(2, result.records());

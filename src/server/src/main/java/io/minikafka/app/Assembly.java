@@ -42,6 +42,7 @@ import io.minikafka.net.DataServer;
 import io.minikafka.net.LeasedProtocol;
 import io.minikafka.net.WireProtocol;
 import io.minikafka.partition.Partition;
+import io.minikafka.registry.BuiltInRegistry;
 import io.minikafka.security.Security;
 import io.minikafka.topic.Topic;
 import io.minikafka.topic.Topics;
@@ -99,7 +100,8 @@ final class Assembly {
       Security security,
       Topics topics,
       TopicAdministration administration,
-      Coordinator coordinator) {}
+      Coordinator coordinator,
+      Optional<BuiltInRegistry> registry) {}
 
   Assembly(Resources resources, Storage storage) {
     this.resources = resources;

@@ -22,6 +22,7 @@ import io.minikafka.broker.logs.Scrubber;
 import io.minikafka.broker.offsets.GroupDeletion;
 import io.minikafka.broker.offsets.OffsetResets;
 import io.minikafka.broker.records.RecordAccess;
+import io.minikafka.broker.schema.SchemaRegistry;
 import io.minikafka.broker.topics.TopicAdministration;
 import io.minikafka.coordinator.Coordinator;
 import io.minikafka.group.Groups;
@@ -34,6 +35,7 @@ import io.minikafka.monitoring.MeterReadings;
 import io.minikafka.monitoring.ScrubMeters;
 import io.minikafka.monitoring.TransactionGauges;
 import io.minikafka.net.DataServer;
+import io.minikafka.registry.BuiltInRegistry;
 import io.minikafka.security.Security;
 import io.minikafka.time.PeriodicTask;
 import io.minikafka.topic.Topics;
@@ -66,6 +68,8 @@ final class ControlAssembly {
   private final Topics topics;
   private final TopicAdministration administration;
   private final Coordinator coordinator;
+  private final Optional<BuiltInRegistry> registry;
+  private final Optional<SchemaRegistry> schemas;
   private final StopSignal stopping;
 
   ControlAssembly(Resources resources, Storage storage, Assembly.Core core, StopSignal stopping) {
@@ -80,6 +84,11 @@ final class ControlAssembly {
     this.topics = core.topics();
     this.administration = core.administration();
     this.coordinator = core.coordinator();
+    this.registry = core.registry();
+    this.schemas =
+        registry.isPresent()
+            ? Optional.of(SchemaRegistrySetup.reading(registry.get(), security, budget, threads))
+            : resources.schemaRegistry();
     this.stopping = stopping;
   }
 
@@ -106,7 +115,8 @@ final class ControlAssembly {
                 resources.parkedFetches(),
                 coordinator)),
         makeRecordAccess(),
-        resources.schemaRegistry(),
+        schemas,
+        registry,
         broker,
         bucketAdministration,
         security,
@@ -233,11 +243,7 @@ final class ControlAssembly {
     return new RecordAccess(
         topics,
         new RecordAccess.Surroundings(
-            threads.search(),
-            threads.timers(),
-            around.clock(),
-            budget::searchBytes,
-            resources.schemaRegistry()));
+            threads.search(), threads.timers(), around.clock(), budget::searchBytes, schemas));
   }
 
   private OffsetResets makeResets() {

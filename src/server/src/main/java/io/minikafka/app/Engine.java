@@ -188,7 +188,13 @@ final class Engine {
     serve(
         assembly,
         storage,
-        new Assembly.Core(openedLogs, security, madeTopics, administration, madeCoordinator));
+        new Assembly.Core(
+            openedLogs,
+            security,
+            madeTopics,
+            administration,
+            madeCoordinator,
+            SchemaRegistrySetup.builtIn(resources, openedLogs, madeTopics)));
     return enter(Phase.SERVING);
   }
 

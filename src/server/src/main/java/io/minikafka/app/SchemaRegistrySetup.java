@@ -7,7 +7,12 @@ import io.minikafka.app.process.NodeThreads;
 import io.minikafka.app.process.StartRefused;
 import io.minikafka.app.settings.SchemaRegistrySettings;
 import io.minikafka.broker.schema.SchemaRegistry;
+import io.minikafka.log.LogDirectory;
+import io.minikafka.registry.BuiltInRegistry;
+import io.minikafka.security.Security;
+import io.minikafka.security.SubjectAcls;
 import io.minikafka.text.PasswordFile;
+import io.minikafka.topic.Topics;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -21,6 +26,9 @@ final class SchemaRegistrySetup {
 
   /** A decoded record takes about ten times its size while it is being decoded. */
   private static final int HEAP_BYTES_PER_DECODED_BYTE = 64;
+
+  /** A parsed schema is far larger than its text. */
+  private static final int DECODED_BYTES_PER_SCHEMA_CHAR = 4;
 
   private SchemaRegistrySetup() {}
 
@@ -37,8 +45,53 @@ final class SchemaRegistrySetup {
             () -> authorization,
             settings.timeoutMs(),
             budget.bytes(MemoryBudget.Share.SCHEMAS),
-            (int) Math.min(16 << 20, budget.heapBytes() / HEAP_BYTES_PER_DECODED_BYTE));
+            maxDecodedBytes(budget));
     return Optional.of(new SchemaRegistry(options, threads.schemas(), threads.timers()));
+  }
+
+  /** Empty with an outside registry. Its index takes up to a third of the topics' memory. */
+  static Optional<BuiltInRegistry> builtIn(Resources resources, LogDirectory logs, Topics topics) {
+    if (resources.schemaRegistry().isPresent()) {
+      return Optional.empty();
+    }
+    MemoryBudget budget = resources.budget();
+    NodeThreads threads = resources.threads();
+    long sharedBytes = budget.bytes(MemoryBudget.Share.METADATA);
+    var registry =
+        new BuiltInRegistry(
+            new BuiltInRegistry.Limits(
+                () -> Math.min(sharedBytes / 3, sharedBytes - topics.memoryBytes()),
+                sharedBytes,
+                budget.bytes(MemoryBudget.Share.SCHEMAS),
+                maxDecodedBytes(budget) / DECODED_BYTES_PER_SCHEMA_CHAR,
+                logs::claimSpace),
+            new BuiltInRegistry.Surroundings(
+                topics,
+                resources.around().clock(),
+                threads.timers(),
+                threads.registryReader(),
+                threads.registryParser(),
+                threads.registryWriter()),
+            logs.restoreState().wasEverRestored()
+                || resources.settings().storage().acceptMissingCatalog());
+    budget.lendUnused(
+        MemoryBudget.Share.METADATA, () -> topics.memoryBytes() + registry.heapBytes());
+    return Optional.of(registry);
+  }
+
+  /** The decoders and encoders for the built-in registry. */
+  static SchemaRegistry reading(
+      BuiltInRegistry registry, Security security, MemoryBudget budget, NodeThreads threads) {
+    return new SchemaRegistry(
+        new SchemaRegistry.BuiltIn(registry, caller -> SubjectAcls.of(security, caller)),
+        budget.bytes(MemoryBudget.Share.SCHEMAS),
+        maxDecodedBytes(budget),
+        threads.schemas(),
+        threads.timers());
+  }
+
+  private static int maxDecodedBytes(MemoryBudget budget) {
+    return (int) Math.min(16 << 20, budget.heapBytes() / HEAP_BYTES_PER_DECODED_BYTE);
   }
 
   private static URI url(String text) {

@@ -10,6 +10,7 @@ import io.minikafka.broker.offsets.OffsetResets;
 import io.minikafka.broker.records.RecordAccess;
 import io.minikafka.broker.schema.SchemaRegistry;
 import io.minikafka.broker.topics.TopicAdministration;
+import io.minikafka.registry.BuiltInRegistry;
 import io.minikafka.security.Security;
 import java.util.Optional;
 
@@ -22,7 +23,8 @@ import java.util.Optional;
  * @param resets of what they have committed
  * @param logs what is in the logs of partitions
  * @param records searches, and whole records
- * @param schemas present if the broker has a schema registry
+ * @param schemas decodes and encodes records, with an outside registry or the built-in one
+ * @param registry the built-in schema registry; empty if an outside one is configured
  * @param broker the broker itself, and who is connected to it
  * @param bucket present if the broker has one
  * @param stopping told when the broker begins to stop
@@ -37,6 +39,7 @@ public record ControlPlane(
     LogAdministration logs,
     RecordAccess records,
     Optional<SchemaRegistry> schemas,
+    Optional<BuiltInRegistry> registry,
     BrokerAdministration broker,
     Optional<BucketAdministration> bucket,
     Security security,

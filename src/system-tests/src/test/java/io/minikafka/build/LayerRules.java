@@ -50,6 +50,8 @@ final class LayerRules {
           entry(
               "registry.format broker.schema",
               "org.apache.avro com.google.protobuf com.google.type com.fasterxml.jackson com.squareup.wire com.networknt.schema kotlin"),
+          entry("registry.rest", "com.fasterxml.jackson"),
+          entry("frontend.registry", "jakarta io.vertx"),
           entry("console.schemas", "com.github.difflib"),
           entry("console", GRPC + " jakarta io.vertx io.quarkus.qute com.fasterxml.jackson"),
           entry("bench.report", "org.knowm.xchart"),
@@ -79,7 +81,7 @@ final class LayerRules {
 
   /** These receive their threads and clocks through constructors. */
   private static final String ENGINE =
-      "root codec time record protocol disk kafkabatch result directory partition log cluster transaction group topic security coordinator broker net frontend monitoring";
+      "root codec time record protocol disk kafkabatch result directory partition log cluster transaction group topic registry security coordinator broker net frontend monitoring";
 
   private static final String MAY_ACCESS_FILES = "disk net";
   private static final Pattern FILE_API =

@@ -311,7 +311,11 @@ public final class DirectorySnapshot {
     Path directory = LogFiles.meta(context.data());
     Path liveProducers = new ProducerSnapshotFile(disk, context.data()).path();
     List<Path> omitted =
-        List.of(liveProducers, LogFiles.restored(context.data()), directory.resolve(OWNER_KEYS));
+        List.of(
+            liveProducers,
+            LogFiles.restored(context.data()),
+            LogFiles.restoredEarlier(context.data()),
+            directory.resolve(OWNER_KEYS));
     new MetadataFiles(context, meta, files).addAllExcept(omitted);
     if (context.producers().hasSnapshot()) {
       files.addGenerated(liveProducers, ProducerSnapshotFile.encode(producers));

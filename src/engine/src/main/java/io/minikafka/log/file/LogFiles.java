@@ -284,6 +284,13 @@ public final class LogFiles {
     return meta(data).resolve("restored.flag");
   }
 
+  /**
+   * What {@link #restored} is renamed to. It stays, because schema IDs must not count from 1 again.
+   */
+  public static Path restoredEarlier(Path data) {
+    return meta(data).resolve("restored-earlier.flag");
+  }
+
   static String segmentName(long baseOffset) {
     if (baseOffset < 0) {
       throw new IllegalArgumentException("negative base offset " + baseOffset);

@@ -31,12 +31,14 @@ public final class RecordDecoder {
   private static final int MAX_REASON_CHARS = 200;
 
   private final SchemaRegistry registry;
+  private final @Nullable DecodeFilter filter;
   private final int maxBytes;
   private final LinkedHashMap<SchemaId, CompletableFuture<Lookup>> pinned = new LinkedHashMap<>();
   private final Set<SchemaId> failedIds = new HashSet<>();
 
-  RecordDecoder(SchemaRegistry registry, int maxBytes) {
+  RecordDecoder(SchemaRegistry registry, @Nullable DecodeFilter filter, int maxBytes) {
     this.registry = registry;
+    this.filter = filter;
     this.maxBytes = maxBytes;
   }
 
@@ -45,12 +47,29 @@ public final class RecordDecoder {
    *
    * @param subject that of the key or value in its topic
    * @param id the schema id header, or {@code payload} itself if the id is its prefix
+   * @return null if the bytes are to be shown as they are
    * @throws SchemaPendingException if the schema must be fetched first
    */
-  public Decoded decode(String subject, ByteBuffer id, ByteBuffer payload) {
+  public @Nullable Decoded decode(String subject, ByteBuffer id, ByteBuffer payload) {
+    if (filter != null && filter.rejectsAll()) {
+      return null;
+    }
     SchemaId schema = SchemaId.read(id, subject);
+    Decoded decoded = decode(schema, id, payload);
+    // Without a subject for it, what does not decode is probably other data that begins with a
+    // zero.
+    return decoded instanceof Decoded.Failed && filter != null && !filter.hasSubject(subject)
+        ? null
+        : decoded;
+  }
+
+  private Decoded decode(@Nullable SchemaId schema, ByteBuffer id, ByteBuffer payload) {
     if (schema == null) {
       return NO_SCHEMA_ID;
+    }
+    if (filter != null && !filter.has(schema)) {
+      return new Decoded.Failed(
+          "the schema registry has no schema with " + schema + " that you may describe");
     }
     Lookup lookup = find(schema);
     if (lookup == null) {

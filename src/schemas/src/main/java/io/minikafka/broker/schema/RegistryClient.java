@@ -18,7 +18,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /** Makes requests to the registry's REST API. Blocks. Errors never contain the credentials. */
-final class RegistryClient {
+final class RegistryClient implements SchemaSource {
   private static final ObjectMapper JSON = new ObjectMapper();
 
   private final SchemaRegistry.Options options;
@@ -54,10 +54,8 @@ final class RegistryClient {
     return "/subjects/" + escape(subject) + "/versions/" + (version > 0 ? version : "latest");
   }
 
-  /**
-   * @return empty if the registry does not have it
-   */
-  Optional<JsonNode> get(String path, int maxBytes) throws IOException {
+  @Override
+  public Optional<JsonNode> get(String path, int maxBytes) throws IOException {
     long deadlineNanos = timers.nanoTime() + TimeUnit.MILLISECONDS.toNanos(options.timeoutMs());
     URI uri = URI.create(options.url().toString().replaceFirst("/+$", "") + path);
     var connection = (HttpURLConnection) uri.toURL().openConnection();

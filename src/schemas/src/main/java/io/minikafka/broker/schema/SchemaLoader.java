@@ -21,7 +21,7 @@ final class SchemaLoader {
   /** A parsed schema is several times as large as its text. */
   private static final int SCHEMA_DIVISOR = 4;
 
-  private final RegistryClient client;
+  private final SchemaSource client;
   private final int maxBytes;
   private final Set<String> visited = new HashSet<>();
   private final List<SchemaText> texts = new ArrayList<>();
@@ -33,7 +33,7 @@ final class SchemaLoader {
   /**
    * @param maxBytes limits a response
    */
-  SchemaLoader(RegistryClient client, int maxBytes) {
+  SchemaLoader(SchemaSource client, int maxBytes) {
     this.client = client;
     this.maxBytes = maxBytes;
   }

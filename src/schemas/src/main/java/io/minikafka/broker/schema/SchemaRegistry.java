@@ -1,6 +1,9 @@
 package io.minikafka.broker.schema;
 
+import io.minikafka.Caller;
 import io.minikafka.Timers;
+import io.minikafka.registry.BuiltInRegistry;
+import io.minikafka.registry.SubjectAccess;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Result;
 import java.io.IOException;
@@ -13,6 +16,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -28,8 +32,10 @@ public final class SchemaRegistry {
   private static final int ENTRY_BYTES = 800;
   private static final int BYTES_PER_CHARACTER = 6;
 
-  private final Options options;
-  private final RegistryClient client;
+  private final Supplier<SchemaSource> source;
+  private final @Nullable BuiltIn builtIn;
+  private final long cacheBytes;
+  private final int maxDecodedBytes;
   private final Executor fetcher;
   private final Timers timers;
   private final Subjects subjects;
@@ -50,6 +56,9 @@ public final class SchemaRegistry {
       long cacheBytes,
       int maxDecodedBytes) {}
 
+  /** The built-in registry, and what each caller may see of it. */
+  public record BuiltIn(BuiltInRegistry registry, Function<Caller, SubjectAccess> access) {}
+
   /** A schema, or why it is missing. */
   record Lookup(@Nullable PayloadFormat format, String error, long bytes, long atNanos) {}
 
@@ -62,8 +71,37 @@ public final class SchemaRegistry {
    * @param fetcher runs the requests, which block
    */
   public SchemaRegistry(Options options, Executor fetcher, Timers timers) {
-    this.options = options;
-    this.client = new RegistryClient(options, timers);
+    this(
+        () -> new RegistryClient(options, timers),
+        null,
+        options.cacheBytes(),
+        options.maxDecodedBytes(),
+        fetcher,
+        timers);
+  }
+
+  public SchemaRegistry(
+      BuiltIn builtIn, long cacheBytes, int maxDecodedBytes, Executor fetcher, Timers timers) {
+    this(
+        () -> new BuiltInSource(builtIn.registry),
+        builtIn,
+        cacheBytes,
+        maxDecodedBytes,
+        fetcher,
+        timers);
+  }
+
+  private SchemaRegistry(
+      Supplier<SchemaSource> source,
+      @Nullable BuiltIn builtIn,
+      long cacheBytes,
+      int maxDecodedBytes,
+      Executor fetcher,
+      Timers timers) {
+    this.source = source;
+    this.builtIn = builtIn;
+    this.cacheBytes = cacheBytes;
+    this.maxDecodedBytes = maxDecodedBytes;
     this.fetcher = fetcher;
     this.timers = timers;
     this.subjects = new Subjects(this, timers);
@@ -74,12 +112,21 @@ public final class SchemaRegistry {
   }
 
   public RecordEncoder encoder() {
-    return new RecordEncoder(this, timers, options.maxDecodedBytes);
+    return new RecordEncoder(this, timers, maxDecodedBytes);
   }
 
   /** A decoder for one search. */
-  public RecordDecoder newDecoder() {
-    return new RecordDecoder(this, options.maxDecodedBytes);
+  public RecordDecoder newDecoder(Caller caller) {
+    return new RecordDecoder(
+        this,
+        builtIn == null ? null : new DecodeFilter(builtIn.registry, builtIn.access.apply(caller)),
+        maxDecodedBytes);
+  }
+
+  /** Whether the built-in registry lacks the subject; that takes no request. */
+  boolean isKnownToLack(String subject) {
+    return builtIn != null
+        && !new DecodeFilter(builtIn.registry, SubjectAccess.ALL).hasSubject(subject);
   }
 
   /** Null if it must be fetched. */
@@ -124,7 +171,7 @@ public final class SchemaRegistry {
   }
 
   private SchemaLoader newLoader() {
-    return new SchemaLoader(client, options.maxDecodedBytes);
+    return new SchemaLoader(source.get(), maxDecodedBytes);
   }
 
   private Lookup load(SchemaId id) {
@@ -163,7 +210,7 @@ public final class SchemaRegistry {
     Lookup replaced = cache.put(id, lookup);
     cachedBytes += lookup.bytes - (replaced == null ? 0 : replaced.bytes);
     Iterator<Lookup> leastRecent = cache.values().iterator();
-    while (cachedBytes > options.cacheBytes && cache.size() > 1) {
+    while (cachedBytes > cacheBytes && cache.size() > 1) {
       cachedBytes -= leastRecent.next().bytes;
       leastRecent.remove();
     }

@@ -123,6 +123,9 @@ public final class Subjects {
 
   /** False also if the registry fails. The result may be a few seconds old. */
   CompletableFuture<Boolean> exists(String subject) {
+    if (registry.isKnownToLack(subject)) {
+      return CompletableFuture.completedFuture(false);
+    }
     return registry
         .submit(
             loader -> {

@@ -12,6 +12,7 @@ import com.google.protobuf.TextFormat;
 import com.google.protobuf.UnknownFieldSet;
 import com.google.protobuf.Value;
 import com.google.protobuf.util.Timestamps;
+import io.minikafka.Caller;
 import io.minikafka.HandTimers;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -76,7 +77,7 @@ class RecordDecoderTest {
         new SchemaRegistry.Options(
             URI.create(fake.url()), Optional::empty, timeoutMs, 20_000, 100_000);
     registry = new SchemaRegistry(options, Runnable::run, timers);
-    decoder = registry.newDecoder();
+    decoder = registry.newDecoder(Caller.BROKER);
   }
 
   @AfterEach
@@ -342,7 +343,7 @@ class RecordDecoderTest {
       fake.put("schemas/ids/" + id, "AVRO", " ".repeat(1_000) + "\"int\"");
       assertEquals("1", decode(framed(id, hex("02"))));
     }
-    decoder = registry.newDecoder();
+    decoder = registry.newDecoder(Caller.BROKER);
     decode(framed(4));
     assertEquals(4, fake.requests.size());
     decode(framed(1));

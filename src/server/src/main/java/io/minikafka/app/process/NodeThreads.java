@@ -23,6 +23,9 @@ import java.util.concurrent.atomic.AtomicInteger;
  * @param forcer only fsync
  * @param hasher password hashing
  * @param schemas requests to the schema registry
+ * @param registryReader the built-in registry's lookups
+ * @param registryParser its lookups that parse a schema
+ * @param registryWriter its changes and compatibility checks
  */
 public record NodeThreads(
     ExecutorService worker,
@@ -32,6 +35,9 @@ public record NodeThreads(
     ExecutorService hasher,
     ExecutorService search,
     ExecutorService schemas,
+    ExecutorService registryReader,
+    ExecutorService registryParser,
+    ExecutorService registryWriter,
     TimerThread timers)
     implements AutoCloseable {
   private static final System.Logger LOG = System.getLogger(NodeThreads.class.getName());
@@ -46,6 +52,9 @@ public record NodeThreads(
         pool("minikafka-hasher-", 1),
         pool("minikafka-search-", Math.clamp(Runtime.getRuntime().availableProcessors() / 2, 1, 4)),
         pool("minikafka-schemas-", 1),
+        pool("minikafka-registry-reader-", 2),
+        pool("minikafka-registry-parser-", 1),
+        pool("minikafka-registry-writer-", 1),
         new TimerThread(work -> daemon("minikafka-timer", work)));
   }
 
@@ -65,7 +74,17 @@ public record NodeThreads(
   @Override
   public void close() {
     timers.stop();
-    List.of(worker, reader, groups, forcer, hasher, search, schemas)
+    List.of(
+            worker,
+            reader,
+            groups,
+            forcer,
+            hasher,
+            search,
+            schemas,
+            registryReader,
+            registryParser,
+            registryWriter)
         .forEach(ExecutorService::shutdown);
   }
 

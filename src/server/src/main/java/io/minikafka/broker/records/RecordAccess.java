@@ -72,7 +72,7 @@ public final class RecordAccess {
                       + RecordPreview.maxHeapBytes(
                           search.limits().payloadBytes(), search.columns().size())
                       + search.expressionBytes();
-              ShownRecord shown = shown(search.display(), search.topic());
+              ShownRecord shown = shown(caller, search.display(), search.topic());
               return admit(
                   search.follow() ? tails : searches,
                   caller,
@@ -114,7 +114,7 @@ public final class RecordAccess {
                         new PieceFeed(
                             target,
                             at.offset,
-                            shown(display, at.topic),
+                            shown(caller, display, at.topic),
                             around.executor,
                             release)));
   }
@@ -131,13 +131,14 @@ public final class RecordAccess {
     return resender.resendMatches(caller, search.topic(), () -> search(caller, search), to);
   }
 
-  private ShownRecord shown(Display display, String topic) {
-    return new ShownRecord(display, decoder(display.useRegistry(), topic));
+  private ShownRecord shown(Caller caller, Display display, String topic) {
+    return new ShownRecord(display, decoder(caller, display.useRegistry(), topic));
   }
 
-  private FieldDecoder decoder(boolean wanted, String topic) {
+  private FieldDecoder decoder(Caller caller, boolean wanted, String topic) {
     return new FieldDecoder(
-        wanted && around.registry.isPresent() ? around.registry.get().newDecoder() : null, topic);
+        wanted && around.registry.isPresent() ? around.registry.get().newDecoder(caller) : null,
+        topic);
   }
 
   /** Every call counts as at least its part of {@link #MAX_CALLS}. */

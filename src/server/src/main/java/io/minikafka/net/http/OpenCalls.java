@@ -35,6 +35,7 @@ public final class OpenCalls {
   /** Null until the connection speaks HTTP/2. */
   private @Nullable Codec codec;
 
+  private LongSupplier http1Body = () -> 0;
   private boolean authenticated;
   private CallMemory.Usage reported = new CallMemory.Usage(0, false, false);
 
@@ -101,6 +102,11 @@ public final class OpenCalls {
     return false;
   }
 
+  /** Counts what a route holds of the current request. HTTP/2 has its sizes from {@link #admit}. */
+  public void countHttp1Body(LongSupplier bytes) {
+    http1Body = bytes;
+  }
+
   /** A call of this connection had valid credentials. */
   public void authenticated() {
     authenticated = true;
@@ -151,7 +157,7 @@ public final class OpenCalls {
     }
     // HTTP/1 serves one call at a time, but the responses to pipelined requests can pile up.
     ChannelOutboundBuffer unsent = channel.unsafe().outboundBuffer();
-    return unsent == null ? 0 : unsent.totalPendingWriteBytes();
+    return http1Body.getAsLong() + (unsent == null ? 0 : unsent.totalPendingWriteBytes());
   }
 
   private @Nullable Codec codec() {

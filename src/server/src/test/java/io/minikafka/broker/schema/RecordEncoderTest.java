@@ -14,6 +14,7 @@ import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
 import com.google.protobuf.util.Timestamps;
 import com.networknt.schema.SpecificationVersion;
+import io.minikafka.Caller;
 import io.minikafka.HandTimers;
 import io.minikafka.admin.v1.Match;
 import io.minikafka.admin.v1.RecordServiceSearchRequest;
@@ -132,7 +133,7 @@ class RecordEncoderTest {
   private String decode(byte[] record) {
     ByteBuffer in = ByteBuffer.wrap(record);
     try {
-      Decoded decoded = registry.newDecoder().decode("t-value", in, in);
+      Decoded decoded = registry.newDecoder(Caller.BROKER).decode("t-value", in, in);
       var json = assertInstanceOf(Decoded.Json.class, decoded, decoded::toString);
       return new String(json.json().toArray(), UTF_8);
     } catch (SchemaPendingException e) {

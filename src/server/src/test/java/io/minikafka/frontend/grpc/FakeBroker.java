@@ -240,6 +240,7 @@ public class FakeBroker implements BrokerAccess {
                     new RecordAccess.Surroundings(
                         worker, timers, logClock, () -> 1 << 20, Optional.empty())),
                 Optional.empty(),
+                Optional.empty(),
                 new BrokerAdministration(
                     FACTS,
                     topics,

@@ -56,7 +56,13 @@ public class CallAuthentication {
         case BrokerAccess.State.Unavailable unavailable ->
             proceed(routing, new AuthenticationResult(null, Statuses.of(unavailable)));
         case BrokerAccess.State.Serving(ControlPlane controls) ->
-            await(routing, check(request, controls.security().authenticator()));
+            await(
+                routing,
+                check(
+                    request,
+                    ClientOrigin.of(request, broker).orElseThrow(),
+                    "grpc",
+                    controls.security().authenticator()));
       }
     }
   }
@@ -85,10 +91,14 @@ public class CallAuthentication {
     routing.next();
   }
 
-  private CompletableFuture<Result<Login>> check(
-      HttpServerRequest request, Authenticator authenticator) {
-    ClientOrigin client = ClientOrigin.of(request, broker).orElseThrow();
-    var source = new Authenticator.Source("grpc", client.host());
+  /** Checks the credentials of any request on the HTTP port. */
+  public static CompletableFuture<Result<Login>> check(
+      HttpServerRequest request,
+      ClientOrigin client,
+      String protocol,
+      Authenticator authenticator) {
+
+    var source = new Authenticator.Source(protocol, client.host());
     String header = request.getHeader("authorization");
     if (header == null) {
       return CompletableFuture.completedFuture(

@@ -1,7 +1,11 @@
 package io.minikafka.frontend.grpc.http;
 
 import io.grpc.Status;
+import io.minikafka.registry.RegistryError;
+import io.minikafka.registry.rest.RestPaths;
+import io.minikafka.registry.rest.RestResponse;
 import io.vertx.core.MultiMap;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpClientRequest;
 import io.vertx.core.http.HttpClientResponse;
 import io.vertx.core.http.HttpHeaders;
@@ -121,6 +125,12 @@ final class ForwardedCall {
           .putHeader("grpc-status", String.valueOf(Status.Code.UNAVAILABLE.value()))
           .putHeader("grpc-message", message)
           .end();
+    } else if (RestPaths.contains(exchange.normalizedPath())) {
+      RestResponse error = RestResponse.error(RegistryError.UNAVAILABLE.exception(message));
+      response
+          .setStatusCode(503)
+          .putHeader("content-type", RestPaths.CONTENT_TYPE)
+          .end(Buffer.buffer(error.bytes().toArray()));
     } else {
       response.setStatusCode(503).putHeader("content-type", "text/plain").end(message);
     }

@@ -5,6 +5,7 @@ import io.minikafka.frontend.grpc.BrokerAccess;
 import io.minikafka.frontend.grpc.ClientOrigin;
 import io.minikafka.net.relay.Route;
 import io.minikafka.net.relay.Routing;
+import io.minikafka.registry.rest.RestPaths;
 import io.quarkus.vertx.http.runtime.filters.Filters;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -18,9 +19,9 @@ import java.util.Optional;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
 
 /**
- * Forwards gRPC calls and console requests from a standby to the leader, with their {@link
- * ClientOrigin}. Health and metrics share the port and describe the standby itself, so the bytes
- * cannot be relayed as on the data port. Runs on event loops.
+ * Forwards gRPC, console and schema registry requests from a standby to the leader, with their
+ * {@link ClientOrigin}. Health and metrics share the port and describe the standby itself, so the
+ * bytes cannot be relayed as on the data port. Runs on event loops.
  */
 @ApplicationScoped
 public class LeaderProxy {
@@ -88,7 +89,7 @@ public class LeaderProxy {
       return false;
     }
     if (!RequestSizeLimit.isCall(exchange.request())) {
-      return path.startsWith("/ui");
+      return path.startsWith("/ui") || RestPaths.contains(path);
     }
     // Only the leader can authenticate. Otherwise reflection and the status work without one.
     return broker.requiresAuthentication()

@@ -1,11 +1,10 @@
-package io.minikafka.coordinator;
+package io.minikafka.partition;
 
 import io.minikafka.HeldOffsets;
 import io.minikafka.codec.Blob;
 import io.minikafka.codec.Bytes;
 import io.minikafka.codec.MalformedException;
-import io.minikafka.partition.Partition;
-import io.minikafka.partition.ReadResult;
+import io.minikafka.partition.admin.LogCheck;
 import io.minikafka.record.BatchMarker;
 import io.minikafka.record.CorruptEntryException;
 import io.minikafka.record.RecordReader;
@@ -18,15 +17,16 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Reads the offsets log from its start to its high watermark. Damaged ranges are passed over and
+ * Reads an internal log from its start to its high watermark. Damaged ranges are passed over and
  * named; anything else that cannot be read ends it. So do bytes that are not what was written and
  * that the log does not know as damaged, unless they were looked for before: then the rest of their
  * batch is passed over. Blocks; one thread; used once.
  */
-final class Replay {
+public final class Replay {
   private static final int READ_BYTES = 1 << 20;
 
   private final Partition partition;
+  private final String name;
   private final Sink sink;
   private final boolean afterCheck;
   private final List<Damage> damage = new ArrayList<>();
@@ -41,15 +41,15 @@ final class Replay {
   private long lastTimestamp;
 
   /** Takes the records. */
-  interface Sink {
+  public interface Sink {
     /**
      * @param value empty for a tombstone
      * @throws MalformedException if this build does not know what it says
      */
-    void replay(Bytes key, Optional<Bytes> value) throws IOException;
+    void replay(long offset, Bytes key, Optional<Bytes> value) throws IOException;
 
     /** A range of offsets is missing: what the log said there is not known. */
-    void missing(Damage damage);
+    default void missing(Damage damage) {}
   }
 
   /**
@@ -60,13 +60,13 @@ final class Replay {
    * @param sinceMs time of the last record before it, 0 if there is none: nothing that was written
    *     earlier is missing
    */
-  record Damage(long from, long to, long sinceMs) {}
+  public record Damage(long from, long to, long sinceMs) {}
 
   /** What was read. */
-  record Result(long records, long bytes, List<Damage> damage) {}
+  public record Result(long records, long bytes, List<Damage> damage) {}
 
   /** The log holds bytes that are not what was written, as it seems. */
-  static final class CorruptException extends IOException {
+  public static final class CorruptException extends IOException {
     private static final long serialVersionUID = 1;
 
     CorruptException(String message, Throwable cause) {
@@ -74,19 +74,35 @@ final class Replay {
     }
   }
 
-  private Replay(Partition partition, Sink sink, boolean afterCheck) {
+  private Replay(Partition partition, String name, Sink sink, boolean afterCheck) {
     this.partition = partition;
+    this.name = name;
     this.sink = sink;
     this.afterCheck = afterCheck;
   }
 
   /**
+   * @param name of the log, for errors
    * @param afterCheck whether all damage that a check of the log finds is known to it
    * @throws CorruptException if a check may help
    * @throws IOException if the log cannot be read on; the message is for the operator
    */
-  static Result of(Partition partition, Sink sink, boolean afterCheck) throws IOException {
-    return new Replay(partition, sink, afterCheck).run();
+  public static Result of(Partition partition, String name, Sink sink, boolean afterCheck)
+      throws IOException {
+    return new Replay(partition, name, sink, afterCheck).run();
+  }
+
+  /** Verifies the log, so that it knows and reports its corrupt ranges. */
+  public static void check(Partition partition, CorruptException why) throws IOException {
+    try (LogCheck check = partition.maintenance().check()) {
+      while (!check.isDone()) {
+        check.step(READ_BYTES);
+      }
+    } catch (IOException e) {
+      e.addSuppressed(why);
+      throw new IOException(
+          "%s; verifying the log failed: %s".formatted(why.getMessage(), e.getMessage()), e);
+    }
   }
 
   private Result run() throws IOException {
@@ -97,7 +113,7 @@ final class Replay {
         case ReadResult.Entries(Blob blob, long behind) -> {
           if (behind <= next) {
             blob.release();
-            throw new IOException("the offsets log returned no data at offset %d".formatted(next));
+            throw new IOException(name + " returned no data at offset %d".formatted(next));
           }
           next = read(blob, next, behind);
         }
@@ -107,10 +123,11 @@ final class Replay {
         }
         case ReadResult.OutOfRange(long start, long limit) ->
             throw new IOException(
-                "the offsets log does not have offset %d, it has %s"
-                    .formatted(next, HeldOffsets.inWords(start, limit)));
+                name
+                    + " does not have offset %d, it has %s"
+                        .formatted(next, HeldOffsets.inWords(start, limit)));
         case ReadResult.Offline(String reason) ->
-            throw new IOException("the offsets log is offline: " + reason);
+            throw new IOException(name + " is offline: " + reason);
       }
     }
     return new Result(records, bytes, List.copyOf(damage));
@@ -120,7 +137,7 @@ final class Replay {
     try {
       return partition.read(offset, READ_BYTES, true);
     } catch (IOException e) {
-      throw new CorruptException("the offsets log cannot be read: " + e.getMessage(), e);
+      throw new CorruptException(name + " cannot be read: " + e.getMessage(), e);
     }
   }
 
@@ -164,7 +181,7 @@ final class Replay {
     } catch (CorruptEntryException e) {
       long good = behindBatch(checkedMarker, e.offset());
       if (good < 0 || !afterCheck) {
-        throw new CorruptException("the offsets log cannot be read: " + e.getMessage(), e);
+        throw new CorruptException(name + " cannot be read: " + e.getMessage(), e);
       }
       pass(e.offset(), good);
       return good;
@@ -189,14 +206,14 @@ final class Replay {
   private void take(RecordView record) throws IOException {
     Optional<Bytes> key = record.key();
     if (key.isEmpty()) {
-      throw new IOException(
-          "the offsets log holds a record without a key at offset " + record.offset());
+      throw new IOException(name + " holds a record without a key at offset " + record.offset());
     }
     try {
-      sink.replay(key.get(), record.value());
+      sink.replay(record.offset(), key.get(), record.value());
     } catch (MalformedException e) {
       throw new IOException(
-          ("the offsets log holds a record at offset %d that this build cannot read (%s); a newer"
+          (name
+                  + " holds a record at offset %d that this build cannot read (%s); a newer"
                   + " version wrote it. No changes made")
               .formatted(record.offset(), e.getMessage()),
           e);
@@ -209,8 +226,8 @@ final class Replay {
   private void checkMarker(int at) throws IOException {
     if (buffer.getLong(at + BatchMarker.PARTITION_HASH) != partition.hash()) {
       throw new IOException(
-          "the batch at offset %d of the offsets log belongs to another partition"
-              .formatted(buffer.getLong(at + BatchMarker.BASE_OFFSET)));
+          "the batch at offset %d of %s belongs to another partition"
+              .formatted(buffer.getLong(at + BatchMarker.BASE_OFFSET), name));
     }
   }
 

@@ -1,0 +1,15 @@
+package io.minikafka.registry;
+
+import java.util.Optional;
+
+/** The config of the registry or of a subject. An empty value is inherited. */
+public record Config(Optional<CompatibilityLevel> compatibility, Optional<Boolean> normalize) {
+  static final Config EMPTY = new Config(Optional.empty(), Optional.empty());
+  static final Config DEFAULT =
+      new Config(Optional.of(CompatibilityLevel.BACKWARD), Optional.empty());
+
+  Config over(Config inherited) {
+    return new Config(
+        compatibility.or(inherited::compatibility), normalize.or(inherited::normalize));
+  }
+}

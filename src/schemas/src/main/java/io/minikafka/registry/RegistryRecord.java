@@ -1,0 +1,42 @@
+package io.minikafka.registry;
+
+import java.util.Optional;
+import java.util.UUID;
+
+/** A record of the registry's compacted log. The newest of each key counts. */
+sealed interface RegistryRecord {
+  /**
+   * What an ID means.
+   *
+   * @param fingerprint see {@link Candidate}
+   */
+  record Meaning(int id, UUID guid, long fingerprint) {}
+
+  record Text(Meaning meaning, Schema schema) implements RegistryRecord {}
+
+  /** Replaces the text of an ID that no version has any more. */
+  record Retired(Meaning meaning) implements RegistryRecord {}
+
+  /** The tombstone of a retired ID that has moved into {@link ForgottenIds}. */
+  record IdRemoved(int id) implements RegistryRecord {}
+
+  /** IDs that once had a meaning. */
+  record ForgottenIds(IdRanges ids) implements RegistryRecord {}
+
+  /** Repeats the meaning, so that a text that was lost to corruption can be registered again. */
+  record VersionSet(String subject, int number, Meaning meaning, boolean deleted, long timestampMs)
+      implements RegistryRecord {}
+
+  record VersionRemoved(String subject, int number) implements RegistryRecord {}
+
+  /** Of a subject, or of the registry if that is empty. A tombstone if it sets nothing. */
+  record Settings(String subject, Config config, Optional<Mode> mode) implements RegistryRecord {
+    static Settings none(String subject) {
+      return new Settings(subject, Config.EMPTY, Optional.empty());
+    }
+
+    boolean isEmpty() {
+      return equals(none(subject));
+    }
+  }
+}

@@ -1,0 +1,164 @@
+package io.minikafka.registry;
+
+import static io.minikafka.codec.Codecs.BOOL;
+import static io.minikafka.codec.Codecs.BYTES;
+import static io.minikafka.codec.Codecs.I64;
+import static io.minikafka.codec.Codecs.ID;
+import static io.minikafka.codec.Codecs.STR;
+import static io.minikafka.codec.Codecs.U32;
+import static io.minikafka.codec.Codecs.U8;
+import static io.minikafka.codec.Field.field;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.minikafka.codec.BufferSink;
+import io.minikafka.codec.Bytes;
+import io.minikafka.codec.Codec;
+import io.minikafka.codec.Codecs;
+import io.minikafka.codec.MalformedException;
+import io.minikafka.codec.Messages;
+import io.minikafka.registry.RegistryRecord.ForgottenIds;
+import io.minikafka.registry.RegistryRecord.IdRemoved;
+import io.minikafka.registry.RegistryRecord.Meaning;
+import io.minikafka.registry.RegistryRecord.Retired;
+import io.minikafka.registry.RegistryRecord.Settings;
+import io.minikafka.registry.RegistryRecord.Text;
+import io.minikafka.registry.RegistryRecord.VersionRemoved;
+import io.minikafka.registry.RegistryRecord.VersionSet;
+import io.minikafka.registry.format.SchemaType;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** The bytes of a {@link RegistryRecord}, as docs/internals/storage-format.md describes them. */
+final class RegistryRecordCodec {
+  private static final int SCHEMA = 1;
+  private static final int VERSION = 2;
+  private static final int SETTINGS = 3;
+  private static final int FORGOTTEN = 4;
+
+  private record Key(int type, String subject, int number) {}
+
+  private static final Codec<Key> KEY =
+      Messages.of(
+          Key::new,
+          field("type", U8, Key::type),
+          field("subject", STR, Key::subject),
+          field("number", U32, Key::number));
+  private static final Codec<Meaning> MEANING =
+      Messages.of(
+          Meaning::new,
+          field("id", U32, Meaning::id),
+          field("guid", ID, Meaning::guid),
+          field("fingerprint", I64, Meaning::fingerprint));
+  private static final Codec<List<Reference>> REFERENCES =
+      Codecs.list(
+          Messages.of(
+              Reference::new,
+              field("name", STR, Reference::name),
+              field("subject", STR, Reference::subject),
+              field("version", U32, Reference::version)));
+  private static final Codec<List<Integer>> BOUNDS = Codecs.list(U32);
+
+  private RegistryRecordCodec() {}
+
+  static byte[] key(RegistryRecord record) {
+    Key key =
+        switch (record) {
+          case Text text -> new Key(SCHEMA, "", text.meaning().id());
+          case Retired(Meaning meaning) -> new Key(SCHEMA, "", meaning.id());
+          case IdRemoved(int id) -> new Key(SCHEMA, "", id);
+          case VersionSet set -> new Key(VERSION, set.subject(), set.number());
+          case VersionRemoved(String subject, int number) -> new Key(VERSION, subject, number);
+          case Settings settings -> new Key(SETTINGS, settings.subject(), 0);
+          case ForgottenIds _ -> new Key(FORGOTTEN, "", 0);
+        };
+    return Bytes.of(BufferSink.encode(KEY, key)).toArray();
+  }
+
+  /** Null for a tombstone. */
+  static byte @Nullable [] value(RegistryRecord record) {
+    var out = new BufferSink(64);
+    switch (record) {
+      case Text(Meaning meaning, Schema schema) -> {
+        MEANING.write(meaning, out);
+        STR.write(schema.type().name(), out);
+        BYTES.write(Bytes.of(schema.text().getBytes(UTF_8)), out);
+        REFERENCES.write(schema.references(), out);
+      }
+      case Retired(Meaning meaning) -> MEANING.write(meaning, out);
+      case VersionSet set -> {
+        MEANING.write(set.meaning(), out);
+        BOOL.write(set.deleted(), out);
+        I64.write(set.timestampMs(), out);
+      }
+      case Settings settings when !settings.isEmpty() -> {
+        STR.write(settings.config().compatibility().map(Enum::name).orElse(""), out);
+        STR.write(settings.config().normalize().map(Object::toString).orElse(""), out);
+        STR.write(settings.mode().map(Enum::name).orElse(""), out);
+      }
+      case ForgottenIds(IdRanges ids) -> BOUNDS.write(ids.bounds(), out);
+      case IdRemoved _, VersionRemoved _, Settings _ -> {
+        return null;
+      }
+    }
+    return Bytes.of(out.toBuffer()).toArray();
+  }
+
+  /** Throws {@link MalformedException} for what only a newer release can have written. */
+  static RegistryRecord read(Bytes keyBytes, Optional<Bytes> value) {
+    Key key = KEY.readAll(keyBytes.buffer());
+    if (value.isEmpty()) {
+      return tombstone(key);
+    }
+    ByteBuffer in = value.get().buffer().order(ByteOrder.LITTLE_ENDIAN);
+    try {
+      RegistryRecord record = read(key, in);
+      if (in.hasRemaining()) {
+        throw new MalformedException("unknown fields in a record of type " + key.type);
+      }
+      return record;
+    } catch (IllegalArgumentException unknownName) {
+      throw new MalformedException(String.valueOf(unknownName.getMessage()));
+    }
+  }
+
+  private static RegistryRecord read(Key key, ByteBuffer in) {
+    return switch (key.type) {
+      case SCHEMA -> {
+        Meaning meaning = MEANING.read(in);
+        yield in.hasRemaining() ? new Text(meaning, schema(in)) : new Retired(meaning);
+      }
+      case VERSION ->
+          new VersionSet(key.subject, key.number, MEANING.read(in), BOOL.read(in), I64.read(in));
+      case SETTINGS ->
+          new Settings(
+              key.subject,
+              new Config(name(in).map(CompatibilityLevel::valueOf), name(in).map(Boolean::valueOf)),
+              name(in).map(Mode::valueOf));
+      case FORGOTTEN -> new ForgottenIds(new IdRanges(BOUNDS.read(in)));
+      default -> throw new MalformedException("unknown record type " + key.type);
+    };
+  }
+
+  private static RegistryRecord tombstone(Key key) {
+    return switch (key.type) {
+      case SCHEMA -> new IdRemoved(key.number);
+      case VERSION -> new VersionRemoved(key.subject, key.number);
+      case SETTINGS -> Settings.none(key.subject);
+      default -> throw new MalformedException("unknown tombstone type " + key.type);
+    };
+  }
+
+  private static Schema schema(ByteBuffer in) {
+    return new Schema(
+        SchemaType.valueOf(STR.read(in)),
+        new String(BYTES.read(in).toArray(), UTF_8),
+        REFERENCES.read(in));
+  }
+
+  private static Optional<String> name(ByteBuffer in) {
+    return Optional.of(STR.read(in)).filter(name -> !name.isEmpty());
+  }
+}

@@ -1,0 +1,252 @@
+package io.minikafka.registry;
+
+import io.minikafka.registry.RegistryRecord.Settings;
+import io.minikafka.registry.SubjectAccess.Action;
+import io.minikafka.registry.format.Incompatibility;
+import io.minikafka.result.Echo;
+import io.minikafka.text.Printable;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * The changes and compatibility checks of one caller. Each method authorizes, and returns after the
+ * fsync. For configs and modes, the empty subject stands for the registry.
+ */
+public final class RegistryWrites {
+  private static final System.Logger LOG = System.getLogger(RegistryWrites.class.getName());
+  private static final Pattern BASE64 = Pattern.compile("[A-Za-z0-9+/=\\s]*");
+
+  private final SchemaMatcher matcher;
+  private final RegistryReads reads;
+  private final RegistryIndex index;
+  private final IdAllocator ids;
+  private final InstantSource clock;
+
+  RegistryWrites(SchemaMatcher matcher, IdAllocator ids, InstantSource clock) {
+    this.matcher = matcher;
+    this.reads = matcher.reads();
+    this.index = reads.index;
+    this.ids = ids;
+    this.clock = clock;
+  }
+
+  public RegistryReads reads() {
+    return reads;
+  }
+
+  public StoredSchema find(String subject, Schema schema, boolean normalize, Scope scope) {
+    return matcher.find(subject, schema, normalize, scope);
+  }
+
+  public Registration register(String subject, Schema schema, boolean normalize) {
+    return register(subject, schema, normalize, 0, 0);
+  }
+
+  /**
+   * @param id 0, except in IMPORT mode
+   * @param version 0 for the next
+   */
+  public Registration register(
+      String subject, Schema schema, boolean normalize, int id, int version) {
+    // All subjects share the IDs, so choosing one takes a right on the whole registry.
+    reads.require(Action.REGISTER, id == 0 ? subject : "");
+    requireValid(subject);
+    if (id < 0 || version < 0) {
+      throw SchemaMatcher.invalid("its ID and version must be positive");
+    }
+    Candidate candidate = matcher.candidate(subject, schema, normalize);
+    var rules = new RegistrationRules(matcher, subject, clock.millis());
+    if (id == 0) {
+      return logged(rules.register(candidate, version, ids));
+    }
+    // The source's text keeps the source's GUID, even if our canonical text differs.
+    boolean verbatim = !normalize && !BASE64.matcher(schema.text()).matches();
+    return logged(
+        rules.importAs(verbatim ? candidate.withText(schema.text()) : candidate, id, version));
+  }
+
+  private Registration logged(Registration done) {
+    StoredSchema stored = done.stored();
+    if (done.created()) {
+      log(
+          "Registered schema %d as version %d".formatted(stored.id(), stored.version()),
+          stored.subject());
+    }
+    return done;
+  }
+
+  private void log(String change, String subject) {
+    String target = subject.isEmpty() ? "the schema registry" : "subject '" + subject + "'";
+    LOG.log(
+        System.Logger.Level.INFO,
+        () -> Printable.of(change + " of " + target + " for " + reads.who.name()));
+  }
+
+  /** Against the versions that the subject's level selects. */
+  public List<Incompatibility> check(String subject, Schema schema, boolean normalize) {
+    reads.require(Action.READ, subject);
+    return matcher.incompatibilities(subject, matcher.candidate(subject, schema, normalize));
+  }
+
+  /** Against one version. A subject without versions has a latest one that accepts anything. */
+  public List<Incompatibility> check(
+      String subject, int version, Schema schema, boolean normalize) {
+    reads.require(Action.READ, subject);
+    Optional<VersionEntry> other = reads.findEntry(subject, version, Scope.LIVE);
+    if (other.isEmpty() && version != RegistryReads.LATEST) {
+      throw RegistryReads.versionNotFound(version);
+    }
+    return matcher.incompatibilities(
+        subject, matcher.candidate(subject, schema, normalize), other.stream().toList());
+  }
+
+  /** Returns the version's number. */
+  public int deleteVersion(String subject, int version, boolean permanent) {
+    reads.require(Action.DELETE, subject);
+    VersionEntry entry = reads.entry(subject, version, Scope.ALL);
+    if (entry.deleted() != permanent) {
+      throw (permanent
+              ? RegistryError.VERSION_NOT_SOFT_DELETED
+              : RegistryError.VERSION_SOFT_DELETED)
+          .exception(
+              "Version %d of subject '%s' %s"
+                  .formatted(entry.number(), Echo.of(subject), wrongStep(permanent)));
+    }
+    return delete(subject, List.of(entry), permanent).getFirst();
+  }
+
+  /** Returns the numbers of the deleted versions. */
+  public List<Integer> deleteSubject(String subject, boolean permanent) {
+    reads.require(Action.DELETE, subject);
+    reads.requireSubject(subject, Scope.ALL);
+    List<VersionEntry> live = index.versions(subject, Scope.LIVE);
+    if (live.isEmpty() != permanent) {
+      throw (permanent
+              ? RegistryError.SUBJECT_NOT_SOFT_DELETED
+              : RegistryError.SUBJECT_SOFT_DELETED)
+          .exception("Subject '%s' %s".formatted(Echo.of(subject), wrongStep(permanent)));
+    }
+    return delete(subject, permanent ? index.versions(subject) : live, permanent);
+  }
+
+  private static String wrongStep(boolean permanent) {
+    return permanent
+        ? "must be soft-deleted before it is deleted permanently"
+        : "is already soft-deleted; it can now be deleted permanently";
+  }
+
+  private List<Integer> delete(String subject, List<VersionEntry> versions, boolean permanent) {
+    requireWritable(index, subject);
+    reads.store.commit(
+        index,
+        permanent
+            ? DeletionRules.permanent(index, subject, versions)
+            : DeletionRules.soft(index, subject, versions));
+    log(
+        (permanent ? "Permanently deleted " : "Soft-deleted ")
+            + (versions.size() == 1 ? "version " + versions.getFirst().number() : "all versions"),
+        subject);
+    return versions.stream().map(VersionEntry::number).toList();
+  }
+
+  /** Keeps the values that {@code config} leaves empty, and returns all that are now set. */
+  public Config setConfig(String subject, Config config) {
+    Settings old = settingsToChange(subject);
+    requireWritable(index, subject);
+    Config merged = config.over(old.config());
+    store(new Settings(subject, merged, old.mode()));
+    return merged;
+  }
+
+  /** Returns the config that was in force. */
+  public Config deleteConfig(String subject) {
+    Settings old = settingsToChange(subject);
+    requireWritable(index, subject);
+    if (!subject.isEmpty() && old.config().equals(Config.EMPTY)) {
+      throw RegistryError.SUBJECT_NOT_FOUND.exception(
+          "Subject '%s' has no config of its own".formatted(Echo.of(subject)));
+    }
+    Config before = index.config(subject);
+    store(new Settings(subject, Config.EMPTY, old.mode()));
+    return before;
+  }
+
+  /**
+   * @param force whether IMPORT mode may begin although there are live versions
+   */
+  public void setMode(String subject, Mode mode, boolean force) {
+    Settings old = settingsToChange(subject);
+    if (mode == Mode.IMPORT && index.mode(subject) != Mode.IMPORT) {
+      reads.require(Action.REGISTER, "");
+      Stream<String> affected = subject.isEmpty() ? index.subjects().stream() : Stream.of(subject);
+      if (!force && affected.anyMatch(name -> !index.versions(name, Scope.LIVE).isEmpty())) {
+        throw RegistryError.NOT_PERMITTED.exception(
+            "There are schemas already, so IMPORT mode needs force=true");
+      }
+    }
+    store(new Settings(subject, old.config(), Optional.of(mode)));
+  }
+
+  /** Returns the mode that was set. */
+  public Mode deleteMode(String subject) {
+    Settings old = settingsToChange(subject);
+    if (!subject.isEmpty() && old.mode().isEmpty()) {
+      throw RegistryError.SUBJECT_NOT_FOUND.exception(
+          "Subject '%s' has no mode of its own".formatted(Echo.of(subject)));
+    }
+    store(new Settings(subject, old.config(), Optional.empty()));
+    return old.mode().orElse(Mode.READWRITE);
+  }
+
+  private Settings settingsToChange(String subject) {
+    reads.require(Action.CONFIGURE, subject);
+    if (!subject.isEmpty()) {
+      requireValid(subject);
+    }
+    return index.settings(subject);
+  }
+
+  private void store(Settings settings) {
+    if (!settings.equals(index.settings(settings.subject()))) {
+      reads.store.commit(index, List.of(settings));
+      String subject = settings.subject();
+      log(
+          "Changed the settings (now %s, %s, normalize=%b)"
+              .formatted(
+                  matcher.level(subject),
+                  index.mode(subject),
+                  index.config(subject).normalize().orElse(false)),
+          subject);
+    }
+  }
+
+  static void requireWritable(RegistryIndex index, String subject) {
+    Mode mode = index.mode(subject);
+    if (mode == Mode.READONLY || mode == Mode.READONLY_OVERRIDE) {
+      throw RegistryError.NOT_PERMITTED.exception(
+          "%s is in %s mode"
+              .formatted(
+                  subject.isEmpty() ? "The registry" : "Subject '" + Echo.of(subject) + "'", mode));
+    }
+  }
+
+  private static void requireValid(String subject) {
+    if (subject.startsWith(":.") || subject.startsWith(":*:")) {
+      throw RegistryError.INVALID_SUBJECT.exception("Only the default context is supported");
+    }
+    // Confluent's registry reserves two of these names, and the others cannot be part of a URL.
+    if (Set.of("__GLOBAL", "__EMPTY", ".", "..").contains(subject)) {
+      throw RegistryError.INVALID_SUBJECT.exception(
+          "The subject name '%s' is reserved".formatted(subject));
+    }
+    if (!SchemaMatcher.isValidName(subject)) {
+      throw RegistryError.INVALID_SUBJECT.exception(
+          "A subject must have 1 to %d printable characters"
+              .formatted(SchemaMatcher.MAX_NAME_CHARS));
+    }
+  }
+}

@@ -1,0 +1,262 @@
+package io.minikafka.registry;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.minikafka.Timers;
+import io.minikafka.registry.SubjectAccess.Action;
+import io.minikafka.registry.format.Incompatibility;
+import io.minikafka.registry.format.InvalidSchemaException;
+import io.minikafka.registry.format.ParsedSchema;
+import io.minikafka.registry.format.SchemaText;
+import io.minikafka.registry.format.SchemaType;
+import io.minikafka.result.Echo;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/** Parses the schemas of one call, and compares them with stored ones. Changes nothing. Blocks. */
+public final class SchemaMatcher {
+  static final int MAX_NAME_CHARS = 1000;
+  private static final int TIME_LIMIT_S = 5;
+
+  private final RegistryReads reads;
+  private final RegistryIndex index;
+  private final int maxChars;
+  private final Timers timers;
+
+  SchemaMatcher(RegistryReads reads, int maxChars, Timers timers) {
+    this.reads = reads;
+    this.index = reads.index;
+    this.maxChars = maxChars;
+    this.timers = timers;
+  }
+
+  public RegistryReads reads() {
+    return reads;
+  }
+
+  /** The version of the subject that has this schema. */
+  public StoredSchema find(String subject, Schema schema, boolean normalize, Scope scope) {
+    reads.require(Action.READ, subject);
+    reads.requireSubject(subject, scope);
+    return match(subject, candidate(subject, schema, normalize), scope)
+        .map(reads::stored)
+        .orElseThrow(() -> RegistryError.SCHEMA_NOT_FOUND.exception("Schema not found"));
+  }
+
+  /** The result of a registration that would change nothing, as when a producer starts. */
+  public Optional<StoredSchema> registered(String subject, Schema schema, boolean normalize) {
+    reads.require(Action.REGISTER, subject);
+    return index.versions(subject).isEmpty()
+        ? Optional.empty()
+        : match(subject, candidate(subject, schema, normalize), Scope.LIVE)
+            .filter(found -> found.schema().hasText())
+            .map(reads::stored);
+  }
+
+  /** See {@link ParsedSchema#formatted}. */
+  public String formatted(StoredSchema stored, String format) {
+    return parse(stored.schema()).formatted(format);
+  }
+
+  Candidate candidate(String subject, Schema given, boolean normalize) {
+    boolean normalizes = normalize || index.config(subject).normalize().orElse(false);
+    if (given.references().size() > SchemaType.MAX_REFERENCES) {
+      throw tooManyReferences();
+    }
+    Stream<Reference> pinned = given.references().stream().map(this::pin);
+    List<Reference> references =
+        (normalizes ? pinned.distinct().sorted(Comparator.comparing(Reference::name)) : pinned)
+            .toList();
+    var imports = new Imports(references);
+    imports.requireFits(given.text());
+    try {
+      ParsedSchema parsed = given.type().parse(given.text(), imports.texts);
+      String text = normalizes ? parsed.normalized() : parsed.canonical();
+      imports.requireFits(text);
+      if (!UTF_8.newEncoder().canEncode(text)) {
+        throw invalid("it is not valid Unicode");
+      }
+      return Candidate.of(
+          new Schema(given.type(), text, references),
+          parsed,
+          references.stream().map(this::target).toList());
+    } catch (InvalidSchemaException e) {
+      throw invalid(String.valueOf(e.getMessage()));
+    }
+  }
+
+  /** Replaces "latest" with a number, so that the schema keeps its meaning. */
+  private Reference pin(Reference given) {
+    if (!isValidName(given.name())) {
+      throw invalid(
+          "the name of a reference must have 1 to %d printable characters"
+              .formatted(MAX_NAME_CHARS));
+    }
+    reads.requireVisible(given.subject(), given.version());
+    return new Reference(given.name(), given.subject(), target(given).number());
+  }
+
+  static boolean isValidName(String name) {
+    return !name.isEmpty()
+        && name.length() <= MAX_NAME_CHARS
+        && name.chars().noneMatch(Character::isISOControl)
+        && UTF_8.newEncoder().canEncode(name);
+  }
+
+  VersionEntry target(Reference reference) {
+    return reads
+        .findEntry(reference.subject(), reference.version(), Scope.ALL)
+        .orElseThrow(() -> missing(reference));
+  }
+
+  /** The newest version with this schema. */
+  Optional<VersionEntry> match(String subject, Candidate candidate, Scope scope) {
+    List<VersionEntry> versions = index.versions(subject, scope).reversed();
+    return versions.stream()
+        .filter(version -> version.schema().fingerprint == candidate.fingerprint())
+        .findFirst()
+        .or(() -> matchInlined(versions, candidate));
+  }
+
+  /** A generated Avro class has its schema with all references inlined. */
+  private Optional<VersionEntry> matchInlined(List<VersionEntry> versions, Candidate candidate) {
+    if (candidate.schema().type() != SchemaType.AVRO
+        || !candidate.schema().references().isEmpty()) {
+      return Optional.empty();
+    }
+    long startNanos = timers.nanoTime();
+    String text = candidate.parsed().canonical();
+    return versions.stream()
+        .filter(version -> !version.schema().references.isEmpty())
+        .filter(version -> parse(version, startNanos).formatted("resolved").equals(text))
+        .findFirst();
+  }
+
+  /** Against the versions that the subject's level selects. */
+  List<Incompatibility> incompatibilities(String subject, Candidate candidate) {
+    List<VersionEntry> live = index.versions(subject, Scope.LIVE).reversed();
+    return incompatibilities(
+        subject,
+        candidate,
+        live.isEmpty() || level(subject).isTransitive() ? live : live.subList(0, 1));
+  }
+
+  /** Those with the first version that has any. */
+  List<Incompatibility> incompatibilities(
+      String subject, Candidate candidate, List<VersionEntry> versions) {
+    reads.store.requireIntact();
+    CompatibilityLevel level = level(subject);
+    long startNanos = timers.nanoTime();
+    List<Incompatibility> found = new ArrayList<>();
+    for (int i = 0;
+        level != CompatibilityLevel.NONE && i < versions.size() && found.isEmpty();
+        i++) {
+      ParsedSchema old = parse(versions.get(i), startNanos);
+      String oldName = "version " + versions.get(i).number();
+      if (level.newReadsOld()) {
+        found.addAll(compare(candidate.parsed(), "the new schema", old, oldName));
+      }
+      if (level.oldReadsNew()) {
+        found.addAll(compare(old, oldName, candidate.parsed(), "the new schema"));
+      }
+    }
+    return found;
+  }
+
+  CompatibilityLevel level(String subject) {
+    return index.config(subject).compatibility().orElseThrow();
+  }
+
+  private static List<Incompatibility> compare(
+      ParsedSchema reader, String readerName, ParsedSchema writer, String writerName) {
+    return reader.incompatibilities(writer).stream()
+        .map(
+            one ->
+                new Incompatibility(
+                    one.path(),
+                    new Incompatibility("", one.reason()).describe(readerName, writerName)))
+        .toList();
+  }
+
+  /** One line for a result of a check, whose reason already names the two schemas. */
+  public static String describe(Incompatibility one) {
+    return one.path().isEmpty() ? one.reason() : one.path() + ": " + one.reason();
+  }
+
+  private ParsedSchema parse(VersionEntry version, long startNanos) {
+    if (timers.nanoTime() - startNanos > TimeUnit.SECONDS.toNanos(TIME_LIMIT_S)) {
+      throw RegistryError.LIMIT_REACHED.exception(
+          "Comparing the schema with the subject's versions takes over %d seconds; delete old versions"
+              .formatted(TIME_LIMIT_S));
+    }
+    return parse(reads.store.text(version.schema()));
+  }
+
+  private ParsedSchema parse(Schema stored) {
+    var imports = new Imports(stored.references());
+    imports.requireFits(stored.text());
+    try {
+      return stored.type().parse(stored.text(), imports.texts);
+    } catch (InvalidSchemaException e) {
+      throw invalid("a stored version cannot be parsed: " + e.getMessage());
+    }
+  }
+
+  /** The texts of all that a schema refers to, each after its own references. */
+  private final class Imports {
+    final List<SchemaText> texts = new ArrayList<>();
+    private final Set<Reference> visited = new HashSet<>();
+    private final Set<String> names = new HashSet<>();
+    private int chars;
+
+    Imports(List<Reference> references) {
+      references.forEach(this::add);
+    }
+
+    private void add(Reference reference) {
+      if (!visited.add(reference)) {
+        return;
+      }
+      if (visited.size() > SchemaType.MAX_REFERENCES) {
+        throw tooManyReferences();
+      }
+      boolean isNewName = names.add(reference.name());
+      SchemaEntry entry = target(reference).schema();
+      entry.references.forEach(this::add);
+      if (isNewName) {
+        String text = reads.store.text(entry).text();
+        requireFits(text);
+        chars += text.length();
+        texts.add(new SchemaText(reference.name(), text));
+      }
+    }
+
+    void requireFits(String text) {
+      if (text.length() > maxChars - chars) {
+        throw RegistryError.SCHEMA_TOO_LARGE.exception(
+            "The schema and its references have over %d characters; the limit grows with the heap (-Xmx)"
+                .formatted(maxChars));
+      }
+    }
+  }
+
+  static RegistryException missing(Reference reference) {
+    return invalid(
+        "it refers to version %d of subject '%s', which does not exist"
+            .formatted(reference.version(), Echo.of(reference.subject())));
+  }
+
+  private static RegistryException tooManyReferences() {
+    return invalid("it has more than " + SchemaType.MAX_REFERENCES + " references");
+  }
+
+  static RegistryException invalid(String reason) {
+    return RegistryError.INVALID_SCHEMA.exception("Invalid schema: " + reason);
+  }
+}
