@@ -3,6 +3,7 @@ package io.minikafka.broker.schema;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import io.minikafka.registry.format.SchemaText;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.math.BigInteger;

@@ -16,6 +16,7 @@ import com.networknt.schema.path.NodePath;
 import com.networknt.schema.regex.RegularExpression;
 import com.networknt.schema.resource.InputStreamSource;
 import com.networknt.schema.resource.ResourceLoader;
+import io.minikafka.registry.format.SchemaText;
 import io.minikafka.result.Echo;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -65,13 +66,9 @@ final class JsonSchemaWriter implements PayloadWriter {
                 JsonInput.parse(texts.getLast().text(), Integer.MAX_VALUE));
   }
 
-  /** A reference's name is the {@code $ref} as it is written, which may be relative. */
   private static InputStreamSource find(List<SchemaText> references, AbsoluteIri iri) {
-    String wanted = "/" + iri;
     SchemaText found =
-        references.stream()
-            .filter(one -> wanted.endsWith("/" + one.name().replaceAll("^[./]*/|#.*", "")))
-            .max(Comparator.comparingInt(one -> one.name().length()))
+        SchemaText.forUri(references, iri.toString())
             .orElseThrow(
                 () ->
                     new SchemaException(

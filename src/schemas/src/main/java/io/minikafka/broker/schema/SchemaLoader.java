@@ -5,6 +5,8 @@ import static io.minikafka.broker.schema.RegistryClient.versionPath;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
+import io.minikafka.registry.format.ProtoSource;
+import io.minikafka.registry.format.SchemaText;
 import io.minikafka.result.Echo;
 import java.io.IOException;
 import java.nio.ByteBuffer;

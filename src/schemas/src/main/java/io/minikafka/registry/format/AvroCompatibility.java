@@ -47,6 +47,7 @@ final class AvroCompatibility {
   private void compareUnion(String path, Schema reader, Schema writer) {
     List<Incompatibility> closest = List.of();
     for (Schema branch : reader.getTypes()) {
+      comparison.step();
       if (matches(branch, writer)) {
         closest = comparison.attempt(() -> compare(path, branch, writer));
         if (closest.isEmpty()) {
@@ -68,6 +69,7 @@ final class AvroCompatibility {
       case MAP -> compare(path + "{}", reader.getValueType(), writer.getValueType());
       case RECORD -> reader.getFields().forEach(field -> compareField(path, field, writer));
       case ENUM -> {
+        comparison.step(writer.getEnumSymbols().size());
         for (String symbol : writer.getEnumSymbols()) {
           if (reader.getEnumDefault() == null && !reader.hasEnumSymbol(symbol)) {
             comparison.report(
@@ -80,10 +82,7 @@ final class AvroCompatibility {
       }
       case FIXED -> {
         if (reader.getFixedSize() != writer.getFixedSize()) {
-          comparison.report(
-              path,
-              "the size is %s in the reader, but %s in the writer"
-                  .formatted(reader.getFixedSize(), writer.getFixedSize()));
+          comparison.differs(path, "the size", reader.getFixedSize(), writer.getFixedSize());
         }
       }
       default -> {}
@@ -91,7 +90,8 @@ final class AvroCompatibility {
   }
 
   private void compareField(String parent, Field field, Schema writer) {
-    String path = parent.isEmpty() ? field.name() : parent + "." + field.name();
+    String path = Comparison.child(parent, field.name());
+    comparison.step(1 + field.aliases().size());
     List<Field> written =
         Stream.concat(Stream.of(field.name()), field.aliases().stream())
             .map(writer::getField)

@@ -1,17 +1,55 @@
 package io.minikafka.registry.format;
 
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import io.minikafka.result.Echo;
+import java.io.IOException;
 import java.util.List;
 import org.apache.avro.Schema;
 
 /** An Avro schema. Its references define named types. */
 final class AvroSchema implements ParsedSchema {
+  private final List<SchemaText> references;
   private final Schema schema;
-  private final List<Schema> referenced;
+  private final String canonical;
 
+  /** Any string may be a name, in the longest namespace. */
+  private static final class NameLimit implements JsonText.TokenVisitor {
+    private long strings;
+    private int longestNamespace;
+
+    @Override
+    public void visit(JsonParser in) throws IOException {
+      if (in.hasToken(JsonToken.VALUE_STRING)) {
+        if ("namespace".equals(in.currentName())) {
+          longestNamespace = Math.max(longestNamespace, in.getTextLength());
+        } else if ("name".equals(in.currentName())) {
+          longestNamespace = Math.max(longestNamespace, in.getText().lastIndexOf('.'));
+        }
+        Limits.checkNames(++strings * longestNamespace);
+      }
+    }
+  }
+
+  @SuppressWarnings("deprecation") // The replacement of toString cannot leave out referenced types.
   AvroSchema(String text, List<SchemaText> references) {
+    this.references = references;
+    var names = new NameLimit();
+    references.forEach(one -> JsonText.scan(one.text(), true, names));
+    JsonText.scan(text, true, names);
     Schema.Parser parser = new Schema.Parser().setValidateDefaults(false);
-    referenced = references.stream().map(one -> parser.parse(one.text())).toList();
-    schema = parser.parse(text);
+    List<Schema> referenced = references.stream().map(one -> parser.parse(one.text())).toList();
+    schema = parse(parser, text);
+    canonical = schema.toString(referenced, false);
+  }
+
+  private static Schema parse(Schema.Parser parser, String text) {
+    try {
+      return parser.parse(text);
+    } catch (NullPointerException e) {
+      // Avro reports an undefined name at the top level this way, without the name.
+      throw new IllegalArgumentException("it names an undefined type: " + Echo.of(text), e);
+    }
   }
 
   @Override
@@ -20,14 +58,19 @@ final class AvroSchema implements ParsedSchema {
   }
 
   @Override
-  @SuppressWarnings("deprecation") // Its replacement cannot leave out referenced types.
   public String canonical() {
-    return schema.toString(referenced, false);
+    return canonical;
   }
 
   @Override
-  public String normalized() {
-    return canonical();
+  public String normalized() throws InvalidSchemaException {
+    String sorted = InvalidSchemaException.guard(() -> AvroNormalizer.normalize(schema, canonical));
+    return type().parse(sorted, references).canonical();
+  }
+
+  @Override
+  public String formatted(String format) {
+    return format.equalsIgnoreCase("resolved") ? schema.toString() : canonical;
   }
 
   @Override

@@ -18,20 +18,30 @@ public enum SchemaType {
    */
   public ParsedSchema parse(String text, List<SchemaText> references)
       throws InvalidSchemaException {
-    if (text.isBlank()) {
-      throw new InvalidSchemaException("it is empty");
-    }
-    if (references.size() > MAX_REFERENCES) {
-      throw new InvalidSchemaException("it has more than " + MAX_REFERENCES + " references");
-    }
-    try {
-      return switch (this) {
-        case AVRO -> new AvroSchema(text, references);
-        case PROTOBUF, JSON -> throw new InvalidSchemaException(this + " is not supported");
-      };
-    } catch (RuntimeException e) {
-      // The parsers report bad input with many kinds of unchecked exception.
-      throw new InvalidSchemaException(String.valueOf(e.getMessage()));
-    }
+    return InvalidSchemaException.guard(
+        () -> {
+          Limits.require(
+              references.size() <= MAX_REFERENCES,
+              "it has more than %s references",
+              MAX_REFERENCES);
+          // Editors on Windows start a file with a byte order mark.
+          String source = text.startsWith("\uFEFF") ? text.substring(1) : text;
+          // Parsing the canonical text proves that the stored schema can be read again.
+          String canonical = read(source, references).canonical();
+          Limits.checkPrinted(canonical.length());
+          Limits.require(
+              canonical.codePoints().noneMatch(c -> Character.getType(c) == Character.SURROGATE),
+              "it has a string that is not valid Unicode");
+          return read(canonical, references);
+        });
+  }
+
+  private ParsedSchema read(String text, List<SchemaText> references) {
+    Limits.require(!text.isBlank(), "it is empty");
+    return switch (this) {
+      case AVRO -> new AvroSchema(text, references);
+      case PROTOBUF -> new ProtoSchema(text, references);
+      case JSON -> new JsonSchema(text, references);
+    };
   }
 }

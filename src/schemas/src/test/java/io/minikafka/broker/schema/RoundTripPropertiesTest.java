@@ -12,6 +12,8 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.Message;
 import com.google.protobuf.UnknownFieldSet;
+import io.minikafka.registry.format.ProtoSource;
+import io.minikafka.registry.format.SchemaText;
 import io.minikafka.suite.Scale;
 import io.minikafka.suite.Scaled;
 import java.io.ByteArrayOutputStream;

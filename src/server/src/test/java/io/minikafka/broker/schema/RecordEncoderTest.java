@@ -25,6 +25,7 @@ import io.minikafka.broker.schema.RecordEncoder.Selector;
 import io.minikafka.broker.schema.RecordEncoder.Target;
 import io.minikafka.codec.Bytes;
 import io.minikafka.record.Header;
+import io.minikafka.registry.format.SchemaText;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;

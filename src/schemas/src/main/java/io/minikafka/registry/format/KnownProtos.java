@@ -1,14 +1,15 @@
-package io.minikafka.broker.schema;
+package io.minikafka.registry.format;
 
 import com.google.protobuf.AnyProto;
 import com.google.protobuf.ApiProto;
 import com.google.protobuf.DescriptorProtos;
-import com.google.protobuf.DescriptorProtos.FieldDescriptorProto;
-import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
 import com.google.protobuf.Descriptors.DescriptorValidationException;
+import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.DurationProto;
+import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.EmptyProto;
+import com.google.protobuf.ExtensionRegistry;
 import com.google.protobuf.FieldMaskProto;
 import com.google.protobuf.SourceContextProto;
 import com.google.protobuf.StructProto;
@@ -35,7 +36,36 @@ import java.util.List;
 import java.util.Optional;
 
 /** The files that a registered schema may import without a reference. */
-final class KnownProtos {
+public final class KnownProtos {
+  /** Declares the options with which Confluent's clients document and tag fields. */
+  static final FileDescriptor META =
+      build(
+          "confluent/meta.proto",
+          """
+          syntax = "proto3";
+          package confluent;
+          import "google/protobuf/descriptor.proto";
+          message Meta { string doc = 1; map<string, string> params = 2; repeated string tags = 3; }
+          extend google.protobuf.FileOptions { Meta file_meta = 1088; }
+          extend google.protobuf.MessageOptions { Meta message_meta = 1088; }
+          extend google.protobuf.FieldOptions { Meta field_meta = 1088; }
+          extend google.protobuf.EnumOptions { Meta enum_meta = 1088; }
+          extend google.protobuf.EnumValueOptions { Meta enum_value_meta = 1088; }
+          """,
+          DescriptorProtos.getDescriptor());
+
+  static final ExtensionRegistry OPTIONS = options();
+
+  /** Kafka Connect writes decimals with it. */
+  private static final FileDescriptor DECIMAL =
+      build(
+          "confluent/type/decimal.proto",
+          """
+          syntax = "proto3";
+          package confluent.type;
+          message Decimal { bytes value = 1; uint32 precision = 2; int32 scale = 3; }
+          """);
+
   private static final List<FileDescriptor> FILES =
       List.of(
           AnyProto.getDescriptor(),
@@ -65,41 +95,30 @@ final class KnownProtos {
           PostalAddressProto.getDescriptor(),
           QuaternionProto.getDescriptor(),
           TimeOfDayProto.getDescriptor(),
-          confluentDecimal());
+          META,
+          DECIMAL);
 
   private KnownProtos() {}
 
-  static Optional<FileDescriptor> find(String name) {
+  public static Optional<FileDescriptor> find(String name) {
     return FILES.stream().filter(file -> file.getName().equals(name)).findFirst();
   }
 
-  /** Kafka Connect writes decimals with it. */
-  private static FileDescriptor confluentDecimal() {
-    FileDescriptorProto.Builder file =
-        FileDescriptorProto.newBuilder()
-            .setName("confluent/type/decimal.proto")
-            .setPackage("confluent.type")
-            .setSyntax("proto3");
-    var decimal = file.addMessageTypeBuilder().setName("Decimal");
-    decimal
-        .addFieldBuilder()
-        .setName("value")
-        .setNumber(1)
-        .setType(FieldDescriptorProto.Type.TYPE_BYTES);
-    decimal
-        .addFieldBuilder()
-        .setName("precision")
-        .setNumber(2)
-        .setType(FieldDescriptorProto.Type.TYPE_UINT32);
-    decimal
-        .addFieldBuilder()
-        .setName("scale")
-        .setNumber(3)
-        .setType(FieldDescriptorProto.Type.TYPE_INT32);
+  private static FileDescriptor build(String name, String source, FileDescriptor... imports) {
     try {
-      return FileDescriptor.buildFrom(file.build(), new FileDescriptor[0]);
+      return FileDescriptor.buildFrom(
+          ProtoSource.forLinking(ProtoText.parse(source)).toBuilder().setName(name).build(),
+          imports);
     } catch (DescriptorValidationException e) {
       throw new AssertionError(e);
     }
+  }
+
+  private static ExtensionRegistry options() {
+    ExtensionRegistry options = ExtensionRegistry.newInstance();
+    for (FieldDescriptor option : META.getExtensions()) {
+      options.add(option, DynamicMessage.getDefaultInstance(option.getMessageType()));
+    }
+    return options.getUnmodifiable();
   }
 }

@@ -1,0 +1,140 @@
+package io.minikafka.registry.format;
+
+import io.minikafka.registry.format.Subschema.Kind;
+import java.util.List;
+
+/**
+ * Decides whether a reader's JSON Schema allows what a writer's allows. Like Confluent's registry,
+ * it compares their structure keyword by keyword, so it refuses some schemas that mean the same.
+ */
+final class JsonCompatibility {
+  private final Comparison comparison = new Comparison();
+  private final JsonValueRules values = new JsonValueRules(comparison);
+  private final JsonContainerRules containers =
+      new JsonContainerRules(comparison, values, this::compare);
+
+  private JsonCompatibility() {}
+
+  static List<Incompatibility> check(Subschema reader, Subschema writer) {
+    var rules = new JsonCompatibility();
+    return rules.comparison.run(() -> rules.compare("", reader, writer));
+  }
+
+  private void compare(String path, Subschema reader, Subschema writer) {
+    attempt(path, reader, writer).forEach(comparison::report);
+  }
+
+  private List<Incompatibility> attempt(String path, Subschema reader, Subschema writer) {
+    return comparison.attempt(
+        () -> {
+          if (reader.kind() == Kind.REF || writer.kind() == Kind.REF) {
+            Subschema read = reader.resolve();
+            Subschema written = writer.resolve();
+            comparison.once(List.of(read, written), () -> compareResolved(path, read, written));
+          } else {
+            compareResolved(path, reader, writer);
+          }
+        });
+  }
+
+  private void compareResolved(String path, Subschema reader, Subschema writer) {
+    if (reader.kind() == Kind.ANYTHING || writer.kind() == Kind.NOTHING) {
+      return;
+    }
+    if (reader.isCombination() && writer.isCombination()) {
+      compareCombinations(path, reader, writer);
+    } else if (reader.isCombination()
+        && (reader.kind() != Kind.ALL_OF || reader.parts().size() == 1)) {
+      if (reader.parts().stream().noneMatch(part -> attempt(path, part, writer).isEmpty())) {
+        explain(path, reader, writer, reader.parts(), List.of(writer));
+      }
+    } else if (writer.isCombination()
+        && (writer.kind() == Kind.ALL_OF || writer.parts().size() == 1)) {
+      if (writer.parts().stream().noneMatch(part -> attempt(path, reader, part).isEmpty())) {
+        explain(path, reader, writer, List.of(reader), writer.parts());
+      }
+    } else if (!comparable(reader, writer)) {
+      mismatch(path, reader, writer);
+    } else {
+      switch (reader.kind()) {
+        case STRING -> values.strings(path, reader, writer);
+        case INTEGER, NUMBER -> values.numbers(path, reader, writer);
+        case ENUM, CONST -> values.enums(path, reader, writer);
+        case OBJECT -> containers.objects(path, reader, writer);
+        case ARRAY -> containers.arrays(path, reader, writer);
+        case REF -> compare(path, reader, writer);
+        case NOT -> {
+          if (!attempt(path, writer.child(writer.get("not")), reader.child(reader.get("not")))
+              .isEmpty()) {
+            comparison.report(path, "'not' excludes more in the reader than in the writer");
+          }
+        }
+        default -> {}
+      }
+    }
+  }
+
+  private static boolean comparable(Subschema reader, Subschema writer) {
+    return reader.kind() == writer.kind()
+        || (reader.kind() == Kind.NUMBER && writer.kind() == Kind.INTEGER);
+  }
+
+  private void compareCombinations(String path, Subschema reader, Subschema writer) {
+    List<Subschema> read = reader.parts();
+    List<Subschema> written = writer.parts();
+    comparison.step(read.size() + written.size());
+    boolean widens =
+        reader.kind() == writer.kind()
+            || reader.kind() == Kind.ANY_OF
+            || (written.size() == 1 && (read.size() == 1 || reader.kind() == Kind.ONE_OF))
+            || (read.size() == 1 && writer.kind() == Kind.ALL_OF);
+    if (!widens) {
+      mismatch(path, reader, writer);
+    } else if (reader.kind() == Kind.ALL_OF && read.size() > written.size()) {
+      comparison.report(path, "the reader combines more constraints than the writer");
+    } else if (writer.kind() != Kind.ALL_OF && read.size() < written.size()) {
+      comparison.report(path, "the reader has fewer alternatives than the writer");
+    } else {
+      var matching =
+          new Matching(
+              read.size(),
+              written.size(),
+              (r, w) -> attempt(path, read.get(r), written.get(w)).isEmpty());
+      if (!matching.isComplete()) {
+        explain(
+            path, reader, writer, matching.unmatchedLeft(read), matching.unmatchedRight(written));
+      }
+    }
+  }
+
+  /** Reports the problems of two parts of the same kind, which are likely the ones that changed. */
+  private void explain(
+      String path,
+      Subschema reader,
+      Subschema writer,
+      List<Subschema> read,
+      List<Subschema> written) {
+    for (Subschema from : written) {
+      for (Subschema to : read) {
+        comparison.step();
+        List<Incompatibility> problems =
+            comparable(to.resolve(), from.resolve()) ? attempt(path, to, from) : List.of();
+        if (!problems.isEmpty()) {
+          problems.forEach(comparison::report);
+          return;
+        }
+      }
+    }
+    if (reader.kind() == writer.kind()) {
+      mismatch(path, read.getFirst().resolve(), written.getFirst().resolve());
+    } else {
+      mismatch(path, reader, writer);
+    }
+  }
+
+  private void mismatch(String path, Subschema reader, Subschema writer) {
+    comparison.report(
+        path,
+        "the writer allows " + writer.describe() + ", but the reader expects " + reader.describe());
+  }
+}

@@ -1,0 +1,31 @@
+package io.minikafka.registry.format;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.regex.Pattern;
+
+/** The versions of JSON Schema. */
+enum JsonDraft {
+  V4,
+  V6,
+  V7,
+  V2019,
+  V2020;
+
+  private static final Pattern DECORATION =
+      Pattern.compile("^https?://json-schema.org/|/schema#?$");
+
+  static JsonDraft of(JsonNode document, JsonDraft otherwise) {
+    return switch (DECORATION.matcher(document.path("$schema").asText()).replaceAll("")) {
+      case "draft-04" -> V4;
+      case "draft-06" -> V6;
+      case "draft-07" -> V7;
+      case "draft/2019-09" -> V2019;
+      case "draft/2020-12" -> V2020;
+      default -> otherwise;
+    };
+  }
+
+  boolean atLeast(JsonDraft other) {
+    return compareTo(other) >= 0;
+  }
+}
