@@ -167,13 +167,10 @@ public final class SegmentReplacement {
     SealedSegment fresh =
         log.segments().sealed(range, written.bytes(), written.file(), written.indexes());
     fresh.hotBlocks().touch(0, written.bytes());
-    log.update(
-        now -> {
-          LogState changed = now.withContent(now.content().replacing(originals, fresh));
-          return left.map(
-                  damage -> changed.withDamage(now.damage().replacing(range.from(), damage)))
-              .orElse(changed);
-        });
+    log.replaceSegments(
+        originals,
+        fresh,
+        known -> left.map(damage -> known.replacing(range.from(), damage)).orElse(known));
     originals.forEach(log.segments()::retire);
     return fresh;
   }

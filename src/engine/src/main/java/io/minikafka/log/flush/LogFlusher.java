@@ -16,7 +16,7 @@ import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.ReentrantLock;
+import java.util.concurrent.locks.Lock;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,7 +33,7 @@ public final class LogFlusher extends FlushTarget {
   private final FlushScheduler scheduler;
   private final UnflushedBytes unflushed;
   private final Runnable onSealedFlushed;
-  private final ReentrantLock lock = new ReentrantLock();
+  private final Lock lock;
 
   /** This log's part of the unflushed bytes. */
   private final AtomicLong counted = new AtomicLong();
@@ -98,6 +98,7 @@ public final class LogFlusher extends FlushTarget {
     this.durableSegment = log.state().content().active();
     this.durablePosition = log.state().content().endPosition();
     this.log = log;
+    this.lock = log.locks().flush();
     this.onSealedFlushed = onSealedFlushed;
   }
 
@@ -181,7 +182,7 @@ public final class LogFlusher extends FlushTarget {
     durableSegment = taken.content().active();
     durablePosition = taken.content().endPosition();
     if (taken.durable() < taken.end()) {
-      log.update(now -> now.withDurable(taken.end()));
+      log.advanceDurable(taken.end());
     }
     // Even if the offset did not rise: an earlier fsync may have overtaken the counting.
     counted.addAndGet(-covered);

@@ -160,31 +160,22 @@ final class NewEnd {
               made.hotBlocks().touch(0, l.bytes);
               return made;
             });
-    return log.update(
-        now -> {
-          List<SealedSegment> sealed =
-              now.content().sealed().stream()
-                  .filter(segment -> segment.baseOffset() < plan.rewrittenBase())
-                  .toList();
-          LogState.Content content =
-              LogState.Content.of(
-                  sealed,
-                  active.orElse(null),
-                  last.map(Last::bytes).orElse(0),
-                  plan.end(),
-                  last.map(l -> l.check.lastMarkerCrc()).orElse(0),
-                  now.content().lastAppendTime());
-          LogState.Epoch epoch =
-              plan.cuts() ? new LogState.Epoch(now.epoch().number() + 1, plan.end()) : now.epoch();
-          return new LogState(
-              content,
-              epoch,
-              now.start(),
-              plan.end(),
-              damage(now, last),
-              offlineStill(now),
-              now.readable());
-        });
+    LogState now = log.state();
+    List<SealedSegment> sealed =
+        now.content().sealed().stream()
+            .filter(segment -> segment.baseOffset() < plan.rewrittenBase())
+            .toList();
+    LogState.Content content =
+        LogState.Content.of(
+            sealed,
+            active.orElse(null),
+            last.map(Last::bytes).orElse(0),
+            plan.end(),
+            last.map(l -> l.check.lastMarkerCrc()).orElse(0),
+            now.content().lastAppendTime());
+    LogState.Epoch epoch =
+        plan.cuts() ? new LogState.Epoch(now.epoch().number() + 1, plan.end()) : now.epoch();
+    return log.replaceEnd(content, epoch, current -> damage(current, last), this::offlineStill);
   }
 
   /** Only what the plan knew of is repaired: what took the log offline since then stays. */

@@ -42,6 +42,7 @@ public final class CheckpointState {
 
   /** Call within {@link LogLocks#changeSegments}. */
   public void raisePendingStart(long start) {
+    assert log.locks().holdsSegments() : "needs the segments lock";
     pendingStart = Math.max(pendingStart, start);
   }
 

@@ -107,12 +107,12 @@ public final class KnownDamage {
     }
     List<DamageRange> fresh = new ArrayList<>();
     AtomicBoolean narrowed = new AtomicBoolean();
-    log.update(
+    log.changeDamage(
         now -> {
           fresh.clear();
           narrowed.set(false);
           if (!counts.test(now)) {
-            return now;
+            return now.damage();
           }
           DamageRanges left = narrowing.apply(now.damage());
           narrowed.set(left != now.damage());
@@ -121,7 +121,7 @@ public final class KnownDamage {
               fresh.add(range);
             }
           }
-          return now.withDamage(left.widened(found, nowMs));
+          return left.widened(found, nowMs);
         });
     for (DamageRange range : fresh) {
       log.context().observer().onDamage(log.id(), range.from(), range.to(), range.what());

@@ -1,5 +1,6 @@
 package io.minikafka.log.state;
 
+import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
@@ -9,6 +10,7 @@ import java.util.concurrent.locks.ReentrantLock;
 public final class LogLocks {
   private final ReentrantLock end = new ReentrantLock();
   private final ReentrantLock segments = new ReentrantLock();
+  private final ReentrantLock flush = new ReentrantLock();
   private final Scope endScope = end::unlock;
   private final Scope segmentsScope = segments::unlock;
 
@@ -32,5 +34,22 @@ public final class LogLocks {
     assert !end.isHeldByCurrentThread() || segments.isHeldByCurrentThread() : "lock order";
     segments.lock();
     return segmentsScope;
+  }
+
+  /** For moving the durable offset. It is not a scope, because a journal round only tries it. */
+  public Lock flush() {
+    return flush;
+  }
+
+  boolean holdsEnd() {
+    return end.isHeldByCurrentThread();
+  }
+
+  boolean holdsSegments() {
+    return segments.isHeldByCurrentThread();
+  }
+
+  boolean holdsFlush() {
+    return flush.isHeldByCurrentThread();
   }
 }

@@ -85,6 +85,7 @@ public final class LogSegments {
    * After an exception, either the file is unchanged or the log is offline.
    */
   public void saveManifest(List<SealedSegment> remote) throws IOException {
+    assert log.locks().holdsSegments() : "needs the segments lock";
     var manifest =
         new RemoteManifest(
             log.state().epoch().number(),

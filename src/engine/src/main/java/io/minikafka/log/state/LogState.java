@@ -165,24 +165,24 @@ public record LogState(
         epoch.number, start, durable, content.end, content.lastAppendTime, offline, readable);
   }
 
-  public LogState withContent(Content changed) {
+  LogState withContent(Content changed) {
     return new LogState(changed, epoch, start, durable, damage, offline, readable);
   }
 
-  public LogState withEpoch(Epoch changed) {
+  LogState withEpoch(Epoch changed) {
     return new LogState(content, changed, start, durable, damage, offline, readable);
   }
 
-  public LogState withDurable(long risen) {
+  LogState withDurable(long risen) {
     return new LogState(content, epoch, start, risen, damage, offline, readable);
   }
 
-  public LogState withStart(long risen, Content changed) {
+  LogState withStart(long risen, Content changed) {
     DamageRanges left = damage.from(risen, changed.firstBase());
     return new LogState(changed, epoch, risen, durable, left, offline, readable);
   }
 
-  public LogState withDamage(DamageRanges changed) {
+  LogState withDamage(DamageRanges changed) {
     return new LogState(content, epoch, start, durable, changed, offline, readable);
   }
 

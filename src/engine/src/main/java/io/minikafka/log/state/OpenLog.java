@@ -4,19 +4,25 @@ import io.minikafka.PartitionId;
 import io.minikafka.disk.Disk;
 import io.minikafka.disk.DiskFullException;
 import io.minikafka.disk.OpenFileLimitException;
+import io.minikafka.log.file.DamageRanges;
 import io.minikafka.log.file.Reserve;
 import io.minikafka.log.recovery.RecoveredLog;
+import io.minikafka.log.segment.ActiveSegment;
 import io.minikafka.log.segment.LogRules;
+import io.minikafka.log.segment.SealedSegment;
 import io.minikafka.partition.PartitionStore;
 import io.minikafka.partition.ProducerStates;
 import io.minikafka.partition.StoreSettings;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /**
  * What the parts of one open log share. Its {@link LogState} is immutable and replaced as a whole:
- * appends move the end, fsyncs the durable offset, and retention the start. Any thread.
+ * appends move the end, fsyncs the durable offset, and retention the start. Any thread; each change
+ * asserts the {@link LogLocks} that it needs.
  */
 public final class OpenLog {
   private static final PartitionStore.Listener NO_LISTENER =
@@ -126,11 +132,102 @@ public final class OpenLog {
     return context.disk();
   }
 
-  /** Publishes and returns a changed state. */
-  public LogState update(UnaryOperator<LogState> change) {
+  /** Publishes an append; see {@link LogState.Content#extended}. */
+  public void advanceEnd(
+      List<SealedSegment> justSealed,
+      ActiveSegment active,
+      int position,
+      long end,
+      int markerCrc,
+      long appendTime) {
+    assert locks.holdsEnd() : "needs the end lock";
     synchronized (stateLock) {
-      state = change.apply(state);
+      state =
+          state.withContent(
+              state.content().extended(justSealed, active, position, end, markerCrc, appendTime));
+    }
+  }
+
+  /** Continues the log in an empty active segment. */
+  public void roll(SealedSegment justSealed, ActiveSegment next) {
+    assert locks.holdsEnd() : "needs the end lock";
+    synchronized (stateLock) {
+      state = state.withContent(state.content().rolled(justSealed, next));
+    }
+  }
+
+  /** Makes whatever a failed append left after the end stale. */
+  public void beginEpoch() {
+    assert locks.holdsEnd() : "needs the end lock";
+    synchronized (stateLock) {
+      state = state.withEpoch(new LogState.Epoch(state.epoch().number() + 1, state.end()));
+    }
+  }
+
+  /** Publishes a completed fsync. */
+  public void advanceDurable(long durable) {
+    assert locks.holdsFlush() : "needs the flush lock";
+    synchronized (stateLock) {
+      state = state.withDurable(durable);
+    }
+  }
+
+  /** Also drops the segments below the start. The caller deletes their files. */
+  public void advanceStart(long start) {
+    assert locks.holdsSegments() : "needs the segments lock";
+    synchronized (stateLock) {
+      List<SealedSegment> kept =
+          state.content().sealed().stream().filter(s -> s.nextOffset() > start).toList();
+      state = state.withStart(start, state.content().withSealed(kept));
+    }
+  }
+
+  /**
+   * Publishes a compacted, repaired or uploaded segment.
+   *
+   * @param damage a function, because a reader may report corruption at any time
+   */
+  public void replaceSegments(
+      List<SealedSegment> originals, SealedSegment fresh, UnaryOperator<DamageRanges> damage) {
+    assert locks.holdsSegments() : "needs the segments lock";
+    synchronized (stateLock) {
+      state =
+          state
+              .withContent(state.content().replacing(originals, fresh))
+              .withDamage(damage.apply(state.damage()));
+    }
+  }
+
+  /**
+   * Publishes a repaired end, which is durable, and returns the new state. The corruption and the
+   * offline reason are functions of the current state, because no lock keeps them from changing.
+   */
+  public LogState replaceEnd(
+      LogState.Content content,
+      LogState.Epoch epoch,
+      Function<LogState, DamageRanges> damage,
+      Function<LogState, String> offline) {
+    assert locks.holdsSegments() : "needs the segments lock";
+    assert locks.holdsEnd() : "needs the end lock";
+    assert locks.holdsFlush() : "needs the flush lock";
+    synchronized (stateLock) {
+      state =
+          new LogState(
+              content,
+              epoch,
+              state.start(),
+              content.end(),
+              damage.apply(state),
+              offline.apply(state),
+              state.readable());
       return state;
+    }
+  }
+
+  /** Needs no lock, because readers report corruption too. */
+  void changeDamage(Function<LogState, DamageRanges> change) {
+    synchronized (stateLock) {
+      state = state.withDamage(change.apply(state));
     }
   }
 

@@ -105,17 +105,8 @@ final class AppendAttempt {
     Run last = runs.getLast();
     StampedBatch newest = batches.getLast();
     int crc = Entry.crc(newest.buffer(), newest.markerAt());
-    log.update(
-        now ->
-            now.withContent(
-                now.content()
-                    .extended(
-                        sealed,
-                        last.segment,
-                        last.endPosition,
-                        newest.nextOffset(),
-                        crc,
-                        newest.appendTime())));
+    log.advanceEnd(
+        sealed, last.segment, last.endPosition, newest.nextOffset(), crc, newest.appendTime());
     return sealed;
   }
 
@@ -134,7 +125,7 @@ final class AppendAttempt {
         cut |= wrote;
       }
       if (cut) {
-        log.update(now -> now.withEpoch(new LogState.Epoch(now.epoch().number() + 1, now.end())));
+        log.beginEpoch();
         force();
       }
     } catch (IOException e) {

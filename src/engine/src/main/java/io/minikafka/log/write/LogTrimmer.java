@@ -165,12 +165,7 @@ public final class LogTrimmer {
                     .toList());
       }
     }
-    log.update(
-        now -> {
-          List<SealedSegment> kept =
-              now.content().sealed().stream().filter(s -> s.nextOffset() > start).toList();
-          return now.withStart(start, now.content().withSealed(kept));
-        });
+    log.advanceStart(start);
     long bytes = 0;
     for (SealedSegment segment : gone) {
       log.context().openSegments().forget(segment);

@@ -148,7 +148,7 @@ public final class LogWriter {
       if (durable) {
         sealed.forced();
       }
-      log.update(now -> now.withContent(now.content().rolled(sealed, next)));
+      log.roll(sealed, next);
       log.context().observer().onRoll(log.id(), end);
       return Optional.of(sealed);
     }

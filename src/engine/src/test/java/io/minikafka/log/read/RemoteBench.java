@@ -87,7 +87,9 @@ final class RemoteBench implements AutoCloseable {
             log.segments().indexFiles());
     List<SealedSegment> replaced =
         sealed.subList(extended == null ? first : first - 1, first + local.size());
-    log.update(now -> now.withContent(now.content().replacing(replaced, fresh)));
+    try (var _ = log.locks().changeSegments()) {
+      log.replaceSegments(replaced, fresh, known -> known);
+    }
     for (SealedSegment segment : replaced) {
       segment.delete();
     }

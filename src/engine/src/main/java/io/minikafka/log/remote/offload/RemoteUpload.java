@@ -61,18 +61,18 @@ public final class RemoteUpload implements AutoCloseable {
       throws IOException {
     SealedSegment fresh = log.segments().remote(uploaded);
     log.segments().saveManifest(log.state().content().replacing(originals, fresh).remote());
-    log.update(
-        now -> {
-          DamageRanges damage = now.damage();
+    log.replaceSegments(
+        originals,
+        fresh,
+        known -> {
+          DamageRanges damage = known;
           // The upload verified these bytes, and positions in the originals mean nothing now.
           for (SealedSegment original : originals) {
             if (extended == null || original.remote() == null) {
               damage = damage.replacing(original.baseOffset(), List.of());
             }
           }
-          return now.withContent(now.content().replacing(originals, fresh))
-              .withDamage(
-                  corrupt.isEmpty() ? damage : damage.replacing(fresh.baseOffset(), corrupt));
+          return corrupt.isEmpty() ? damage : damage.replacing(fresh.baseOffset(), corrupt);
         });
     originals.forEach(log.segments()::retire);
     for (SealedSegment original : originals) {
