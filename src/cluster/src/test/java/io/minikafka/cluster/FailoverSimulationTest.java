@@ -10,6 +10,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.minikafka.cluster.bucket.SimBucket;
+import io.minikafka.cluster.bucket.SimBucket.Bug;
 import io.minikafka.cluster.format.Root;
 import io.minikafka.cluster.ledger.EarlyConfirmation;
 import io.minikafka.cluster.ledger.LedgerReader;
@@ -30,12 +32,14 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
@@ -54,8 +58,58 @@ class FailoverSimulationTest {
       new ReplicaSettings(
           DATA, 1 << 30, 1 << 30, 2_000, SimBroker.SNAPSHOT_INTERVAL_MS, 0, 16 << 20, true);
 
-  private interface Brokers {
+  private static final Brokers PLAIN = SimBroker::new;
+
+  /** Starts brokers on one storage. Only leaders have the settings or bugs under test. */
+  private interface Cluster {
+    SimBroker leader() throws IOException;
+
+    SimBroker standby() throws IOException;
+
+    Map<String, ByteBuffer> afterCrash() throws IOException;
+  }
+
+  private interface Brokers extends Supplier<Cluster> {
     SimBroker on(MemoryStorage storage) throws IOException;
+
+    @Override
+    default Cluster get() {
+      return new OnNodes(new MemoryStorage(), this);
+    }
+  }
+
+  private record OnNodes(MemoryStorage storage, Brokers brokers) implements Cluster {
+    @Override
+    public SimBroker leader() throws IOException {
+      return brokers.on(storage);
+    }
+
+    @Override
+    public SimBroker standby() throws IOException {
+      return new SimBroker(storage);
+    }
+
+    @Override
+    public Map<String, ByteBuffer> afterCrash() throws IOException {
+      return SimBroker.afterCrash(storage);
+    }
+  }
+
+  private record OnBucket(SimBucket bucket, ReplicaSettings settings) implements Cluster {
+    @Override
+    public SimBroker leader() throws IOException {
+      return SimBroker.on(bucket, settings);
+    }
+
+    @Override
+    public SimBroker standby() throws IOException {
+      return SimBroker.on(bucket, SimBroker.settings());
+    }
+
+    @Override
+    public Map<String, ByteBuffer> afterCrash() throws IOException {
+      return contents(SimBroker.on(bucket.copy(), SimBroker.settings()).replica.takeOver(), DATA);
+    }
   }
 
   /**
@@ -79,7 +133,7 @@ class FailoverSimulationTest {
   @ParameterizedTest
   @MethodSource("seeds")
   void aCrashAtAnyStepLeavesAStateSinceTheLastFsync(long seed) throws IOException {
-    List<String> steps = crashAtEveryStep(SimBroker::new, seed, LARGE_WRITES);
+    List<String> steps = crashAtEveryStep(PLAIN, seed, LARGE_WRITES);
     System.out.printf(
         "seed %d: %d crash points, %d deletions%n",
         seed, steps.size(), Collections.frequency(steps, "after delete"));
@@ -92,8 +146,8 @@ class FailoverSimulationTest {
   @MethodSource("seeds")
   void aLeaderDeposedAtAnyStepCanNeitherAcknowledgeNorDestroyAnything(long seed)
       throws IOException {
-    Deposals busy = deposeAtEveryStep(SimBroker::new, seed, true);
-    Deposals idle = deposeAtEveryStep(SimBroker::new, seed, false);
+    Deposals busy = deposeAtEveryStep(PLAIN, seed, true);
+    Deposals idle = deposeAtEveryStep(PLAIN, seed, false);
 
     System.out.printf("seed %d: %s, %s%n", seed, busy, idle);
     assertTrue(idle.lateDeletions > 0, "a deposed leader never deleted anything");
@@ -237,7 +291,34 @@ class FailoverSimulationTest {
 
   @Test
   void aTakeoverPausedAtAnyStepWhileTheLeaderMovesOnLosesNothing() throws IOException {
-    for (int step = 0; takeOverWithPause(step, false) && takeOverWithPause(step, true); step++) {
+    pauseATakeoverAtEveryStep(PLAIN);
+  }
+
+  /** Here the steps are the requests, of which some are late or lose their responses. */
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void ledgersInABucketLoseNothing(long seed) throws IOException {
+    Supplier<Cluster> archiving =
+        () -> new OnBucket(new SimBucket(seed, Bug.NONE), SimBroker.settings());
+    Supplier<Cluster> offloading = () -> new OnBucket(new SimBucket(seed, Bug.NONE), WITH_BUCKET);
+    assertTrue(crashAtEveryStep(archiving, seed, SMALL_WRITES).contains("after delete"));
+    assertTrue(crashAtEveryStep(offloading, seed, SMALL_WRITES).contains("after delete"));
+    deposeAtEveryStep(archiving, seed, true);
+    assertTrue(deposeAtEveryStep(offloading, seed, false).lateDeletions > 0);
+    pauseATakeoverAtEveryStep(archiving);
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"MISSING_SEAL", "DELETED_SEAL"})
+  void aLedgerWithoutItsSealIsFound(Bug bug) {
+    Supplier<Cluster> buggy = () -> new OnBucket(new SimBucket(1, bug), SimBroker.settings());
+    assertFound("lost: .*", () -> deposeAtEveryStep(buggy, 1, bug == Bug.DELETED_SEAL));
+  }
+
+  private static void pauseATakeoverAtEveryStep(Supplier<Cluster> clusters) throws IOException {
+    for (int step = 0;
+        takeOverWithPause(clusters, step, false) && takeOverWithPause(clusters, step, true);
+        step++) {
       assertTrue(step < 100, "a takeover never ends");
     }
   }
@@ -247,18 +328,19 @@ class FailoverSimulationTest {
    *
    * @return whether the takeover has that many steps
    */
-  private static boolean takeOverWithPause(int step, boolean third) throws IOException {
-    MemoryStorage storage = new MemoryStorage();
-    SimBroker first = new SimBroker(storage);
+  private static boolean takeOverWithPause(Supplier<Cluster> clusters, int step, boolean third)
+      throws IOException {
+    Cluster cluster = clusters.get();
+    SimBroker first = cluster.standby();
     Disk firstDisk = first.replica.takeOver();
     put(firstDisk, DATA.resolve("before"), bytes(1, 10));
     List<String> acknowledged = new ArrayList<>(List.of("before"));
-    SimBroker paused = new SimBroker(storage);
+    SimBroker paused = cluster.standby();
     AtomicInteger left = new AtomicInteger(step);
-    paused.client.observe(
+    paused.observe.accept(
         _ -> {
           if (left.getAndDecrement() == 0) {
-            SimBroker leader = third ? new SimBroker(storage) : first;
+            SimBroker leader = third ? cluster.standby() : first;
             Disk disk = third ? leader.replica.takeOver() : firstDisk;
             tryPut(disk, "during", acknowledged);
             leader.snapshot();
@@ -269,19 +351,19 @@ class FailoverSimulationTest {
       tryPut(paused.replica.takeOver(), "after", acknowledged);
     } catch (IOException e) {
       // It may have fallen behind the snapshot, and then needs a restart.
-      tryPut(retryOrRestart(paused, storage), "retried", acknowledged);
+      tryPut(retryOrRestart(paused, cluster), "retried", acknowledged);
     }
     assertTrue(acknowledged.size() > 1, "nobody leads after a pause at step " + step);
-    assertTrue(afterCrash(storage).keySet().containsAll(acknowledged), "step " + step);
+    assertTrue(cluster.afterCrash().keySet().containsAll(acknowledged), "step " + step);
     return left.get() < 0;
   }
 
-  private static Disk retryOrRestart(SimBroker broker, MemoryStorage storage) throws IOException {
+  private static Disk retryOrRestart(SimBroker broker, Cluster cluster) throws IOException {
     try {
       return broker.replica.takeOver();
     } catch (IOException e) {
       assertTrue(broker.fatal.getFirst().contains("only needs a restart"), e::toString);
-      return new SimBroker(storage).replica.takeOver();
+      return cluster.standby().replica.takeOver();
     }
   }
 
@@ -395,18 +477,18 @@ class FailoverSimulationTest {
     assertTrue(message.matches(symptom), message);
   }
 
-  private static List<String> crashAtEveryStep(Brokers brokers, long seed, int maxWriteBytes)
-      throws IOException {
-    MemoryStorage storage = new MemoryStorage();
-    LeaderScript leader = new LeaderScript(brokers.on(storage), seed, maxWriteBytes);
-    SimBroker standby = new SimBroker(storage);
+  private static List<String> crashAtEveryStep(
+      Supplier<Cluster> clusters, long seed, int maxWriteBytes) throws IOException {
+    Cluster cluster = clusters.get();
+    LeaderScript leader = new LeaderScript(cluster.leader(), seed, maxWriteBytes);
+    SimBroker standby = cluster.standby();
     List<String> steps = new ArrayList<>();
     AtomicReference<AssertionError> first = new AtomicReference<>();
     leader.run(
         step -> {
           steps.add(step);
           // Kept for later, because a future would swallow it.
-          check(first, () -> leader.assertRecoverable(afterCrash(storage)));
+          check(first, () -> leader.assertRecoverable(cluster.afterCrash()));
           check(first, standby::catchUp);
         });
     check(first, () -> leader.assertRecoverable(contents(standby.replica.takeOver(), DATA)));
@@ -421,13 +503,13 @@ class FailoverSimulationTest {
    * @param collect whether the new leader takes a snapshot and deletes ledgers before the old one
    *     goes on
    */
-  private static Deposals deposeAtEveryStep(Brokers brokers, long seed, boolean collect)
+  private static Deposals deposeAtEveryStep(Supplier<Cluster> clusters, long seed, boolean collect)
       throws IOException {
     AtomicInteger lateDeletions = new AtomicInteger();
     for (int step = 0; ; step++) {
-      MemoryStorage storage = new MemoryStorage();
-      LeaderScript old = new LeaderScript(brokers.on(storage), seed, SMALL_WRITES);
-      SimBroker next = brokers.on(storage);
+      Cluster cluster = clusters.get();
+      LeaderScript old = new LeaderScript(cluster.leader(), seed, SMALL_WRITES);
+      SimBroker next = cluster.leader();
       AtomicInteger left = new AtomicInteger(step);
       AtomicReference<Disk> disk = new AtomicReference<>();
       AtomicReference<AssertionError> first = new AtomicReference<>();
@@ -439,9 +521,9 @@ class FailoverSimulationTest {
               next.snapshot();
             }
           };
-      old.broker.client.hideFencingFromHeartbeats(true);
-      Work crash = () -> old.assertRecoverable(withoutNew(afterCrash(storage)));
-      next.client.observe(
+      old.broker.hideFencingFromHeartbeats(true);
+      Work crash = () -> old.assertRecoverable(withoutNew(cluster.afterCrash()));
+      next.observe.accept(
           name -> {
             if (name.matches("after (compareAndSet|delete)")) {
               check(first, crash);
@@ -464,12 +546,16 @@ class FailoverSimulationTest {
         assertTrue(step > 100, "the script does too little");
         return new Deposals(step, lateDeletions.get());
       }
-      old.broker.client.hideFencingFromHeartbeats(false);
+      old.broker.hideFencingFromHeartbeats(false);
       old.broker.snapshot();
+      if (cluster instanceof OnBucket) {
+        // Without heartbeats, only a write finds the seal.
+        old.tryWrite();
+      }
       Map<String, ByteBuffer> served = contents(disk.get(), DATA);
       old.assertRecoverable(withoutNew(served));
       assertEquals(bytes(1, 10), served.get("~new"), "step " + step);
-      assertEquals(served, afterCrash(storage), "step " + step);
+      assertEquals(served, cluster.afterCrash(), "step " + step);
       assertFalse(old.broker.replica.status().leader(), "step " + step);
       assertEquals(1, old.broker.fatal.size());
       put(disk.get(), DATA.resolve("~later"), bytes(2, 10));

@@ -46,7 +46,7 @@ final class LeaderScript {
 
   /** Runs to the end, or until the leader fails. The observer sees its calls to storage. */
   void run(MemoryStorage.Observer observer) {
-    broker.client.observe(
+    broker.observe.accept(
         step -> {
           observer.on(step);
           changeIfInBackground();
@@ -67,6 +67,18 @@ final class LeaderScript {
     } catch (IOException e) {
       // A deposed leader's threads run on until its process ends.
       broker.snapshot();
+    }
+  }
+
+  /** Fsyncs one more change, unless the leader was deposed. */
+  void tryWrite() {
+    try {
+      record(
+          state -> state.put("last", ByteBuffer.allocate(0)),
+          () -> SimBroker.put(disk, DATA.resolve("last"), ByteBuffer.allocate(0)));
+      durableState = states.size() - 1;
+    } catch (IOException deposed) {
+      // The caller checks why the broker has ended.
     }
   }
 

@@ -1,7 +1,10 @@
 package io.minikafka.cluster;
 
+import io.minikafka.cluster.bucket.BucketStorage;
+import io.minikafka.cluster.bucket.SimBucket;
 import io.minikafka.cluster.ledger.Ledgers;
 import io.minikafka.cluster.ledger.MemoryStorage;
+import io.minikafka.cluster.ledger.RootStore;
 import io.minikafka.disk.Disk;
 import io.minikafka.disk.DiskFile;
 import io.minikafka.sim.SimClock;
@@ -15,6 +18,8 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 
 /** A replica with its own simulated disk and clock. Its background work runs only when asked. */
 final class SimBroker {
@@ -27,7 +32,13 @@ final class SimBroker {
   final SimDisk local = new SimDisk(1);
   final SimClock clock = new SimClock();
   final List<String> fatal = new CopyOnWriteArrayList<>();
+
+  /** Null on a bucket. */
   final MemoryStorage.Client client;
+
+  /** Sets the observer of its calls to storage. */
+  final Consumer<MemoryStorage.Observer> observe;
+
   final Replica replica;
   private final SimExecutor background = new SimExecutor(1);
 
@@ -54,23 +65,44 @@ final class SimBroker {
    */
   SimBroker(MemoryStorage.Client client, Ledgers ledgers, ReplicaSettings settings)
       throws IOException {
+    this(client, ledgers == null ? client : ledgers, client, client::observe, settings);
+  }
+
+  SimBroker(BucketStorage storage, ReplicaSettings settings) throws IOException {
+    this(null, storage.ledgers(), storage.rootStore(), null, settings);
+  }
+
+  static SimBroker on(SimBucket bucket, ReplicaSettings settings) throws IOException {
+    var observer = new AtomicReference<MemoryStorage.Observer>(_ -> {});
+    BucketStorage storage = bucket.connect(Runnable::run, step -> observer.get().on(step));
+    return new SimBroker(null, storage.ledgers(), storage.rootStore(), observer::set, settings);
+  }
+
+  private SimBroker(
+      MemoryStorage.Client client,
+      Ledgers ledgers,
+      RootStore root,
+      Consumer<MemoryStorage.Observer> observe,
+      ReplicaSettings settings)
+      throws IOException {
+    this.observe = observe;
     this.client = client;
     this.replica =
         LedgerReplica.open(
             settings,
-            new Replica.Surroundings(
-                ledgers == null ? client : ledgers,
-                client,
-                local,
-                clock,
-                clock,
-                background,
-                fatal::add));
+            new Replica.Surroundings(ledgers, root, local, clock, clock, background, fatal::add));
   }
 
   /** What a new broker would find if all others crashed now. Leaves the storage as it is. */
   static Map<String, ByteBuffer> afterCrash(MemoryStorage storage) throws IOException {
     return contents(new SimBroker(storage.copy()).replica.takeOver(), DATA);
+  }
+
+  /** On a bucket there are no heartbeats. */
+  void hideFencingFromHeartbeats(boolean hide) {
+    if (client != null) {
+      client.hideFencingFromHeartbeats(hide);
+    }
   }
 
   void catchUp() throws IOException {

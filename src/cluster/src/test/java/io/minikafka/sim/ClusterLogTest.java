@@ -10,7 +10,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.EngineObserver;
 import io.minikafka.PartitionId;
+import io.minikafka.bucket.BucketFixture;
+import io.minikafka.bucket.MemoryBucket;
+import io.minikafka.cluster.bucket.BucketStorage;
 import io.minikafka.cluster.format.Root;
+import io.minikafka.cluster.ledger.ScrubStore;
 import io.minikafka.directory.Backup;
 import io.minikafka.disk.Disk;
 import io.minikafka.disk.ForwardingDisk;
@@ -40,6 +44,7 @@ import java.util.Random;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** What the log does differently on a replicated disk, and backups to and from one. */
 class ClusterLogTest {
@@ -323,6 +328,45 @@ class ClusterLogTest {
     pass(10);
     bench.restart();
     assertEquals(offsets(65).subList(10, 65), all(bench.open()));
+  }
+
+  /** It has an open, a sealed and closed ledgers, archives and the scrub's state. */
+  @Test
+  void aClusterInABucketOfVersion1OpensWhole(@TempDir Path noFiles) throws IOException {
+    Path fixture = Path.of("src/test-data/cluster-formats/bucket-v1.zip");
+    var progress = new ScrubStore.Progress(1, 2, 3, 4);
+    if ("write".equals(System.getProperty("bucketClusterFixture"))) {
+      MemoryBucket bucket = new MemoryBucket();
+      bench = new StoreBench(ClusterStack.on(bucket));
+      PartitionStore store = bench.open();
+      fill(store, 10);
+      pass(10);
+      store.trimTo(10);
+      fill(store, 1);
+      bench.restart();
+      fill(bench.open(), 1);
+      scrubStore(bucket).save(progress);
+      scrubStore(bucket).markCorrupt(5, "a problem");
+      BucketFixture.write(fixture, noFiles, bucket);
+    }
+    MemoryBucket stored = new MemoryBucket();
+    BucketFixture.read(fixture, noFiles, stored);
+    assertEquals(progress, scrubStore(stored).progress());
+    assertEquals(Map.of(5L, "a problem"), scrubStore(stored).corruptLedgers());
+
+    bench = new StoreBench(ClusterStack.on(stored));
+    PartitionStore store = bench.open();
+
+    assertEquals(offsets(60).subList(10, 60), all(store));
+    assertTrue(store.readMayBlock(10, 100), "it is in an archive");
+    fill(store, 1);
+    pass(10);
+    bench.restart();
+    assertEquals(offsets(65).subList(10, 65), all(bench.open()));
+  }
+
+  private static ScrubStore scrubStore(MemoryBucket bucket) {
+    return new BucketStorage(bucket, 0, Runnable::run).ledgers().scrubStore();
   }
 
   private static PartitionStores restoreAndOpen(

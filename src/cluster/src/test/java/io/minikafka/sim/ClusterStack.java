@@ -1,10 +1,14 @@
 package io.minikafka.sim;
 
+import io.minikafka.bucket.MemoryBucket;
 import io.minikafka.cluster.LedgerReplica;
 import io.minikafka.cluster.Replica;
 import io.minikafka.cluster.ReplicaSettings;
+import io.minikafka.cluster.bucket.BucketStorage;
+import io.minikafka.cluster.bucket.SimBucket;
 import io.minikafka.cluster.ledger.Ledgers;
 import io.minikafka.cluster.ledger.MemoryStorage;
+import io.minikafka.cluster.ledger.RootStore;
 import io.minikafka.disk.Disk;
 import io.minikafka.partition.PartitionStores;
 import java.io.IOException;
@@ -13,6 +17,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
@@ -54,6 +59,16 @@ final class ClusterStack implements Stack {
     this.changeDisk = changeDisk;
   }
 
+  /** The same with the ledgers in a bucket. */
+  static Stack on(MemoryBucket bucket) {
+    Random ids = new Random(bucket.objects().size());
+    return process -> {
+      BucketStorage storage = SimBucket.direct(bucket, ids);
+      Disk taken = new ClusterStack().takeOver(process, storage.ledgers(), storage.rootStore());
+      return Stack.local(_ -> taken).open(process);
+    };
+  }
+
   @Override
   public PartitionStores open(Process process) throws IOException {
     Disk taken = takeOver(process);
@@ -74,13 +89,17 @@ final class ClusterStack implements Stack {
             throw new IOException("no storage node responds");
           }
         });
+    return takeOver(process, client, client);
+  }
+
+  private Disk takeOver(Process process, Ledgers ledgers, RootStore root) throws IOException {
     Path data = process.directory;
     Replica replica =
         LedgerReplica.open(
             settings.apply(data),
             new Replica.Surroundings(
-                changeLedgers.apply(client),
-                client,
+                changeLedgers.apply(ledgers),
+                root,
                 process.disk,
                 process.clock,
                 process.clock,

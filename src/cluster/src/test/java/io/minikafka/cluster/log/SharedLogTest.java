@@ -36,7 +36,7 @@ class SharedLogTest {
   private SharedLog log;
   private long ledger;
 
-  private interface Blocking {
+  interface Blocking {
     void run() throws IOException;
   }
 
@@ -152,7 +152,7 @@ class SharedLogTest {
   }
 
   /** Starts a call on a thread of its own, and returns once it waits. */
-  private static FutureTask<Void> blocked(Blocking call) throws InterruptedException {
+  static FutureTask<Void> blocked(Blocking call) throws InterruptedException {
     FutureTask<Void> task =
         new FutureTask<>(
             () -> {
