@@ -24,7 +24,8 @@ import picocli.CommandLine.Command;
       RetainedData.class,
       ClusterRestart.class,
       CompareClusterIds.class,
-      BucketCost.class
+      BucketCost.class,
+      BucketClusterCosts.class
     })
 final class KafkaBench {
   private KafkaBench() {}

@@ -20,7 +20,7 @@ import org.apache.kafka.clients.admin.NewTopic;
 final class MinikafkaCluster extends LocalCluster {
   private static final String ADVERTISED_HOST = "brokers.test";
   private static final List<String> HOSTS = List.of("127.0.0.2", "127.0.0.3");
-  private static final String SERVES = " serves: ";
+  static final String SERVES = " serves: ";
   private static final String STANDS_BY = " stands by: ";
 
   /** What is added to the default commands. */
@@ -47,8 +47,13 @@ final class MinikafkaCluster extends LocalCluster {
   @Override
   void start() throws IOException, InterruptedException {
     startStorage();
+    startBrokers(peers);
+  }
+
+  /** The second part of {@link #start}, and the only one for a cluster on a bucket. */
+  void startBrokers(String location) throws IOException, InterruptedException {
     for (String host : HOSTS) {
-      launchBroker(host, "-Dminikafka.advertised-host=" + ADVERTISED_HOST)
+      launchBroker(location, host, "-Dminikafka.advertised-host=" + ADVERTISED_HOST)
           .awaitOutput(brokers.size() == 1 ? SERVES : STANDS_BY);
     }
   }
@@ -69,14 +74,14 @@ final class MinikafkaCluster extends LocalCluster {
   /** Starts the only broker of a cluster ID, in place of those of {@link #start}. */
   Leader startLeader(String clusterId) throws IOException, InterruptedException {
     String host = HOSTS.get(brokers.size());
-    ServerProcess broker = launchBroker(host, "-Dminikafka.cluster-id=" + clusterId);
+    ServerProcess broker = launchBroker(peers, host, "-Dminikafka.cluster-id=" + clusterId);
     broker.awaitOutput(SERVES);
     return new Leader(broker, host + ":" + dataPort);
   }
 
-  private ServerProcess launchBroker(String host, String flag) throws IOException {
+  private ServerProcess launchBroker(String location, String host, String flag) throws IOException {
     List<String> words = new ArrayList<>(extras.brokerPrefix());
-    words.addAll(List.of(program, "serve", "--cluster=" + peers, "--host=" + host, flag));
+    words.addAll(List.of(program, "serve", "--cluster=" + location, "--host=" + host, flag));
     words.addAll(List.of("--port=" + dataPort, "--http-port=" + httpPort));
     words.add("-Dminikafka.kafka.advertise-loopback=false");
     words.addAll(extras.brokerFlags());

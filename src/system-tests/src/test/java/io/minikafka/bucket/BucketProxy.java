@@ -1,5 +1,7 @@
 package io.minikafka.bucket;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -8,12 +10,19 @@ import java.net.Socket;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** A loopback TCP proxy before an {@link S3Server} that delays, stops or stalls its requests. */
 public final class BucketProxy implements AutoCloseable {
+  /** The method, and the first part of the key after the prefix and a cluster's directory. */
+  private static final Pattern REQUEST =
+      Pattern.compile("(GET|PUT|DELETE) /[^/? ]+(?:/[^/ ]+/(?:cluster/(?:\\d+/)?)?([a-z]+))?");
+
   private enum State {
     FORWARDING,
     STOPPED,
@@ -24,6 +33,7 @@ public final class BucketProxy implements AutoCloseable {
   private final int serverPort;
   private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
   private final AtomicLong requests = new AtomicLong();
+  private final Map<String, Long> requestsByKind = new ConcurrentHashMap<>();
   private final AtomicLong responseBytes = new AtomicLong();
   private volatile State state = State.FORWARDING;
   private volatile Duration delay = Duration.ZERO;
@@ -75,6 +85,11 @@ public final class BucketProxy implements AutoCloseable {
     return requests.get();
   }
 
+  /** A copy of the counts, with keys such as "PUT entries" and "LIST". */
+  public Map<String, Long> requestsByKind() {
+    return new TreeMap<>(requestsByKind);
+  }
+
   public long responseBytes() {
     return responseBytes.get();
   }
@@ -116,7 +131,7 @@ public final class BucketProxy implements AutoCloseable {
           responded.set(true);
           responseBytes.addAndGet(count);
         } else if (responded.getAndSet(false)) {
-          requests.incrementAndGet();
+          count(new String(block, 0, Math.min(count, 200), ISO_8859_1));
           Thread.sleep(delay);
         }
         while (state == State.STALLED) {
@@ -132,6 +147,16 @@ public final class BucketProxy implements AutoCloseable {
     } finally {
       disconnect(from);
       disconnect(to);
+    }
+  }
+
+  private void count(String start) {
+    requests.incrementAndGet();
+    Matcher request = REQUEST.matcher(start);
+    if (request.lookingAt()) {
+      String kind =
+          start.contains("?list-type") ? "LIST" : request.group(1) + " " + request.group(2);
+      requestsByKind.merge(kind, 1L, Long::sum);
     }
   }
 

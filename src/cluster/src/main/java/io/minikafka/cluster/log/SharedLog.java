@@ -486,7 +486,7 @@ public final class SharedLog {
         wait();
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
-        throw new InterruptedIOException("interrupted while waiting for the storage nodes");
+        throw new InterruptedIOException("interrupted while waiting for the cluster's storage");
       }
     }
   }
