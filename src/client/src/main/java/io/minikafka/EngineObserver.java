@@ -4,6 +4,9 @@ package io.minikafka;
  * What happens inside the engine, as it happens; metrics and logs hang on it. Called on hot paths
  * by any thread: implementations count and return, never block, never throw. All methods do nothing
  * unless overridden.
+ *
+ * <p><b>Not for applications.</b> This is part of the broker. It stays in the client jar only
+ * because releases included it.
  */
 public interface EngineObserver {
   EngineObserver NONE = new EngineObserver() {};

@@ -9,6 +9,9 @@ import java.util.concurrent.CompletableFuture;
 /**
  * The copies of a cluster's data on its storage nodes. A read uses the cache or the first intact
  * copy, so only these checks notice that another copy is bad. Any thread.
+ *
+ * <p><b>Not for applications.</b> This is part of the broker. It stays in the client jar only
+ * because releases included it.
  */
 public interface StoredCopies {
   /** A segment of a partition. */

@@ -1,17 +1,20 @@
 package io.minikafka.build;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertIterableEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.File;
 import java.io.IOException;
+import java.lang.reflect.Modifier;
 import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.TreeSet;
 import java.util.jar.JarEntry;
+import java.util.jar.JarFile;
 import java.util.jar.JarOutputStream;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javassist.ClassPool;
 import javassist.CtClass;
@@ -23,8 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The public client API stays source and binary compatible with every released jar. */
 class ClientApiTest {
   private static final Path CLASSES = Path.of("src/client/target/classes");
-  private static final Pattern CLIENT_CLASS =
-      Pattern.compile("io/minikafka/((codec|record|protocol|client)/.+|[^/]+)\\.class");
+  private static final Path PUBLIC_TYPES = Path.of("src/test-data/client-types.txt");
 
   @TempDir Path dir;
 
@@ -32,6 +34,32 @@ class ClientApiTest {
   @ValueSource(strings = {"0.1.0", "0.2.0", "0.3.0", "0.4.0"})
   void isCompatibleWith(String release) throws Exception {
     assertEquals("", ReleasedApi.incompatibilities("client-" + release, currentJar()));
+  }
+
+  /** A released type can never be removed, so adding one must be deliberate. */
+  @Test
+  void everyPublicTypeIsListed() throws Exception {
+    var types = new TreeSet<String>();
+    try (var jar = new JarFile(currentJar().toFile())) {
+      for (JarEntry entry : jar.stream().toList()) {
+        String name = entry.getName().replace(".class", "").replace('/', '.');
+        if (isPublic(Class.forName(name, false, getClass().getClassLoader()))) {
+          types.add(name);
+        }
+      }
+    }
+    if ("write".equals(System.getProperty("types"))) {
+      Files.write(PUBLIC_TYPES, types);
+    }
+    assertIterableEquals(
+        Files.readAllLines(PUBLIC_TYPES),
+        types,
+        "move a type that applications do not need to another module, or run with -Dtypes=write");
+  }
+
+  private static boolean isPublic(Class<?> type) {
+    return type == null
+        || (Modifier.isPublic(type.getModifiers()) && isPublic(type.getEnclosingClass()));
   }
 
   @Test
@@ -54,7 +82,7 @@ class ClientApiTest {
         JarOutputStream out = new JarOutputStream(Files.newOutputStream(jar))) {
       for (Path file : files.toList()) {
         String name = CLASSES.relativize(file).toString().replace(File.separatorChar, '/');
-        if (CLIENT_CLASS.matcher(name).matches()) {
+        if (name.endsWith(".class")) {
           out.putNextEntry(new JarEntry(name));
           Files.copy(file, out);
         }

@@ -1,6 +1,7 @@
 package io.minikafka.main;
 
 import io.minikafka.cli.output.StandardOutput;
+import io.quarkus.runtime.LaunchMode;
 import io.quarkus.runtime.annotations.QuarkusMain;
 import java.io.PrintWriter;
 import java.util.Optional;
@@ -25,10 +26,14 @@ public final class Main {
       err.println("minikafka: " + undecodable.get());
       System.exit(2);
     }
-    System.exit(
+    int exitCode =
         ServeArguments.parseSimple(args)
             .map(arguments -> serve(arguments, err))
-            .orElseGet(() -> command(args, err)));
+            .orElseGet(() -> command(args, err));
+    // Dev mode calls this method again for each reload, in the same process.
+    if (!LaunchMode.current().isDev()) {
+      System.exit(exitCode);
+    }
   }
 
   static int command(String[] args, PrintWriter err) {

@@ -4,6 +4,7 @@ import io.minikafka.app.process.DataDirectory;
 import io.minikafka.app.settings.BrokerSettings;
 import io.minikafka.app.settings.ListenerConfig;
 import io.minikafka.disk.LocalDisk;
+import io.quarkus.runtime.LaunchMode;
 import io.smallrye.config.SmallRyeConfig;
 import java.io.IOException;
 import java.net.BindException;
@@ -54,6 +55,10 @@ public record HttpAddress(String host, int port) {
 
   /** Why it cannot be opened now; empty if it can, or if that is not known yet. */
   public Optional<String> error(Path dataDir) {
+    if (LaunchMode.current().isDev()) {
+      // Quarkus keeps the port open across reloads.
+      return Optional.empty();
+    }
     try (ServerSocket probe = new ServerSocket()) {
       probe.bind(new InetSocketAddress(host, port));
       return Optional.empty();

@@ -5,7 +5,6 @@ import com.google.protobuf.Message;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
-import io.grpc.ClientInterceptor;
 import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
@@ -17,7 +16,7 @@ import java.util.regex.Pattern;
  * Decides which admin calls a request may make, whatever its view tries. A read-only console makes
  * no changes, and a GET can only validate one. Unary calls get a deadline.
  */
-record CallPolicy(boolean readOnly, boolean post) implements ClientInterceptor {
+record CallPolicy(boolean readOnly, boolean post) {
   /** Below the ten seconds in which the HTTP port expects a response to start. */
   static final int DEADLINE_S = 8;
 
@@ -31,8 +30,10 @@ record CallPolicy(boolean readOnly, boolean post) implements ClientInterceptor {
         .asRuntimeException();
   }
 
-  @Override
-  public <Q, A> ClientCall<Q, A> interceptCall(
+  /**
+   * Used as a method reference: Quarkus warns of every interceptor class that it does not manage.
+   */
+  <Q, A> ClientCall<Q, A> interceptCall(
       MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
     boolean reads = READS.matcher(method.getFullMethodName()).find();
     if (readOnly && !reads) {

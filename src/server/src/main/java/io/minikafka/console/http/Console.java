@@ -156,7 +156,7 @@ public final class Console {
     Channel admin =
         ClientInterceptors.intercept(
             channels.open(visitor, exchange.request, exchange.loop, exchange.over),
-            new CallPolicy(shared.readOnly(), exchange.isPost()));
+            new CallPolicy(shared.readOnly(), exchange.isPost())::interceptCall);
     Response response;
     try (var _ = requests.acquire()) {
       Map<String, String> form =
