@@ -3,7 +3,8 @@
 #   JDK:   $JAVA_HOME if it is one that fits, else java on the PATH, else the usual folders
 #          (exactly the wanted version first, then a newer one).
 #   Maven: $MVNW_MAVEN_HOME, else mvn on the PATH, else the distribution kept in ~/.m2/wrapper,
-#          else the distribution is fetched from $MVNW_REPOURL, the base address of a Maven repository.
+#          else the distribution is fetched from $MVNW_REPOURL, the base address of a Maven repository,
+#          or by an mvn on the PATH that is too old.
 # MVNW_VERBOSE=true says what was chosen.
 set -eu
 
@@ -12,6 +13,13 @@ properties=$dir/.mvn/wrapper/maven-wrapper.properties
 property() { sed -n "s/^$1=//p" "$properties" | tr -d '\r' | head -n 1; }
 die() { printf 'mvnw: %s\n' "$*" >&2; exit 1; }
 say() { [ "${MVNW_VERBOSE:-}" != true ] || printf 'mvnw: %s\n' "$*" >&2; }
+
+least=$(property minimumMavenVersion)
+case " $* " in *' quarkus:dev '*)
+  least=3.9.0
+  # Maven finds the other modules' test fixtures only after their test-compile phase.
+  set -- -DskipTests -pl :minikafka -am test-compile "$@" ;;
+esac
 
 # ---- the JDK
 
@@ -80,7 +88,6 @@ export MAVEN_OPTS
 
 # ---- Maven
 
-least=$(property minimumMavenVersion)
 version=$(property mavenVersion)
 kept=${MAVEN_USER_HOME:-${HOME:-/tmp}/.m2}/wrapper/dists/apache-maven-$version/minikafka
 
@@ -93,12 +100,18 @@ at_least() { # version, least version
 }
 
 fetch() { # fetches the distribution into $kept
-  url=${MVNW_REPOURL%/}/org/apache/maven/apache-maven/$version/apache-maven-$version-bin.tar.gz
+  repository=${MVNW_REPOURL:-}
+  url=${repository%/}/org/apache/maven/apache-maven/$version/apache-maven-$version-bin.tar.gz
   mkdir -p "$(dirname "$kept")"
   tmp=$(mktemp -d "$(dirname "$kept")/fetch.XXXXXX")
   trap 'rm -rf "$tmp"' EXIT
   say "fetching Maven $version"
-  if command -v curl >/dev/null 2>&1; then
+  if [ -z "$repository" ]; then
+    url=org.apache.maven:apache-maven:$version:tar.gz:bin
+    (cd "$tmp" && "$mvn" -B -q org.apache.maven.plugins:maven-dependency-plugin:3.11.0:copy -Dartifact="$url" \
+      -DoutputDirectory="$tmp" >&2 && mv apache-maven-*.tar.gz maven.tar.gz) \
+      || die "Maven $least or newer is needed, and Maven $has cannot fetch $url"
+  elif command -v curl >/dev/null 2>&1; then
     curl -fsSL -o "$tmp/maven.tar.gz" "$url" || die "cannot fetch $url"
   elif command -v wget >/dev/null 2>&1; then
     wget -q -O "$tmp/maven.tar.gz" "$url" || die "cannot fetch $url"
@@ -128,14 +141,24 @@ else
     :
   elif [ -x "$kept/bin/mvn" ]; then
     mvn=$kept/bin/mvn
-  elif [ -n "${MVNW_REPOURL:-}" ]; then
+  elif [ -n "${MVNW_REPOURL:-}" ] || [ -n "$has" ]; then
     fetch
     mvn=$kept/bin/mvn
   else
-    if [ -n "$mvn" ]; then on_path="mvn on the PATH ($mvn) is ${has:-of an unknown version}"; else on_path="no mvn is on the PATH"; fi
+    if [ -n "$mvn" ]; then on_path="mvn on the PATH ($mvn) is of an unknown version"; else on_path="no mvn is on the PATH"; fi
     die "Maven $least or newer is needed and $on_path; install it, set MVNW_MAVEN_HOME," \
       "or set MVNW_REPOURL to a Maven repository's base address to have $version fetched"
   fi
 fi
 say "Maven $mvn"
-exec "$mvn" "$@"
+
+# Surefire sees one module at a time, so it cannot tell that a name matches no test in any of them.
+case " $* " in
+  *' -DskipTests '* | *'failIfNoSpecifiedTests=false '* | *' -f '*) exec "$mvn" "$@" ;;
+  *' -Dtest='* | *' -Dmodule='*) ;;
+  *) exec "$mvn" "$@" ;;
+esac
+reports=$dir/target/surefire-reports
+rm -rf "$reports"
+"$mvn" "$@"
+grep -rqs '<testcase' "$reports" || die "FAILURE: no test ran; check the name in -Dtest or -Dmodule"

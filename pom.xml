@@ -11,7 +11,7 @@
   <name>minikafka</name>
   <description>A durable event log for Kafka clients, as one small process or a replicated cluster.</description>
 
-  <!-- The profiles "checks" and "cluster" add the modules that a single broker does not need. -->
+  <!-- The profiles "checks", "cluster" and "bench" add the modules that a single broker does not need. -->
   <modules>
     <module>src/client</module>
     <module>src/broker-parent</module>
@@ -39,15 +39,24 @@
     <argLine/>
     <jvm.flags>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</jvm.flags>
 
+    <!-- JVMs for a module's unit tests. Each must warm up, so only modules with many tests raise it. -->
+    <unit.forks>1</unit.forks>
+    <!-- The longest tests should come first, so that all forks end together. -->
+    <unit.order>reversealphabetical</unit.order>
+    <!-- A module's own options for its test JVMs. -->
+    <test.flags/>
     <!-- More than two processors need: tests also wait, for timeouts and for the disk. -->
     <it.forks>3</it.forks>
+    <it.leak.detection>simple</it.leak.detection>
     <!-- Short tests end before C2 has paid for the processor that it takes. -->
     <test.jit>-XX:TieredStopAtLevel=1</test.jit>
     <!-- true: @Slow tests run, and @Scaled tests run their long form. -->
     <long>false</long>
+    <interop>false</interop>
+    <chaos>false</chaos>
 
     <!-- Those that boot Quarkus, and those whose threads race. -->
-    <tests.apart>%regex[io/minikafka/(frontend/grpc/.*|monitoring/HttpWindows|.*(Race|Races|Stress))Test.class]</tests.apart>
+    <tests.apart>%regex[io/minikafka/(frontend/grpc/.*|.*(HttpWindows|Race|Races|Stress))Test.class]</tests.apart>
 
     <quarkus.version>3.33.2</quarkus.version>
     <!-- Newer than in the Quarkus BOM, for the HTTP/2 security fixes of 4.1.138. -->
@@ -86,9 +95,9 @@
     <!-- -DskipTests only builds the product: no test compilation, format check or Error Prone. -->
     <skipTests>false</skipTests>
     <maven.test.skip>${skipTests}</maven.test.skip>
+    <unit.skip>${maven.test.skip}</unit.skip>
     <!-- The all-tests profile turns Error Prone on, so -Dtest=... runs without it. -->
     <lint.skip>true</lint.skip>
-    <errorprone.flags>-XepDisableWarningsInGeneratedCode -Xep:MissingSummary:OFF</errorprone.flags>
 
     <!-- true: no AOT caches; everything starts as plain Java does. -->
     <train.skip>false</train.skip>
@@ -155,21 +164,39 @@
           <groupId>io.quarkus</groupId>
           <artifactId>quarkus-maven-plugin</artifactId>
           <version>${quarkus.version}</version>
+          <extensions>true</extensions>
+          <!-- For quarkus:dev, which visits every module and runs only the server. -->
+          <configuration>
+            <warnIfBuildGoalMissing>false</warnIfBuildGoalMissing>
+            <workingDir>${root.directory}</workingDir>
+          </configuration>
         </plugin>
         <plugin>
           <groupId>com.diffplug.spotless</groupId>
           <artifactId>spotless-maven-plugin</artifactId>
           <version>3.11.0</version>
+          <configuration>
+            <java>
+              <includes>
+                <include>src/main/java/**/*.java</include>
+                <include>src/test/java/**/*.java</include>
+                <include>programs/**/*.java</include>
+              </includes>
+              <googleJavaFormat>
+                <version>${google-java-format.version}</version>
+              </googleJavaFormat>
+            </java>
+          </configuration>
         </plugin>
         <!-- *Test runs before packaging; *IT runs on what was packaged. Serial: small heaps, and two cores are busy. -->
         <plugin>
           <artifactId>maven-surefire-plugin</artifactId>
           <version>${surefire-plugin.version}</version>
           <configuration>
-            <argLine>@{argLine} ${jvm.flags} -Xmx1g -XX:+UseSerialGC</argLine>
+            <argLine>@{argLine} ${jvm.flags} ${test.flags} -Xmx1g -XX:+UseSerialGC</argLine>
             <workingDirectory>${root.directory}</workingDirectory>
             <reportsDirectory>${dist.directory}/surefire-reports</reportsDirectory>
-            <!-- A test that -Dtest names is in only one of the modules. -->
+            <!-- A test that -Dtest names is in only one of the modules. mvnw fails if it is in none. -->
             <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
             <trimStackTrace>false</trimStackTrace>
             <environmentVariables>
@@ -182,6 +209,34 @@
               <test.fork>${surefire.forkNumber}</test.fork>
               <long>${long}</long>
             </systemPropertyVariables>
+          </configuration>
+        </plugin>
+        <!-- Bound only in system-tests. .ci/release calls it in every module, for the long tests. -->
+        <plugin>
+          <artifactId>maven-failsafe-plugin</artifactId>
+          <version>${surefire-plugin.version}</version>
+          <configuration>
+            <argLine>@{argLine} ${jvm.flags} ${test.flags} -Xmx1g -XX:+UseSerialGC ${test.jit}</argLine>
+            <workingDirectory>${root.directory}</workingDirectory>
+            <reportsDirectory>${dist.directory}/failsafe-reports</reportsDirectory>
+            <trimStackTrace>false</trimStackTrace>
+            <systemPropertyVariables>
+              <it.launcher>${dist.directory}/minikafka</it.launcher>
+              <it.client.jar>${dist.directory}/minikafka-${project.version}-client.jar</it.client.jar>
+              <it.artifact.prefix>${dist.directory}/minikafka-${project.version}</it.artifact.prefix>
+              <long>${long}</long>
+              <interop>${interop}</interop>
+              <chaos>${chaos}</chaos>
+              <io.netty.leakDetection.level>${it.leak.detection}</io.netty.leakDetection.level>
+            </systemPropertyVariables>
+            <!-- What most of these start is over before C2 has done anything for it; Launcher.AS_SHIPPED is for the others. -->
+            <environmentVariables>
+              <JAVA_OPTS>-XX:TieredStopAtLevel=1</JAVA_OPTS>
+              <AWS_EC2_METADATA_DISABLED>true</AWS_EC2_METADATA_DISABLED>
+            </environmentVariables>
+            <!-- The long ones do not come last, so that all forks end together. -->
+            <forkCount>${it.forks}</forkCount>
+            <runOrder>alphabetical</runOrder>
           </configuration>
         </plugin>
       </plugins>
@@ -237,18 +292,6 @@
           <plugin>
             <groupId>com.diffplug.spotless</groupId>
             <artifactId>spotless-maven-plugin</artifactId>
-            <inherited>false</inherited>
-            <configuration>
-              <java>
-                <includes>
-                  <include>src/*/src/**/*.java</include>
-                  <include>src/system-tests/programs/**/*.java</include>
-                </includes>
-                <googleJavaFormat>
-                  <version>${google-java-format.version}</version>
-                </googleJavaFormat>
-              </java>
-            </configuration>
             <executions>
               <execution>
                 <id>format</id>
@@ -259,10 +302,28 @@
               </execution>
             </executions>
           </plugin>
+          <!-- For Error Prone, which system-tests runs on all modules. -->
+          <plugin>
+            <artifactId>maven-dependency-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>lint</id>
+                <phase>test-compile</phase>
+                <goals>
+                  <goal>build-classpath</goal>
+                </goals>
+                <configuration>
+                  <skip>${lint.skip}</skip>
+                  <excludeTypes>pom</excludeTypes>
+                  <outputFile>${project.build.directory}/lint-classpath.txt</outputFile>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
         </plugins>
       </build>
     </profile>
-    <!-- All unit tests, three classes at a time. Those that need Quarkus stay together in one process: it
+    <!-- All unit tests. Those that need Quarkus stay together in one process: it
          is booted once for all that have the same profile. So do those whose threads race, for the sake of
          C2, whose code leaves them more ways to meet. With -Dtest=… one process runs them all. -->
     <profile>
@@ -283,10 +344,10 @@
               <execution>
                 <id>default-test</id>
                 <configuration>
-                  <forkCount>3</forkCount>
-                  <!-- The simulations come first, so that all forks end together. -->
-                  <runOrder>reversealphabetical</runOrder>
-                  <argLine>@{argLine} ${jvm.flags} -Xmx1g -XX:+UseSerialGC ${test.jit}</argLine>
+                  <skip>${unit.skip}</skip>
+                  <forkCount>${unit.forks}</forkCount>
+                  <runOrder>${unit.order}</runOrder>
+                  <argLine>@{argLine} ${jvm.flags} ${test.flags} -Xmx1g -XX:+UseSerialGC ${test.jit}</argLine>
                   <excludes>
                     <exclude>${tests.apart}</exclude>
                   </excludes>
@@ -298,6 +359,7 @@
                   <goal>test</goal>
                 </goals>
                 <configuration>
+                  <skip>${unit.skip}</skip>
                   <includes>
                     <include>${tests.apart}</include>
                   </includes>
@@ -307,6 +369,56 @@
           </plugin>
         </plugins>
       </build>
+    </profile>
+    <!-- -Dmodule=NAME runs the unit tests of that module only. -->
+    <profile>
+      <id>one-module</id>
+      <activation>
+        <property>
+          <name>module</name>
+        </property>
+      </activation>
+      <properties>
+        <unit.skip>${is.other.module}</unit.skip>
+        <lint.skip>true</lint.skip>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>build-helper-maven-plugin</artifactId>
+            <version>3.6.1</version>
+            <executions>
+              <execution>
+                <id>one-module</id>
+                <goals>
+                  <goal>regex-property</goal>
+                </goals>
+                <configuration>
+                  <name>is.other.module</name>
+                  <value>${project.name}</value>
+                  <regex>^(?!${module}$).+</regex>
+                  <replacement>true</replacement>
+                  <failIfNoMatch>false</failIfNoMatch>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <!-- -Dit.test=CLASS runs only the unit tests that -Dtest names. -->
+    <profile>
+      <id>named-process-tests</id>
+      <activation>
+        <property>
+          <name>it.test</name>
+        </property>
+      </activation>
+      <properties>
+        <unit.skip>true</unit.skip>
+        <lint.skip>true</lint.skip>
+      </properties>
     </profile>
     <!-- Also builds target/storage and target/minikafka-storage-VERSION.tar.gz. -->
     <profile>
@@ -321,6 +433,37 @@
       <properties>
         <long>true</long>
         <test.jit/>
+      </properties>
+    </profile>
+    <!-- Also runs the long tests against Apache Kafka and its clients. -->
+    <profile>
+      <id>interop</id>
+      <properties>
+        <interop>true</interop>
+        <it.forks>2</it.forks>
+        <!-- TlsBackPressureIT checks for leaked buffers. -->
+        <it.leak.detection>paranoid</it.leak.detection>
+      </properties>
+    </profile>
+    <!-- Also runs the long tests that kill the broker under load. -->
+    <profile>
+      <id>chaos</id>
+      <properties>
+        <chaos>true</chaos>
+        <it.forks>1</it.forks>
+        <test.jit/>
+      </properties>
+    </profile>
+    <!-- Builds the benchmarks under -DskipTests too. They use the tests' fixtures. -->
+    <profile>
+      <id>bench</id>
+      <modules>
+        <module>src/storage-node</module>
+        <module>src/system-tests</module>
+        <module>src/benchmarks</module>
+      </modules>
+      <properties>
+        <maven.test.skip>false</maven.test.skip>
       </properties>
     </profile>
     <!-- target/plain: the same program packaged as Quarkus does by default, without AOT caches. What bench

@@ -310,7 +310,7 @@
             </goals>
             <configuration>
               <skip>false</skip>
-              <forceCreation>true</forceCreation>
+              <forceCreation>${maven.test.skip}</forceCreation>
             </configuration>
           </execution>
         </executions>

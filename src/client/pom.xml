@@ -17,6 +17,7 @@
   <properties>
     <maven.compiler.release>21</maven.compiler.release>
     <maven.compiler.testRelease>25</maven.compiler.testRelease>
+    <unit.forks>3</unit.forks>
   </properties>
 
   <dependencies>
@@ -83,7 +84,7 @@
             </goals>
             <configuration>
               <skip>false</skip>
-              <forceCreation>true</forceCreation>
+              <forceCreation>${maven.test.skip}</forceCreation>
             </configuration>
           </execution>
         </executions>

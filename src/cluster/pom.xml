@@ -14,6 +14,10 @@
   <name>cluster</name>
   <description>The replicated disk, its storage and the election.</description>
 
+  <properties>
+    <unit.forks>2</unit.forks>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.minikafka</groupId>

@@ -14,6 +14,10 @@
   <name>engine</name>
   <description>Disk, log, partitions, topics, groups, transactions and the bucket, without Quarkus.</description>
 
+  <properties>
+    <unit.forks>3</unit.forks>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.minikafka</groupId>

@@ -71,7 +71,7 @@
           </compilerArgs>
         </configuration>
       </plugin>
-      <!-- The main artifact. The jar plugin would compress the nested jars again. -->
+      <!-- The published jar. The jar plugin would compress the nested jars again. -->
       <plugin>
         <artifactId>maven-assembly-plugin</artifactId>
         <executions>
@@ -83,13 +83,41 @@
             </goals>
             <configuration>
               <descriptors>assembly.xml</descriptors>
-              <attach>true</attach>
               <archive>
                 <addMavenDescriptor>false</addMavenDescriptor>
                 <manifestEntries>
                   <Automatic-Module-Name>io.minikafka.junit</Automatic-Module-Name>
                 </manifestEntries>
               </archive>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <artifactId>maven-jar-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>default-jar</id>
+            <phase>none</phase>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <artifactId>maven-install-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>default-install</id>
+            <phase>none</phase>
+          </execution>
+          <execution>
+            <id>junit</id>
+            <phase>install</phase>
+            <goals>
+              <goal>install-file</goal>
+            </goals>
+            <configuration>
+              <file>${dist.directory}/${project.build.finalName}.jar</file>
+              <pomFile>${project.file}</pomFile>
             </configuration>
           </execution>
         </executions>

@@ -16,6 +16,8 @@
 
   <properties>
     <quarkus.package.output-directory>${launcher.directory}/quarkus-app</quarkus.package.output-directory>
+    <unit.forks>3</unit.forks>
+    <test.flags>-Djava.util.logging.manager=org.jboss.logmanager.LogManager</test.flags>
   </properties>
 
   <dependencies>
@@ -117,6 +119,12 @@
       <groupId>org.webjars.npm</groupId>
       <artifactId>uplot</artifactId>
     </dependency>
+    <!-- Only for the SBOM: the archive has it in report/. -->
+    <dependency>
+      <groupId>org.knowm.xchart</groupId>
+      <artifactId>xchart</artifactId>
+      <scope>provided</scope>
+    </dependency>
 
     <dependency>
       <groupId>io.minikafka</groupId>
@@ -204,19 +212,11 @@
       <plugin>
         <groupId>io.quarkus</groupId>
         <artifactId>quarkus-maven-plugin</artifactId>
-        <extensions>true</extensions>
         <executions>
           <execution>
             <id>application</id>
             <goals>
               <goal>build</goal>
-            </goals>
-          </execution>
-          <!-- Tells @QuarkusTest which module it is in, because tests run in the root directory. -->
-          <execution>
-            <id>test-model</id>
-            <goals>
-              <goal>generate-code-tests</goal>
             </goals>
           </execution>
         </executions>
@@ -250,14 +250,55 @@
           </execution>
         </executions>
       </plugin>
-      <plugin>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <configuration>
-          <systemPropertyVariables>
-            <java.util.logging.manager>org.jboss.logmanager.LogManager</java.util.logging.manager>
-          </systemPropertyVariables>
-        </configuration>
-      </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <id>checks</id>
+      <activation>
+        <property>
+          <name>skipTests</name>
+          <value>!true</value>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>io.quarkus</groupId>
+            <artifactId>quarkus-maven-plugin</artifactId>
+            <executions>
+              <!-- Tells @QuarkusTest which module it is in, because tests run in the root directory. -->
+              <execution>
+                <id>test-model</id>
+                <goals>
+                  <goal>generate-code-tests</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <!-- Without -Dquarkus.args, quarkus:dev runs a broker that only this machine can reach. -->
+    <profile>
+      <id>dev-arguments</id>
+      <activation>
+        <property>
+          <name>!quarkus.args</name>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>io.quarkus</groupId>
+            <artifactId>quarkus-maven-plugin</artifactId>
+            <configuration>
+              <argsString>serve --host 127.0.0.1</argsString>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

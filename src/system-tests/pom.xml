@@ -14,6 +14,14 @@
   <name>system-tests</name>
   <description>Tests that start processes, and checks of the manual, the manifests and the layering.</description>
 
+  <properties>
+    <unit.forks>3</unit.forks>
+    <unit.order>alphabetical</unit.order>
+    <test.flags>-Djava.util.logging.manager=org.jboss.logmanager.LogManager</test.flags>
+    <maven.install.skip>true</maven.install.skip>
+    <errorprone.flags>-XepDisableWarningsInGeneratedCode -Xep:MissingSummary:OFF</errorprone.flags>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.minikafka</groupId>
@@ -137,42 +145,27 @@
       <artifactId>kubernetes-client</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- Lint checks the benchmarks on this class path. -->
+    <dependency>
+      <groupId>org.openjdk.jmh</groupId>
+      <artifactId>jmh-core</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>
     <plugins>
       <plugin>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <configuration>
-          <systemPropertyVariables>
-            <java.util.logging.manager>org.jboss.logmanager.LogManager</java.util.logging.manager>
-          </systemPropertyVariables>
-        </configuration>
+        <artifactId>maven-jar-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>default-jar</id>
+            <phase>none</phase>
+          </execution>
+        </executions>
       </plugin>
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
-        <version>${surefire-plugin.version}</version>
-        <configuration>
-          <argLine>@{argLine} ${jvm.flags} -Xmx1g -XX:+UseSerialGC ${test.jit}</argLine>
-          <workingDirectory>${root.directory}</workingDirectory>
-          <reportsDirectory>${dist.directory}/failsafe-reports</reportsDirectory>
-          <trimStackTrace>false</trimStackTrace>
-          <systemPropertyVariables>
-            <java.util.logging.manager>org.jboss.logmanager.LogManager</java.util.logging.manager>
-            <it.launcher>${dist.directory}/minikafka</it.launcher>
-            <it.client.jar>${dist.directory}/minikafka-${project.version}-client.jar</it.client.jar>
-            <it.artifact.prefix>${dist.directory}/minikafka-${project.version}</it.artifact.prefix>
-            <long>${long}</long>
-          </systemPropertyVariables>
-          <!-- What most of these start is over before C2 has done anything for it; Launcher.AS_SHIPPED is for the others. -->
-          <environmentVariables>
-            <JAVA_OPTS>-XX:TieredStopAtLevel=1</JAVA_OPTS>
-            <AWS_EC2_METADATA_DISABLED>true</AWS_EC2_METADATA_DISABLED>
-          </environmentVariables>
-          <!-- The long ones do not come last, so that all forks end together. -->
-          <forkCount>${it.forks}</forkCount>
-          <runOrder>alphabetical</runOrder>
-        </configuration>
         <executions>
           <execution>
             <goals>
@@ -186,43 +179,58 @@
   </build>
 
   <profiles>
-    <!-- Also runs the long tests against Apache Kafka and its clients. -->
     <profile>
-      <id>interop</id>
-      <properties>
-        <it.forks>2</it.forks>
-      </properties>
+      <id>checks</id>
+      <activation>
+        <property>
+          <name>skipTests</name>
+          <value>!true</value>
+        </property>
+      </activation>
       <build>
         <plugins>
+          <!-- Error Prone runs in Maven's JVM, with the exports from .mvn/jvm.config. -->
           <plugin>
-            <artifactId>maven-failsafe-plugin</artifactId>
-            <configuration>
-              <systemPropertyVariables>
-                <interop>true</interop>
-                <!-- TlsBackPressureIT checks for leaked buffers. -->
-                <io.netty.leakDetection.level>paranoid</io.netty.leakDetection.level>
-              </systemPropertyVariables>
-            </configuration>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-    <!-- Also runs the long tests that kill the broker under load. -->
-    <profile>
-      <id>chaos</id>
-      <properties>
-        <it.forks>1</it.forks>
-        <test.jit/>
-      </properties>
-      <build>
-        <plugins>
-          <plugin>
-            <artifactId>maven-failsafe-plugin</artifactId>
-            <configuration>
-              <systemPropertyVariables>
-                <chaos>true</chaos>
-              </systemPropertyVariables>
-            </configuration>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>exec-maven-plugin</artifactId>
+            <dependencies>
+              <dependency>
+                <groupId>com.google.errorprone</groupId>
+                <artifactId>error_prone_core</artifactId>
+                <version>${errorprone.version}</version>
+              </dependency>
+              <dependency>
+                <groupId>com.uber.nullaway</groupId>
+                <artifactId>nullaway</artifactId>
+                <version>${nullaway.version}</version>
+              </dependency>
+            </dependencies>
+            <executions>
+              <execution>
+                <id>lint</id>
+                <phase>process-test-classes</phase>
+                <goals>
+                  <goal>java</goal>
+                </goals>
+                <configuration>
+                  <skip>${lint.skip}</skip>
+                  <mainClass>io.minikafka.build.Lint</mainClass>
+                  <includePluginDependencies>true</includePluginDependencies>
+                  <includeProjectDependencies>false</includeProjectDependencies>
+                  <additionalClasspathElements>${project.build.testOutputDirectory}</additionalClasspathElements>
+                  <cleanupDaemonThreads>false</cleanupDaemonThreads>
+                  <arguments>
+                    <argument>${root.directory}</argument>
+                    <argument>${errorprone.flags} -Xep:NullAway:ERROR
+                      -XepOpt:NullAway:AnnotatedPackages=io.minikafka
+                      -XepOpt:NullAway:UnannotatedSubPackages=io\.minikafka\.admin\.v1
+                      -XepOpt:NullAway:TreatGeneratedAsUnannotated=true
+                      -XepOpt:NullAway:ExcludedFieldAnnotations=jakarta.inject.Inject,io.quarkus.grpc.GrpcClient,picocli.CommandLine.Option,picocli.CommandLine.Parameters,picocli.CommandLine.Mixin,picocli.CommandLine.Spec,picocli.CommandLine.ParentCommand</argument>
+                    <argument>${errorprone.flags} -Xep:NullAway:OFF</argument>
+                  </arguments>
+                </configuration>
+              </execution>
+            </executions>
           </plugin>
         </plugins>
       </build>

@@ -50,6 +50,12 @@
         <include>src/test-data/golden/**</include>
         <include>src/test-data/authorization-rules.txt</include>
       </includes>
+      <!-- Images can be built only in a checkout. -->
+      <excludes>
+        <exclude>deploy/container/Containerfile*</exclude>
+        <exclude>deploy/container/build-image</exclude>
+        <exclude>deploy/container/files/**</exclude>
+      </excludes>
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>
     </fileSet>

@@ -5,15 +5,16 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.sun.source.util.JavacTask;
 import java.io.File;
 import java.io.IOException;
-import java.net.URISyntaxException;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.regex.Matcher;
@@ -22,19 +23,22 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.tools.Diagnostic;
 import javax.tools.DiagnosticCollector;
+import javax.tools.ForwardingJavaFileManager;
 import javax.tools.JavaCompiler;
+import javax.tools.JavaFileManager;
 import javax.tools.JavaFileObject;
 import javax.tools.StandardJavaFileManager;
 import javax.tools.StandardLocation;
 import javax.tools.ToolProvider;
 
 /**
- * Runs Error Prone on the main, test and benchmark sources. Fails on every error and on every
+ * Runs Error Prone on the main and test sources of every module. Fails on every error and on every
  * warning that is not in the {@link LintBaseline}; {@code -Dlint.update} rewrites the baseline. It
  * skips the sources that the {@link LintCache} knows to be clean.
  *
  * <p>This is separate from compilation because Error Prone has no baseline of its own, and because
- * Maven would skip the check whenever the classes are up to date.
+ * Maven would skip the check whenever the classes are up to date. It runs once for all modules, so
+ * that Error Prone is loaded and warmed up once.
  */
 public final class Lint {
   private static final String BASELINE = "src/test-data/lint-baseline.txt";
@@ -43,28 +47,54 @@ public final class Lint {
 
   private Lint() {}
 
-  /** Takes the project directory, the class path, and the flags for main and for test sources. */
+  private record Compilation(List<Path> sources, String classPath, String flags) {}
+
+  /** Takes the project directory, and the flags for main and for test sources. */
   public static void main(String[] args) throws Exception {
     Path project = Path.of(args[0]).toRealPath();
-    List<Path> main = sources(project, "src/main/java");
-    List<Path> tests = sources(project, "src/test/java");
-    var cache =
-        new LintCache(
-            project.resolve(CACHE),
-            List.of(args) + " " + ownClassPath(),
-            Stream.concat(main.stream(), tests.stream()).toList());
-    // The benchmarks have no class files to stand in for those that are left out.
-    List<Path> testsToCheck = sources(project, "src/bench");
-    testsToCheck.addAll(cache.toCheck(tests));
-    String testClassPath = project.resolve("target/test-classes") + File.pathSeparator + args[1];
-    // One compilation uses only one processor.
-    try (ExecutorService second = Executors.newSingleThreadExecutor()) {
-      var inTests = second.submit(() -> analyze(testsToCheck, testClassPath, args[3]));
-      var findings = new ArrayList<>(analyze(cache.toCheck(main), args[1], args[2]));
-      findings.addAll(inTests.get());
-      report(findings, project.resolve(BASELINE));
-      cache.saveAllExcept(filesOf(findings));
+    List<Path> modules = modules(project);
+    LintCache cache = openCache(project, modules);
+    List<Compilation> compilations = new ArrayList<>();
+    for (Path module : modules) {
+      List<Path> tests = sources(module, "test");
+      if (module.endsWith("benchmarks")) {
+        // Maven builds it later, so no class files could stand in for sources that are left out.
+        compilations.add(
+            new Compilation(tests, classPath(module.resolveSibling("system-tests")), args[2]));
+      } else {
+        compilations.add(
+            new Compilation(cache.toCheck(sources(module, "main")), classPath(module), args[1]));
+        compilations.add(new Compilation(cache.toCheck(tests), classPath(module), args[2]));
+      }
     }
+    var findings = analyzeAll(compilations);
+    report(findings, project.resolve(BASELINE));
+    cache.saveAllExcept(filesOf(findings));
+  }
+
+  private static List<Path> modules(Path project) throws IOException {
+    try (Stream<Path> all = Files.list(project.resolve("src"))) {
+      return all.filter(module -> Files.exists(module.resolve("pom.xml"))).sorted().toList();
+    }
+  }
+
+  private static LintCache openCache(Path project, List<Path> modules) throws IOException {
+    var poms = new StringBuilder(Files.readString(project.resolve("pom.xml")));
+    List<Path> sources = new ArrayList<>();
+    for (Path module : modules) {
+      poms.append(Files.readString(module.resolve("pom.xml")));
+      sources.addAll(sources(module, "main"));
+      sources.addAll(sources(module, "test"));
+    }
+    return new LintCache(project.resolve(CACHE), poms.toString(), sources);
+  }
+
+  private static String classPath(Path module) throws IOException {
+    return String.join(
+        File.pathSeparator,
+        module.resolve("target/classes").toString(),
+        module.resolve("target/test-classes").toString(),
+        Files.readString(module.resolve("target/lint-classpath.txt")));
   }
 
   private static Set<Path> filesOf(List<Diagnostic<? extends JavaFileObject>> findings) {
@@ -74,22 +104,40 @@ public final class Lint {
         .collect(Collectors.toSet());
   }
 
-  private static List<Path> sources(Path project, String... roots) throws IOException {
-    List<Path> paths = new ArrayList<>();
-    for (String root : roots) {
-      try (Stream<Path> tree = Files.walk(project.resolve(root))) {
-        paths.addAll(tree.filter(path -> path.toString().endsWith(".java")).sorted().toList());
+  private static List<Path> sources(Path module, String kind) throws IOException {
+    Path root = module.resolve("src", kind, "java");
+    if (!Files.exists(root)) {
+      return List.of();
+    }
+    try (Stream<Path> tree = Files.walk(root)) {
+      return tree.filter(path -> path.toString().endsWith(".java")).sorted().toList();
+    }
+  }
+
+  private static List<Diagnostic<? extends JavaFileObject>> analyzeAll(
+      List<Compilation> compilations) throws InterruptedException, ExecutionException {
+    int files = compilations.stream().mapToInt(one -> one.sources().size()).sum();
+    System.out.println("Running Error Prone on " + files + " files");
+    List<Diagnostic<? extends JavaFileObject>> findings = new ArrayList<>();
+    // One compilation uses only one processor. The largest start first, so both threads end
+    // together.
+    try (ExecutorService threads = Executors.newFixedThreadPool(2)) {
+      var results =
+          compilations.stream()
+              .filter(one -> !one.sources().isEmpty())
+              .sorted(Comparator.comparingInt(one -> -one.sources().size()))
+              .map(
+                  one -> threads.submit(() -> analyze(one.sources(), one.classPath(), one.flags())))
+              .toList();
+      for (var result : results) {
+        findings.addAll(result.get());
       }
     }
-    return paths;
+    return findings;
   }
 
   private static List<Diagnostic<? extends JavaFileObject>> analyze(
-      List<Path> sources, String classPath, String flags) throws IOException, URISyntaxException {
-    System.out.println("Running Error Prone on " + sources.size() + " files");
-    if (sources.isEmpty()) {
-      return List.of();
-    }
+      List<Path> sources, String classPath, String flags) throws IOException {
     List<String> options =
         List.of(
             "--class-path=" + classPath,
@@ -105,21 +153,25 @@ public final class Lint {
     var findings = new DiagnosticCollector<JavaFileObject>();
     JavaCompiler javac = ToolProvider.getSystemJavaCompiler();
     try (StandardJavaFileManager files = javac.getStandardFileManager(null, Locale.ROOT, UTF_8)) {
-      files.setLocationFromPaths(StandardLocation.ANNOTATION_PROCESSOR_PATH, ownClassPath());
+      // Error Prone looks for NullAway only if this location is set.
+      files.setLocationFromPaths(StandardLocation.ANNOTATION_PROCESSOR_PATH, List.of());
       files.setLocationFromPaths(StandardLocation.SOURCE_PATH, List.of());
       var units = files.getJavaFileObjectsFromPaths(sources);
-      ((JavacTask) javac.getTask(null, files, findings, options, null, units)).analyze();
+      ((JavacTask) javac.getTask(null, withOwnPlugins(files), findings, options, null, units))
+          .analyze();
     }
     return findings.getDiagnostics();
   }
 
   /** Maven loads this class together with Error Prone and NullAway. */
-  private static List<Path> ownClassPath() throws URISyntaxException {
-    List<Path> paths = new ArrayList<>();
-    for (URL url : ((URLClassLoader) Lint.class.getClassLoader()).getURLs()) {
-      paths.add(Path.of(url.toURI()));
-    }
-    return paths;
+  private static JavaFileManager withOwnPlugins(JavaFileManager files) {
+    return new ForwardingJavaFileManager<>(files) {
+      @Override
+      public ClassLoader getClassLoader(Location location) {
+        // A child, because javac closes it.
+        return new URLClassLoader(new URL[0], Lint.class.getClassLoader());
+      }
+    };
   }
 
   private static void report(List<Diagnostic<? extends JavaFileObject>> findings, Path baselineFile)
