@@ -3,6 +3,7 @@ package io.minikafka.bookkeeper;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
+import io.minikafka.cluster.member.Election;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>{@link #holdsLease} and {@link #leader} never block; the other methods do. Any thread.
  */
-public final class Leadership {
+public final class Leadership implements Election {
   static final String TERM = "/term";
 
   private final ZooKeeper zk;
@@ -69,16 +70,13 @@ public final class Leadership {
     this.nanoClock = nanoClock;
   }
 
-  /** Becomes the leader unless there is one. The winner must call {@link #renew} from then on. */
+  @Override
   public synchronized boolean tryAcquire() throws IOException {
     changes.drainPermits();
     return claim(true);
   }
 
-  /**
-   * Waits until the leader that {@link #tryAcquire} found renews its lease, resigns or loses its
-   * session, or for the timeout. Call it only if {@link #leader} is present.
-   */
+  @Override
   public void awaitChange(long timeoutMs) throws IOException {
     try {
       var _ = changes.tryAcquire(timeoutMs, MILLISECONDS);
@@ -87,12 +85,7 @@ public final class Leadership {
     }
   }
 
-  /**
-   * Extends the lease of an elected broker. Call it several times per lease.
-   *
-   * @return false if another broker has won an election since; this one must then end
-   * @throws IOException if the lease was not extended; a later call may succeed
-   */
+  @Override
   public synchronized boolean renew() throws IOException {
     return !elected || claim(false);
   }
@@ -162,7 +155,7 @@ public final class Leadership {
     }
   }
 
-  /** Lets another broker win at once, after a handover or a failed takeover. */
+  @Override
   public synchronized void resign() throws IOException {
     elected = false;
     try {
@@ -178,17 +171,17 @@ public final class Leadership {
     }
   }
 
-  /** Gives up the lease for good. Call it before the session is closed. Never blocks. */
+  @Override
   public void endLease() {
     ended = true;
   }
 
-  /** Whether no other broker can be the leader at this moment. */
+  @Override
   public boolean holdsLease() {
     return elected && !ended && nanoClock.getAsLong() - leaseEndNanos < 0;
   }
 
-  /** The admin address of the other broker that was last seen to lead. */
+  @Override
   public Optional<String> leader() {
     return leader;
   }

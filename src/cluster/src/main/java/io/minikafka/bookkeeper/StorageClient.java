@@ -33,7 +33,7 @@ public final class StorageClient implements Closeable {
   private final BookKeeper bookKeeper;
   private final BookieSpace space;
   private final StorageNodes nodes;
-  private final BrokerRegistry brokers;
+  private final ZooKeeperRegistry brokers;
 
   private StorageClient(StorageOptions options, ZooKeeper zk, BookKeeper bookKeeper) {
     this.options = options;
@@ -41,7 +41,7 @@ public final class StorageClient implements Closeable {
     this.bookKeeper = bookKeeper;
     this.space = new BookieSpace(bookKeeper, options);
     this.nodes = new StorageNodes(zk, bookKeeper, options);
-    this.brokers = new BrokerRegistry(zk, options.shardPath());
+    this.brokers = new ZooKeeperRegistry(zk, options.shardPath());
   }
 
   /**
@@ -146,7 +146,7 @@ public final class StorageClient implements Closeable {
     return new AbandonedClusters(zk, bookKeeper, options);
   }
 
-  public BrokerRegistry brokers() {
+  public ZooKeeperRegistry brokers() {
     return brokers;
   }
 

@@ -73,7 +73,7 @@ public final class ClusterClock implements InstantSource {
     if (!storageNodesVote) {
       // Plain bookies and the storage nodes of release 0.4.0 write no reports.
       votes = new TreeMap<>(clocks);
-      votes.put("ZooKeeper's leader", own.zooKeeperMs());
+      votes.put("ZooKeeper's leader", own.serverMs());
     }
     if (votes.size() < MIN_VOTES) {
       return Optional.empty();
@@ -85,6 +85,21 @@ public final class ClusterClock implements InstantSource {
     clocks.putAll(votes);
     clocks.replaceAll((_, wallMs) -> wallMs - clusterMs);
     return Optional.of(Collections.unmodifiableSortedMap(clocks));
+  }
+
+  /**
+   * Sets the cluster's time to that of the bucket's server. That needs no vote: the server refuses
+   * a broker whose clock is more than 15 minutes from its own.
+   *
+   * @return how far each broker's clock is ahead
+   */
+  public SortedMap<String, Long> followServer(ClockSample own, Map<String, NodeReport> brokers) {
+    originMs = own.serverMs() - own.monotonicMs();
+    SortedMap<String, Long> offsets = new TreeMap<>();
+    brokers.forEach(
+        (name, report) ->
+            report.clock().ifPresent(one -> offsets.put(name, one.wallMs() - one.serverMs())));
+    return offsets;
   }
 
   private static SortedMap<String, Long> readings(ClockSample own, Map<String, NodeReport> nodes) {

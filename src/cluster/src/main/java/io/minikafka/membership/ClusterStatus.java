@@ -51,7 +51,7 @@ public record ClusterStatus(
   /** A standby that lags more would delay a failover noticeably. */
   private static final long MAX_LAG_MS = 10_000;
 
-  /** What the broker could learn from ZooKeeper. */
+  /** What the broker could learn from ZooKeeper or the bucket. */
   public sealed interface View {}
 
   /** The broker is not in cluster mode. */
@@ -66,6 +66,28 @@ public record ClusterStatus(
    * @param failovers changes of the leader since the cluster was created
    */
   public record Connected(StorageStatus storage, long failovers) implements View {}
+
+  /** The cluster is on a bucket, which responded. */
+  public record OnBucket(String location, long failovers) implements View {}
+
+  /** The cluster is on a bucket, which this broker cannot use. */
+  public record BucketUnreachable(String location, String reason) implements View {}
+
+  /** Present for a cluster that has a bucket in place of storage nodes. */
+  public Optional<String> bucket() {
+    return switch (view) {
+      case OnBucket(String location, _) -> Optional.of(location);
+      case BucketUnreachable(String location, _) -> Optional.of(location);
+      default -> Optional.empty();
+    };
+  }
+
+  /** Present if ZooKeeper or the bucket responded. */
+  public Optional<Long> failovers() {
+    return view instanceof OnBucket(_, long count)
+        ? Optional.of(count)
+        : connected().map(Connected::failovers);
+  }
 
   public Optional<Connected> connected() {
     return view instanceof Connected connected ? Optional.of(connected) : Optional.empty();
@@ -96,11 +118,14 @@ public record ClusterStatus(
           case Unreachable(String reason) ->
               List.of("the storage nodes cannot be checked: " + reason);
           case Connected(StorageStatus storage, _) -> problems(storage);
+          case BucketUnreachable(_, String reason) ->
+              List.of("the bucket cannot be used: " + reason);
+          case OnBucket _ -> problemsOnBucket();
         };
     return Stream.concat(ofView.stream(), findings.problems().stream()).toList();
   }
 
-  private List<String> problems(StorageStatus storage) {
+  private List<String> brokerProblems() {
     List<String> problems = new ArrayList<>();
     if (!hasLeader()) {
       problems.add("no broker is serving");
@@ -115,6 +140,23 @@ public record ClusterStatus(
         }
       }
     }
+    return problems;
+  }
+
+  private List<String> problemsOnBucket() {
+    List<String> problems = brokerProblems();
+    if (!corruptLedgers.isEmpty()) {
+      var first = corruptLedgers.firstEntry();
+      problems.add(
+          "%s with a missing or corrupt object, not repaired yet (ledger %d: %s); keep the leader running"
+              .formatted(
+                  Counted.of(corruptLedgers.size(), "ledger"), first.getKey(), first.getValue()));
+    }
+    return problems;
+  }
+
+  private List<String> problems(StorageStatus storage) {
+    List<String> problems = brokerProblems();
     for (StorageNodeStatus node : storage.nodes()) {
       if (node.state() != State.UP) {
         problems.add("storage node %s is %s".formatted(node.address(), node.state().text()));

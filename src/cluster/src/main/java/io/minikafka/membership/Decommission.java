@@ -27,6 +27,8 @@ public record Decommission(StorageNodeStatus node, boolean removed) {
     return switch (cluster.view()) {
       case ClusterStatus.SingleNode() ->
           refused("this broker is a single node and has no storage nodes");
+      case ClusterStatus.OnBucket _, ClusterStatus.BucketUnreachable _ ->
+          refused("this cluster is on a bucket and has no storage nodes");
       case ClusterStatus.Unreachable(String reason) ->
           refused("the storage nodes cannot be checked: %s", reason);
       case ClusterStatus.Connected(StorageStatus storage, _) ->

@@ -6,12 +6,14 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.minikafka.bookkeeper.peer.ZooKeeperSession;
+import io.minikafka.cluster.member.SharedSettingsStore;
 import io.minikafka.directory.StoredFormat;
 import io.minikafka.membership.BrokerProfile;
 import io.minikafka.membership.BrokerStatus;
 import io.minikafka.membership.BrokerStatus.Role;
 import io.minikafka.membership.Certificates.Use;
 import io.minikafka.membership.SharedSettings;
+import io.minikafka.text.PropertiesText;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -50,7 +52,7 @@ class BrokerRegistryTest {
 
   private ServerCnxnFactory port;
   private ZooKeeper zk;
-  private BrokerRegistry registry;
+  private ZooKeeperRegistry registry;
 
   @BeforeEach
   void start() throws Exception {
@@ -59,7 +61,7 @@ class BrokerRegistryTest {
             new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 10);
     port.startup(new ZooKeeperServer(data.toFile(), data.toFile(), SESSION_MS / 10));
     zk = ZooKeeperSession.open("127.0.0.1:" + port.getLocalPort(), SESSION_MS, SESSION_MS);
-    registry = new BrokerRegistry(zk, "");
+    registry = new ZooKeeperRegistry(zk, "");
   }
 
   @AfterEach
@@ -88,7 +90,7 @@ class BrokerRegistryTest {
   @Test
   void aStandbyThatStopsReportingIsNotReady() throws Exception {
     var expiry = Map.of(Use.LISTENER, Instant.parse("2030-01-01T00:00:00Z"));
-    new BrokerRegistry(zk, "").publish(new BrokerStatus("b", Role.STANDBY, 0), expiry);
+    new ZooKeeperRegistry(zk, "").publish(new BrokerStatus("b", Role.STANDBY, 0), expiry);
     registry.publish(NEWER, Map.of());
     assertEquals(Role.STANDBY, registry.brokers().getFirst().role());
     assertEquals(expiry, registry.reports().get("b").certificates());
@@ -115,6 +117,20 @@ class BrokerRegistryTest {
     // Equal values need no version, and do not lower it.
     store.adopt(new SharedSettings(0, Map.of()));
     assertEquals(Optional.of(open), store.read());
+  }
+
+  @Test
+  void groupDefaultsAreSharedWithoutLockingOutRelease040() throws Exception {
+    SharedSettingsStore store = registry.settings();
+    store.adopt(new SharedSettings(2, Map.of()));
+    store.adopt(new SharedSettings(0, Map.of(SharedSettings.GROUP_DEFAULTS, "a=1,b=2")));
+    var other = new SharedSettings(2, Map.of(SharedSettings.GROUP_DEFAULTS, ""));
+    assertRefused(
+        "minikafka.group.defaults", assertThrows(IOException.class, () -> store.adopt(other)));
+    // That release compares every property.
+    assertEquals(
+        Map.of("settings-version", "2"),
+        PropertiesText.decode(zk.getData("/settings", false, null)));
   }
 
   private static void assertRefused(String text, IOException e) {

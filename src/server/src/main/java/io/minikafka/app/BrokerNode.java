@@ -116,6 +116,7 @@ public class BrokerNode implements NodeStatus, BrokerAccess {
     }
     Descriptors.error(settings)
         .or(() -> ClusterSetup.scalingError(settings))
+        .or(() -> ClusterSetup.memoryError(settings, Runtime.getRuntime().maxMemory()))
         .ifPresent(
             error -> {
               throw new StartRefused(error);
@@ -156,6 +157,10 @@ public class BrokerNode implements NodeStatus, BrokerAccess {
     ClusterSetup.unusedWarning(settings, changed).ifPresent(line -> LOG.log(Level.WARNING, line));
     if (cluster.isPresent()) {
       cluster.get().relayFrom(made.useClusterPorts(), tls::certificate);
+      made.offerLastPointTo(cluster.get()::offerLastPoint);
+      if (around.bucket().isPresent()) {
+        cluster.get().countRequestsIn(around.bucket().get().requests());
+      }
     }
     engine = Optional.of(made);
     HttpBounds.set(made.httpConnections());

@@ -93,6 +93,7 @@ final class Engine {
   private volatile Optional<String> failure = Optional.empty();
 
   private volatile @Nullable ClusterPorts clusterPorts;
+  private volatile @Nullable Consumer<Supplier<Optional<String>>> lastPointPolicy;
   private volatile boolean lastPointBegun;
   private volatile Optional<String> lastPointFailure = Optional.empty();
 
@@ -160,6 +161,11 @@ final class Engine {
     return made;
   }
 
+  /** Lets a cluster decide at the stop whether a last recovery point is written. */
+  void offerLastPointTo(Consumer<Supplier<Optional<String>>> cluster) {
+    lastPointPolicy = cluster;
+  }
+
   private boolean bringUp(Storage storage) {
     if (clusterPorts == null) {
       lookForFreePort(storage.disk());
@@ -172,12 +178,18 @@ final class Engine {
     logs = Optional.of(openedLogs);
     openedLogs.gateFormats(storage.formats());
     warnOfDroppedBucket(openedLogs);
+    if (bucket != null) {
+      bucket.beginPrefixCheck(openedLogs.meta());
+    }
     continueFromCleanStop(openedLogs);
     Security security = assembly.loadSecurity(openedLogs);
     Topics madeTopics = assembly.makeTopics(openedLogs, () -> coordinator);
     topics = Optional.of(madeTopics);
     if (!enter(Phase.RECOVERING) || !recover(assembly, madeTopics)) {
       return false;
+    }
+    if (bucket != null) {
+      bucket.awaitPrefixCheck();
     }
     Coordinator madeCoordinator = assembly.makeCoordinator(madeTopics, openedLogs);
     coordinator = Optional.of(madeCoordinator);
@@ -201,7 +213,7 @@ final class Engine {
   /** False if a stop has interrupted the restore, which the next start repeats. */
   private boolean restoreIfEmpty() {
     try {
-      if (bucket != null) {
+      if (bucket != null && settings.cluster().peers().isEmpty()) {
         bucket.restoreIfEmpty(resources.directory());
       }
       return true;
@@ -435,23 +447,27 @@ final class Engine {
 
   /**
    * A single broker may lose its volume with its pod, so it writes a last recovery point. A
-   * cluster's leader leaves that to its successor, whose takeover must not wait for the bucket.
+   * cluster's leader leaves that to any successor, whose takeover must not wait for the bucket.
    */
   private void stopBucket(boolean drained) {
-    if (bucket != null
-        && controls.isPresent()
-        && failure.isEmpty()
-        && settings.cluster().peers().isEmpty()) {
-      lastPointBegun = true;
-      // A coordinator that never served has not aborted what a crash or restore left incomplete.
-      boolean mayResume = drained && coordinator.orElseThrow().hasServed();
-      lastPointFailure =
-          bucket
-              .handover()
-              .writeLastPoint(
-                  logs.orElseThrow().meta(), mayResume, settings.shutdown().flushTimeoutMs());
+    BucketRuntime running = bucket;
+    if (running != null && controls.isPresent() && failure.isEmpty()) {
+      if (settings.cluster().peers().isEmpty()) {
+        lastPointFailure = writeLastPoint(running, drained);
+      } else if (lastPointPolicy != null && drained) {
+        lastPointPolicy.accept(() -> writeLastPoint(running, true).or(running::whyNotOwner));
+      }
     }
     abortBucket();
+  }
+
+  private Optional<String> writeLastPoint(BucketRuntime running, boolean drained) {
+    lastPointBegun = true;
+    // A coordinator that never served has not aborted what a crash or restore left incomplete.
+    boolean mayResume = drained && coordinator.orElseThrow().hasServed();
+    return running
+        .handover()
+        .writeLastPoint(logs.orElseThrow().meta(), mayResume, settings.shutdown().flushTimeoutMs());
   }
 
   /** Ends all use of the bucket, so no further recovery point is written. */

@@ -66,7 +66,7 @@ final class Resources {
         MemoryBudget.ofEngine(settings.cluster().peers().isPresent(), around.bucket().isPresent());
     this.bucket =
         around.bucket().isPresent()
-            ? new BucketRuntime(settings.bucket(), around.bucket().get(), around.clock())
+            ? new BucketRuntime(settings, around.bucket().get(), around.clock())
             : null;
     this.threads = new NodeThreads(settings.storage().workers(), settings.storage().forcers());
     this.schemaRegistry = SchemaRegistrySetup.load(settings.schemaRegistry(), budget, threads);

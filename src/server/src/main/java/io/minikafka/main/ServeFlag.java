@@ -20,7 +20,7 @@ enum ServeFlag {
       "--cluster",
       "HOST[:PORT],...",
       "minikafka.cluster.peers",
-      "Keep all data on these storage nodes; the data directory becomes a cache."),
+      "Keep all data on these storage nodes, or in the bucket s3://NAME/PREFIX; the data directory becomes a cache."),
   BUCKET(
       "--bucket",
       "s3://NAME/PREFIX",

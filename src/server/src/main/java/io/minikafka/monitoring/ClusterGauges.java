@@ -45,7 +45,7 @@ public record ClusterGauges(
         MeterNames.CLUSTER_STANDBYS, whileConnected(ClusterStatus::readyStandbys), clusterId);
     meters.gauge(
         MeterNames.CLUSTER_FAILOVERS,
-        () -> value(connected(), ClusterStatus.Connected::failovers),
+        () -> value(latest.get().flatMap(ClusterStatus::failovers), Long::longValue),
         clusterId);
     meters.gauge(MeterNames.CLUSTER_SNAPSHOT_AGE, snapshotAgeSeconds, clusterId);
     meters.gauge(MeterNames.CLUSTER_CACHE_BYTES, cacheBytes, clusterId);
@@ -86,7 +86,7 @@ public record ClusterGauges(
   }
 
   private DoubleSupplier whileConnected(ToLongFunction<ClusterStatus> field) {
-    return () -> value(latest.get().filter(status -> status.connected().isPresent()), field);
+    return () -> value(latest.get().filter(status -> status.failovers().isPresent()), field);
   }
 
   private DoubleSupplier storage(ToLongFunction<StorageStatus> field) {

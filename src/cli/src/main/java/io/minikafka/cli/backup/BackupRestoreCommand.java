@@ -83,7 +83,7 @@ final class BackupRestoreCommand extends BaseCommand {
       names = "--cluster",
       paramLabel = "HOST[:PORT],...",
       description =
-          "Restore into a cluster on these storage nodes, before its first broker starts.")
+          "Restore into a cluster on these storage nodes or in the bucket s3://NAME/PREFIX, before its first broker starts.")
   @Nullable String peers;
 
   @Option(

@@ -57,13 +57,21 @@ final class ClusterOutput {
         "%s of %s"
             .formatted(
                 Formats.size(status.getUsableBytes()), Formats.size(status.getCapacityBytes()));
-    facts.row("usable space", Formats.orDash(status.hasUsableBytes(), space));
-    if (status.getClustered()) {
+    boolean onBucket = !status.getBucket().isEmpty();
+    if (onBucket) {
+      facts.row("bucket", status.getBucket());
+    } else {
+      facts.row("usable space", Formats.orDash(status.hasUsableBytes(), space));
+    }
+    if (status.getClustered() && !onBucket) {
       facts
           .row("copies", status.getReplicas())
           .row(
               "too few copies",
-              Formats.orDash(status.hasUnderReplicated(), text(status.getUnderReplicated())))
+              Formats.orDash(status.hasUnderReplicated(), text(status.getUnderReplicated())));
+    }
+    if (status.getClustered()) {
+      facts
           .row("failovers", Formats.orDash(status.hasFailoverCount(), status.getFailoverCount()))
           .row(
               "last snapshot",
@@ -82,6 +90,7 @@ final class ClusterOutput {
     return new JsonObject()
         .put("clusterId", status.getClusterId())
         .put("clustered", status.getClustered())
+        .putIf(!status.getBucket().isEmpty(), "bucket", status.getBucket())
         .put("healthy", status.getHealthy())
         .put("problems", status.getProblemsList())
         .put("warnings", status.getWarningsList())

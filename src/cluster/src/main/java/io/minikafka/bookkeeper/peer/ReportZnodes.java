@@ -1,15 +1,12 @@
 package io.minikafka.bookkeeper.peer;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.minikafka.membership.Certificates.Use;
 import io.minikafka.membership.ClockSample;
 import io.minikafka.membership.NodeReport;
+import io.minikafka.membership.NodeReport.Entry;
+import io.minikafka.text.PropertiesText;
 import java.io.IOException;
-import java.io.StringReader;
-import java.io.StringWriter;
 import java.time.Instant;
-import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -33,9 +30,6 @@ public final class ReportZnodes {
 
   /** A sample's error is at most half the duration of its write. */
   private static final long MAX_SAMPLE_MS = 1_000;
-
-  /** A report, and all fields of its znode. */
-  public record Entry(NodeReport report, Properties fields) {}
 
   private final ZooKeeper zk;
   private final String parent;
@@ -67,18 +61,15 @@ public final class ReportZnodes {
    */
   public void write(String name, String reason, Map<Use, Instant> certificates, Properties others)
       throws IOException, KeeperException, InterruptedException {
-    Properties fields = new Properties();
-    fields.putAll(others);
-    fields.setProperty("reason", reason);
-    certificates.forEach((use, at) -> fields.setProperty("expiry." + use, at.toString()));
+
     String path = parent + "/" + name;
     Stat known = zk.exists(path, false);
     if (known == null || known.getEphemeralOwner() != zk.getSessionId()) {
-      replace(path, encode(fields));
+      replace(path, new NodeReport(0, reason, sample, certificates).encode(others));
       // An extra write, so that the first report already has a sample.
-      set(path, encode(fields));
+      set(path, new NodeReport(0, reason, sample, certificates).encode(others));
     }
-    set(path, encode(fields));
+    set(path, new NodeReport(0, reason, sample, certificates).encode(others));
   }
 
   private void replace(String path, byte[] data) throws KeeperException, InterruptedException {
@@ -111,25 +102,16 @@ public final class ReportZnodes {
     }
   }
 
-  private byte[] encode(Properties fields) throws IOException {
-    sample
-        .map(one -> one.zooKeeperMs() + " " + one.wallMs() + " " + one.monotonicMs())
-        .ifPresent(text -> fields.setProperty("clock", text));
-    StringWriter text = new StringWriter();
-    fields.store(text, null);
-    return text.toString().getBytes(UTF_8);
-  }
-
   /** By the names of the znodes. */
   public SortedMap<String, Entry> read() throws IOException, KeeperException, InterruptedException {
     SortedMap<String, Entry> entries = new TreeMap<>();
     for (String name : names()) {
       Stat stat = new Stat();
-      Properties fields = new Properties();
+
       try {
         byte[] data = zk.getData(parent + "/" + name, false, stat);
-        fields.load(new StringReader(new String(data, UTF_8)));
-        entries.put(name, new Entry(decode(fields, stat.getMtime()), fields));
+        Properties fields = PropertiesText.decode(data);
+        entries.put(name, new Entry(NodeReport.decode(fields, stat.getMtime()), fields));
       } catch (KeeperException.NoNodeException _) {
         // Its session has just ended.
       }
@@ -143,21 +125,5 @@ public final class ReportZnodes {
     } catch (KeeperException.NoNodeException _) {
       return List.of();
     }
-  }
-
-  private static NodeReport decode(Properties fields, long stampMs) {
-    Map<Use, Instant> certificates = new EnumMap<>(Use.class);
-    for (Use use : Use.values()) {
-      Optional.ofNullable(fields.getProperty("expiry." + use))
-          .ifPresent(at -> certificates.put(use, Instant.parse(at)));
-    }
-    Optional<ClockSample> clock =
-        Optional.ofNullable(fields.getProperty("clock")).map(ReportZnodes::decodeSample);
-    return new NodeReport(stampMs, fields.getProperty("reason", ""), clock, certificates);
-  }
-
-  private static ClockSample decodeSample(String text) {
-    String[] ms = text.split(" ", -1);
-    return new ClockSample(Long.parseLong(ms[0]), Long.parseLong(ms[1]), Long.parseLong(ms[2]));
   }
 }

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * up to four, within 30 s plus 1 s for each 64 KiB; see {@link Limits}.
  */
 public final class S3Bucket implements ConditionalBucket {
-  private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(10);
+  public static final Duration IDLE_TIMEOUT = Duration.ofSeconds(10);
 
   private final S3Location location;
   private final HttpTransport http;
@@ -51,7 +51,22 @@ public final class S3Bucket implements ConditionalBucket {
     return new S3Bucket(url, environment, Clock.systemUTC(), IDLE_TIMEOUT);
   }
 
+  /** A further client of one process, which adds its requests to the counters of the first. */
+  public static S3Bucket open(
+      String url, Map<String, String> environment, Duration idleTimeout, RequestCounters counters) {
+    return new S3Bucket(url, environment, Clock.systemUTC(), idleTimeout, counters);
+  }
+
   S3Bucket(String url, Map<String, String> environment, Clock clock, Duration idleTimeout) {
+    this(url, environment, clock, idleTimeout, new RequestCounters());
+  }
+
+  private S3Bucket(
+      String url,
+      Map<String, String> environment,
+      Clock clock,
+      Duration idleTimeout,
+      RequestCounters counters) {
     location = S3Location.parse(url);
     AwsSettings settings = new AwsSettings(environment);
     S3Endpoint endpoint = S3Endpoint.of(location.bucket(), settings);
@@ -63,7 +78,7 @@ public final class S3Bucket implements ConditionalBucket {
       Credentials credentials = new Credentials(settings, endpoint.region(), http, clock);
       String firstKey = "?list-type=2&max-keys=1&prefix=" + urlEncode(location.prefix());
       var probe = new Request(Operation.LIST, name(""), firstKey, Map::of, null, 0);
-      requests = new S3Requests(errors, credentials, http, clock, probe);
+      requests = new S3Requests(errors, credentials, http, clock, probe, counters);
     } catch (RuntimeException e) {
       http.close();
       throw e;
@@ -174,6 +189,14 @@ public final class S3Bucket implements ConditionalBucket {
   @Override
   public RequestCounters requests() {
     return requests.counters();
+  }
+
+  /**
+   * The server's clock to within a second, or this machine's until a response has shown that. Never
+   * blocks.
+   */
+  public long serverTimeMs() {
+    return requests.serverTimeMs();
   }
 
   @Override

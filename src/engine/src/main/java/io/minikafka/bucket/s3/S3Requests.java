@@ -11,8 +11,12 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.ResponseInfo;
 import java.time.Clock;
+import java.time.Instant;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeParseException;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +28,7 @@ import software.amazon.awssdk.http.auth.aws.signer.AwsV4HttpSigner;
 final class S3Requests {
   private static final int MAX_ATTEMPTS = 4;
   private static final int MAX_REDIRECTS = 3;
+  private static final long MAX_CLOCK_SAMPLE_MS = 500;
 
   /**
    * What one call sends.
@@ -55,7 +60,7 @@ final class S3Requests {
   }
 
   private final AwsV4HttpSigner signer = AwsV4HttpSigner.create();
-  private final RequestCounters counters = new RequestCounters();
+  private final RequestCounters counters;
   private final S3Endpoint endpoint;
   private final S3Errors errors;
   private final Credentials credentials;
@@ -63,11 +68,20 @@ final class S3Requests {
   private final Clock clock;
   private final Request probe;
 
+  /** The server's wall clock minus this process's monotonic clock. */
+  private volatile OptionalLong serverOriginMs = OptionalLong.empty();
+
   /**
    * @param probe a small request that tells a slow upload from a stalled server
    */
   S3Requests(
-      S3Errors errors, Credentials credentials, HttpTransport http, Clock clock, Request probe) {
+      S3Errors errors,
+      Credentials credentials,
+      HttpTransport http,
+      Clock clock,
+      Request probe,
+      RequestCounters counters) {
+    this.counters = counters;
     this.probe = probe;
     this.endpoint = errors.endpoint();
     this.errors = errors;
@@ -149,9 +163,11 @@ final class S3Requests {
             upload == null ? BodyPublishers.noBody() : exchange.publisher(upload, this::probe));
         // A server that refuses an upload may close the connection before its error can be read.
         signed.expectContinue(retry && upload != null && upload.length() > 0);
+        long sentMs = monotonicMs();
         ResponseInfo response = exchange.send(signed);
         int status = response.statusCode();
         if (status / 100 == 2 || (status == 416 && request.operation() == Operation.GET)) {
+          sampleClock(response, sentMs);
           return reader.read(response, exchange);
         }
         Xml error = Xml.parse(exchange.readAll());
@@ -169,6 +185,34 @@ final class S3Requests {
         uri = target.get();
       }
     }
+  }
+
+  /**
+   * Only for a signed request that the server has accepted, which limits how wrong its clock is.
+   */
+  private void sampleClock(ResponseInfo response, long sentMs) {
+    long tookMs = monotonicMs() - sentMs;
+    Optional<String> date = response.headers().firstValue("Date");
+    if (date.isPresent() && tookMs <= MAX_CLOCK_SAMPLE_MS) {
+      try {
+        // The header is rounded down to seconds.
+        long serverMs =
+            DateTimeFormatter.RFC_1123_DATE_TIME.parse(date.get(), Instant::from).toEpochMilli()
+                + 500;
+        serverOriginMs = OptionalLong.of(serverMs - sentMs - tookMs / 2);
+      } catch (DateTimeParseException _) {
+        // The machine's clock is used instead.
+      }
+    }
+  }
+
+  long serverTimeMs() {
+    OptionalLong origin = serverOriginMs;
+    return origin.isPresent() ? origin.getAsLong() + monotonicMs() : clock.millis();
+  }
+
+  private static long monotonicMs() {
+    return System.nanoTime() / 1_000_000;
   }
 
   private void probe() throws IOException, RequestFailure {

@@ -66,7 +66,7 @@ public final class CleanStop {
     put(head, CLEAN);
     try {
       // In key order, which deletes a head's CLEAN before its RESUMED.
-      for (String old : list(DIRECTORY)) {
+      for (String old : list(prefix.bucket(), DIRECTORY)) {
         if (old.compareTo(key(head)) < 0) {
           prefix.bucket().delete(old);
         }
@@ -95,7 +95,7 @@ public final class CleanStop {
 
   /** Steps 2 and 3. Call it after the claim, if the latest head's point was restored unchanged. */
   public void onRestored(OwnerKey head, int leaderEpoch) throws IOException {
-    if (list(key(head)).equals(List.of(key(head) + CLEAN))) {
+    if (list(prefix.bucket(), key(head)).equals(List.of(key(head) + CLEAN))) {
       put(head, RESUMED);
       store(meta, leaderEpoch);
     }
@@ -104,6 +104,23 @@ public final class CleanStop {
   /** Whether the restore that started this leader epoch has lost nothing. */
   public static boolean wasLossless(MetaStore meta, int leaderEpoch) {
     return load(meta) == leaderEpoch;
+  }
+
+  /**
+   * Whether the prefix has no owner, or one that has acknowledged nothing since its last head.
+   *
+   * @param published requires step 1, which release 0.4.0 and a restore do not perform
+   */
+  public static boolean hasStopped(Bucket bucket, boolean published) throws IOException {
+    var current = new Prefix(bucket).currentHead();
+    if (current.isEmpty()) {
+      return true;
+    }
+    String key = key(current.get().getKey());
+    List<String> marks = list(bucket, key);
+    return current.get().getValue().released()
+        && !marks.contains(key + RESUMED)
+        && (!published || marks.contains(key + CLEAN));
   }
 
   private OwnerKey ownHead() throws IOException {
@@ -122,11 +139,11 @@ public final class CleanStop {
     prefix.bucket().put(key(head) + suffix, new byte[1]);
   }
 
-  private List<String> list(String keyPrefix) throws IOException {
+  private static List<String> list(Bucket bucket, String keyPrefix) throws IOException {
     List<String> keys = new ArrayList<>();
     String token = null;
     do {
-      Bucket.Page page = prefix.bucket().list(keyPrefix, false, token);
+      Bucket.Page page = bucket.list(keyPrefix, false, token);
       page.objects().forEach(item -> keys.add(item.key()));
       token = page.next();
     } while (token != null);

@@ -22,6 +22,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
@@ -42,6 +43,7 @@ final class BucketMonitor implements BucketAdministration {
   private final BucketHistory history;
   private final InstantSource clock;
   private final long startedMs;
+  private final Optional<ClusterPrefixGuard> guard;
 
   /** The probe that all callers share while it is in flight. Guarded by this. */
   private CompletableFuture<String> probe = CompletableFuture.completedFuture("");
@@ -54,7 +56,9 @@ final class BucketMonitor implements BucketAdministration {
       LogDirectory logs,
       long intervalMs,
       Executor executor,
-      InstantSource clock) {
+      InstantSource clock,
+      Optional<ClusterPrefixGuard> guard) {
+    this.guard = guard;
     this.bucket = bucket;
     this.backup = backup;
     this.parts = parts;
@@ -183,8 +187,10 @@ final class BucketMonitor implements BucketAdministration {
 
   @Override
   public CompletableFuture<Result<Claim>> claim(Caller caller, boolean validateOnly) {
-    return backup
-        .claim(validateOnly)
+    return guard
+        .map(ClusterPrefixGuard::allowClaim)
+        .orElse(CompletableFuture.completedFuture(null))
+        .thenCompose(_ -> backup.claim(validateOnly))
         .thenApply(claim -> claimed(claim, caller, validateOnly))
         .handle(BucketMonitor::result);
   }

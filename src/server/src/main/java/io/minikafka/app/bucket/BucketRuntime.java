@@ -5,14 +5,19 @@ import io.minikafka.app.process.DataDirectory;
 import io.minikafka.app.process.MemoryBudget;
 import io.minikafka.app.process.NodeThreads;
 import io.minikafka.app.process.StartRefused;
+import io.minikafka.app.settings.BrokerSettings;
 import io.minikafka.app.settings.BucketSettings;
+import io.minikafka.app.settings.ClusterMode;
 import io.minikafka.broker.BucketAdministration;
 import io.minikafka.broker.topics.TopicHistory;
 import io.minikafka.bucket.Bucket;
+import io.minikafka.bucket.ConditionalBucket;
 import io.minikafka.bucket.s3.S3Bucket;
+import io.minikafka.directory.MetaStore;
 import io.minikafka.disk.Disk;
 import io.minikafka.disk.LocalDisk;
 import io.minikafka.log.LogDirectory;
+import io.minikafka.log.file.LogFiles;
 import io.minikafka.log.recoverypoint.BucketBackup;
 import io.minikafka.log.recoverypoint.PartCheck;
 import io.minikafka.log.recoverypoint.PartMonitor;
@@ -20,9 +25,11 @@ import io.minikafka.log.recoverypoint.restore.BucketRestore;
 import io.minikafka.log.remote.RemoteSegment;
 import io.minikafka.log.remote.RemoteStore;
 import io.minikafka.log.remote.offload.BucketSetup;
+import io.minikafka.time.PeriodicTask;
 import io.minikafka.topic.Topics;
 import io.minikafka.undo.BucketTopicHistory;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.InstantSource;
@@ -33,9 +40,9 @@ import java.util.UUID;
 import java.util.concurrent.ExecutorService;
 
 /**
- * Starts and stops everything that uses a broker's bucket. Only {@link #restoreIfEmpty} and the
- * {@link BucketHandover} wait for the bucket. Its threads start on demand, and none of them is
- * needed for an append:
+ * Starts and stops everything that uses a broker's bucket. Only {@link #restoreIfEmpty}, {@link
+ * #awaitPrefixCheck} and the {@link BucketHandover} wait for the bucket. Its threads start on
+ * demand, and none of them is needed for an append:
  *
  * <ul>
  *   <li>{@code minikafka-offload-n}: uploads segments
@@ -45,12 +52,17 @@ import java.util.concurrent.ExecutorService;
  */
 public final class BucketRuntime implements AutoCloseable {
   private static final int OFFLOAD_THREADS = 4;
+  private static final long GUARD_POLL_MS = 1_000;
 
   private final BucketSettings settings;
   private final Bucket bucket;
   private final InstantSource clock;
   private final BucketHandover handover;
   private final AccessProbe access;
+
+  /** Empty in a cluster on the bucket. */
+  private final Optional<ClusterPrefixGuard> guard;
+
   private final ExecutorService offloads = NodeThreads.pool("minikafka-offload-", OFFLOAD_THREADS);
   private final ExecutorService downloads =
       NodeThreads.pool("minikafka-download-", RemoteStore.THREADS);
@@ -62,8 +74,12 @@ public final class BucketRuntime implements AutoCloseable {
   private volatile Optional<PartMonitor> partMonitor = Optional.empty();
 
   /** Takes ownership of the client. */
-  public BucketRuntime(BucketSettings settings, Bucket bucket, InstantSource clock) {
-    this.settings = settings;
+  public BucketRuntime(BrokerSettings broker, Bucket bucket, InstantSource clock) {
+    this.settings = broker.bucket();
+    this.guard =
+        !ClusterMode.isOnBucket(broker) && bucket instanceof ConditionalBucket conditional
+            ? Optional.of(new ClusterPrefixGuard(conditional, backups))
+            : Optional.empty();
     this.bucket = bucket;
     this.clock = clock;
     this.handover = new BucketHandover(bucket, backups, () -> backup);
@@ -89,12 +105,17 @@ public final class BucketRuntime implements AutoCloseable {
   }
 
   /**
-   * Call before the directory is opened. Does nothing unless the settings ask for a restore.
+   * Call before the directory is opened. Restores only if the settings ask for that.
    *
    * @throws StartRefused if the directory is empty and could not be restored
    */
   public void restoreIfEmpty(Path directory) {
     if (!settings.restore()) {
+      if (Files.notExists(LogFiles.checkpoint(directory))) {
+        // Now, so that a refused start leaves the directory empty.
+        guard.ifPresent(one -> one.beginStartupCheck(null));
+        awaitPrefixCheck();
+      }
       return;
     }
     Disk disk = new LocalDisk();
@@ -106,6 +127,23 @@ public final class BucketRuntime implements AutoCloseable {
     } catch (IOException e) {
       throw new StartRefused(String.valueOf(e.getMessage()), e);
     }
+  }
+
+  /** Looks for a cluster in the prefix while the logs are recovered. */
+  public void beginPrefixCheck(MetaStore meta) {
+    guard.ifPresent(one -> one.beginStartupCheck(meta));
+  }
+
+  /** See {@link ClusterPrefixGuard#awaitStartupCheck}. */
+  public void awaitPrefixCheck() {
+    guard.ifPresent(ClusterPrefixGuard::awaitStartupCheck);
+  }
+
+  /** Empty if the last response of the bucket showed this broker as its owner. */
+  public Optional<String> whyNotOwner() {
+    return backup.filter(BucketBackup::ownsBucket).isPresent()
+        ? Optional.empty()
+        : Optional.of("this broker does not own " + bucket);
   }
 
   public BucketSetup forLogs() {
@@ -141,8 +179,24 @@ public final class BucketRuntime implements AutoCloseable {
 
     partMonitor = Optional.of(parts);
     parts.start();
+    if (guard.isPresent()) {
+      Runnable poll =
+          () ->
+              guard
+                  .get()
+                  .poll(logs.meta(), started.status().state() == BucketBackup.State.NOT_OWNER);
+      PeriodicTask.blocking(timers, GUARD_POLL_MS, backups, poll).start();
+    }
     return new BucketMonitor(
-        bucket, started, parts, topics, logs, settings.recoveryPointIntervalMs(), backups, clock);
+        bucket,
+        started,
+        parts,
+        topics,
+        logs,
+        settings.recoveryPointIntervalMs(),
+        backups,
+        clock,
+        guard);
   }
 
   private record LogSegments(LogDirectory logs, PartMonitor parts)

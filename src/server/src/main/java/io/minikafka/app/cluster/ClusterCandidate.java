@@ -10,6 +10,8 @@ import io.minikafka.app.kafkaenv.ListenerSecurity;
 import io.minikafka.app.listener.Listeners;
 import io.minikafka.app.process.MemoryBudget;
 import io.minikafka.app.settings.BrokerSettings;
+import io.minikafka.app.settings.ClusterMode;
+import io.minikafka.app.settings.GroupDefaults;
 import io.minikafka.app.settings.ListenerConfig;
 import io.minikafka.app.settings.ListenerSyntax.Address;
 import io.minikafka.broker.BrokerFacts.ChangedSetting;
@@ -70,6 +72,11 @@ public record ClusterCandidate(
     if (cleanup != null && !cleanup.equals("delete")) {
       shared.put("KAFKA_LOG_CLEANUP_POLICY", cleanup);
     }
+    if (ClusterMode.isOnBucket(settings)) {
+      // It is the cluster's own location, which changes when the prefix is copied.
+      shared.remove("minikafka.bucket.url");
+    }
+    shared.put(SharedSettings.GROUP_DEFAULTS, GroupDefaults.normalized(settings));
     return new ClusterCandidate(
         settings,
         kafka,

@@ -10,13 +10,14 @@ import io.minikafka.app.process.StartRefused;
 import io.minikafka.app.process.TimerThread;
 import io.minikafka.app.security.SecuritySetup;
 import io.minikafka.app.settings.BrokerSettings;
-import io.minikafka.bookkeeper.Leadership;
-import io.minikafka.bookkeeper.StorageClient;
+import io.minikafka.app.settings.ClusterMode;
 import io.minikafka.bookkeeper.StorageOptions;
-import io.minikafka.bookkeeper.peer.ReportZnodes;
+import io.minikafka.bucket.RequestCounters;
 import io.minikafka.cluster.LedgerReplica;
 import io.minikafka.cluster.Replica;
 import io.minikafka.cluster.ReplicaStatus;
+import io.minikafka.cluster.member.Election;
+import io.minikafka.cluster.member.bucket.BucketElection;
 import io.minikafka.directory.StoredFormat;
 import io.minikafka.disk.AlreadyLockedException;
 import io.minikafka.disk.Disk;
@@ -78,22 +79,29 @@ public final class ClusterMember {
   private static final long HALT_DELAY_MS = 10_000;
 
   private final ClusterCandidate candidate;
-  private final CacheProbe cacheProbe = new CacheProbe(STALL_SESSIONS * RENEWALS_PER_SESSION);
+  private final CacheProbe cacheProbe;
+  private final boolean onBucket;
+  private final int renewalsPerSession;
   private final BrokerSettings settings;
   private final ClusterMonitor monitor;
-  private final RoleWatch replay = new RoleWatch(REPLAY_STALL_SESSIONS * RENEWALS_PER_SESSION);
+  private final RoleWatch replay;
   private final ClusterClock clock =
-      new ClusterClock(InstantSource.system(), ReportZnodes::monotonicMs);
+      new ClusterClock(InstantSource.system(), ClusterMember::monotonicMs);
   private final ReportExchange reports;
 
   /** Empty if the broker stops first. */
   private final CompletableFuture<Optional<Disk>> takenOver = new CompletableFuture<>();
 
-  private volatile @Nullable StorageClient storage;
-  private volatile @Nullable Leadership leadership;
+  private volatile @Nullable ClusterStorage storage;
+  private volatile @Nullable Election leadership;
   private volatile @Nullable Replica replica;
   private volatile @Nullable ClusterRouting routing;
-  private volatile NodeState.Standby standby = waiting("connecting to the storage nodes");
+  private volatile NodeState.Standby standby;
+  private volatile RequestCounters bucketRequests = new RequestCounters();
+
+  /** A colon and the reason why the lease has expired; otherwise empty. */
+  private volatile String leaseError = "";
+
   private volatile Optional<String> failure = Optional.empty();
   private volatile Supplier<Optional<String>> bucketRefusal = Optional::empty;
 
@@ -117,9 +125,29 @@ public final class ClusterMember {
       ClusterCandidate candidate, Supplier<NodeState> state, MeterRegistry meters) {
     this.candidate = candidate;
     this.settings = candidate.settings();
+    this.onBucket = ClusterMode.isOnBucket(settings);
+    this.renewalsPerSession = onBucket ? BucketElection.RENEWALS_PER_TIMEOUT : RENEWALS_PER_SESSION;
+    this.cacheProbe = new CacheProbe(STALL_SESSIONS * renewalsPerSession);
+    this.replay = new RoleWatch(REPLAY_STALL_SESSIONS * renewalsPerSession);
+    this.standby = waiting("connecting to " + storageName());
     Monitored monitored = new Monitored(state);
     this.reports = new ReportExchange(monitored::self, clock, new MeterReadings(meters));
     this.monitor = new ClusterMonitor(settings, monitored, reports, clock);
+  }
+
+  private String storageName() {
+    return onBucket ? "the bucket" : "the storage nodes";
+  }
+
+  static long monotonicMs() {
+    return System.nanoTime() / 1_000_000;
+  }
+
+  /**
+   * Includes this member's requests in the bucket's metrics. Call before {@link #awaitTakeover}.
+   */
+  public void countRequestsIn(RequestCounters counters) {
+    bucketRequests = counters;
   }
 
   /** The wall clock for everything that this broker stamps or expires. */
@@ -175,18 +203,32 @@ public final class ClusterMember {
     }
   }
 
-  private void join(Consumer<String> standsBy) {
+  private interface Connector {
+    ClusterStorage attempt() throws IOException;
+  }
+
+  private Connector connector() {
+    if (onBucket) {
+      BucketJoin join = new BucketJoin(settings, bucketRequests);
+      return () -> join.attempt(adminAddress, reason -> exit(reason, reason));
+    }
     StorageOptions options = ClusterSetup.storage(settings);
     ClusterSetup.tlsWarning(options).ifPresent(line -> LOG.log(Level.WARNING, line));
+    return () -> NodeConnection.open(options, adminAddress);
+  }
+
+  private void join(Consumer<String> standsBy) {
+    Connector connector = connector();
     long deadline = System.nanoTime() + MILLISECONDS.toNanos(settings.cluster().connectTimeoutMs());
     while (!takenOver.isDone()) {
       try {
-        StorageClient connected = storage == null ? StorageClient.connect(options) : storage;
+        ClusterStorage connected = storage == null ? connector.attempt() : storage;
         storage = connected;
+        monitor.checkSoon();
         var check =
             new TakeoverCheck(candidate, adminAddress, connected.brokers(), routing()::holdsPorts);
         check.refuseWrongStart();
-        Leadership election = connected.leadership(adminAddress);
+        Election election = connected.election();
         leadership = election;
         Replica opened = openReplica(connected);
         replica = opened;
@@ -195,17 +237,18 @@ public final class ClusterMember {
         routing().start(connected.brokers(), adminAddress);
         standBy(opened, election, check, standsBy);
       } catch (IOException e) {
-        if (System.nanoTime() - deadline > 0) {
+        // A bucket rejects a wrong name or key at once, so this is an outage.
+        if (!onBucket && System.nanoTime() - deadline > 0) {
           throw new StartRefused(
               "the storage nodes cannot be used: %s (check --cluster)".formatted(e.getMessage()),
               e);
         }
-        retryAfter("waiting for the storage nodes", e);
+        retryAfter("waiting for " + storageName(), e);
       }
     }
   }
 
-  private Replica openReplica(StorageClient connected) {
+  private Replica openReplica(ClusterStorage connected) {
     var replicaSettings = ClusterSetup.replica(settings);
     Disk local = new LocalDisk();
     DataDirectory.prepare(local, replicaSettings.dataDir());
@@ -232,7 +275,7 @@ public final class ClusterMember {
   }
 
   private void standBy(
-      Replica opened, Leadership election, TakeoverCheck check, Consumer<String> standsBy) {
+      Replica opened, Election election, TakeoverCheck check, Consumer<String> standsBy) {
     boolean announced = false;
     while (!takenOver.isDone()) {
       try {
@@ -274,7 +317,7 @@ public final class ClusterMember {
   }
 
   /** Polls often only while nobody leads. A watch ends the other waits if the leader is lost. */
-  private void awaitWork(Replica opened, Leadership election) throws IOException {
+  private void awaitWork(Replica opened, Election election) throws IOException {
     long position = opened.status().position();
     if (election.leader().isPresent()) {
       election.awaitChange(position == polledPosition ? IDLE_POLL_MS : FOLLOW_POLL_MS);
@@ -312,7 +355,7 @@ public final class ClusterMember {
     connected().brokers().checkRaise(format, version);
   }
 
-  private StorageClient connected() {
+  private ClusterStorage connected() {
     return Objects.requireNonNull(storage);
   }
 
@@ -323,6 +366,7 @@ public final class ClusterMember {
     Disk disk;
     try {
       storeSettings();
+      connected().beginTakeover();
       disk = opened.takeOver();
     } catch (IOException e) {
       takeoverFailure = "its takeover failed: " + e.getMessage();
@@ -359,7 +403,7 @@ public final class ClusterMember {
   }
 
   /** Another broker may still reach the storage nodes that this one cannot. */
-  private static void resign(Leadership election) {
+  private static void resign(Election election) {
     try {
       election.resign();
     } catch (IOException e) {
@@ -367,7 +411,7 @@ public final class ClusterMember {
     }
   }
 
-  private static NodeState.Standby following(Leadership election) {
+  private static NodeState.Standby following(Election election) {
     return new NodeState.Standby(true, "standing by", election.leader());
   }
 
@@ -399,7 +443,7 @@ public final class ClusterMember {
   }
 
   /** An orderly stop waits for the disk, so the election is left first and the stop is limited. */
-  private void abandonHungDisk(Leadership election) {
+  private void abandonHungDisk(Election election) {
     String reason =
         "its cache disk has not completed a write for %d ms (%s)"
             .formatted(STALL_SESSIONS * settings.cluster().sessionTimeoutMs(), settings.dataDir());
@@ -411,7 +455,7 @@ public final class ClusterMember {
     FatalExit.now();
   }
 
-  private void renewLease(Leadership election, Replica opened) {
+  private void renewLease(Election election, Replica opened) {
     while (!closed) {
       boolean leading = takenOver.isDone();
       try {
@@ -419,17 +463,24 @@ public final class ClusterMember {
           fail("another broker has become the leader");
           return;
         }
+        if (!leaseError.isEmpty()) {
+          LOG.log(Level.INFO, "The lease is renewed");
+          leaseError = "";
+        }
         replay.check();
         if (cacheProbe.isStalled(opened.status().position())) {
           abandonHungDisk(election);
           return;
         }
-        pause(settings.cluster().sessionTimeoutMs() / RENEWALS_PER_SESSION);
+        pause(settings.cluster().sessionTimeoutMs() / renewalsPerSession);
       } catch (IOException e) {
         if (leading && !closed && !election.holdsLease()) {
-          LOG.log(Level.WARNING, "Not serving until the lease is renewed: " + e.getMessage());
+          if (leaseError.isEmpty()) {
+            LOG.log(Level.WARNING, "Not serving until the lease is renewed: " + e.getMessage());
+          }
+          leaseError = ": " + e.getMessage();
         }
-        pause(POLL_MS);
+        pause(onBucket ? FOLLOW_POLL_MS : POLL_MS);
       } catch (RuntimeException | Error e) {
         // The session would keep the other brokers out, while this one serves nothing.
         fail("cannot renew the lease: " + e);
@@ -444,19 +495,24 @@ public final class ClusterMember {
 
   /** Ends the process. Any thread; does not block. */
   public void fail(String reason) {
+    exit(
+        reason,
+        "this broker left its cluster: %s. Acknowledged records are safe; restart it as a standby"
+            .formatted(reason));
+  }
+
+  private void exit(String reason, String message) {
     if (closed || failure.isPresent()) {
       return;
     }
     failure = Optional.of(reason);
     stopWaiting();
-    FatalExit.because(
-        "this broker left its cluster: %s. Acknowledged records are safe; restart it as a standby"
-            .formatted(reason));
+    FatalExit.because(message);
   }
 
   /** Whether a request may be served now. Never blocks. */
   public boolean holdsLease() {
-    Leadership election = leadership;
+    Election election = leadership;
     return election != null && election.holdsLease() && failure.isEmpty();
   }
 
@@ -468,7 +524,7 @@ public final class ClusterMember {
     return switch (engine) {
       // A standby stays ready during its takeover, so that its address stays in the DNS.
       case NodeState.Starting _, NodeState.Recovering _ -> checked(standby);
-      case NodeState.Serving _ when !holdsLease() -> waiting("its lease has expired");
+      case NodeState.Serving _ when !holdsLease() -> waiting("its lease has expired" + leaseError);
       default -> engine;
     };
   }
@@ -481,9 +537,10 @@ public final class ClusterMember {
     if (replay.isStalled()) {
       return new NodeState.Standby(false, "its replay of the log has stalled", reported.leader());
     }
-    return monitor.isCutOff()
-        ? new NodeState.Standby(false, "too few storage nodes respond to it", reported.leader())
-        : reported;
+    return monitor
+        .cutOff()
+        .map(reason -> new NodeState.Standby(false, reason, reported.leader()))
+        .orElse(reported);
   }
 
   /** Call before the engine is stopped. */
@@ -492,6 +549,32 @@ public final class ClusterMember {
       routing.stop();
     }
     takenOver.complete(Optional.empty());
+    if (storage != null) {
+      storage.beginStop();
+    }
+  }
+
+  /**
+   * Lets the last broker of a cluster on a bucket leave a complete recovery point. Call it after
+   * the last append.
+   *
+   * @param writeLastPoint returns why the point is not stored
+   */
+  public void offerLastPoint(Supplier<Optional<String>> writeLastPoint) {
+    try {
+      if (holdsLease() && connected().wantsLastPoint()) {
+        Optional<String> error = writeLastPoint.get();
+        if (error.isPresent()) {
+          throw new IOException(error.get());
+        }
+        connected().onLastPointStored();
+      }
+    } catch (IOException e) {
+      LOG.log(
+          Level.WARNING,
+          "The latest records are in the cluster's log, but not in its recovery point: "
+              + e.getMessage());
+    }
   }
 
   /** Call after the engine has stopped. Closes the ledger, then leaves the election. */
@@ -500,7 +583,7 @@ public final class ClusterMember {
       return;
     }
     closed = true;
-    Leadership election = leadership;
+    Election election = leadership;
     // Without a lease, ZooKeeper may be unreachable, and resigning would only delay the exit.
     boolean hadLease = election != null && election.holdsLease();
     if (election != null) {
@@ -552,7 +635,7 @@ public final class ClusterMember {
     }
 
     @Override
-    public Optional<StorageClient> storage() {
+    public Optional<ClusterStorage> storage() {
       return closed ? Optional.empty() : Optional.ofNullable(storage);
     }
 

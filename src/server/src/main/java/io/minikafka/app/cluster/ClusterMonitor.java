@@ -7,11 +7,12 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.minikafka.Caller;
 import io.minikafka.app.process.NodeThreads;
 import io.minikafka.app.settings.BrokerSettings;
-import io.minikafka.bookkeeper.BrokerRegistry;
+import io.minikafka.app.settings.ClusterMode;
 import io.minikafka.bookkeeper.StorageClient;
 import io.minikafka.bookkeeper.StorageNodes;
 import io.minikafka.bookkeeper.peer.Peer;
 import io.minikafka.broker.ClusterAdministration;
+import io.minikafka.bucket.s3.S3Location;
 import io.minikafka.cluster.ReplicaStatus;
 import io.minikafka.cluster.disk.StorageSpace;
 import io.minikafka.cluster.ledger.Ledgers;
@@ -51,6 +52,7 @@ public final class ClusterMonitor implements ClusterAdministration {
   private static final System.Logger LOG = System.getLogger(ClusterMonitor.class.getName());
   private static final long INTERVAL_MS = 2_000;
   private static final int CUT_OFF_CHECKS = 5;
+  private static final long BUCKET_TIMEOUT_S = 8;
 
   /** An audit that was requested while no auditor was elected is lost. */
   private static final long AUDIT_INTERVAL_NANOS = SECONDS.toNanos(30);
@@ -60,7 +62,7 @@ public final class ClusterMonitor implements ClusterAdministration {
     BrokerStatus self();
 
     /** Empty until the broker has connected, and once it is stopping. */
-    Optional<StorageClient> storage();
+    Optional<ClusterStorage> storage();
 
     Optional<ReplicaStatus> replica();
 
@@ -122,12 +124,21 @@ public final class ClusterMonitor implements ClusterAdministration {
     return latest.filter(ClusterStatus::hasLeader).isPresent();
   }
 
-  /** Whether too few storage nodes have responded in each of the last checks. */
-  boolean isCutOff() {
-    return storageAccess.isStalled();
+  /**
+   * Present if the bucket has failed the last check, or too few storage nodes each of the last
+   * ones.
+   */
+  Optional<String> cutOff() {
+    if (latest.map(ClusterStatus::view).orElse(null)
+        instanceof ClusterStatus.BucketUnreachable(_, String reason)) {
+      return Optional.of("it cannot use the bucket: " + reason);
+    }
+    return storageAccess.isStalled()
+        ? Optional.of("too few storage nodes respond to it")
+        : Optional.empty();
   }
 
-  private void checkSoon() {
+  void checkSoon() {
     var _ = nextCheck();
   }
 
@@ -148,7 +159,13 @@ public final class ClusterMonitor implements ClusterAdministration {
 
   @Override
   public CompletableFuture<Result<ClusterStatus>> describe() {
-    return nextCheck().thenApply(Result::done);
+    CompletableFuture<Result<ClusterStatus>> result = nextCheck().thenApply(Result::done);
+    if (!ClusterMode.isOnBucket(settings)) {
+      return result;
+    }
+    // The retries of a request to a stalled bucket can outlast the caller's deadline.
+    ClusterStatus silent = unreachable("no response within %d s".formatted(BUCKET_TIMEOUT_S));
+    return result.completeOnTimeout(Result.done(silent), BUCKET_TIMEOUT_S, SECONDS);
   }
 
   private ClusterStatus check() {
@@ -157,8 +174,8 @@ public final class ClusterMonitor implements ClusterAdministration {
       status = inspect(member.storage().orElseThrow(() -> new IOException(member.activity())));
     } catch (IOException | RuntimeException e) {
       LOG.log(Level.DEBUG, "Cannot check the cluster", e);
-      var view = new ClusterStatus.Unreachable(String.valueOf(e.getMessage()));
-      status = status(List.of(member.self()), view, Optional.empty(), Collections.emptySortedMap());
+
+      status = unreachable(String.valueOf(e.getMessage()));
     }
     latest = Optional.of(status);
     if (status.reachesEnoughNodes()) {
@@ -171,21 +188,27 @@ public final class ClusterMonitor implements ClusterAdministration {
     return status;
   }
 
-  private ClusterStatus inspect(StorageClient client) throws IOException {
-    StorageNodes nodes = client.nodes();
-    BrokerRegistry registry = client.brokers();
-    nodes.requireConnection();
-    reports.run(client);
-    StorageStatus storage = nodes.status(registry.publishedMs().orElseThrow());
+  private ClusterStatus unreachable(String reason) {
+    ClusterStatus.View view =
+        ClusterMode.isOnBucket(settings)
+            ? new ClusterStatus.BucketUnreachable(
+                S3Location.parse(settings.cluster().peers().orElseThrow()).toString(), reason)
+            : new ClusterStatus.Unreachable(reason);
+    return status(List.of(member.self()), view, Optional.empty(), Collections.emptySortedMap());
+  }
+
+  private ClusterStatus inspect(ClusterStorage client) throws IOException {
+    ClusterStorage.Inspection found = client.inspect(reports);
     // Once the client is closed, every node seems to be missing.
-    if (member.storage().isPresent()) {
+    if (member.storage().isPresent()
+        && found.view() instanceof ClusterStatus.Connected(StorageStatus storage, _)) {
       nodeLog.update(storage);
     }
     return status(
-        registry.brokers(),
-        new ClusterStatus.Connected(storage, registry.failovers()),
-        client.space().map(this::forProducers),
-        client.ledgers().scrubStore().corruptLedgers());
+        client.brokers().brokers(),
+        found.view(),
+        found.space().map(this::forProducers),
+        found.corruptLedgers());
   }
 
   private Capacity forProducers(Ledgers.Space space) {
@@ -205,7 +228,7 @@ public final class ClusterMonitor implements ClusterAdministration {
     long snapshotTimeMs = member.replica().map(ReplicaStatus::snapshotTimeMs).orElse(0L);
     return new ClusterStatus(
         settings.clusterId(),
-        settings.cluster().replicas(),
+        ClusterMode.isOnBucket(settings) ? 1 : settings.cluster().replicas(),
         brokers,
         view,
         space,
@@ -230,7 +253,7 @@ public final class ClusterMonitor implements ClusterAdministration {
   }
 
   private Result<Decommission> advance(Caller caller, StorageNodeStatus node) {
-    StorageNodes nodes = member.storage().orElseThrow().nodes();
+    StorageNodes nodes = member.storage().flatMap(ClusterStorage::nodes).orElseThrow().nodes();
     long now = System.nanoTime();
     if (auditAtNanos.putIfAbsent(node.address(), now) == null) {
       audit("is being decommissioned", node, caller);
@@ -258,7 +281,12 @@ public final class ClusterMonitor implements ClusterAdministration {
   }
 
   private Result<ClusterDeletion> deleteNow(Caller caller, String clusterId, boolean validateOnly) {
-    Optional<StorageClient> storage = member.storage();
+    if (ClusterMode.isOnBucket(settings)) {
+      return Result.refused(
+          BrokerError.NOT_POSSIBLE,
+          "this cluster is on a bucket and has no storage nodes; to delete a cluster, stop its brokers and delete its prefix");
+    }
+    Optional<StorageClient> storage = member.storage().flatMap(ClusterStorage::nodes);
     if (storage.isEmpty()) {
       return Result.refused(BrokerError.NOT_POSSIBLE, member.activity());
     }

@@ -2,34 +2,31 @@ package io.minikafka.app.cluster;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
-import io.minikafka.app.process.DataDirectory;
-import io.minikafka.app.process.DirectoryKind;
-import io.minikafka.app.process.NodeThreads;
 import io.minikafka.app.process.StartRefused;
-import io.minikafka.app.process.TimerThread;
 import io.minikafka.app.settings.BrokerSettings;
+import io.minikafka.app.settings.ClusterMode;
 import io.minikafka.app.settings.SettingsReader;
 import io.minikafka.bookkeeper.Leadership;
 import io.minikafka.bookkeeper.StorageClient;
 import io.minikafka.bookkeeper.StorageOptions;
+import io.minikafka.bucket.ConditionalWriteProbe;
+import io.minikafka.bucket.RequestCounters;
+import io.minikafka.bucket.s3.S3Bucket;
 import io.minikafka.cluster.LedgerReplica;
 import io.minikafka.cluster.Replica;
-import io.minikafka.cluster.ReplicaSettings;
-import io.minikafka.disk.AlreadyLockedException;
 import io.minikafka.disk.Disk;
 import io.minikafka.disk.LocalDisk;
 import io.minikafka.log.backup.ArchiveReader;
 import io.minikafka.log.backup.Restore;
+import io.minikafka.log.recoverypoint.store.ClusterMarker;
 import io.minikafka.text.Printable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Executors;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.logging.Level;
@@ -45,17 +42,15 @@ import java.util.logging.Logger;
  *       restore accepts it.
  * </ol>
  *
- * <p>It serves no reads, so it needs no lease. If a broker takes over, fencing fails the restore.
+ * <p>It serves no reads, so it needs no lease. If a broker takes over, fencing fails the restore. A
+ * cluster on a bucket uses {@link GenerationRestore} instead.
  */
 public final class ClusterRestore {
   /** What standbys show in place of the leader's address. */
-  private static final String LEADER_NAME = "backup-restore";
+  static final String LEADER_NAME = "backup-restore";
 
   private static final long POLL_MS = 100;
   private static final int CHECKPOINT_PEEK_BYTES = 4096;
-
-  /** Covers a snapshot, the deletion of the ledgers that it replaces, and the nodes' cleanup. */
-  private static final long SPACE_TIMEOUT_MS = 300_000;
 
   private final BrokerSettings settings;
   private final Optional<Path> cacheDir;
@@ -103,22 +98,53 @@ public final class ClusterRestore {
 
   /** Durable when this returns. Call it once per process. */
   public void run(Restore.Source source, ArchiveReader.Listener progress) throws IOException {
-    try (StorageClient storage = connect()) {
-      Path data =
-          (cacheDir.isPresent() ? cacheDir.get() : Files.createTempDirectory("minikafka-restore"))
-              .toAbsolutePath()
-              .normalize();
-      Replica replica = openReplica(storage, data);
-      deleteOnExit(cacheDir.isPresent() ? data.resolve(LedgerReplica.CACHE_DIRECTORY) : data);
-      Leadership election = storage.leadership(LEADER_NAME);
-      try (replica) {
-        awaitElection(replica, election);
-        extract(replica, data, source, progress);
-      } finally {
-        resign(election);
+    Path data =
+        (cacheDir.isPresent() ? cacheDir.get() : Files.createTempDirectory("minikafka-restore"))
+            .toAbsolutePath()
+            .normalize();
+    if (cacheDir.isEmpty()) {
+      deleteOnExit(data);
+    }
+    try {
+      if (ClusterMode.isOnBucket(settings)) {
+        runOnBucket(data, source, progress);
+      } else {
+        runOnNodes(data, source, progress);
       }
     } catch (StartRefused e) {
       throw new IOException(e.getMessage(), e);
+    }
+  }
+
+  private void runOnBucket(Path data, Restore.Source source, ArchiveReader.Listener progress)
+      throws IOException {
+    try (S3Bucket bucket = BucketGeneration.connect(settings, new RequestCounters())) {
+      ConditionalWriteProbe.check(bucket);
+      new GenerationRestore(settings, bucket, source)
+          .run(ClusterMarker.read(bucket), data, progress);
+      deleteCacheOnExit(data);
+    }
+  }
+
+  private void runOnNodes(Path data, Restore.Source source, ArchiveReader.Listener progress)
+      throws IOException {
+    try (StorageClient storage = connect()) {
+      var target = new RestoreReplica(settings, storage.ledgers(), storage.rootStore(), data);
+      deleteCacheOnExit(data);
+      Leadership election = storage.leadership(LEADER_NAME);
+      try (target) {
+        awaitElection(target.replica(), election);
+        extract(target, source, progress);
+      } finally {
+        resign(election);
+      }
+    }
+  }
+
+  /** Call it only once the directory is known not to be a running broker's. */
+  private void deleteCacheOnExit(Path data) {
+    if (cacheDir.isPresent()) {
+      deleteOnExit(data.resolve(LedgerReplica.CACHE_DIRECTORY));
     }
   }
 
@@ -138,39 +164,6 @@ public final class ClusterRestore {
     } catch (IOException e) {
       throw new IOException(
           "the storage nodes cannot be used: %s (check --cluster)".formatted(e.getMessage()), e);
-    }
-  }
-
-  private Replica openReplica(StorageClient storage, Path data) throws IOException {
-    Optional<String> foreign = DirectoryKind.error(data, true);
-    if (foreign.isPresent()) {
-      throw new IOException(foreign.get());
-    }
-    DataDirectory.prepare(local, data);
-    ReplicaSettings ofBroker = ClusterSetup.replica(settings);
-    try {
-      return LedgerReplica.open(
-          new ReplicaSettings(
-              data,
-              // Nothing is read back, and every snapshot copies what is not archived.
-              Math.min(ofBroker.cacheBytes(), ofBroker.activeBytes()),
-              ofBroker.activeBytes(),
-              ofBroker.snapshotBytes(),
-              ofBroker.snapshotIntervalMs(),
-              ofBroker.deleteDelayMs(),
-              ofBroker.memoryBytes()),
-          new Replica.Surroundings(
-              storage.ledgers(),
-              storage.rootStore(),
-              local,
-              InstantSource.system(),
-              new TimerThread(work -> NodeThreads.daemon("minikafka-cluster-timer", work)),
-              Executors.newSingleThreadExecutor(
-                  work -> NodeThreads.daemon("minikafka-snapshots", work)),
-              // The next call on the replica throws the reason.
-              _ -> {}));
-    } catch (AlreadyLockedException e) {
-      throw new IOException("%s is in use; choose another --data-dir".formatted(data), e);
     }
   }
 
@@ -217,37 +210,17 @@ public final class ClusterRestore {
   }
 
   private void extract(
-      Replica replica, Path data, Restore.Source source, ArchiveReader.Listener progress)
+      RestoreReplica target, Restore.Source source, ArchiveReader.Listener progress)
       throws IOException {
-    Disk disk = replica.takeOver();
-    ArchiveReader.Listener backPressure =
-        new ArchiveReader.Listener() {
-          @Override
-          public void onFile(String path) throws IOException {
-            replica.shrinkCache();
-            awaitSpace(disk, data);
-          }
-        };
     try {
-      new Restore(disk, data).run(source, backPressure, progress);
+      target.extract(source, progress);
     } catch (IOException e) {
-      throw Restore.isPlaceholder(replica.peek("checkpoint", CHECKPOINT_PEEK_BYTES))
+      throw Restore.isPlaceholder(target.replica().peek("checkpoint", CHECKPOINT_PEEK_BYTES))
           ? new IOException(
               "%s; brokers refuse cluster '%s' until a restore has succeeded"
                   .formatted(e.getMessage(), settings.clusterId()),
               e)
           : e;
-    }
-  }
-
-  /** Archived segments are stored twice until the log that holds them has been deleted. */
-  private static void awaitSpace(Disk disk, Path data) throws IOException {
-    long deadline = deadlineAfter(SPACE_TIMEOUT_MS);
-    while (disk.usableBytes(data) == 0) {
-      if (System.nanoTime() - deadline > 0) {
-        throw new IOException("the storage nodes or the volume of %s are full".formatted(data));
-      }
-      LockSupport.parkNanos(MILLISECONDS.toNanos(POLL_MS));
     }
   }
 

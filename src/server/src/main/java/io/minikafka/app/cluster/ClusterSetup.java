@@ -4,6 +4,7 @@ import io.minikafka.app.listener.AdvertisedAddress;
 import io.minikafka.app.process.MemoryBudget;
 import io.minikafka.app.process.StartRefused;
 import io.minikafka.app.settings.BrokerSettings;
+import io.minikafka.app.settings.ClusterMode;
 import io.minikafka.app.settings.ClusterSettings;
 import io.minikafka.bookkeeper.StorageOptions;
 import io.minikafka.bookkeeper.peer.Peer;
@@ -22,6 +23,9 @@ import java.util.Optional;
 
 /** Turns the settings into what the packages of cluster mode take. */
 public final class ClusterSetup {
+  /** The JVM reports less than its -Xmx. */
+  private static final long MIN_HEAP_ON_BUCKET_BYTES = 112 << 20;
+
   private ClusterSetup() {}
 
   static StorageOptions storage(BrokerSettings settings) {
@@ -83,6 +87,15 @@ public final class ClusterSetup {
             ("the pod %s would keep a separate log behind the same Service. Scale the StatefulSet back to 1, and"
                     + " use cluster mode for more brokers (docs/operate/cluster.md). For independent brokers, clear minikafka.statefulset-pod")
                 ::formatted);
+  }
+
+  /** Why a broker with this heap cannot be in a cluster on a bucket. */
+  public static Optional<String> memoryError(BrokerSettings settings, long heapBytes) {
+    return ClusterMode.isOnBucket(settings) && heapBytes < MIN_HEAP_ON_BUCKET_BYTES
+        ? Optional.of(
+            "a cluster on a bucket needs 512 MiB of memory for each broker, or a heap of 128 MiB, and this broker's heap is %d MiB"
+                .formatted(heapBytes >> 20))
+        : Optional.empty();
   }
 
   public static ReplicaSettings replica(BrokerSettings settings) {

@@ -1,6 +1,5 @@
 package io.minikafka.app.cluster;
 
-import io.minikafka.bookkeeper.StorageClient;
 import io.minikafka.membership.BrokerStatus;
 import io.minikafka.membership.Certificates.Use;
 import io.minikafka.membership.ClusterClock;
@@ -11,6 +10,7 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.EnumMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 
@@ -29,16 +29,26 @@ final class ReportExchange {
   }
 
   /** Blocks. Returns whether the clocks could be compared. */
-  synchronized boolean run(StorageClient client) throws IOException {
+  synchronized boolean run(ClusterStorage client) throws IOException {
     client.brokers().publish(self.get(), ownCertificates(client));
     Map<String, NodeReport> brokers = named("broker ", client.brokers().reports());
-    Map<String, NodeReport> storageNodes = named("storage node ", client.nodes().reports());
+    Map<String, NodeReport> storageNodes =
+        client.nodes().isEmpty()
+            ? Map.of()
+            : named("storage node ", client.nodes().get().nodes().reports());
     Map<String, Map<Use, Instant>> found = new TreeMap<>();
     brokers.forEach((name, report) -> found.put(name, report.certificates()));
     storageNodes.forEach((name, report) -> found.put(name, report.certificates()));
     certificates = found;
     var offsets =
-        client.brokers().clockSample().flatMap(own -> clock.update(own, storageNodes, brokers));
+        client
+            .brokers()
+            .clockSample()
+            .flatMap(
+                own ->
+                    client.nodes().isEmpty()
+                        ? Optional.of(clock.followServer(own, brokers))
+                        : clock.update(own, storageNodes, brokers));
     offsets.ifPresent(measured -> clockOffsetsMs = measured);
     return offsets.isPresent();
   }
@@ -48,9 +58,11 @@ final class ReportExchange {
     return new NodeFindings(clock.instant(), clockOffsetsMs, certificates);
   }
 
-  private Map<Use, Instant> ownCertificates(StorageClient client) {
+  private Map<Use, Instant> ownCertificates(ClusterStorage client) {
     Map<Use, Instant> own = new EnumMap<>(Use.class);
-    own.putAll(client.certificates());
+    if (client.nodes().isPresent()) {
+      own.putAll(client.nodes().get().certificates());
+    }
     meters.certificateExpiry().ifPresent(at -> own.put(Use.LISTENER, at));
     meters.clientCaExpiry().ifPresent(at -> own.put(Use.CLIENT_CA, at));
     return own;

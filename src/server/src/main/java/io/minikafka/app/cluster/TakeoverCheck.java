@@ -4,9 +4,9 @@ import io.minikafka.app.listener.DataPorts;
 import io.minikafka.app.process.StartRefused;
 import io.minikafka.app.security.SecuritySetup;
 import io.minikafka.app.settings.ListenerConfig;
-import io.minikafka.bookkeeper.BrokerRegistry;
 import io.minikafka.cluster.Replica;
 import io.minikafka.cluster.ReplicaStatus;
+import io.minikafka.cluster.member.BrokerRegistry;
 import io.minikafka.directory.StoredFormat;
 import io.minikafka.log.file.LocalMeta;
 import io.minikafka.log.file.LogFiles;
@@ -69,7 +69,7 @@ public final class TakeoverCheck {
     if (error.isPresent()) {
       throw new StartRefused(error.get());
     }
-    List<String> clusters = registry.isNewCluster() ? registry.otherClusterIds() : List.of();
+    Set<String> clusters = registry.neighborsOfNewCluster().keySet();
     if (!clusters.isEmpty()) {
       LOG.log(
           Level.WARNING,
@@ -137,15 +137,16 @@ public final class TakeoverCheck {
   /** With a mistyped cluster ID, a broker would lead an empty cluster behind the same address. */
   private Optional<String> addressError() throws IOException {
     String advertised = self.profile().advertised();
-    if (advertised.isEmpty() || !registry.isNewCluster()) {
+    if (advertised.isEmpty()) {
       return Optional.empty();
     }
-    for (String cluster : registry.otherClusterIds()) {
-      if (registry.brokersOf(cluster).stream()
+    for (var cluster : registry.neighborsOfNewCluster().entrySet()) {
+      if (cluster.getValue().stream()
           .anyMatch(one -> one.profile().advertised().equalsIgnoreCase(advertised))) {
         return Optional.of(
             "it would create the cluster '%s' at %s, where the cluster '%s' is running; check minikafka.cluster-id"
-                .formatted(self.settings().clusterId(), advertised, Printable.of(cluster)));
+                .formatted(
+                    self.settings().clusterId(), advertised, Printable.of(cluster.getKey())));
       }
     }
     return Optional.empty();

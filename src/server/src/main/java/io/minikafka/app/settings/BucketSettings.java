@@ -17,8 +17,8 @@ public interface BucketSettings {
   Optional<String> url();
 
   /**
-   * Restore the bucket's recovery point at startup if the data directory is empty. Not for a
-   * cluster.
+   * Restore the bucket's recovery point at startup if the data directory is empty. A cluster on a
+   * bucket restores if the prefix has no cluster yet. Not with storage nodes.
    */
   @WithDefault("false")
   @WithConverter(TrueOrFalse.class)

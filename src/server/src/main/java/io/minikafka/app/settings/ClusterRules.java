@@ -1,6 +1,9 @@
 package io.minikafka.app.settings;
 
 import io.minikafka.bookkeeper.peer.Peer;
+import io.minikafka.broker.BrokerFacts.ChangedSetting;
+import io.minikafka.bucket.s3.S3Location;
+import io.smallrye.config.SmallRyeConfig;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -14,29 +17,64 @@ final class ClusterRules {
   private ClusterRules() {}
 
   /** One line for each wrong setting. Call it only in cluster mode. */
-  static List<String> violations(BrokerSettings settings) {
+  static List<String> violations(BrokerSettings settings, SmallRyeConfig config) {
     ClusterSettings cluster = settings.cluster();
     List<String> found = new ArrayList<>();
-    try {
-      Peer.parseAll(cluster.peers().orElseThrow());
-    } catch (IllegalArgumentException e) {
-      found.add("minikafka.cluster.peers " + e.getMessage());
+    if (ClusterMode.isOnBucket(settings)) {
+      checkBucket(settings, config, found);
+    } else {
+      checkStorageNodes(settings, config, found);
     }
     if (!settings.clusterId().matches(NAME)) {
       found.add(
           "minikafka.cluster-id is \"%s\", must be letters, digits, '.', '_' and '-' in a cluster"
               .formatted(settings.clusterId()));
     }
-    if (!cluster.ledgersPath().matches("(/" + NAME + ")+")) {
-      found.add(
-          "minikafka.cluster.ledgers-path is \"%s\", must be a path such as /ledgers"
-              .formatted(cluster.ledgersPath()));
-    }
+
     cluster
         .adminAddress()
         .filter(address -> !address.matches("[\\w.:\\[\\]-]+:[0-9]{1,5}"))
         .map("minikafka.cluster.admin-address is \"%s\", must be HOST:PORT"::formatted)
         .ifPresent(found::add);
+
+    if (settings.bucket().requireOwnership()) {
+      found.add("minikafka.bucket.require-ownership is not supported in a cluster");
+    }
+
+    return found;
+  }
+
+  private static void checkBucket(
+      BrokerSettings settings, SmallRyeConfig config, List<String> found) {
+    String setting = ClusterMode.PEERS;
+    try {
+      S3Location location = S3Location.parse(settings.cluster().peers().orElseThrow());
+      setting = ClusterMode.BUCKET_URL;
+      if (!location.equals(S3Location.parse(settings.bucket().url().orElse("")))) {
+        found.add(
+            "%s must be omitted or %s, because a cluster on a bucket keeps all its data under one prefix"
+                .formatted(setting, location));
+      }
+    } catch (IllegalArgumentException e) {
+      found.add(setting + " is invalid: " + e.getMessage());
+    }
+    changed(config, "replicas|ledgers-path|connect-timeout-ms|tls-.*")
+        .forEach(name -> found.add(name + " is only for a cluster with storage nodes; remove it"));
+  }
+
+  private static void checkStorageNodes(
+      BrokerSettings settings, SmallRyeConfig config, List<String> found) {
+    ClusterSettings cluster = settings.cluster();
+    try {
+      Peer.parseAll(cluster.peers().orElseThrow());
+    } catch (IllegalArgumentException e) {
+      found.add("minikafka.cluster.peers " + e.getMessage());
+    }
+    if (!cluster.ledgersPath().matches("(/" + NAME + ")+")) {
+      found.add(
+          "minikafka.cluster.ledgers-path is \"%s\", must be a path such as /ledgers"
+              .formatted(cluster.ledgersPath()));
+    }
     long tlsFiles =
         Stream.of(
                 cluster.tlsCertFile(),
@@ -48,13 +86,17 @@ final class ClusterRules {
       found.add(
           "minikafka.cluster.tls-cert-file, tls-key-file (for a store, tls-password-file) and tls-ca-file must be set together");
     }
-    if (settings.bucket().requireOwnership()) {
-      found.add("minikafka.bucket.require-ownership is not supported in a cluster");
-    }
     if (settings.bucket().restore()) {
       found.add(
-          "minikafka.bucket.restore is not supported in a cluster; use 'backup restore --bucket URL --cluster PEERS'");
+          "minikafka.bucket.restore is not supported in a cluster with storage nodes; use 'backup restore --bucket URL --cluster PEERS'");
     }
-    return found;
+    changed(config, "write-interval-ms")
+        .forEach(name -> found.add(name + " is only for a cluster on a bucket; remove it"));
+  }
+
+  private static Stream<String> changed(SmallRyeConfig config, String names) {
+    return ChangedSettings.of(config).stream()
+        .map(ChangedSetting::key)
+        .filter(key -> key.matches("minikafka\\.cluster\\.(" + names + ")"));
   }
 }

@@ -9,8 +9,8 @@ import java.util.Optional;
 /** Cluster mode, {@code minikafka.cluster.*}. Only {@link #peers} has an effect without it. */
 public interface ClusterSettings {
   /**
-   * The first three storage nodes, as {@code HOST[:PORT],...} ({@code --cluster}). Turns cluster
-   * mode on.
+   * The first three storage nodes, as {@code HOST[:PORT],...}, or a bucket, as {@code
+   * s3://NAME/PREFIX} ({@code --cluster}). Turns cluster mode on.
    */
   @WithDefault("")
   Optional<String> peers();
@@ -21,9 +21,17 @@ public interface ClusterSettings {
   int replicas();
 
   /**
+   * On a bucket, the average time between the log's PUT requests under load. A lower value
+   * acknowledges sooner and costs more.
+   */
+  @WithDefault("250")
+  @Range(min = 10, max = 2_000)
+  long writeIntervalMs();
+
+  /**
    * Time after which a silent leader is replaced. The lease is two thirds of it, and a storage node
    * has one third to confirm a write. A broker exits if its cache disk hangs for three times as
-   * long.
+   * long. On a bucket the default is 8000, and the lease is three quarters of it.
    */
   @WithDefault("3000")
   @Range(min = 1_500, max = 120_000)
@@ -58,12 +66,15 @@ public interface ClusterSettings {
   @Range(min = MIB)
   long cacheBytes();
 
-  /** Total size above which the largest active segments are rolled. A takeover scans them. */
+  /**
+   * Total size above which the largest active segments are rolled. A takeover scans them. On a
+   * bucket the default is 256 MiB.
+   */
   @WithDefault("536870912")
   @Range(min = MIB)
   long activeBytes();
 
-  /** Written bytes after which a snapshot is taken. */
+  /** Written bytes after which a snapshot is taken. On a bucket the default is 256 MiB. */
   @WithDefault("1073741824")
   @Range(min = MIB)
   long snapshotBytes();

@@ -6,6 +6,7 @@ import io.minikafka.result.Echo;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /** Reads the broker's defaults of group configs. */
 public final class GroupDefaults {
@@ -45,6 +46,14 @@ public final class GroupDefaults {
         GroupConfigKey.CONSUMER_SESSION_TIMEOUT_MS,
         String.valueOf(settings.kafka().consumerSessionMs()));
     return new GroupConfig(Map.of(), defaults);
+  }
+
+  /** The setting without its spacing and order, for comparing brokers. */
+  public static String normalized(BrokerSettings settings) {
+    return ListenerSyntax.items(settings.group().defaults().orElse("")).stream()
+        .map(item -> item.replaceFirst("\\s*=\\s*", "="))
+        .sorted()
+        .collect(Collectors.joining(","));
   }
 
   static Optional<String> error(BrokerSettings settings) {

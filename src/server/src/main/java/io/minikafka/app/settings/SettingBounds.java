@@ -33,9 +33,11 @@ public final class SettingBounds {
     StartupTopic.error(settings).ifPresent(found::add);
     GroupDefaults.error(settings).ifPresent(found::add);
     if (settings.cluster().peers().isPresent()) {
-      found.addAll(ClusterRules.violations(settings));
+      found.addAll(ClusterRules.violations(settings, config));
     }
-    bucketError(settings.bucket()).ifPresent(found::add);
+    if (settings.cluster().peers().isEmpty() || !ClusterMode.isOnBucket(settings)) {
+      bucketError(settings.bucket()).ifPresent(found::add);
+    }
     found.addAll(OAuthRules.violations(settings.security()));
     long frameBytes = settings.net().maxFrameBytes();
     long messageBytes = settings.log().maxMessageBytes();

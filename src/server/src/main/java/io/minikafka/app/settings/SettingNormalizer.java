@@ -53,9 +53,23 @@ public final class SettingNormalizer implements ConfigSourceInterceptor {
       ConfigValue image = context.proceed(IMAGE_DATA_DIR);
       found = image == null ? found : found.withValue(image.getValue());
     }
+    if (found != null
+        && (name.startsWith("minikafka.cluster.") || name.equals(ClusterMode.BUCKET_URL))
+        && !name.equals(ClusterMode.PEERS)
+        && (isDefault(found) || "".equals(found.getValue()))) {
+      found = withClusterDefault(found, getValue(context, ClusterMode.PEERS));
+    }
     return found == null || found.getValue() == null || found.getValue().isBlank()
         ? found
         : found.withValue(normalize(name, found.getValue()));
+  }
+
+  private static ConfigValue withClusterDefault(ConfigValue usual, @Nullable ConfigValue peers) {
+    String value =
+        peers != null && peers.getValue() != null && ClusterMode.isBucket(peers.getValue())
+            ? ClusterMode.defaultOnBucket(usual.getName(), peers.getValue())
+            : null;
+    return value == null ? usual : usual.withValue(value);
   }
 
   /** Whether no flag, variable or file gave the value. */

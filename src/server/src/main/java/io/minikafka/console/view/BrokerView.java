@@ -62,7 +62,10 @@ public final class BrokerView {
                     new Attention().broker(broker, Instant.now()).cluster(cluster).alerts()))
             .add(Region.row("facts", identity(broker), storage(broker)));
     if (cluster.getClustered()) {
-      page.add(Region.row("cluster", brokers(cluster), storageNodes(cluster)));
+      page.add(
+          cluster.getBucket().isEmpty()
+              ? Region.row("cluster", brokers(cluster), storageNodes(cluster))
+              : Region.row("cluster", brokers(cluster)));
     }
     return page.add(
         new Table<>("changed settings", broker.getChangedSettingsList())

@@ -88,13 +88,14 @@ public class ClusterGrpcService implements ClusterService {
         .ifPresent(
             space ->
                 message.setUsableBytes(space.freeBytes()).setCapacityBytes(space.totalBytes()));
-    if (status.view() instanceof ClusterStatus.Connected(StorageStatus storage, long failovers)) {
+    if (status.view() instanceof ClusterStatus.Connected(StorageStatus storage, _)) {
       storage.nodes().forEach(node -> message.addStorageNodes(message(node)));
       message
           .setUnderReplicated(message(storage.underReplicated()))
-          .setUnavailable(message(storage.unavailable()))
-          .setFailoverCount(failovers);
+          .setUnavailable(message(storage.unavailable()));
     }
+    status.failovers().ifPresent(message::setFailoverCount);
+    status.bucket().ifPresent(message::setBucket);
     if (status.snapshotTimeMs() > 0) {
       message.setSnapshotAt(
           BrokerMessages.timestamp(Instant.ofEpochMilli(status.snapshotTimeMs())));

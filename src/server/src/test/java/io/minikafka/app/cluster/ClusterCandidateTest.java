@@ -6,11 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.minikafka.app.kafkaenv.KafkaEnv;
 import io.minikafka.app.settings.BrokerSettings;
 import io.minikafka.app.settings.ChangedSettings;
+import io.minikafka.app.settings.SettingBounds;
 import io.minikafka.membership.SharedSettings;
 import io.quarkus.runtime.configuration.ConfigUtils;
 import io.smallrye.config.PropertiesConfigSource;
 import io.smallrye.config.SmallRyeConfig;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -36,6 +38,7 @@ class ClusterCandidateTest {
     "group.strict-offsets-retention=true, minikafka.group.strict-offsets-retention",
     "delete-topic-enable=false, minikafka.delete-topic-enable",
     "console.read-only=true, minikafka.console.read-only",
+    "group.defaults=share.delivery.count.limit=9, minikafka.group.defaults",
     "cluster.replicas=3, minikafka.cluster.replicas",
     "bucket.url=s3://logs/other, minikafka.bucket.url",
     "bucket.url=, minikafka.bucket.url",
@@ -68,6 +71,35 @@ class ClusterCandidateTest {
     assertTrue(warning("cluster.cache-bytes=1GiB").orElseThrow().contains("Add --cluster"));
     assertEquals(Optional.empty(), warning("cluster.cache-bytes=1GiB cluster.peers=a,b,c"));
     assertEquals(Optional.empty(), warning("cluster-id=x"));
+  }
+
+  @Test
+  void aClusterOnABucketHasItsOwnDefaultsAndNeedsMemory() {
+    String words = "cluster.peers=s3://logs/p cluster.snapshot-bytes=1GiB";
+    BrokerSettings settings = config(words).getConfigMapping(BrokerSettings.class);
+    assertEquals(Optional.of("s3://logs/p"), settings.bucket().url());
+    assertEquals(8_000, settings.cluster().sessionTimeoutMs());
+    assertEquals(1 << 30, settings.cluster().snapshotBytes());
+    assertEquals(shared(words), shared(words + " bucket.url=s3://logs/p/"));
+    assertEquals(
+        List.of(),
+        SettingBounds.violations(config(words + " bucket.url=s3://logs/p/ bucket.restore=true")));
+    assertTrue(ClusterSetup.memoryError(settings, 64 << 20).orElseThrow().contains("512 MiB"));
+    assertEquals(Optional.empty(), ClusterSetup.memoryError(settings, 123 << 20));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "cluster.replicas=3, replicas is only for a cluster with storage nodes",
+    "cluster.tls-ca-file=/ca, tls-ca-file is only for",
+    "bucket.url=s3://logs/q, must be omitted or s3://logs/p",
+    "bucket.require-ownership=true, not supported",
+    "cluster.peers=s3a://logs, must be s3://NAME/PREFIX",
+    "'cluster.peers=a,b,c cluster.write-interval-ms=100', only for a cluster on a bucket"
+  })
+  void aSettingOfTheOtherKindOfClusterIsRefused(String change, String error) {
+    List<String> found = SettingBounds.violations(config("cluster.peers=s3://logs/p " + change));
+    assertTrue(found.size() == 1 && found.getFirst().contains(error), found::toString);
   }
 
   private static Optional<String> warning(String words) {

@@ -2,6 +2,7 @@ package io.minikafka.log.recoverypoint.restore;
 
 import io.minikafka.Counted;
 import io.minikafka.bucket.Bucket;
+import io.minikafka.bucket.ConditionalBucket;
 import io.minikafka.directory.Backup;
 import io.minikafka.directory.LeaderEpochs;
 import io.minikafka.disk.Disk;
@@ -53,7 +54,7 @@ public final class BucketRestore {
   public static final class IncompletePointException extends IOException {
     private static final long serialVersionUID = 1;
 
-    IncompletePointException(String message) {
+    public IncompletePointException(String message) {
       super(message);
     }
   }
@@ -98,9 +99,20 @@ public final class BucketRestore {
     if (restore.hasData()) {
       return false;
     }
+    runAtStartup(restore::run, acceptLoss);
+    return true;
+  }
+
+  /** A directory or a cluster. */
+  public interface Target {
+    void run(Restore.Source source, ArchiveReader.Listener progress) throws IOException;
+  }
+
+  /** Restores the latest point, and logs that. The cause of a failure is the original one. */
+  public void runAtStartup(Target target, boolean acceptLoss) throws IOException {
     try {
       LogReport report = new LogReport();
-      restore.run(open(new Options(true, Optional.empty(), acceptLoss)), report);
+      target.run(open(new Options(true, Optional.empty(), acceptLoss)), report);
       Backup.Manifest manifest = report.manifest;
       LOG.log(
           Level.INFO,
@@ -108,7 +120,6 @@ public final class BucketRestore {
           Counted.of(manifest.topics(), "topic"),
           prefix.bucket(),
           Instant.ofEpochMilli(manifest.createdMs()));
-      return true;
     } catch (IncompletePointException e) {
       throw new IOException(
           "cannot restore from %s: %s; to start without those records, set minikafka.bucket.restore-accept-loss=true"
@@ -131,7 +142,11 @@ public final class BucketRestore {
   }
 
   public Restore.Source open(Options options) throws IOException {
-    return new RestoreSource(prefix, executor, nanoTime, options);
+    var source = new RestoreSource(prefix, executor, nanoTime, options);
+    if (options.claim && prefix.bucket() instanceof ConditionalBucket bucket) {
+      source.guardWith(new ClusterRetirement(bucket, executor, nanoTime, options.acceptLoss));
+    }
+    return source;
   }
 
   private static final class LogReport implements ArchiveReader.Listener {

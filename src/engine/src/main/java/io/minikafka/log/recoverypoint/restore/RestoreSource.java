@@ -25,7 +25,7 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** The steps of one {@link BucketRestore}: selects the point, and claims the prefix for it. */
-final class RestoreSource implements Restore.Source {
+public final class RestoreSource implements Restore.Source {
   /** A broker that is stopping stores at most two more points. */
   private static final int MAX_DOWNLOADS = 3;
 
@@ -40,6 +40,7 @@ final class RestoreSource implements Restore.Source {
 
   private @Nullable PointExtraction extraction;
   private int downloads;
+  private ClaimGuard guard = ClaimGuard.NONE;
 
   private record ReadHead(OwnerKey key, Head head, long readNanos) {}
 
@@ -54,6 +55,20 @@ final class RestoreSource implements Restore.Source {
     this.check = new PointCheck(prefix, executor);
     this.selected = currentHead();
     var _ = select(selected.head);
+  }
+
+  /** As {@code s3://NAME/PREFIX}. */
+  public String location() {
+    return prefix.bucket().toString();
+  }
+
+  public BucketRestore.Options options() {
+    return options;
+  }
+
+  /** Replaces the guard. Call it before the restore runs. */
+  public void guardWith(ClaimGuard next) {
+    guard = next;
   }
 
   private ReadHead currentHead() throws IOException {
@@ -85,7 +100,9 @@ final class RestoreSource implements Restore.Source {
     if (++downloads > MAX_DOWNLOADS) {
       throw stillWritten();
     }
-    if (downloads > 1) {
+    if (downloads == 1) {
+      guard.beforeDownload();
+    } else {
       out.onWarning(
           "The old broker has stored a newer recovery point, so the restore starts again.");
     }
@@ -122,6 +139,7 @@ final class RestoreSource implements Restore.Source {
         restored.isAmended()
             ? amended(current.head, restored.store(extracted.point()), extracted)
             : released(current.head);
+    guard.beforeClaim();
     if (!claim(new Ownership(prefix, files.meta()), current.key, epoch, head, extracted)) {
       selected = currentHead();
       return false;
@@ -129,6 +147,7 @@ final class RestoreSource implements Restore.Source {
     if (options.at().isEmpty() && !restored.isAmended() && extracted.isComplete()) {
       new CleanStop(prefix.bucket(), files.meta()).onRestored(current.key, epoch);
     }
+    guard.afterClaim();
     return true;
   }
 

@@ -169,8 +169,7 @@ public record Prefix(Bucket bucket, Supplier<UUID> newIds) {
   }
 
   /** Passes on the names of the objects, or else of the directories, in a directory. */
-  private void list(String directory, boolean directories, Visitor<String> names)
-      throws IOException {
+  void list(String directory, boolean directories, Visitor<String> names) throws IOException {
     String token = null;
     do {
       Bucket.Page page = bucket.list(directory, directories, token);

@@ -2,6 +2,7 @@ package io.minikafka.bookkeeper;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.minikafka.cluster.member.RouteStore;
 import java.io.IOException;
 import java.util.Optional;
 import org.apache.zookeeper.CreateMode;
@@ -10,13 +11,13 @@ import org.apache.zookeeper.Watcher;
 import org.apache.zookeeper.ZooKeeper;
 
 /** The ephemeral znode in which a serving leader tells its standbys how to reach it. Blocks. */
-public final class RouteStore {
+final class ZooKeeperRouteStore implements RouteStore {
   private final ZooKeeper zk;
   private final Znodes znodes;
   private final String path;
   private final Watcher watcher;
 
-  RouteStore(ZooKeeper zk, String shardPath, Runnable changed) {
+  ZooKeeperRouteStore(ZooKeeper zk, String shardPath, Runnable changed) {
     this.zk = zk;
     this.znodes = new Znodes(zk);
     this.path = shardPath + "/route";
@@ -24,6 +25,7 @@ public final class RouteStore {
   }
 
   /** Also watches for the next change. */
+  @Override
   public Optional<String> read() throws IOException {
     try {
       return zk.exists(path, watcher) == null ? Optional.empty() : znodes.text(path);
@@ -33,6 +35,7 @@ public final class RouteStore {
   }
 
   /** Replaces the znode, so that it belongs to this session. */
+  @Override
   public void write(String route) throws IOException {
     delete();
     try {
@@ -42,6 +45,7 @@ public final class RouteStore {
     }
   }
 
+  @Override
   public void delete() throws IOException {
     try {
       znodes.delete(path);

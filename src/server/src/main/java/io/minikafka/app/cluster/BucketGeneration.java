@@ -1,0 +1,97 @@
+package io.minikafka.app.cluster;
+
+import io.minikafka.app.process.NodeThreads;
+import io.minikafka.app.process.StartRefused;
+import io.minikafka.app.settings.BrokerSettings;
+import io.minikafka.bucket.ConditionalBucket;
+import io.minikafka.bucket.RequestCounters;
+import io.minikafka.bucket.s3.S3Bucket;
+import io.minikafka.cluster.bucket.BucketStorage;
+import io.minikafka.cluster.member.bucket.BucketElection;
+import io.minikafka.log.recoverypoint.store.ClusterMarker;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.UUID;
+
+/** The ledgers and the election of one generation of a cluster on a bucket. */
+final class BucketGeneration implements AutoCloseable {
+  /** See {@link BucketElection.Cluster#requireCurrent}. */
+  interface Check {
+    void run() throws IOException;
+  }
+
+  private final ConditionalBucket client;
+  private final BucketStorage storage;
+  private final BucketElection election;
+
+  /**
+   * Sends no request.
+   *
+   * @param prefix from {@link #connect}
+   */
+  BucketGeneration(
+      S3Bucket prefix,
+      int generation,
+      long writeIntervalMs,
+      String address,
+      long timeoutMs,
+      Check isCurrent) {
+    client =
+        S3Bucket.open(
+            prefix + "/" + ClusterMarker.directory(generation),
+            System.getenv(),
+            S3Bucket.IDLE_TIMEOUT,
+            prefix.requests());
+    storage =
+        new BucketStorage(
+            client, writeIntervalMs, NodeThreads.unboundedPool("minikafka-ledger-io-"));
+    var cluster =
+        new BucketElection.Cluster() {
+          @Override
+          public void requireCurrent() throws IOException {
+            isCurrent.run();
+          }
+
+          @Override
+          public String watermark() {
+            return storage.watermark();
+          }
+
+          @Override
+          public void expect(String watermark) {
+            storage.expect(watermark);
+          }
+        };
+    var self = new BucketElection.Candidate(address, UUID.randomUUID().toString(), timeoutMs);
+    election =
+        new BucketElection(
+            prefix, ClusterMarker.leaseKey(generation), self, cluster, System::nanoTime);
+  }
+
+  /** A client for the cluster's prefix. It leaves a dead connection before that costs the lease. */
+  static S3Bucket connect(BrokerSettings settings, RequestCounters counters) {
+    Duration idleTimeout =
+        Duration.ofMillis(Math.clamp(settings.cluster().sessionTimeoutMs() / 4, 2_000, 10_000));
+    try {
+      return S3Bucket.open(
+          settings.cluster().peers().orElseThrow(), System.getenv(), idleTimeout, counters);
+    } catch (IllegalArgumentException e) {
+      throw new StartRefused("the bucket cannot be used: " + e.getMessage(), e);
+    }
+  }
+
+  BucketStorage storage() {
+    return storage;
+  }
+
+  BucketElection election() {
+    return election;
+  }
+
+  /** Fails the writes that wait for the bucket. Does not block. */
+  @Override
+  public void close() {
+    storage.close();
+    client.close();
+  }
+}

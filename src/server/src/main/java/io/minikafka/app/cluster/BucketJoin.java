@@ -1,0 +1,113 @@
+package io.minikafka.app.cluster;
+
+import io.minikafka.app.bucket.BucketRuntime;
+import io.minikafka.app.process.NodeThreads;
+import io.minikafka.app.process.StartRefused;
+import io.minikafka.app.settings.BrokerSettings;
+import io.minikafka.bucket.Bucket;
+import io.minikafka.bucket.BucketException;
+import io.minikafka.bucket.ConditionalWriteProbe;
+import io.minikafka.bucket.RequestCounters;
+import io.minikafka.bucket.s3.S3Bucket;
+import io.minikafka.cluster.member.bucket.BucketElection;
+import io.minikafka.log.recoverypoint.restore.BucketRestore;
+import io.minikafka.log.recoverypoint.store.ClusterMarker;
+import io.minikafka.log.recoverypoint.store.ClusterMarker.State;
+import io.minikafka.log.recoverypoint.store.Prefix;
+import io.minikafka.text.Printable;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.concurrent.ExecutorService;
+import java.util.function.Consumer;
+
+/**
+ * Finds, creates or restores the cluster in a prefix, or refuses the prefix. Blocks; one thread.
+ */
+final class BucketJoin {
+  private final BrokerSettings settings;
+  private final S3Bucket bucket;
+  private boolean probed;
+
+  BucketJoin(BrokerSettings settings, RequestCounters counters) {
+    this.settings = settings;
+    this.bucket = BucketGeneration.connect(settings, counters);
+  }
+
+  /**
+   * @throws IOException if a later attempt may succeed
+   * @throws StartRefused otherwise
+   */
+  ClusterStorage attempt(String adminAddress, Consumer<String> fatal) throws IOException {
+    try {
+      if (!probed) {
+        ConditionalWriteProbe.check(bucket);
+        probed = true;
+      }
+      ClusterMarker marker = findOrCreate();
+      Optional<String> other = otherCluster(marker, settings);
+      if (other.isPresent()) {
+        throw new StartRefused(other.get());
+      }
+      return new BucketConnection(settings, bucket, marker.generation(), adminAddress, fatal);
+    } catch (IOException e) {
+      for (Throwable cause = e; cause != null; cause = cause.getCause()) {
+        if (cause instanceof BucketException failure
+            && failure.kind() == BucketException.Kind.UNAVAILABLE) {
+          throw e;
+        }
+      }
+      throw new StartRefused(String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  static Optional<String> otherCluster(ClusterMarker marker, BrokerSettings settings) {
+    return marker.clusterId().isEmpty() || marker.clusterId().equals(settings.clusterId())
+        ? Optional.empty()
+        : Optional.of(
+            "%s belongs to the cluster '%s', and minikafka.cluster-id is '%s'; correct that, or use another prefix"
+                .formatted(
+                    settings.cluster().peers().orElseThrow(),
+                    Printable.of(marker.clusterId()),
+                    settings.clusterId()));
+  }
+
+  private ClusterMarker findOrCreate() throws IOException {
+    // In this order, because a new cluster writes its marker before its first head.
+    boolean hasOwner = !new Prefix(bucket).heads().isEmpty();
+    Optional<ClusterMarker> marker = ClusterMarker.read(bucket);
+    if (marker.filter(ClusterMarker::isLive).isPresent()) {
+      return marker.get();
+    }
+    if (settings.bucket().restore()) {
+      restore(marker);
+      return findOrCreate();
+    }
+    if (marker.filter(one -> one.state() == State.RESTORING).isPresent()) {
+      throw new BucketException(
+          BucketException.Kind.UNAVAILABLE,
+          "a restore into %s has not finished; repeat it if it was interrupted".formatted(bucket));
+    }
+    if (hasOwner || marker.isPresent()) {
+      throw new StartRefused(
+          "%s belongs to a single broker or to a cluster with storage nodes; use another prefix, or see docs/operate/convert.md"
+              .formatted(bucket));
+    }
+    var _ = BucketElection.createReleased(bucket, ClusterMarker.leaseKey(1));
+    return new ClusterMarker(
+            State.ACTIVE, 1, settings.clusterId(), 0, settings.cluster().sessionTimeoutMs(), null)
+        .write(bucket);
+  }
+
+  private void restore(Optional<ClusterMarker> marker) throws IOException {
+    Path cache = settings.dataDir().toAbsolutePath().normalize();
+    try (ExecutorService downloads = NodeThreads.unboundedPool("minikafka-restore-");
+        Bucket points = BucketRuntime.connect(bucket.toString())) {
+      new BucketRestore(points, downloads, System::nanoTime)
+          .runAtStartup(
+              (source, progress) ->
+                  new GenerationRestore(settings, bucket, source).run(marker, cache, progress),
+              settings.bucket().restoreAcceptLoss());
+    }
+  }
+}

@@ -1,0 +1,51 @@
+package io.minikafka.app.cluster;
+
+import io.minikafka.bookkeeper.StorageClient;
+import io.minikafka.cluster.ledger.Ledgers;
+import io.minikafka.cluster.ledger.RootStore;
+import io.minikafka.cluster.member.BrokerRegistry;
+import io.minikafka.cluster.member.Election;
+import io.minikafka.membership.ClusterStatus;
+import java.io.Closeable;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.SortedMap;
+
+/**
+ * One broker's connection to its cluster's storage nodes or bucket. Any thread; calls may block.
+ */
+interface ClusterStorage extends Closeable {
+  Ledgers ledgers();
+
+  RootStore rootStore();
+
+  Election election();
+
+  BrokerRegistry brokers();
+
+  /** Empty for a cluster on a bucket. */
+  Optional<StorageClient> nodes();
+
+  /** The storage's part of a {@link ClusterStatus}. */
+  record Inspection(
+      ClusterStatus.View view,
+      Optional<Ledgers.Space> space,
+      SortedMap<Long, String> corruptLedgers) {}
+
+  /** Also runs the exchange of reports. */
+  Inspection inspect(ReportExchange reports) throws IOException;
+
+  /** Call after winning the election, and before writing to the log. */
+  default void beginTakeover() throws IOException {}
+
+  /** Limits how long calls wait for the storage from now on. Never blocks. */
+  default void beginStop() {}
+
+  /** Whether a stopping leader should store a last recovery point. */
+  default boolean wantsLastPoint() throws IOException {
+    return false;
+  }
+
+  /** Records that the recovery point has every acknowledged write. */
+  default void onLastPointStored() throws IOException {}
+}

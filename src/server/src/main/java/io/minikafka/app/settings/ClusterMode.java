@@ -1,0 +1,31 @@
+package io.minikafka.app.settings;
+
+import io.minikafka.log.recoverypoint.store.ClusterMarker;
+import org.jspecify.annotations.Nullable;
+
+/** Tells a cluster on a bucket from one with storage nodes, and has the defaults that differ. */
+public final class ClusterMode {
+  static final String PEERS = "minikafka.cluster.peers";
+  static final String BUCKET_URL = "minikafka.bucket.url";
+
+  private ClusterMode() {}
+
+  public static boolean isOnBucket(BrokerSettings settings) {
+    return isBucket(settings.cluster().peers().orElse(""));
+  }
+
+  /** Also with another tool's scheme, which then gets the bucket's error message. */
+  static boolean isBucket(String peers) {
+    return peers.matches("(?is)(s3\\w?|gs):/.*");
+  }
+
+  /** Null if the setting has its usual default. */
+  static @Nullable String defaultOnBucket(String name, String peers) {
+    return switch (name) {
+      case BUCKET_URL -> peers;
+      case "minikafka.cluster.session-timeout-ms" -> "" + ClusterMarker.DEFAULT_TIMEOUT_MS;
+      case "minikafka.cluster.snapshot-bytes", "minikafka.cluster.active-bytes" -> "268435456";
+      default -> null;
+    };
+  }
+}
