@@ -45,7 +45,7 @@ final class BucketLedgerReader implements LedgerReader {
   }
 
   private void adopt(LedgerMetadata metadata) {
-    if (metadata.state() != State.OPEN) {
+    if (metadata.state() == State.CLOSED || metadata.state() == State.SEALED) {
       index.putAll(metadata.index());
       entries = metadata.entries();
       closed = true;

@@ -20,6 +20,8 @@ import org.jspecify.annotations.Nullable;
 final class BucketLedgerWriter implements LedgerWriter {
   static final int MAX_IN_FLIGHT = 4;
 
+  private static final int OBJECTS_PER_FENCING_CHECK = 32;
+
   /** The entries of one object. They do not change once it is in flight. */
   private static final class Batch {
     final long first;
@@ -111,7 +113,24 @@ final class BucketLedgerWriter implements LedgerWriter {
     Batch batch = waiting.remove();
     inFlight.add(batch);
     long confirmed = confirmedEntries;
-    return () -> upload(batch, confirmed);
+    boolean checks = (index.size() + inFlight.size()) % OBJECTS_PER_FENCING_CHECK == 0;
+    return () -> {
+      upload(batch, confirmed);
+      if (checks) {
+        stopIfAsked();
+      }
+    };
+  }
+
+  /** A busy writer would win every race against a seal. Safety does not depend on this check. */
+  private void stopIfAsked() {
+    try {
+      if (LedgerMetadata.read(store, id).metadata().state() == State.FENCING) {
+        fail(new IOException("another broker is fencing the ledger"));
+      }
+    } catch (IOException e) {
+      // The next check tries again, and the scrub reports lost metadata.
+    }
   }
 
   private void upload(Batch batch, long confirmed) {

@@ -21,7 +21,7 @@ import java.util.random.RandomGenerator;
  *
  * <ol>
  *   <li>Follow the chain to its first free key.
- *   <li>Create a seal there. If the writer was faster, continue with step 1.
+ *   <li>Create a seal there. If the writer was faster, ask it to stop, and continue with step 1.
  *   <li>Store the end and the index in the ledger's metadata, unless that has changed.
  * </ol>
  *
@@ -88,6 +88,12 @@ final class BucketLedgers implements Ledgers {
                 .isPresent()
             ? new BucketLedgerReader(store, watermark, id, sealed)
             : fence(id);
+      }
+      if (stored.metadata().state() == State.OPEN) {
+        var _ =
+            store.putIf(
+                ObjectKeys.metadata(id), stored.etag(), List.of(LedgerMetadata.FENCING.encode(id)));
+        return fence(id);
       }
     }
     return reader;

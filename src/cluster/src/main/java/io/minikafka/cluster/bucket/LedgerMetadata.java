@@ -16,6 +16,7 @@ import java.util.TreeMap;
  */
 record LedgerMetadata(State state, long entries, Map<Long, Integer> index) {
   static final LedgerMetadata OPEN = new LedgerMetadata(State.OPEN, 0, Map.of());
+  static final LedgerMetadata FENCING = new LedgerMetadata(State.FENCING, 0, Map.of());
   static final LedgerMetadata DELETED = new LedgerMetadata(State.DELETED, 0, Map.of());
 
   enum State {
@@ -24,7 +25,9 @@ record LedgerMetadata(State state, long entries, Map<Long, Integer> index) {
     CLOSED(1),
     SEALED(2),
     /** Some of its objects may be left. */
-    DELETED(3);
+    DELETED(3),
+    /** Still open, but a broker that wants to seal it asks the writer to stop. */
+    FENCING(4);
 
     private final byte code;
 
