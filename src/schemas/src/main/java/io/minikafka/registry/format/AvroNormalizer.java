@@ -23,13 +23,15 @@ final class AvroNormalizer {
   private static final int MAX_STEPS = 1_000_000;
   private static final Set<String> NOT_FINITE = Set.of("NaN", "Infinity", "-Infinity");
 
-  private int steps;
+  private final boolean strict;
+private int steps;
 
-  private AvroNormalizer() {}
+private AvroNormalizer(boolean strict) { this.strict = strict; }
 
-  static String normalize(Schema schema, String canonical) {
+/** @param strict refuses an invalid default, which otherwise stays as it is */
+static String normalize(Schema schema, String canonical, boolean strict) {
     JsonNode json = JsonText.parse(canonical);
-    new AvroNormalizer().visit(schema, json);
+    new AvroNormalizer(strict).visit(schema, json);
     return JsonText.printSorted(json);
   }
 
@@ -65,10 +67,10 @@ final class AvroNormalizer {
     if (json.has("default")) {
       JsonNode value = convert(field.schema(), json.path("default"));
       Limits.require(
-          value != null,
+          value != null || !strict,
           "the default of the field '%s' does not have the field's type",
           field.name());
-      json.set("default", value);
+      json.set("default", Objects.requireNonNullElse(value, json.path("default")));
     }
   }
 

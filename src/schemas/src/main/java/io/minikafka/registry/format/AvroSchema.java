@@ -5,6 +5,7 @@ import com.fasterxml.jackson.core.JsonToken;
 import io.minikafka.result.Echo;
 import java.io.IOException;
 import java.util.List;
+import org.apache.avro.NameValidator;
 import org.apache.avro.Schema;
 
 /** An Avro schema. Its references define named types. */
@@ -37,7 +38,7 @@ final class AvroSchema implements ParsedSchema {
     var names = new NameLimit();
     references.forEach(one -> JsonText.scan(one.text(), true, names));
     JsonText.scan(text, true, names);
-    Schema.Parser parser = new Schema.Parser().setValidateDefaults(false);
+    Schema.Parser parser = new Schema.Parser(NameValidator.NO_VALIDATION).setValidateDefaults(false);
     List<Schema> referenced = references.stream().map(one -> parser.parse(one.text())).toList();
     schema = parse(parser, text);
     canonical = schema.toString(referenced, false);
@@ -58,13 +59,23 @@ final class AvroSchema implements ParsedSchema {
   }
 
   @Override
-  public String canonical() {
+  public void checkNew() throws InvalidSchemaException {
+    InvalidSchemaException.guard(
+        () -> {
+          Schema.Parser strict = new Schema.Parser().setValidateDefaults(false);
+          references.forEach(one -> strict.parse(one.text()));
+          return strict.parse(canonical);
+        });
+    InvalidSchemaException.guard(() -> AvroNormalizer.normalize(schema, canonical, true));
+  }
+
+@Override public String canonical() {
     return canonical;
   }
 
   @Override
   public String normalized() throws InvalidSchemaException {
-    String sorted = InvalidSchemaException.guard(() -> AvroNormalizer.normalize(schema, canonical));
+    String sorted = InvalidSchemaException.guard(() -> AvroNormalizer.normalize(schema, canonical, false));
     return type().parse(sorted, references).canonical();
   }
 

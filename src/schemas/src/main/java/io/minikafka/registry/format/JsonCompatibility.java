@@ -41,15 +41,16 @@ final class JsonCompatibility {
     if (reader.kind() == Kind.ANYTHING || writer.kind() == Kind.NOTHING) {
       return;
     }
-    if (reader.isCombination() && writer.isCombination()) {
-      compareCombinations(path, reader, writer);
+    if (reader.isCompoundTypeList() != writer.isCompoundTypeList()) {
+ comparison.report(path, "only one of the reader and the writer has a list of types with both a limit and a keyword such as format or oneOf");
+} else if (reader.isCombination() && writer.isCombination()) { compareCombinations(path, reader, writer);
     } else if (reader.isCombination()
-        && (reader.kind() != Kind.ALL_OF || reader.parts().size() == 1)) {
+        && (reader.kind() != Kind.ALL_OF || reader.hasOnePart())) {
       if (reader.parts().stream().noneMatch(part -> attempt(path, part, writer).isEmpty())) {
         explain(path, reader, writer, reader.parts(), List.of(writer));
       }
     } else if (writer.isCombination()
-        && (writer.kind() == Kind.ALL_OF || writer.parts().size() == 1)) {
+        && (writer.kind() == Kind.ALL_OF || writer.hasOnePart())) {
       if (writer.parts().stream().noneMatch(part -> attempt(path, reader, part).isEmpty())) {
         explain(path, reader, writer, List.of(reader), writer.parts());
       }
@@ -82,12 +83,21 @@ final class JsonCompatibility {
   private void compareCombinations(String path, Subschema reader, Subschema writer) {
     List<Subschema> read = reader.parts();
     List<Subschema> written = writer.parts();
+    List<Incompatibility> problems = comparison.attempt(() -> compareParts(path, reader, writer, read, written));
+    problems.forEach(comparison::report);
+    // Confluent's count alone would accept an alternative that has gained a constraint.
+    if (problems.isEmpty() && !(reader.flatParts().equals(read) && writer.flatParts().equals(written))) {
+      compareParts(path, reader, writer, reader.flatParts(), writer.flatParts());
+    }
+  }
+
+  private void compareParts(String path, Subschema reader, Subschema writer, List<Subschema> read, List<Subschema> written) {
     comparison.step(read.size() + written.size());
     boolean widens =
         reader.kind() == writer.kind()
             || reader.kind() == Kind.ANY_OF
-            || (written.size() == 1 && (read.size() == 1 || reader.kind() == Kind.ONE_OF))
-            || (read.size() == 1 && writer.kind() == Kind.ALL_OF);
+            || (writer.hasOnePart() && (reader.hasOnePart() || reader.kind() == Kind.ONE_OF))
+            || (reader.hasOnePart() && writer.kind() == Kind.ALL_OF);
     if (!widens) {
       mismatch(path, reader, writer);
     } else if (reader.kind() == Kind.ALL_OF && read.size() > written.size()) {

@@ -33,6 +33,7 @@ final class JsonContainerRules {
     values.range(path, reader, writer, "minProperties", "maxProperties");
     additional(path, Comparison.child(path, "*"), reader, ADDITIONAL, writer, ADDITIONAL);
     dependencies(path, reader, writer);
+unevaluated(path, reader, writer, "unevaluatedProperties");
     JsonNode read = reader.get("properties");
     JsonNode written = writer.get("properties");
     comparison.step(read.size() + written.size());
@@ -45,11 +46,11 @@ final class JsonContainerRules {
           if (written.has(name)) {
             members.compare(at, property, writer.child(written.path(name)));
           } else {
-            added(at, property, undeclared(writer, name), ADDITIONAL);
+            added(at, property, undeclared(writer, name, writer.hasOnlyUsualKeywords()), ADDITIONAL);
           }
           if (required.contains(name)
               && !(written.has(name) && present.contains(name))
-              && !property.has("default")) {
+              && !property.hasDefault()) {
             comparison.report(
                 at,
                 "the reader requires the property and has no default, but the writer may omit it");
@@ -58,13 +59,13 @@ final class JsonContainerRules {
     written.forEachEntry(
         (name, schema) -> {
           if (!read.has(name)) {
-            removed(Comparison.child(path, name), undeclared(reader, name), writer.child(schema));
+            removed(Comparison.child(path, name), undeclared(reader, name, true), writer.child(schema));
           }
         });
   }
 
   /** The schema of a property that is not among the object's properties. */
-  private Subschema undeclared(Subschema object, String name) {
+  private Subschema undeclared(Subschema object, String name, boolean useUnevaluated) {
     JsonNode byPattern = object.get("patternProperties");
     for (var entry : byPattern.properties()) {
       comparison.step();
@@ -76,11 +77,16 @@ final class JsonContainerRules {
       }
     }
     // Confluent treats an object with patterns as closed, unless it has a schema for other names.
-    JsonNode other = object.get(ADDITIONAL);
+    JsonNode other = rest(object, ADDITIONAL, "unevaluatedProperties", useUnevaluated);
     return object.child(byPattern.isEmpty() || other.isObject() ? other : BooleanNode.FALSE);
   }
 
-  private void added(String path, Subschema reader, Subschema undeclared, String keyword) {
+  private static JsonNode rest(Subschema schema, String additional, String unevaluated, boolean useUnevaluated) {
+  JsonNode rest = schema.get(additional);
+  return useUnevaluated && !rest.isObject() && rest.asBoolean(true) ? schema.get(unevaluated) : rest;
+}
+
+private void added(String path, Subschema reader, Subschema undeclared, String keyword) {
     if (undeclared.kind() == Kind.ANYTHING && reader.kind() != Kind.ANYTHING) {
       comparison.report(
           path,
@@ -146,6 +152,8 @@ final class JsonContainerRules {
 
   void arrays(String path, Subschema reader, Subschema writer) {
     values.range(path, reader, writer, "minItems", "maxItems");
+unevaluated(path, reader, writer, "unevaluatedItems");
+contains(path, reader, writer);
     if (reader.get("uniqueItems").asBoolean() && !writer.get("uniqueItems").asBoolean()) {
       values.differs(path, reader, writer, "uniqueItems");
     }
@@ -162,17 +170,52 @@ final class JsonContainerRules {
     for (int i = 0; i < Math.max(read.size(), written.size()); i++) {
       String at = path + "[" + i + "]";
       if (i >= written.size()) {
-        added(at, read.get(i), writer.child(writer.get(afterTuple(writer))), afterTuple(writer));
+        added(at, read.get(i), writer.child(rest(writer, afterTuple(writer), "unevaluatedItems", writer.hasOnlyUsualKeywords())), afterTuple(writer));
       } else if (i >= read.size()) {
-        removed(at, reader.child(reader.get(afterTuple(reader))), written.get(i));
+        removed(at, reader.child(rest(reader, afterTuple(reader), "unevaluatedItems", true)), written.get(i));
       } else {
         members.compare(at, read.get(i), written.get(i));
       }
     }
   }
 
-  private static boolean hasItemSchema(Subschema array) {
-    return array.has("items") && !array.get("items").isArray() && !array.has("prefixItems");
+  private void contains(String path, Subschema reader, Subschema writer) {
+    values.upperLimit(path, reader, writer, "maxContains");
+    int read = minContains(reader);
+    int written = minContains(writer);
+    if (read > written) {
+      comparison.differs(path, "minContains", read, written < 0 ? "not set" : written);
+    } else if (read >= 0) {
+      checkNotOverlooked(path, reader, writer, "contains");
+    }
+  }
+
+  /** -1 if there is no minimum. */
+  private static int minContains(Subschema array) {
+    return array.get("minContains").asInt(array.isRecent() && array.has("contains") ? 1 : -1);
+  }
+
+  private void unevaluated(String path, Subschema reader, Subschema writer, String keyword) {
+    if (!reader.has(keyword)) {
+      return;
+    }
+    JsonNode read = reader.get(keyword);
+    JsonNode written = writer.get(keyword);
+    if (written.isMissingNode() || (written.asBoolean() && !read.asBoolean())) {
+      values.differs(path, reader, writer, keyword);
+    } else {
+      members.compare(Comparison.child(path, keyword), reader.child(read), writer.child(written));
+      checkNotOverlooked(path, reader, writer, keyword);
+    }
+  }
+
+  private void checkNotOverlooked(String path, Subschema reader, Subschema writer, String keyword) {
+    if (writer.isRecent() && !writer.hasOnlyUsualKeywords() && (!reader.isRecent() || reader.hasOnlyUsualKeywords())) {
+      comparison.report(path, keyword + " does not count in the writer, where it stands beside $defs or an unknown keyword");
+    }
+  }
+
+  private static boolean hasItemSchema(Subschema array) { return array.has("items") && !array.get("items").isArray() && !afterTuple(array).equals("items");
   }
 
   private static List<Subschema> tuple(Subschema array) {
@@ -182,7 +225,7 @@ final class JsonContainerRules {
 
   /** The keyword for the items that follow those of the tuple. */
   private static String afterTuple(Subschema array) {
-    return array.has("prefixItems") ? "items" : "additionalItems";
+    return array.has("prefixItems") || (array.isRecent() && array.get("items").isBoolean()) ? "items" : "additionalItems";
   }
 
   /** Counts a pattern's reads as steps, which limits its backtracking. */

@@ -1,5 +1,6 @@
 package io.minikafka.registry.format;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import java.net.URI;
@@ -87,8 +88,13 @@ final class JsonDocuments {
   List<JsonNode> distinct(JsonNode array) {
     Set<String> seen = new HashSet<>();
     return lists.computeIfAbsent(
-        array, _ -> array.valueStream().filter(one -> seen.add(one.toString())).toList());
-  }
+        array, _ -> array.valueStream().filter(one -> seen.add(identity(one))).toList()); }
+
+/** Since 2019-09, a format is only an annotation. */
+private String identity(JsonNode schema) {
+  return schema instanceof ObjectNode object && draft(schema).atLeast(JsonDraft.V2019) && schema.has("format")
+      ? object.deepCopy().without("format").toString() : schema.toString();
+}
 
   /** What the schema's {@code $ref} refers to. */
   JsonNode target(JsonNode schema) {

@@ -25,6 +25,17 @@ enum JsonDraft {
     };
   }
 
+  /** False for a keyword of other drafts, which this one ignores. */
+  boolean has(String keyword) {
+    return switch (keyword) {
+      case "const", "contains", "propertyNames", "$id" -> atLeast(V6);
+      case "if", "then", "else", "readOnly", "writeOnly" -> atLeast(V7);
+      case "prefixItems", "dependentRequired", "dependentSchemas", "unevaluatedItems", "unevaluatedProperties",  "$defs" -> atLeast(V2019);
+      case "dependencies", "additionalItems" -> !atLeast(V2019);
+      default -> true;
+    };
+  }
+
   boolean atLeast(JsonDraft other) {
     return compareTo(other) >= 0;
   }

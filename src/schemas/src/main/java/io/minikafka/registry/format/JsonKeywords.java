@@ -56,29 +56,12 @@ final class JsonKeywords {
     }
     schema.forEachEntry(
         (keyword, value) -> {
-          if (draft.atLeast(since(keyword))) {
+          if (draft.has(keyword)) {
             keyword(Comparison.child(path, keyword), keyword, value, draft);
           }
         });
   }
 
-  /** Earlier drafts ignore the keyword. */
-  static JsonDraft since(String keyword) {
-    return switch (keyword) {
-      case "const", "contains", "propertyNames", "$id" -> JsonDraft.V6;
-      case "if", "then", "else", "readOnly", "writeOnly" -> JsonDraft.V7;
-      case "prefixItems",
-          "dependentRequired",
-          "dependentSchemas",
-          "unevaluatedItems",
-          "unevaluatedProperties",
-          "minContains",
-          "maxContains",
-          "$defs" ->
-          JsonDraft.V2019;
-      default -> JsonDraft.V4;
-    };
-  }
 
   private void keyword(String path, String keyword, JsonNode value, JsonDraft draft) {
     switch (keyword) {
@@ -129,9 +112,9 @@ final class JsonKeywords {
           schema(path, value);
       case "allOf", "anyOf", "oneOf", "prefixItems" -> schemas(path, value);
       case "items" -> {
-        if (value.isArray() && draft != JsonDraft.V2020) {
-          schemas(path, value);
-        } else {
+        if (value.isArray() && !draft.atLeast(JsonDraft.V2019)) {
+          schemas(path, value); } else {
+expect(!value.isArray(), path, "one schema; use prefixItems of draft 2020-12 for a tuple");
           schema(path, value);
         }
       }

@@ -33,16 +33,12 @@ final class JsonValueRules {
 
   /** Confluent refuses every change that involves a fraction. */
   private static boolean divides(JsonNode divisor, JsonNode number) {
-    return divisor.decimalValue().compareTo(number.decimalValue()) == 0
-        || (isInt(divisor)
-            && isInt(number)
+    return divisor.asText().equals(number.asText()) || (divisor.isInt() && number.isInt()
             && divisor.intValue() != 0
             && number.intValue() % divisor.intValue() == 0);
   }
 
-  private static boolean isInt(JsonNode number) {
-    return number.canConvertToInt() && number.canConvertToExactIntegral();
-  }
+  
 
   void enums(String path, Subschema reader, Subschema writer) {
     Set<String> allowed = values(reader);
@@ -67,7 +63,9 @@ final class JsonValueRules {
 
   void range(String path, Subschema reader, Subschema writer, String lower, String upper) {
     limit(path, reader, writer, lower, 1);
-    limit(path, reader, writer, upper, -1);
+    upperLimit(path, reader, writer, upper); }
+
+void upperLimit(String path, Subschema reader, Subschema writer, String keyword) { limit(path, reader, writer, keyword, -1);
   }
 
   /**

@@ -6,6 +6,12 @@ import java.util.List;
 public interface ParsedSchema {
   SchemaType type();
 
+  /**
+   * Applies the rules for a new version: valid names and defaults in Avro. Other registries hold
+   * schemas that break them, and those must be imported and found all the same.
+   */
+  default void checkNew() throws InvalidSchemaException {}
+
   /** The text to store and return. With the type and the references, it identifies the schema. */
   String canonical();
 

@@ -156,9 +156,13 @@ final class ProtoCompatibility {
       case FIXED32, SFIXED32 -> "fixed32";
       case FIXED64, SFIXED64 -> "fixed64";
       case STRING, BYTES -> "bytes";
-      case FLOAT, DOUBLE, MESSAGE, GROUP -> describe(field);
-    };
-  }
+      case FLOAT, DOUBLE, GROUP -> describe(field);
+case MESSAGE -> field.isMapField() ? "map" : "message " + nameInPackage(field.getMessageType()); }; }
+
+private static String nameInPackage(Descriptor type) {
+  String prefix = type.getFile().getPackage();
+  return type.getFullName().substring(prefix.isEmpty() ? 0 : prefix.length() + 1);
+}
 
   private static String describe(FieldDescriptor field) {
     String group = field.getType() == FieldDescriptor.Type.GROUP ? "group " : "";

@@ -1,5 +1,6 @@
 package io.minikafka.registry.format;
 
+import java.util.Set;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import java.util.ArrayList;
@@ -59,7 +60,7 @@ final class Subschema {
                       "minItems",
                       "maxItems",
                       "uniqueItems",
-                      "contains"),
+                      "contains", "unevaluatedItems"),
               Kind.OBJECT,
                   List.of(
                       "properties",
@@ -71,13 +72,16 @@ final class Subschema {
                       "dependentSchemas",
                       "patternProperties",
                       "additionalProperties",
-                      "propertyNames"),
+                      "propertyNames", "unevaluatedProperties"),
               Kind.ENUM, List.of("enum"),
               Kind.CONST, List.of("const"),
               Kind.NOT, List.of("not"),
               Kind.IF, List.of("if", "then", "else")));
 
-  private final Kind kind;
+  private static final Set<String> USUAL_KEYWORDS = Stream.concat(KEYWORDS.values().stream().flatMap(List::stream),
+ Stream.of("$schema", "$id", "$ref", "type", "title", "description", "default", "allOf", "anyOf", "oneOf", "minContains", "maxContains", "readOnly", "writeOnly")).collect(Collectors.toUnmodifiableSet());
+
+private final Kind kind;
   private final JsonNode json;
   private final JsonDocuments documents;
 
@@ -105,7 +109,7 @@ final class Subschema {
     List<Subschema> parts = new ArrayList<>();
     if (has("$ref")) {
       parts.add(as(Kind.REF));
-      if (!draft().atLeast(JsonDraft.V2019)) {
+      if (!isRecent()) {
         return parts;
       }
     }
@@ -119,7 +123,7 @@ final class Subschema {
         (implied, keywords) -> {
           boolean declared =
               types.contains(implied) || (implied == Kind.NUMBER && types.contains(Kind.INTEGER));
-          if (!declared && keywords.stream().anyMatch(this::has)) {
+          if (!declared && keywords.stream().anyMatch(this::constrains)) {
             parts.add(as(implied));
           }
         });
@@ -127,6 +131,17 @@ final class Subschema {
     addCombination(parts, Kind.ANY_OF, "anyOf");
     addCombination(parts, Kind.ONE_OF, "oneOf");
     return parts;
+  }
+
+  private boolean constrains(String name) {
+    if (!has(name) || !isRecent()) {
+      return has(name);
+    }
+    return switch (name) {
+      case "format", "then", "else" -> false;
+      case "properties", "patternProperties" -> !get(name).isEmpty();
+      default -> true;
+    };
   }
 
   private void addCombination(List<Subschema> parts, Kind combination, String name) {
@@ -151,9 +166,8 @@ final class Subschema {
     return kind;
   }
 
-  JsonDraft draft() {
-    return documents.draft(json);
-  }
+  /** Whether the draft is 2019-09 or later. */
+boolean isRecent() { return documents.draft(json).atLeast(JsonDraft.V2019); }
 
   boolean isCombination() {
     return kind == Kind.ALL_OF || kind == Kind.ANY_OF || kind == Kind.ONE_OF;
@@ -168,6 +182,30 @@ final class Subschema {
     };
   }
 
+  /** The parts as Confluent counts them. In recent drafts, each constraint of a part is one. */
+  List<Subschema> flatParts() {
+    return parts().stream()
+        .flatMap(part -> isRecent() && part.kind == Kind.ALL_OF && part.keyword.isEmpty() ? part.parts().stream() : Stream.of(part))
+        .toList();
+  }
+
+  boolean hasOnePart() { return get(keyword).size() == 1 && flatParts().size() == 1; }
+
+/** Confluent overlooks unevaluatedProperties and the like beside other keywords, such as $defs. */
+boolean hasOnlyUsualKeywords() {
+  return json.propertyStream().map(Map.Entry::getKey).allMatch(name -> USUAL_KEYWORDS.contains(name) && has(name));
+}
+
+  /** In recent drafts, Confluent compares such a list of types only with another like it. */
+  boolean isCompoundTypeList() {
+    return isRecent() && keyword.equals("type") && Stream.of("format", "readOnly", "writeOnly", "contains", "if", "not", "allOf", "anyOf", "oneOf").anyMatch(this::has) && Stream.of(Kind.STRING, Kind.NUMBER, Kind.ARRAY, Kind.OBJECT).flatMap(type -> KEYWORDS.getOrDefault(type, List.of()).stream()).anyMatch(this::constrains);
+  }
+
+  /** In recent drafts, Confluent ignores a default that is null or stands beside a $ref. */
+  boolean hasDefault() {
+    return has("default") && !(isRecent() && (kind == Kind.REF || get("default").isNull()));
+  }
+
   /** What a $ref refers to; otherwise this. */
   Subschema resolve() {
     return kind == Kind.REF ? child(documents.target(json)) : this;
@@ -179,7 +217,7 @@ final class Subschema {
   }
 
   boolean has(String name) {
-    return json.has(name) && draft().atLeast(JsonKeywords.since(name));
+    return json.has(name) && documents.draft(json).has(name);
   }
 
   JsonNode get(String name) {
