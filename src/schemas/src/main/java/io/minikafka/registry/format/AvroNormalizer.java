@@ -24,12 +24,16 @@ final class AvroNormalizer {
   private static final Set<String> NOT_FINITE = Set.of("NaN", "Infinity", "-Infinity");
 
   private final boolean strict;
-private int steps;
+  private int steps;
 
-private AvroNormalizer(boolean strict) { this.strict = strict; }
+  private AvroNormalizer(boolean strict) {
+    this.strict = strict;
+  }
 
-/** @param strict refuses an invalid default, which otherwise stays as it is */
-static String normalize(Schema schema, String canonical, boolean strict) {
+  /**
+   * @param strict refuses an invalid default, which otherwise stays as it is
+   */
+  static String normalize(Schema schema, String canonical, boolean strict) {
     JsonNode json = JsonText.parse(canonical);
     new AvroNormalizer(strict).visit(schema, json);
     return JsonText.printSorted(json);

@@ -38,7 +38,8 @@ final class AvroSchema implements ParsedSchema {
     var names = new NameLimit();
     references.forEach(one -> JsonText.scan(one.text(), true, names));
     JsonText.scan(text, true, names);
-    Schema.Parser parser = new Schema.Parser(NameValidator.NO_VALIDATION).setValidateDefaults(false);
+    Schema.Parser parser =
+        new Schema.Parser(NameValidator.NO_VALIDATION).setValidateDefaults(false);
     List<Schema> referenced = references.stream().map(one -> parser.parse(one.text())).toList();
     schema = parse(parser, text);
     canonical = schema.toString(referenced, false);
@@ -69,13 +70,15 @@ final class AvroSchema implements ParsedSchema {
     InvalidSchemaException.guard(() -> AvroNormalizer.normalize(schema, canonical, true));
   }
 
-@Override public String canonical() {
+  @Override
+  public String canonical() {
     return canonical;
   }
 
   @Override
   public String normalized() throws InvalidSchemaException {
-    String sorted = InvalidSchemaException.guard(() -> AvroNormalizer.normalize(schema, canonical, false));
+    String sorted =
+        InvalidSchemaException.guard(() -> AvroNormalizer.normalize(schema, canonical, false));
     return type().parse(sorted, references).canonical();
   }
 

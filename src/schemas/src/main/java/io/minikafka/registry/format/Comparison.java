@@ -13,6 +13,7 @@ import java.util.Set;
 final class Comparison {
   private static final int MAX_REPORTED = 20;
   private static final int MAX_STEPS = 2_000_000;
+  private static final int STEPS_PER_ATTEMPT = 20;
   private static final int MAX_PAIRS = 20_000;
   private static final int MAX_DEPTH = 300;
   private static final int MAX_PATH_CHARS = 200;
@@ -46,7 +47,7 @@ final class Comparison {
 
   /** Returns what the check finds, without reporting it. */
   List<Incompatibility> attempt(Runnable check) {
-    step();
+    step(STEPS_PER_ATTEMPT);
     if (++depth > MAX_DEPTH || compared.size() > MAX_PAIRS) {
       throw new TooComplexException();
     }

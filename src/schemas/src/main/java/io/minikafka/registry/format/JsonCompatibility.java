@@ -42,15 +42,17 @@ final class JsonCompatibility {
       return;
     }
     if (reader.isCompoundTypeList() != writer.isCompoundTypeList()) {
- comparison.report(path, "only one of the reader and the writer has a list of types with both a limit and a keyword such as format or oneOf");
-} else if (reader.isCombination() && writer.isCombination()) { compareCombinations(path, reader, writer);
-    } else if (reader.isCombination()
-        && (reader.kind() != Kind.ALL_OF || reader.hasOnePart())) {
+      comparison.report(
+          path,
+          "only one of the reader and the writer has a list of types with both a limit and a keyword such as format or oneOf");
+    } else if (reader.isCombination() && writer.isCombination()) {
+      comparison.once(
+          List.of("parts", reader, writer), () -> compareCombinations(path, reader, writer));
+    } else if (reader.isCombination() && (reader.kind() != Kind.ALL_OF || reader.hasOnePart())) {
       if (reader.parts().stream().noneMatch(part -> attempt(path, part, writer).isEmpty())) {
         explain(path, reader, writer, reader.parts(), List.of(writer));
       }
-    } else if (writer.isCombination()
-        && (writer.kind() == Kind.ALL_OF || writer.hasOnePart())) {
+    } else if (writer.isCombination() && (writer.kind() == Kind.ALL_OF || writer.hasOnePart())) {
       if (writer.parts().stream().noneMatch(part -> attempt(path, reader, part).isEmpty())) {
         explain(path, reader, writer, List.of(reader), writer.parts());
       }
@@ -83,15 +85,22 @@ final class JsonCompatibility {
   private void compareCombinations(String path, Subschema reader, Subschema writer) {
     List<Subschema> read = reader.parts();
     List<Subschema> written = writer.parts();
-    List<Incompatibility> problems = comparison.attempt(() -> compareParts(path, reader, writer, read, written));
+    List<Incompatibility> problems =
+        comparison.attempt(() -> compareParts(path, reader, writer, read, written));
     problems.forEach(comparison::report);
     // Confluent's count alone would accept an alternative that has gained a constraint.
-    if (problems.isEmpty() && !(reader.flatParts().equals(read) && writer.flatParts().equals(written))) {
+    if (problems.isEmpty()
+        && !(reader.flatParts().equals(read) && writer.flatParts().equals(written))) {
       compareParts(path, reader, writer, reader.flatParts(), writer.flatParts());
     }
   }
 
-  private void compareParts(String path, Subschema reader, Subschema writer, List<Subschema> read, List<Subschema> written) {
+  private void compareParts(
+      String path,
+      Subschema reader,
+      Subschema writer,
+      List<Subschema> read,
+      List<Subschema> written) {
     comparison.step(read.size() + written.size());
     boolean widens =
         reader.kind() == writer.kind()

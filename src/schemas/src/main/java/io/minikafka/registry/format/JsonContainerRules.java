@@ -33,7 +33,7 @@ final class JsonContainerRules {
     values.range(path, reader, writer, "minProperties", "maxProperties");
     additional(path, Comparison.child(path, "*"), reader, ADDITIONAL, writer, ADDITIONAL);
     dependencies(path, reader, writer);
-unevaluated(path, reader, writer, "unevaluatedProperties");
+    unevaluated(path, reader, writer, "unevaluatedProperties");
     JsonNode read = reader.get("properties");
     JsonNode written = writer.get("properties");
     comparison.step(read.size() + written.size());
@@ -46,7 +46,8 @@ unevaluated(path, reader, writer, "unevaluatedProperties");
           if (written.has(name)) {
             members.compare(at, property, writer.child(written.path(name)));
           } else {
-            added(at, property, undeclared(writer, name, writer.hasOnlyUsualKeywords()), ADDITIONAL);
+            added(
+                at, property, undeclared(writer, name, writer.hasOnlyUsualKeywords()), ADDITIONAL);
           }
           if (required.contains(name)
               && !(written.has(name) && present.contains(name))
@@ -59,7 +60,8 @@ unevaluated(path, reader, writer, "unevaluatedProperties");
     written.forEachEntry(
         (name, schema) -> {
           if (!read.has(name)) {
-            removed(Comparison.child(path, name), undeclared(reader, name, true), writer.child(schema));
+            removed(
+                Comparison.child(path, name), undeclared(reader, name, true), writer.child(schema));
           }
         });
   }
@@ -81,12 +83,15 @@ unevaluated(path, reader, writer, "unevaluatedProperties");
     return object.child(byPattern.isEmpty() || other.isObject() ? other : BooleanNode.FALSE);
   }
 
-  private static JsonNode rest(Subschema schema, String additional, String unevaluated, boolean useUnevaluated) {
-  JsonNode rest = schema.get(additional);
-  return useUnevaluated && !rest.isObject() && rest.asBoolean(true) ? schema.get(unevaluated) : rest;
-}
+  private static JsonNode rest(
+      Subschema schema, String additional, String unevaluated, boolean useUnevaluated) {
+    JsonNode rest = schema.get(additional);
+    return useUnevaluated && !rest.isObject() && rest.asBoolean(true)
+        ? schema.get(unevaluated)
+        : rest;
+  }
 
-private void added(String path, Subschema reader, Subschema undeclared, String keyword) {
+  private void added(String path, Subschema reader, Subschema undeclared, String keyword) {
     if (undeclared.kind() == Kind.ANYTHING && reader.kind() != Kind.ANYTHING) {
       comparison.report(
           path,
@@ -152,8 +157,8 @@ private void added(String path, Subschema reader, Subschema undeclared, String k
 
   void arrays(String path, Subschema reader, Subschema writer) {
     values.range(path, reader, writer, "minItems", "maxItems");
-unevaluated(path, reader, writer, "unevaluatedItems");
-contains(path, reader, writer);
+    unevaluated(path, reader, writer, "unevaluatedItems");
+    contains(path, reader, writer);
     if (reader.get("uniqueItems").asBoolean() && !writer.get("uniqueItems").asBoolean()) {
       values.differs(path, reader, writer, "uniqueItems");
     }
@@ -170,9 +175,18 @@ contains(path, reader, writer);
     for (int i = 0; i < Math.max(read.size(), written.size()); i++) {
       String at = path + "[" + i + "]";
       if (i >= written.size()) {
-        added(at, read.get(i), writer.child(rest(writer, afterTuple(writer), "unevaluatedItems", writer.hasOnlyUsualKeywords())), afterTuple(writer));
+        added(
+            at,
+            read.get(i),
+            writer.child(
+                rest(
+                    writer, afterTuple(writer), "unevaluatedItems", writer.hasOnlyUsualKeywords())),
+            afterTuple(writer));
       } else if (i >= read.size()) {
-        removed(at, reader.child(rest(reader, afterTuple(reader), "unevaluatedItems", true)), written.get(i));
+        removed(
+            at,
+            reader.child(rest(reader, afterTuple(reader), "unevaluatedItems", true)),
+            written.get(i));
       } else {
         members.compare(at, read.get(i), written.get(i));
       }
@@ -210,12 +224,20 @@ contains(path, reader, writer);
   }
 
   private void checkNotOverlooked(String path, Subschema reader, Subschema writer, String keyword) {
-    if (writer.isRecent() && !writer.hasOnlyUsualKeywords() && (!reader.isRecent() || reader.hasOnlyUsualKeywords())) {
-      comparison.report(path, keyword + " does not count in the writer, where it stands beside $defs or an unknown keyword");
+    if (writer.isRecent()
+        && !writer.hasOnlyUsualKeywords()
+        && (!reader.isRecent() || reader.hasOnlyUsualKeywords())) {
+      comparison.report(
+          path,
+          keyword
+              + " does not count in the writer, where it stands beside $defs or an unknown keyword");
     }
   }
 
-  private static boolean hasItemSchema(Subschema array) { return array.has("items") && !array.get("items").isArray() && !afterTuple(array).equals("items");
+  private static boolean hasItemSchema(Subschema array) {
+    return array.has("items")
+        && !array.get("items").isArray()
+        && !afterTuple(array).equals("items");
   }
 
   private static List<Subschema> tuple(Subschema array) {
@@ -225,7 +247,9 @@ contains(path, reader, writer);
 
   /** The keyword for the items that follow those of the tuple. */
   private static String afterTuple(Subschema array) {
-    return array.has("prefixItems") || (array.isRecent() && array.get("items").isBoolean()) ? "items" : "additionalItems";
+    return array.has("prefixItems") || (array.isRecent() && array.get("items").isBoolean())
+        ? "items"
+        : "additionalItems";
   }
 
   /** Counts a pattern's reads as steps, which limits its backtracking. */

@@ -1,8 +1,8 @@
 package io.minikafka.registry.format;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.net.URI;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
@@ -88,13 +88,17 @@ final class JsonDocuments {
   List<JsonNode> distinct(JsonNode array) {
     Set<String> seen = new HashSet<>();
     return lists.computeIfAbsent(
-        array, _ -> array.valueStream().filter(one -> seen.add(identity(one))).toList()); }
+        array, _ -> array.valueStream().filter(one -> seen.add(identity(one))).toList());
+  }
 
-/** Since 2019-09, a format is only an annotation. */
-private String identity(JsonNode schema) {
-  return schema instanceof ObjectNode object && draft(schema).atLeast(JsonDraft.V2019) && schema.has("format")
-      ? object.deepCopy().without("format").toString() : schema.toString();
-}
+  /** Since 2019-09, a format is only an annotation. */
+  private String identity(JsonNode schema) {
+    return schema instanceof ObjectNode object
+            && draft(schema).atLeast(JsonDraft.V2019)
+            && schema.has("format")
+        ? object.deepCopy().without("format").toString()
+        : schema.toString();
+  }
 
   /** What the schema's {@code $ref} refers to. */
   JsonNode target(JsonNode schema) {

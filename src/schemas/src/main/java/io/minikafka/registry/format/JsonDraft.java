@@ -30,7 +30,13 @@ enum JsonDraft {
     return switch (keyword) {
       case "const", "contains", "propertyNames", "$id" -> atLeast(V6);
       case "if", "then", "else", "readOnly", "writeOnly" -> atLeast(V7);
-      case "prefixItems", "dependentRequired", "dependentSchemas", "unevaluatedItems", "unevaluatedProperties",  "$defs" -> atLeast(V2019);
+      case "prefixItems",
+          "dependentRequired",
+          "dependentSchemas",
+          "unevaluatedItems",
+          "unevaluatedProperties",
+          "$defs" ->
+          atLeast(V2019);
       case "dependencies", "additionalItems" -> !atLeast(V2019);
       default -> true;
     };

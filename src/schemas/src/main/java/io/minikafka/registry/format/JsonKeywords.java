@@ -62,7 +62,6 @@ final class JsonKeywords {
         });
   }
 
-
   private void keyword(String path, String keyword, JsonNode value, JsonDraft draft) {
     switch (keyword) {
       case "type" ->
@@ -113,8 +112,10 @@ final class JsonKeywords {
       case "allOf", "anyOf", "oneOf", "prefixItems" -> schemas(path, value);
       case "items" -> {
         if (value.isArray() && !draft.atLeast(JsonDraft.V2019)) {
-          schemas(path, value); } else {
-expect(!value.isArray(), path, "one schema; use prefixItems of draft 2020-12 for a tuple");
+          schemas(path, value);
+        } else {
+          expect(
+              !value.isArray(), path, "one schema; use prefixItems of draft 2020-12 for a tuple");
           schema(path, value);
         }
       }

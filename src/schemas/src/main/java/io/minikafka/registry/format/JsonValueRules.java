@@ -33,12 +33,17 @@ final class JsonValueRules {
 
   /** Confluent refuses every change that involves a fraction. */
   private static boolean divides(JsonNode divisor, JsonNode number) {
-    return divisor.asText().equals(number.asText()) || (divisor.isInt() && number.isInt()
+    return divisor.asText().equals(number.asText())
+        || (isInt(divisor)
+            && isInt(number)
+            && divisor.intValue() != number.intValue()
             && divisor.intValue() != 0
             && number.intValue() % divisor.intValue() == 0);
   }
 
-  
+  private static boolean isInt(JsonNode number) {
+    return number.canConvertToInt() && number.canConvertToExactIntegral();
+  }
 
   void enums(String path, Subschema reader, Subschema writer) {
     Set<String> allowed = values(reader);
@@ -63,9 +68,11 @@ final class JsonValueRules {
 
   void range(String path, Subschema reader, Subschema writer, String lower, String upper) {
     limit(path, reader, writer, lower, 1);
-    upperLimit(path, reader, writer, upper); }
+    upperLimit(path, reader, writer, upper);
+  }
 
-void upperLimit(String path, Subschema reader, Subschema writer, String keyword) { limit(path, reader, writer, keyword, -1);
+  void upperLimit(String path, Subschema reader, Subschema writer, String keyword) {
+    limit(path, reader, writer, keyword, -1);
   }
 
   /**

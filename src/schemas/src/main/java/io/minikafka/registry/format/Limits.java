@@ -12,7 +12,7 @@ final class Limits {
   static final int PROTO_DEPTH = 48;
 
   /** A package or namespace is written once, but is copied into every full name. */
-  private static final int NAME_CHARS = 4 << 20;
+  private static final int NAME_CHARS = 2 << 20;
 
   private static final int PRINTED_CHARS = 2 << 20;
 

@@ -8,6 +8,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -45,7 +46,7 @@ final class ProtoCompatibility {
         readers.stream().collect(Collectors.toMap(Descriptor::getName, type -> type));
     for (Descriptor writer : writers) {
       Descriptor reader = byName.get(writer.getName());
-      if (writer.getOptions().getMapEntry()) {
+      if (isDeclaredByField(writer)) {
         continue;
       }
       if (reader == null) {
@@ -55,6 +56,15 @@ final class ProtoCompatibility {
         schedule(reader, writer);
       }
     }
+  }
+
+  /** The type of a map or a group is compared with its field, and may be removed with it. */
+  private static boolean isDeclaredByField(Descriptor type) {
+    Descriptor parent = type.getContainingType();
+    FieldDescriptor field =
+        parent == null ? null : parent.findFieldByName(type.getName().toLowerCase(Locale.ROOT));
+    return type.getOptions().getMapEntry()
+        || (field != null && field.getType() == FieldDescriptor.Type.GROUP);
   }
 
   private void schedule(Descriptor reader, Descriptor writer) {
@@ -157,12 +167,15 @@ final class ProtoCompatibility {
       case FIXED64, SFIXED64 -> "fixed64";
       case STRING, BYTES -> "bytes";
       case FLOAT, DOUBLE, GROUP -> describe(field);
-case MESSAGE -> field.isMapField() ? "map" : "message " + nameInPackage(field.getMessageType()); }; }
+      case MESSAGE ->
+          field.isMapField() ? "map" : "message " + nameInPackage(field.getMessageType());
+    };
+  }
 
-private static String nameInPackage(Descriptor type) {
-  String prefix = type.getFile().getPackage();
-  return type.getFullName().substring(prefix.isEmpty() ? 0 : prefix.length() + 1);
-}
+  private static String nameInPackage(Descriptor type) {
+    String prefix = type.getFile().getPackage();
+    return type.getFullName().substring(prefix.isEmpty() ? 0 : prefix.length() + 1);
+  }
 
   private static String describe(FieldDescriptor field) {
     String group = field.getType() == FieldDescriptor.Type.GROUP ? "group " : "";

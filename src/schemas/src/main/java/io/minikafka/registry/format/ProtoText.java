@@ -1,12 +1,14 @@
 package io.minikafka.registry.format;
 
-import com.squareup.wire.Syntax;
 import com.squareup.wire.schema.Location;
 import com.squareup.wire.schema.internal.parser.ProtoFileElement;
 import com.squareup.wire.schema.internal.parser.ProtoParser;
 
 /** Parses Protobuf source with Wire's parser, which Confluent's registry uses too. */
 final class ProtoText {
+  /** Wire compares each top-level declaration with all earlier ones. */
+  private static final int MAX_DECLARATIONS = 2_000;
+
   private ProtoText() {}
 
   static ProtoFileElement parse(String text) {
@@ -28,12 +30,13 @@ final class ProtoText {
   private static String prepare(String text) {
     char[] chars = text.toCharArray();
     int depth = 0;
+    int declarations = 0;
     int at = 0;
     while (at < chars.length) {
       int end = at + 1;
       switch (chars[at]) {
         case '{', '[', '<' -> Limits.checkDepth(++depth, Limits.PROTO_DEPTH);
-        case '}', ']', '>' -> depth--;
+        case '}', ']', '>' -> declarations += --depth == 0 ? 1 : 0;
         case '"', '\'' -> {
           while (end < chars.length && chars[end] != chars[at]) {
             end += chars[end] == '\\' ? 2 : 1;
@@ -45,6 +48,10 @@ final class ProtoText {
       }
       at = end;
     }
+    Limits.require(
+        declarations <= MAX_DECLARATIONS,
+        "it has more than %s top-level declarations",
+        MAX_DECLARATIONS);
     return new String(chars);
   }
 

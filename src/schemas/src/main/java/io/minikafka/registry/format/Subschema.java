@@ -1,12 +1,12 @@
 package io.minikafka.registry.format;
 
-import java.util.Set;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -60,7 +60,8 @@ final class Subschema {
                       "minItems",
                       "maxItems",
                       "uniqueItems",
-                      "contains", "unevaluatedItems"),
+                      "contains",
+                      "unevaluatedItems"),
               Kind.OBJECT,
                   List.of(
                       "properties",
@@ -72,16 +73,34 @@ final class Subschema {
                       "dependentSchemas",
                       "patternProperties",
                       "additionalProperties",
-                      "propertyNames", "unevaluatedProperties"),
+                      "propertyNames",
+                      "unevaluatedProperties"),
               Kind.ENUM, List.of("enum"),
               Kind.CONST, List.of("const"),
               Kind.NOT, List.of("not"),
               Kind.IF, List.of("if", "then", "else")));
 
-  private static final Set<String> USUAL_KEYWORDS = Stream.concat(KEYWORDS.values().stream().flatMap(List::stream),
- Stream.of("$schema", "$id", "$ref", "type", "title", "description", "default", "allOf", "anyOf", "oneOf", "minContains", "maxContains", "readOnly", "writeOnly")).collect(Collectors.toUnmodifiableSet());
+  private static final Set<String> USUAL_KEYWORDS =
+      Stream.concat(
+              KEYWORDS.values().stream().flatMap(List::stream),
+              Stream.of(
+                  "$schema",
+                  "$id",
+                  "$ref",
+                  "type",
+                  "title",
+                  "description",
+                  "default",
+                  "allOf",
+                  "anyOf",
+                  "oneOf",
+                  "minContains",
+                  "maxContains",
+                  "readOnly",
+                  "writeOnly"))
+          .collect(Collectors.toUnmodifiableSet());
 
-private final Kind kind;
+  private final Kind kind;
   private final JsonNode json;
   private final JsonDocuments documents;
 
@@ -167,7 +186,9 @@ private final Kind kind;
   }
 
   /** Whether the draft is 2019-09 or later. */
-boolean isRecent() { return documents.draft(json).atLeast(JsonDraft.V2019); }
+  boolean isRecent() {
+    return documents.draft(json).atLeast(JsonDraft.V2019);
+  }
 
   boolean isCombination() {
     return kind == Kind.ALL_OF || kind == Kind.ANY_OF || kind == Kind.ONE_OF;
@@ -185,20 +206,45 @@ boolean isRecent() { return documents.draft(json).atLeast(JsonDraft.V2019); }
   /** The parts as Confluent counts them. In recent drafts, each constraint of a part is one. */
   List<Subschema> flatParts() {
     return parts().stream()
-        .flatMap(part -> isRecent() && part.kind == Kind.ALL_OF && part.keyword.isEmpty() ? part.parts().stream() : Stream.of(part))
+        .flatMap(
+            part ->
+                isRecent() && part.kind == Kind.ALL_OF && part.keyword.isEmpty()
+                    ? part.parts().stream()
+                    : Stream.of(part))
         .toList();
   }
 
-  boolean hasOnePart() { return get(keyword).size() == 1 && flatParts().size() == 1; }
+  boolean hasOnePart() {
+    return get(keyword).size() == 1 && flatParts().size() == 1;
+  }
 
-/** Confluent overlooks unevaluatedProperties and the like beside other keywords, such as $defs. */
-boolean hasOnlyUsualKeywords() {
-  return json.propertyStream().map(Map.Entry::getKey).allMatch(name -> USUAL_KEYWORDS.contains(name) && has(name));
-}
+  /**
+   * Confluent overlooks unevaluatedProperties and the like beside other keywords, such as $defs.
+   */
+  boolean hasOnlyUsualKeywords() {
+    return json.propertyStream()
+        .map(Map.Entry::getKey)
+        .allMatch(name -> USUAL_KEYWORDS.contains(name) && has(name));
+  }
 
   /** In recent drafts, Confluent compares such a list of types only with another like it. */
   boolean isCompoundTypeList() {
-    return isRecent() && keyword.equals("type") && Stream.of("format", "readOnly", "writeOnly", "contains", "if", "not", "allOf", "anyOf", "oneOf").anyMatch(this::has) && Stream.of(Kind.STRING, Kind.NUMBER, Kind.ARRAY, Kind.OBJECT).flatMap(type -> KEYWORDS.getOrDefault(type, List.of()).stream()).anyMatch(this::constrains);
+    return isRecent()
+        && keyword.equals("type")
+        && Stream.of(
+                "format",
+                "readOnly",
+                "writeOnly",
+                "contains",
+                "if",
+                "not",
+                "allOf",
+                "anyOf",
+                "oneOf")
+            .anyMatch(this::has)
+        && Stream.of(Kind.STRING, Kind.NUMBER, Kind.ARRAY, Kind.OBJECT)
+            .flatMap(type -> KEYWORDS.getOrDefault(type, List.of()).stream())
+            .anyMatch(this::constrains);
   }
 
   /** In recent drafts, Confluent ignores a default that is null or stands beside a $ref. */
