@@ -30,6 +30,7 @@ import io.minikafka.monitoring.NodeStatus;
 import io.minikafka.net.http.HttpBounds;
 import io.minikafka.net.relay.Routing;
 import io.minikafka.text.Printable;
+import io.quarkus.runtime.LaunchMode;
 import io.quarkus.runtime.ShutdownDelayInitiatedEvent;
 import io.quarkus.runtime.ShutdownEvent;
 import io.quarkus.runtime.StartupEvent;
@@ -213,12 +214,19 @@ public class BrokerNode implements NodeStatus, BrokerAccess {
   }
 
   private void awaitHttpPort() {
+    if (LaunchMode.current().isDev()) {
+      // After a reload the port is still open, and Quarkus reports neither that nor its number.
+      httpOpened.complete(null);
+    }
     if (ConfigProvider.getConfig().getValue("quarkus.http.host-enabled", Boolean.class)) {
       httpOpened.join();
     }
   }
 
   private int httpPort() {
+    if (LaunchMode.current().isDev()) {
+      return ConfigProvider.getConfig().getValue("quarkus.http.port", Integer.class);
+    }
     return settings.tls().certFile().isPresent() ? http.getSecurePort() : http.getPort();
   }
 
