@@ -62,8 +62,11 @@ public final class Lint {
         compilations.add(
             new Compilation(tests, classPath(module.resolveSibling("system-tests")), args[2]));
       } else {
+        // Java 17 and 21 have no unnamed variables.
+        boolean olderJava = module.endsWith("junit") || module.endsWith("client");
+        String flags = args[1] + (olderJava ? " -Xep:UnnamedVariable:OFF" : "");
         compilations.add(
-            new Compilation(cache.toCheck(sources(module, "main")), classPath(module), args[1]));
+            new Compilation(cache.toCheck(sources(module, "main")), classPath(module), flags));
         compilations.add(new Compilation(cache.toCheck(tests), classPath(module), args[2]));
       }
     }
