@@ -1,12 +1,14 @@
 package io.minikafka.kafkabatch;
 
 import io.minikafka.kafkabatch.InvalidBatchException.Reason;
+import io.minikafka.kafkabatch.SchemaIdCheck.Field;
 import io.minikafka.record.BatchMarker;
 import io.minikafka.record.CheckedBatch;
 import io.minikafka.record.EntriesHash;
 import io.minikafka.record.Entry;
 import java.nio.ByteBuffer;
 import java.util.BitSet;
+import org.jspecify.annotations.Nullable;
 
 /** Checks every record of a produced Kafka batch and gives the batch its stored form. */
 public final class BatchValidator {
@@ -18,6 +20,7 @@ public final class BatchValidator {
    * @param buffer little-endian; the {@link KafkaBatch#PREFIX_BYTES} before {@code at} are
    *     overwritten
    * @param length the size of the partition's data in the request, which must be exactly one batch
+   * @param schemaIds sees every record; the caller acts on what it finds
    */
   public static CheckedBatch validate(
       ByteBuffer buffer,
@@ -25,7 +28,8 @@ public final class BatchValidator {
       int length,
       TimestampPolicy timestamps,
       long nowMs,
-      boolean keysRequired)
+      boolean keysRequired,
+      @Nullable SchemaIdCheck schemaIds)
       throws InvalidBatchException {
     ByteBuffer batch = buffer.slice(at, length);
     checkFraming(batch);
@@ -50,7 +54,7 @@ public final class BatchValidator {
           }
         }
         maxTimestamp = Math.max(maxTimestamp, records.timestamp());
-        if (checkBody(records, index) < 0) {
+        if (checkBody(records, index, schemaIds) < 0) {
           firstKeyless = firstKeyless < 0 ? index : firstKeyless;
           if (keysRequired) {
             rejected.set(index);
@@ -123,15 +127,16 @@ public final class BatchValidator {
   }
 
   /** Returns the length of the key. */
-  static int checkBody(KafkaRecords records, int index) throws InvalidBatchException {
-    int keyBytes = records.skipField();
-    int valueBytes = records.skipField();
+  static int checkBody(KafkaRecords records, int index, @Nullable SchemaIdCheck schemaIds)
+      throws InvalidBatchException {
+    int keyBytes = records.skipField(Field.KEY, schemaIds);
+    int valueBytes = records.skipField(Field.VALUE, schemaIds);
     // Native consumers must be able to read the record, so its native size counts.
     long nativeBytes = 24L + Math.max(keyBytes, 0) + Math.max(valueBytes, 0);
     for (int headers = records.headerCount(); headers > 0; headers--) {
-      int nameBytes = records.skipField();
+      int nameBytes = records.skipField(Field.HEADER_NAME, schemaIds);
       require(nameBytes >= 0, "A record header has a null key");
-      nativeBytes += 8L + nameBytes + Math.max(records.skipField(), 0);
+      nativeBytes += 8L + nameBytes + Math.max(records.skipField(Field.HEADER_VALUE, schemaIds), 0);
     }
     require(records.remaining() == 0, "A record's length does not match its fields");
     if (nativeBytes > Entry.MAX_PAYLOAD_BYTES) {
@@ -140,6 +145,9 @@ public final class BatchValidator {
           index,
           "Record %d has %d bytes uncompressed; the limit is %d"
               .formatted(index, nativeBytes, Entry.MAX_PAYLOAD_BYTES));
+    }
+    if (schemaIds != null) {
+      schemaIds.endRecord(index);
     }
     return keyBytes;
   }

@@ -111,7 +111,7 @@ public final class ImportedBatches {
             "The offsets of a batch do not increase, or exceed its last offset");
         previous = records.offset();
         maxTimestamp = Math.max(maxTimestamp, records.timestamp());
-        BatchValidator.checkBody(records, index);
+        BatchValidator.checkBody(records, index, null);
       }
     }
     return maxTimestamp;

@@ -113,6 +113,33 @@ public final class KafkaRecords implements AutoCloseable {
     return length;
   }
 
+  /** The same, and shows the first bytes of the field to {@code check}. */
+  int skipField(SchemaIdCheck.Field field, @Nullable SchemaIdCheck check)
+      throws InvalidBatchException {
+    if (check == null) {
+      return skipField();
+    }
+    int length = length(-1);
+    int headBytes = Math.min(length, SchemaIdCheck.HEAD_BYTES);
+    if (headBytes <= limit - position) {
+      check.field(field, chunk, position, length);
+      skip(Math.max(length, 0));
+    } else {
+      check.field(field, readAcrossChunks(headBytes), 0, length);
+      skip(length - headBytes);
+    }
+    return length;
+  }
+
+  private ByteBuffer readAcrossChunks(int length) throws InvalidBatchException {
+    ByteBuffer bytes = ByteBuffer.allocate(length);
+    while (bytes.hasRemaining()) {
+      available();
+      bytes.put(chunk.get(position++));
+    }
+    return bytes;
+  }
+
   /** Copies a key or value and returns its length, -1 for null. */
   public int readField(ByteSink sink) throws IOException {
     int length = length(-1);

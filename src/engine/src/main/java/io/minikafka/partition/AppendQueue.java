@@ -25,6 +25,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The batches of one partition on their way into the store: first come, first written, one writer
@@ -99,7 +100,11 @@ final class AppendQueue {
   private sealed interface Item {}
 
   private record Batch(
-      CheckedBatch batch, Durability wanted, Consumer<AppendResult> done, long offeredNanos)
+      CheckedBatch batch,
+      Durability wanted,
+      Consumer<AppendResult> done,
+      long offeredNanos,
+      @Nullable Refused unlessDuplicate)
       implements Item {
     boolean isLarge() {
       return batch.bytes() > LARGE_BATCH_BYTES;
@@ -139,7 +144,16 @@ final class AppendQueue {
    * @return whether the caller is the writer now and must drain
    */
   boolean offer(CheckedBatch batch, Durability wanted, Consumer<AppendResult> done) {
-    return enqueue(new Batch(batch, wanted, done, around.nanoTime().getAsLong()));
+    return offer(batch, wanted, null, done);
+  }
+
+  /** With a refusal, the batch is not written. It queues because its original may still be here. */
+  boolean offer(
+      CheckedBatch batch,
+      Durability wanted,
+      @Nullable Refused unlessDuplicate,
+      Consumer<AppendResult> done) {
+    return enqueue(new Batch(batch, wanted, done, around.nanoTime().getAsLong(), unlessDuplicate));
   }
 
   /** Runs short work when all offered before has been written and nothing later. */
@@ -222,7 +236,7 @@ final class AppendQueue {
           Outside.run(id, end.work);
         }
         case Batch first -> {
-          Check check = check(first.batch);
+          Check check = check(first);
           // A control batch, or one that is not written, is a burst of its own.
           boolean alone =
               !(check instanceof Check.Accepted)
@@ -279,6 +293,7 @@ final class AppendQueue {
     while (burst.size() < mostBatches
         && items.peek() instanceof Batch next
         && bytes + next.batch.bytes() <= mostBytes
+        && next.unlessDuplicate == null
         && isInSequence(next.batch)
         && !(mustNotBlock && (next.isLarge() || appendMayBlock(next.batch, (int) bytes)))) {
       items.remove();
@@ -291,6 +306,19 @@ final class AppendQueue {
   /** By the writer only; see {@link Partition#pauseAppends}. */
   void addPauses(int change) {
     pauses += change;
+  }
+
+  private Check check(Batch offered) {
+    Check check = check(offered.batch);
+    if (offered.unlessDuplicate == null || !(check instanceof Check.Accepted)) {
+      return check;
+    }
+    // An offline log cannot tell whether the batch is a duplicate.
+    String offline = store.snapshot().offline();
+    return new Check.Rejected(
+        offline.isEmpty()
+            ? offered.unlessDuplicate
+            : new Refused(BrokerError.STORAGE_FAILED, offline));
   }
 
   private Check check(CheckedBatch batch) {
@@ -350,12 +378,12 @@ final class AppendQueue {
     } else {
       long now = around.nanoTime().getAsLong();
       for (CheckedBatch batch : batches.subList(0, batches.size() - 1)) {
-        burst.add(new Batch(batch, Durability.WRITTEN, _ -> {}, now));
+        burst.add(new Batch(batch, Durability.WRITTEN, _ -> {}, now, null));
       }
       Consumer<AppendResult> done =
           result ->
               durable.accept(result instanceof Refused why ? Optional.of(why) : Optional.empty());
-      burst.add(new Batch(batches.getLast(), Durability.FLUSHED, done, now));
+      burst.add(new Batch(batches.getLast(), Durability.FLUSHED, done, now, null));
       writeBurst(
           ProducerStates.ACCEPTED, batches.stream().mapToLong(CheckedBatch::bytes).sum(), false);
       // Thousands of partitions must not each keep lists of this length.

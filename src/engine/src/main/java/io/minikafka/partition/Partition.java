@@ -6,6 +6,7 @@ import io.minikafka.Pressure;
 import io.minikafka.TopicIds;
 import io.minikafka.codec.Bytes;
 import io.minikafka.kafkabatch.KafkaBatch;
+import io.minikafka.kafkabatch.SchemaIdCheck;
 import io.minikafka.partition.AppendResult.Refused;
 import io.minikafka.partition.admin.LogMaintenance;
 import io.minikafka.partition.admin.Repair;
@@ -110,7 +111,8 @@ public final class Partition {
         ? new PartitionSettings(
             wanted.store().withFlushPolicy(FlushPolicy.COMMIT),
             wanted.maxMessageBytes(),
-            wanted.timestamps())
+            wanted.timestamps(),
+            wanted.schemas())
         : wanted;
   }
 
@@ -168,13 +170,43 @@ public final class Partition {
    *     when it has offered all it has at hand; until then nothing of this partition is written
    */
   public boolean offer(CheckedBatch batch, Durability wanted, Consumer<AppendResult> done) {
-    Optional<Refused> refused = objection(batch);
+    Optional<Refused> refused = limitObjection(batch);
     if (refused.isPresent()) {
       rejected(ProducerSequence.of(batch));
       Outside.run(id, () -> done.accept(refused.get()));
       return false;
     }
-    return queue.offer(batch, wanted, done);
+    return queue.offer(batch, wanted, nativeSchemaRefusal(batch), done);
+  }
+
+  /**
+   * Refuses a Kafka batch that has failed its check, unless it is a retry of one that was written
+   * before the topic's config or the registry changed.
+   */
+  public void refuseUnlessDuplicate(
+      CheckedBatch batch, SchemaIdCheck failed, Consumer<AppendResult> done) {
+    if (queue.offer(batch, Durability.TOPIC, schemaRefusal(failed).orElseThrow(), done)) {
+      drain();
+    }
+  }
+
+  private @Nullable Refused nativeSchemaRefusal(CheckedBatch batch) {
+    SchemaIdCheck check =
+        KafkaBatch.isEntry(batch.buffer(), batch.entriesAt())
+            ? null
+            : settings.schemas().newCheck();
+    if (check == null) {
+      return null;
+    }
+    check.checkNative(batch);
+    return schemaRefusal(check).orElse(null);
+  }
+
+  /** The producers of both protocols retry NOT_LEADER. */
+  private static Optional<Refused> schemaRefusal(SchemaIdCheck check) {
+    BrokerError error =
+        check.isRetriable() ? BrokerError.NOT_LEADER : BrokerError.SCHEMA_NOT_REGISTERED;
+    return check.problem().map(problem -> new Refused(error, problem));
   }
 
   /**
@@ -193,6 +225,10 @@ public final class Partition {
 
   /** Why a batch would be refused without being written; empty if it would be tried. */
   public Optional<Refused> objection(CheckedBatch batch) {
+    return limitObjection(batch).or(() -> Optional.ofNullable(nativeSchemaRefusal(batch)));
+  }
+
+  private Optional<Refused> limitObjection(CheckedBatch batch) {
     Refused refused = closed.get();
     return Optional.ofNullable(refused == null ? refusal(batch, settings) : refused);
   }

@@ -1,5 +1,6 @@
 package io.minikafka.partition;
 
+import io.minikafka.kafkabatch.SchemaPolicy;
 import io.minikafka.kafkabatch.TimestampPolicy;
 
 /**
@@ -10,7 +11,11 @@ import io.minikafka.kafkabatch.TimestampPolicy;
  * @param timestamps the timestamp type, and the limits for Kafka producers
  */
 public record PartitionSettings(
-    StoreSettings store, int maxMessageBytes, TimestampPolicy timestamps) {
+    StoreSettings store, int maxMessageBytes, TimestampPolicy timestamps, SchemaPolicy schemas) {
+  public PartitionSettings(StoreSettings store, int maxMessageBytes, TimestampPolicy timestamps) {
+    this(store, maxMessageBytes, timestamps, SchemaPolicy.NONE);
+  }
+
   /** With Kafka's default: the producer's timestamps, at most one hour in the future. */
   public PartitionSettings(StoreSettings store, int maxMessageBytes) {
     this(store, maxMessageBytes, new TimestampPolicy(false, Long.MAX_VALUE, 3_600_000));

@@ -40,6 +40,8 @@ public enum BrokerError {
   MESSAGE_TOO_LARGE,
   /** A record for a compacted topic has no key. */
   KEY_REQUIRED,
+  /** The topic validates schema IDs, and a record has none that is registered for it. */
+  SCHEMA_NOT_REGISTERED,
   OUT_OF_ORDER_SEQUENCE,
   FENCED_PRODUCER,
   /** The batch does not belong to an ongoing transaction of its producer. */

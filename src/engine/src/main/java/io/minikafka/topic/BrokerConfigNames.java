@@ -51,6 +51,10 @@ public final class BrokerConfigNames {
               REMOTE_LOG_DELETE_ON_DISABLE,
               ERRORS_DEADLETTERQUEUE_GROUP_ENABLE,
               DELETION_PROTECTION_ENABLE,
+              KEY_SCHEMA_VALIDATION,
+              VALUE_SCHEMA_VALIDATION,
+              KEY_SUBJECT_NAME_STRATEGY,
+              VALUE_SUBJECT_NAME_STRATEGY,
               INTERNAL_SEGMENT_BYTES ->
               null;
         });

@@ -117,7 +117,7 @@ public final class CatalogFormat {
             content.topics().values().stream().map(TopicEntry::own),
             Stream.of(defaults.cluster(), defaults.node()))
         .forEach(some -> some.own().forEach((key, value) -> settings.add(Map.entry(key, value))));
-    if (settings.stream().anyMatch(own -> own.getKey() == SettingKey.DELETION_PROTECTION_ENABLE)) {
+    if (!settings.stream().allMatch(own -> own.getKey().fitsCatalogVersion4())) {
       return 5;
     }
     if (!settings.stream().allMatch(own -> own.getKey().fitsCatalogVersion3(own.getValue()))) {

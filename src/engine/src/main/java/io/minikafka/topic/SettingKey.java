@@ -270,14 +270,42 @@ public enum SettingKey {
       "0",
       "No effect."),
 
-  // Needs catalog version 5.
+  // The rest need catalog version 5.
   DELETION_PROTECTION_ENABLE(
       "deletion.protection.enable",
       Unit.CHOICE,
       0,
       0,
       "false",
-      "If true, the topic cannot be deleted. Retention and the deletion of records still apply.");
+      "If true, the topic cannot be deleted. Retention and the deletion of records still apply."),
+  KEY_SCHEMA_VALIDATION(
+      "confluent.key.schema.validation",
+      Unit.CHOICE,
+      0,
+      0,
+      "false",
+      "If true, a key must be null or have a schema ID that is registered under TOPIC-key."),
+  VALUE_SCHEMA_VALIDATION(
+      "confluent.value.schema.validation",
+      Unit.CHOICE,
+      0,
+      0,
+      "false",
+      "If true, a value must be null or have a schema ID that is registered under TOPIC-value."),
+  KEY_SUBJECT_NAME_STRATEGY(
+      "confluent.key.subject.name.strategy",
+      Unit.CHOICE,
+      0,
+      0,
+      SettingKey.TOPIC_NAME_STRATEGY,
+      "How validation finds the subject of a key. Strategies that use the record name are refused."),
+  VALUE_SUBJECT_NAME_STRATEGY(
+      "confluent.value.subject.name.strategy",
+      Unit.CHOICE,
+      0,
+      0,
+      SettingKey.TOPIC_NAME_STRATEGY,
+      "How validation finds the subject of a value. Strategies that use the record name are refused.");
 
   /** What the value of a setting is. */
   public enum Unit {
@@ -301,6 +329,9 @@ public enum SettingKey {
       return text;
     }
   }
+
+  private static final String TOPIC_NAME_STRATEGY =
+      "io.confluent.kafka.serializers.subject.TopicNameStrategy";
 
   private static final Pattern REPLICA = Pattern.compile("[0-9]+:[0-9]+");
 
@@ -405,6 +436,11 @@ public enum SettingKey {
     return this != REMOTE_STORAGE_ENABLE || value.equals("false");
   }
 
+  /** Whether a build that knows only catalog versions 1 to 4 accepts this setting. */
+  boolean fitsCatalogVersion4() {
+    return compareTo(DELETION_PROTECTION_ENABLE) < 0;
+  }
+
   private boolean isInRange(long number) {
     return (min <= number && number <= max) || off().equals(OptionalLong.of(number));
   }
@@ -431,12 +467,15 @@ public enum SettingKey {
           Arrays.stream(CleanupPolicy.values()).map(CleanupPolicy::text).toList();
       case FLUSH_POLICY -> Arrays.stream(FlushPolicy.values()).map(FlushPolicy::text).toList();
       case MESSAGE_TIMESTAMP_TYPE -> List.of("CreateTime", "LogAppendTime");
+      case KEY_SUBJECT_NAME_STRATEGY, VALUE_SUBJECT_NAME_STRATEGY -> List.of(TOPIC_NAME_STRATEGY);
       case COMPRESSION_TYPE -> List.of("producer", "uncompressed", "gzip", "snappy", "lz4", "zstd");
       case UNCLEAN_LEADER_ELECTION_ENABLE,
           PREALLOCATE,
           REMOTE_STORAGE_ENABLE,
           REMOTE_LOG_COPY_DISABLE,
           REMOTE_LOG_DELETE_ON_DISABLE,
+          KEY_SCHEMA_VALIDATION,
+          VALUE_SCHEMA_VALIDATION,
           DELETION_PROTECTION_ENABLE,
           ERRORS_DEADLETTERQUEUE_GROUP_ENABLE ->
           List.of("false", "true");

@@ -4,6 +4,7 @@ import io.minikafka.PartitionId;
 import io.minikafka.TopicIds;
 import io.minikafka.disk.DiskFullException;
 import io.minikafka.disk.OpenFileLimitException;
+import io.minikafka.kafkabatch.SchemaPolicy;
 import io.minikafka.partition.Partition;
 import io.minikafka.partition.PartitionSettings;
 import io.minikafka.partition.PartitionStores;
@@ -86,6 +87,7 @@ final class TopicChanges {
                   BrokerError.TOPIC_EXISTS, "topic '%s' already exists".formatted(draft.name())));
     }
     error = error.or(() -> bucketError(TopicSettings.NONE, draft.own()));
+    error = error.or(() -> registryError(TopicSettings.NONE, draft));
     error = error.or(() -> limitError(draft, 1, draft.partitions()));
     if (error.isPresent() || validateOnly) {
       return now(answer(error, draft));
@@ -114,7 +116,8 @@ final class TopicChanges {
       return now(Result.done(entry));
     }
     TopicEntry changed = new TopicEntry(entry.name(), entry.id(), entry.partitions(), own);
-    Optional<Refusal> invalid = bucketError(entry.own(), own);
+    Optional<Refusal> invalid =
+        bucketError(entry.own(), own).or(() -> registryError(entry.own(), changed));
     if (invalid.isPresent() || validateOnly) {
       return now(answer(invalid, changed));
     }
@@ -135,6 +138,21 @@ final class TopicChanges {
                 "settings.remote.storage.enable",
                 "remote.storage.enable is true, but the broker has no bucket; start it with --bucket"))
         : Optional.empty();
+  }
+
+  private Optional<Refusal> registryError(TopicSettings before, TopicEntry after) {
+    SchemaPolicy policy = published.settings(after).schemas();
+    return policy.roles().stream()
+        .filter(
+            role -> policy.registry().get().isEmpty() && !before.validatedRoles().contains(role))
+        .findFirst()
+        .map(role -> "confluent.%s.schema.validation".formatted(role))
+        .map(
+            key ->
+                Refusal.invalid(
+                    "settings." + key,
+                    key
+                        + " needs the built-in schema registry, which is off because minikafka.schema-registry.url is set"));
   }
 
   CompletableFuture<Result<TopicEntry>> addPartitions(

@@ -12,10 +12,12 @@ import io.minikafka.result.Echo;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Refusal.FieldError;
 import io.minikafka.result.Result;
+import io.minikafka.serde.Role;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -163,6 +165,18 @@ public final class TopicSettings {
   /** Whether deletion.protection.enable is set to true. */
   public boolean forbidsDeletion() {
     return Boolean.parseBoolean(values.get(SettingKey.DELETION_PROTECTION_ENABLE));
+  }
+
+  /** The parts of a record that need a registered schema ID. */
+  Set<Role> validatedRoles() {
+    Set<Role> roles = EnumSet.noneOf(Role.class);
+    if (Boolean.parseBoolean(values.get(SettingKey.KEY_SCHEMA_VALIDATION))) {
+      roles.add(Role.KEY);
+    }
+    if (Boolean.parseBoolean(values.get(SettingKey.VALUE_SCHEMA_VALIDATION))) {
+      roles.add(Role.VALUE);
+    }
+    return roles;
   }
 
   /** Whether remote.storage.enable is set to true. */

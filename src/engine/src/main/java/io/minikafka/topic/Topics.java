@@ -4,6 +4,8 @@ import io.minikafka.Names;
 import io.minikafka.PartitionId;
 import io.minikafka.TopicPartition;
 import io.minikafka.directory.Backup;
+import io.minikafka.kafkabatch.SchemaIds;
+import io.minikafka.kafkabatch.SchemaPolicy;
 import io.minikafka.partition.Cleanup;
 import io.minikafka.partition.CleanupPolicy;
 import io.minikafka.partition.FlushPolicy;
@@ -15,14 +17,17 @@ import io.minikafka.result.BrokerError;
 import io.minikafka.result.Futures;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
+import io.minikafka.serde.Role;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -69,6 +74,12 @@ public final class Topics {
   private final boolean acceptMissingCatalog;
   private final int maxBatchBytes;
   private final AtomicInteger opened = new AtomicInteger();
+
+  private final AtomicReference<Optional<SchemaIds>> schemaIds =
+      new AtomicReference<>(Optional.empty());
+
+  /** One instance, so that unchanged settings stay equal. */
+  private final Supplier<Optional<SchemaIds>> schemaRegistry = schemaIds::get;
 
   // Written only by the change of the moment.
   private volatile Registry registry = Registry.EMPTY;
@@ -281,9 +292,25 @@ public final class Topics {
   public PartitionSettings settings(TopicEntry entry) {
     PartitionSettings wanted = entry.own().over(defaultsOf(entry));
     // The broker's own batches do not arrive in requests.
-    return entry.isInternal() || wanted.maxMessageBytes() <= maxBatchBytes
-        ? wanted
-        : new PartitionSettings(wanted.store(), maxBatchBytes, wanted.timestamps());
+    if (entry.isInternal()) {
+      return wanted;
+    }
+    Set<Role> validated = entry.own().validatedRoles();
+    return new PartitionSettings(
+        wanted.store(),
+        Math.min(wanted.maxMessageBytes(), maxBatchBytes),
+        wanted.timestamps(),
+        validated.isEmpty()
+            ? SchemaPolicy.NONE
+            : new SchemaPolicy(entry.name(), validated, schemaRegistry));
+  }
+
+  /**
+   * Without this call, schema validation cannot be enabled, and a topic that has it refuses
+   * records.
+   */
+  public void validateSchemasWith(SchemaIds registered) {
+    schemaIds.set(Optional.of(registered));
   }
 
   /** The settings that apply to a topic, after defaults and caps. */

@@ -153,7 +153,8 @@ class BatchValidatorTest {
         batch.bytes() - KafkaBatch.PREFIX_BYTES,
         KafkaBatches.ANY_TIMESTAMP,
         0,
-        false);
+        false,
+        null);
     long allocated = threads.getCurrentThreadAllocatedBytes() - before;
 
     assertTrue(allocated < many.length, allocated + " bytes");

@@ -37,7 +37,7 @@ public final class KafkaBatches {
         ByteBuffer.allocate(KafkaBatch.PREFIX_BYTES + wire.limit()).order(ByteOrder.LITTLE_ENDIAN);
     buffer.put(KafkaBatch.PREFIX_BYTES, wire, 0, wire.limit());
     return BatchValidator.validate(
-        buffer, KafkaBatch.PREFIX_BYTES, wire.limit(), timestamps, nowMs, false);
+        buffer, KafkaBatch.PREFIX_BYTES, wire.limit(), timestamps, nowMs, false, null);
   }
 
   /** What a native reader receives for these log entries. */

@@ -194,6 +194,8 @@ final class Engine {
     Coordinator madeCoordinator = assembly.makeCoordinator(madeTopics, openedLogs);
     coordinator = Optional.of(madeCoordinator);
     TopicAdministration administration = assembly.makeAdministration(madeTopics);
+    // Before the startup topics, which may enable schema validation.
+    var registry = SchemaRegistrySetup.builtIn(resources, openedLogs, madeTopics);
     if (!readGroups(madeCoordinator, openedLogs) || !createTopics(madeTopics, administration)) {
       return false;
     }
@@ -201,12 +203,7 @@ final class Engine {
         assembly,
         storage,
         new Assembly.Core(
-            openedLogs,
-            security,
-            madeTopics,
-            administration,
-            madeCoordinator,
-            SchemaRegistrySetup.builtIn(resources, openedLogs, madeTopics)));
+            openedLogs, security, madeTopics, administration, madeCoordinator, registry));
     return enter(Phase.SERVING);
   }
 

@@ -76,7 +76,7 @@ public final class Appender {
     return Result.done(partition);
   }
 
-  private static Reply<Appended> reply(AppendResult result) {
+  public static Reply<Appended> reply(AppendResult result) {
     return switch (result) {
       case Appended done -> Reply.answer(done);
       case AppendResult.Refused(var why) -> Reply.failure(why);

@@ -16,8 +16,8 @@ import java.util.concurrent.CompletableFuture;
  * Appends another broker's batches at their own offsets, and then raises the log start. A crash can
  * leave a prefix of the batches and the old log start; the importer continues from there.
  *
- * <p>The topic's limits on size, keys and timestamps do not apply: the records were accepted by
- * their source, possibly under earlier settings.
+ * <p>The topic's limits on size, keys, schemas and timestamps do not apply: the records were
+ * accepted by their source, possibly under earlier settings.
  */
 public final class ImportAppend {
   private final DataPlane data;

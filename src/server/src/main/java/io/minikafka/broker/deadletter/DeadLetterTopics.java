@@ -57,6 +57,11 @@ public record DeadLetterTopics(
     if (!Boolean.parseBoolean(topic.entry().own().own().get(ENABLE))) {
       return Optional.of("topic '%s' needs the config %s=true".formatted(name, ENABLE.key()));
     }
+    if (!topic.settings().schemas().roles().isEmpty()) {
+      return Optional.of(
+          "schema validation would refuse dead letters; turn it off for topic '%s'"
+              .formatted(name));
+    }
     return topic.settings().store().cleanup().compacts()
         ? Optional.of(
             "compaction would delete dead letters from topic '%s'; set cleanup.policy=delete"

@@ -183,7 +183,8 @@ final class RecordAppends {
     String message = "partition %d: %s".formatted(lot.number(), refused.message());
     boolean blamesRecords =
         refused.error() == BrokerError.MESSAGE_TOO_LARGE
-            || refused.error() == BrokerError.KEY_REQUIRED;
+            || refused.error() == BrokerError.KEY_REQUIRED
+            || refused.error() == BrokerError.SCHEMA_NOT_REGISTERED;
     return blamesRecords
         ? Refusal.ofFields(refused.error(), List.of(new FieldError("records", message)))
         : Refusal.of(refused.error(), message);

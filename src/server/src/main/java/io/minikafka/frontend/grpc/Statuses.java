@@ -95,7 +95,11 @@ public final class Statuses {
   private static Status.Code code(BrokerError error) {
     return switch (error) {
       case NONE -> Status.Code.OK;
-      case INVALID_REQUEST, CORRUPT_MESSAGE, MESSAGE_TOO_LARGE, KEY_REQUIRED ->
+      case INVALID_REQUEST,
+          CORRUPT_MESSAGE,
+          MESSAGE_TOO_LARGE,
+          KEY_REQUIRED,
+          SCHEMA_NOT_REGISTERED ->
           Status.Code.INVALID_ARGUMENT;
       case UNKNOWN_TOPIC,
           UNKNOWN_MEMBER,

@@ -34,7 +34,7 @@ public final class NativeErrors {
       case NOT_LEADER, COORDINATOR_LOADING, BUCKET_UNAVAILABLE -> ErrorCode.NOT_LEADER;
       case STORAGE_FAILED, PARTITION_OFFLINE, COORDINATOR_UNAVAILABLE -> ErrorCode.STORAGE_FAILED;
       case INVALID_TRANSACTION -> ErrorCode.UNKNOWN_PRODUCER;
-      case INVALID_REQUEST, KEY_REQUIRED -> ErrorCode.INVALID_REQUEST;
+      case INVALID_REQUEST, KEY_REQUIRED, SCHEMA_NOT_REGISTERED -> ErrorCode.INVALID_REQUEST;
       // No native request causes these, so they need no code of their own.
       case UNKNOWN_GROUP,
           GROUP_IN_USE,

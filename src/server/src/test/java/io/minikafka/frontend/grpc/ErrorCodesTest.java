@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Pins what each protocol reports for each internal error. */
 class ErrorCodesTest {
   @ParameterizedTest
-  @CsvFileSource(resources = "/error-codes.csv", nullValues = "-")
+  @CsvFileSource(files = "src/test-data/error-codes.csv", nullValues = "-")
   void everyProtocol(
       BrokerError error,
       Integer code,

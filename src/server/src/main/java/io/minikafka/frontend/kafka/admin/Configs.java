@@ -81,7 +81,13 @@ final class Configs {
 
   /** As Kafka lists its internal configs. */
   private static boolean isListedOnlyIfSet(SettingKey key) {
-    return key == SettingKey.INTERNAL_SEGMENT_BYTES || key == SettingKey.DELETION_PROTECTION_ENABLE;
+    return key == SettingKey.INTERNAL_SEGMENT_BYTES
+        || key == SettingKey.DELETION_PROTECTION_ENABLE
+        || isConfluents(key);
+  }
+
+  private static boolean isConfluents(SettingKey key) {
+    return key.key().startsWith("confluent.");
   }
 
   /**
@@ -92,7 +98,7 @@ final class Configs {
     return switch (key) {
       case FLUSH_POLICY, FLUSH_INTERVAL_MS, DELETION_PROTECTION_ENABLE -> true;
       case SEGMENT_BYTES -> Long.parseLong(value) < KAFKA_MIN_SEGMENT_BYTES;
-      default -> false;
+      default -> isConfluents(key);
     };
   }
 

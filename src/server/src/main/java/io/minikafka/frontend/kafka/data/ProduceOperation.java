@@ -17,12 +17,15 @@ import io.minikafka.frontend.kafka.transaction.TransactionCalls;
 import io.minikafka.kafkabatch.BatchValidator;
 import io.minikafka.kafkabatch.InvalidBatchException;
 import io.minikafka.kafkabatch.KafkaBatch;
+import io.minikafka.kafkabatch.SchemaIdCheck;
 import io.minikafka.kafkabatch.TimestampPolicy;
 import io.minikafka.net.CloseReason;
+import io.minikafka.partition.AppendResult;
 import io.minikafka.partition.AppendResult.Appended;
 import io.minikafka.partition.Durability;
 import io.minikafka.partition.ProducerSequence;
 import io.minikafka.record.CheckedBatch;
+import io.minikafka.result.BrokerError;
 import io.minikafka.result.Result;
 import io.minikafka.topic.Topic;
 import io.minikafka.transaction.ProducerEpoch;
@@ -268,6 +271,7 @@ final class ProduceOperation {
     private final boolean transactional;
     private Blob copy = Bytes.EMPTY;
     private @Nullable CheckedBatch checked;
+    private @Nullable SchemaIdCheck schemaIds;
 
     /** The records are a view of the whole frame, with the batch between position and limit. */
     Batch(Target target, ByteBuffer records, PartitionProduceResponse result) {
@@ -296,9 +300,16 @@ final class ProduceOperation {
       try {
         ByteBuffer in = withPrefix().order(ByteOrder.LITTLE_ENDIAN);
         boolean compacted = target.partition().settings().store().cleanup().compacts();
+        schemaIds = target.topic().settings().schemas().newCheck();
         checked =
             BatchValidator.validate(
-                in, in.position(), in.remaining(), timestamps, broker.clock().millis(), compacted);
+                in,
+                in.position(),
+                in.remaining(),
+                timestamps,
+                broker.clock().millis(),
+                compacted,
+                schemaIds);
       } catch (InvalidBatchException e) {
         fail(result, Errors.valueOf(e.reason().name()), e.getMessage());
         e.recordIndexes().limit(MAX_RECORD_ERRORS - recordErrors).forEach(this::blame);
@@ -334,6 +345,10 @@ final class ProduceOperation {
         return;
       }
       pending.incrementAndGet();
+      if (schemaIds != null && schemaIds.problem().isPresent()) {
+        refuseUnlessDuplicate(batch, schemaIds);
+        return;
+      }
       // Clients rely on an acknowledged record being visible, so acks=1 follows flush.policy too.
       Durability durability = acks == 0 ? Durability.WRITTEN : Durability.TOPIC;
       Appender.append(
@@ -344,6 +359,22 @@ final class ProduceOperation {
           () -> batch,
           durability,
           reply -> complete(batch, reply));
+    }
+
+    private void refuseUnlessDuplicate(CheckedBatch batch, SchemaIdCheck failed) {
+      failed.rejectedIndexes().limit(MAX_RECORD_ERRORS - recordErrors).forEach(this::blame);
+      target
+          .partition()
+          .refuseUnlessDuplicate(
+              batch,
+              failed,
+              outcome -> {
+                if (!(outcome instanceof AppendResult.Refused why)
+                    || why.error() != BrokerError.SCHEMA_NOT_REGISTERED) {
+                  result.recordErrors().clear();
+                }
+                complete(batch, Appender.reply(outcome));
+              });
     }
 
     private void complete(CheckedBatch batch, Reply<Appended> reply) {
