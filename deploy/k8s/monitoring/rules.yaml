@@ -145,6 +145,14 @@ spec:
           annotations:
             summary: Clients keep failing to authenticate.
             runbook: docs/recover/alerts.md#minikafkaauthenticationfailures
+        - alert: MinikafkaSchemaRegistryNearlyFull
+          expr: minikafka_schema_registry_usage_ratio > 0.9
+          for: 15m
+          labels:
+            severity: warning
+          annotations:
+            summary: The schema registry will soon refuse new schemas.
+            runbook: docs/recover/alerts.md#minikafkaschemaregistrynearlyfull
         - alert: MinikafkaOAuthKeysStale
           expr: minikafka_oauth_keys_stale_seconds > 600
           for: 5m

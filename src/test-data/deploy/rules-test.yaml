@@ -154,6 +154,14 @@ tests:
         exp_samples: [{labels: '{instance="broken"}', value: 1}]
   - interval: 1m
     input_series:
+      - {series: 'minikafka_schema_registry_usage_ratio{instance="healthy"}', values: 0.5x60}
+      - {series: 'minikafka_schema_registry_usage_ratio{instance="broken"}', values: 0.95x60}
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="MinikafkaSchemaRegistryNearlyFull",alertstate="firing"})
+        eval_time: 1h
+        exp_samples: [{labels: '{instance="broken"}', value: 1}]
+  - interval: 1m
+    input_series:
       - {series: 'minikafka_oauth_keys_stale_seconds{instance="healthy"}', values: 0x55 60+60x4}
       - {series: 'minikafka_oauth_keys_stale_seconds{instance="broken"}', values: 0+60x60}
     promql_expr_test:

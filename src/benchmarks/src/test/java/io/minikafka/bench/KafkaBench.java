@@ -17,6 +17,7 @@ import picocli.CommandLine.Command;
       ComparePartitions.class,
       CompareTransactions.class,
       CompareQueues.class,
+      RegistryCapacity.class,
       CompareClusters.class,
       CompareClusterRates.class,
       ClusterCosts.class,

@@ -13,7 +13,7 @@ final class CallQueue {
   /** With the time limit of a call, this stays below the HTTP port's default request timeout. */
   private static final long MAX_WAIT_NANOS = TimeUnit.SECONDS.toNanos(4);
 
-  private static final int CALL_BYTES = 512;
+  private static final int CALL_BYTES = 1024;
 
   private final Executor executor;
   private final Timers timers;

@@ -77,7 +77,7 @@ final class RegistrationRules {
    * @param version 0 for the next
    */
   Registration importAs(Candidate candidate, int id, int version) {
-    requireMode(Mode.IMPORT, "takes no ID");
+
     SchemaEntry known = index.schema(id);
     if (known == null
         ? index.forgotten().contains(id)
@@ -100,6 +100,7 @@ final class RegistrationRules {
     if (existing.isPresent() && !existing.get().deleted()) {
       return repeated(existing.get(), candidate);
     }
+    requireMode(Mode.IMPORT, "takes no ID");
     return store(
         version != 0 ? version : nextVersion(),
         known != null ? known.meaning() : newMeaning(id, candidate),

@@ -34,6 +34,7 @@ public final class RegistryReads {
    * @param after empty to begin with the first
    */
   public Stream<String> subjects(String prefix, String after, Scope scope) {
+    store.requireIntact();
     boolean fromPrefix = prefix.compareTo(after) > 0;
     return index.subjects().tailSet(fromPrefix ? prefix : after, fromPrefix).stream()
         .takeWhile(subject -> subject.startsWith(prefix))

@@ -192,7 +192,7 @@ final class RegistryStore {
     }
     if (records.isEmpty()) {
       throw RegistryError.LIMIT_REACHED.exception(
-          "The schema registry has used its share of the heap; delete subjects permanently, or raise the memory limit or -Xmx");
+          "The schema registry has used its share of the heap; delete subjects permanently, delete topics, or raise the memory limit or -Xmx");
     }
     records.addFirst(new ForgottenIds(forgotten));
     append(basis, records);

@@ -58,7 +58,11 @@ public final class RegistryWrites {
     if (id < 0 || version < 0) {
       throw SchemaMatcher.invalid("its ID and version must be positive");
     }
-    Candidate candidate = matcher.candidate(subject, schema, normalize);
+    // An import must mean the same before and after it has copied the configs.
+    Candidate candidate =
+        id == 0
+            ? matcher.candidate(subject, schema, normalize)
+            : matcher.candidate(schema, normalize);
     var rules = new RegistrationRules(matcher, subject, clock.millis());
     if (id == 0) {
       return logged(rules.register(candidate, version, ids));

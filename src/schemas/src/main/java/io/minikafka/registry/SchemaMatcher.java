@@ -65,7 +65,10 @@ public final class SchemaMatcher {
   }
 
   Candidate candidate(String subject, Schema given, boolean normalize) {
-    boolean normalizes = normalize || index.config(subject).normalize().orElse(false);
+    return candidate(given, normalize || index.config(subject).normalize().orElse(false));
+  }
+
+  Candidate candidate(Schema given, boolean normalizes) {
     if (given.references().size() > SchemaType.MAX_REFERENCES) {
       throw tooManyReferences();
     }

@@ -8,6 +8,7 @@ import io.minikafka.app.process.StartRefused;
 import io.minikafka.app.settings.SchemaRegistrySettings;
 import io.minikafka.broker.schema.SchemaRegistry;
 import io.minikafka.log.LogDirectory;
+import io.minikafka.monitoring.EngineGauges;
 import io.minikafka.registry.BuiltInRegistry;
 import io.minikafka.security.Security;
 import io.minikafka.security.SubjectAcls;
@@ -76,6 +77,7 @@ final class SchemaRegistrySetup {
                 || resources.settings().storage().acceptMissingCatalog());
     budget.lendUnused(
         MemoryBudget.Share.METADATA, () -> topics.memoryBytes() + registry.heapBytes());
+    EngineGauges.registerSchemaRegistry(resources.around().registry(), registry::usage);
     return Optional.of(registry);
   }
 

@@ -76,6 +76,10 @@ public record EngineGauges(
     new Meters(registry).gauge(MeterNames.OAUTH_KEYS_STALE, seconds);
   }
 
+  public static void registerSchemaRegistry(MeterRegistry registry, DoubleSupplier usage) {
+    new Meters(registry).gauge(MeterNames.SCHEMA_REGISTRY_USAGE, usage);
+  }
+
   /** Counts the partitions that reject appends. */
   public static long offline(List<Topic> topics) {
     return partitions(topics).filter(partition -> partition.snapshot().isOffline()).count();

@@ -87,6 +87,11 @@ public enum MeterNames {
       "",
       "Clients refused for invalid or missing credentials.",
       "protocol"),
+  SCHEMA_REGISTRY_USAGE(
+      "schema.registry.usage.ratio",
+      Kind.GAUGE,
+      "",
+      "The used part of the built-in schema registry's capacity, from 0 to 1."),
   OAUTH_KEYS_STALE(
       "oauth.keys.stale",
       Kind.GAUGE,

@@ -20,6 +20,7 @@ final class OneOfEach {
   static void register(MeterRegistry registry) {
     EngineGauges.registerCertificateExpiry(registry, () -> Instant.EPOCH);
     EngineGauges.registerClientCaExpiry(registry, () -> Instant.EPOCH);
+    EngineGauges.registerSchemaRegistry(registry, () -> 0);
     EngineGauges.registerStaleOAuthKeys(registry, () -> 0);
     MetricsObserver observer = new MetricsObserver(registry);
     observer.onRequest("FETCH", 1, 2, 1000);

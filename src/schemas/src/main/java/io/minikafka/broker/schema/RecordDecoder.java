@@ -56,8 +56,7 @@ public final class RecordDecoder {
     }
     SchemaId schema = SchemaId.read(id, subject);
     Decoded decoded = decode(schema, id, payload);
-    // Without a subject for it, what does not decode is probably other data that begins with a
-    // zero.
+    // In a topic without a subject, this is probably other data that begins with a zero.
     return decoded instanceof Decoded.Failed && filter != null && !filter.hasSubject(subject)
         ? null
         : decoded;

@@ -53,13 +53,10 @@ final class ListingRoutes {
 
   static RestResponse subjectsOfId(RestRequest request, RegistryReads reads) {
     return RestResponse.names(
-        request
-            .page(
-                reads.usesOf(request.id(), request.scope()).stream()
-                    .map(SubjectVersion::subject)
-                    .distinct())
-            .toList()
-            .stream());
+        request.page(
+            reads.usesOf(request.id(), request.scope()).stream()
+                .map(SubjectVersion::subject)
+                .distinct()));
   }
 
   static RestResponse versionsOfId(RestRequest request, RegistryReads reads) {

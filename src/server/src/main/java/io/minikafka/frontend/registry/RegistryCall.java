@@ -32,6 +32,7 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -48,6 +49,9 @@ final class RegistryCall {
   private final HttpServerRequest request;
   private final HttpServerResponse response;
   private final Context loop = Vertx.currentContext();
+
+  /** Apart from the body, because the connection keeps it after this call. */
+  private final AtomicInteger bodyBytes = new AtomicInteger();
 
   private Buffer body = Buffer.buffer(0);
   private @Nullable CompletableFuture<?> awaited;
@@ -73,7 +77,7 @@ final class RegistryCall {
 
   private void onEnded() {
     over = true;
-    body = Buffer.buffer(0);
+    dropBody();
     if (awaited != null) {
       awaited.cancel(false);
     }
@@ -149,7 +153,7 @@ final class RegistryCall {
       dispatch(api, who);
       return;
     }
-    OpenCalls.of(request).ifPresent(calls -> calls.countHttp1Body(() -> body.length()));
+    OpenCalls.of(request).ifPresent(calls -> calls.countHttp1Body(bodyBytes::get));
     request.handler(chunk -> step(() -> append(chunk, api.maxBodyBytes())));
     request.endHandler(_ -> step(() -> dispatch(api, who)));
     if (header("expect").equals("100-continue")) {
@@ -164,7 +168,12 @@ final class RegistryCall {
           "The request has over %d bytes; the limit grows with the heap (-Xmx)"
               .formatted(maxBytes));
     }
-    body.appendBuffer(chunk);
+    bodyBytes.set(body.appendBuffer(chunk).length());
+  }
+
+  private void dropBody() {
+    body = Buffer.buffer(0);
+    bodyBytes.set(0);
   }
 
   private void dispatch(RestApi api, SubjectAccess who) {
@@ -177,7 +186,7 @@ final class RegistryCall {
           "Content-Type must be application/json or " + RestPaths.CONTENT_TYPE);
     }
     byte[] bytes = body.getBytes();
-    body = Buffer.buffer(0);
+    dropBody();
     String uri = request.path() + "?" + Objects.requireNonNullElse(request.query(), "");
     await(api.handle(request.method().name(), uri, bytes, who), part -> send(api, part));
   }

@@ -63,6 +63,7 @@ class SmallPodIT {
         createTopics(clients);
         start(clients);
         startConsoleAndSearches(broker.httpPort(), admin);
+        startSchemaClients(new RegistryClients(load, broker.httpPort()));
         long endNanos = System.nanoTime() + DURATION.toNanos();
         while (load.pause(20) && System.nanoTime() < endNanos) {
           load.max("peak anonymous MiB", cgroup.anonymousBytes() >> 20);
@@ -175,6 +176,12 @@ class SmallPodIT {
     load.start("stalled searcher", searches::stalledSearcher);
   }
 
+  private void startSchemaClients(RegistryClients clients) {
+    load.start("schema registrar", clients::registrar);
+    load.start("schema lister", clients::lister);
+    load.start("stalled schema lister", clients::stalledLister);
+  }
+
   /** Waits until a figure is above zero, or a client has failed. */
   private void awaitProgress(String figure) throws InterruptedException {
     while (load.figures().getOrDefault(figure, 0L) == 0) {
@@ -208,6 +215,8 @@ class SmallPodIT {
             "console record lists",
             "console tail updates",
             "stalled downloads",
+            "schemas registered",
+            "schemas listed",
             "throwaway groups, NONE",
             "transactions")) {
       assertTrue(figures.getOrDefault(progress, 0L) > 0, () -> "no " + progress + " in " + figures);

@@ -1,0 +1,50 @@
+package io.minikafka.it.smallpod;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.minikafka.it.fixture.RegistryHttp;
+import java.net.InetAddress;
+import java.net.Socket;
+
+/** Clients that fill the schema registry, and read it. */
+record RegistryClients(Workload load, int httpPort) {
+  private static final int BUSY = 429;
+  private static final int FULL = 42205;
+
+  private RegistryHttp http() {
+    return RegistryHttp.at("127.0.0.1:" + httpPort);
+  }
+
+  /** Goes on at the registry's limit. Every 100th schema is nearly as large as allowed. */
+  void registrar() throws Exception {
+    for (int i = 1; load.pause(20); i++) {
+      boolean large = i % 100 == 0;
+      String schema =
+          large ? RegistryHttp.schema("Large", 200_000 + i) : RegistryHttp.schema("R" + i, 2000);
+      RegistryHttp.Reply reply = http().register(large ? "large" : "subject-" + i, schema);
+      if (reply.errorCode() != BUSY && reply.errorCode() != FULL) {
+        assertEquals(
+            schema, http().get("/schemas/ids/" + reply.ok().get("id")).ok().get("schema").asText());
+        load.count("schemas registered", 1);
+      }
+    }
+  }
+
+  void lister() throws Exception {
+    while (load.pause(5000)) {
+      load.count("schemas listed", http().get("/schemas?latestOnly=true").ok().size());
+    }
+  }
+
+  void stalledLister() throws Exception {
+    while (load.pause(1000)) {
+      try (var socket = new Socket(InetAddress.getLoopbackAddress(), httpPort)) {
+        socket
+            .getOutputStream()
+            .write("GET /schemas HTTP/1.1\r\nHost: localhost\r\n\r\n".getBytes(UTF_8));
+        load.pause(40_000);
+      }
+    }
+  }
+}
