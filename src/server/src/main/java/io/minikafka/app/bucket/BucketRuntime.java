@@ -17,6 +17,7 @@ import io.minikafka.directory.MetaStore;
 import io.minikafka.disk.Disk;
 import io.minikafka.disk.LocalDisk;
 import io.minikafka.log.LogDirectory;
+import io.minikafka.log.backup.DirectorySnapshot;
 import io.minikafka.log.file.LogFiles;
 import io.minikafka.log.recoverypoint.BucketBackup;
 import io.minikafka.log.recoverypoint.PartCheck;
@@ -37,7 +38,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
+import java.util.function.Supplier;
 
 /**
  * Starts and stops everything that uses a broker's bucket. Only {@link #restoreIfEmpty}, {@link
@@ -59,6 +62,7 @@ public final class BucketRuntime implements AutoCloseable {
   private final InstantSource clock;
   private final BucketHandover handover;
   private final AccessProbe access;
+  private final boolean inCluster;
 
   /** Empty in a cluster on the bucket. */
   private final Optional<ClusterPrefixGuard> guard;
@@ -76,6 +80,7 @@ public final class BucketRuntime implements AutoCloseable {
   /** Takes ownership of the client. */
   public BucketRuntime(BrokerSettings broker, Bucket bucket, InstantSource clock) {
     this.settings = broker.bucket();
+    this.inCluster = broker.cluster().peers().isPresent();
     this.guard =
         !ClusterMode.isOnBucket(broker) && bucket instanceof ConditionalBucket conditional
             ? Optional.of(new ClusterPrefixGuard(conditional, backups))
@@ -131,7 +136,18 @@ public final class BucketRuntime implements AutoCloseable {
 
   /** Looks for a cluster in the prefix while the logs are recovered. */
   public void beginPrefixCheck(MetaStore meta) {
-    guard.ifPresent(one -> one.beginStartupCheck(meta));
+    // A failover must not wait for the bucket.
+    if (!inCluster || !hasHadBucket(meta)) {
+      guard.ifPresent(one -> one.beginStartupCheck(meta));
+    }
+  }
+
+  private static boolean hasHadBucket(MetaStore meta) {
+    try {
+      return meta.read(DirectorySnapshot.OWNER_KEYS).isPresent();
+    } catch (IOException corrupt) {
+      return true;
+    }
   }
 
   /** See {@link ClusterPrefixGuard#awaitStartupCheck}. */
@@ -180,12 +196,12 @@ public final class BucketRuntime implements AutoCloseable {
     partMonitor = Optional.of(parts);
     parts.start();
     if (guard.isPresent()) {
-      Runnable poll =
+      Supplier<CompletableFuture<?>> poll =
           () ->
               guard
                   .get()
                   .poll(logs.meta(), started.status().state() == BucketBackup.State.NOT_OWNER);
-      PeriodicTask.blocking(timers, GUARD_POLL_MS, backups, poll).start();
+      PeriodicTask.async(timers, GUARD_POLL_MS, poll).start();
     }
     return new BucketMonitor(
         bucket,

@@ -74,13 +74,20 @@ final class ClusterPrefixGuard {
     }
   }
 
-  /** Call at intervals. Ends the process if it finds a reason. */
-  void poll(MetaStore meta, boolean disowned) {
+  /** Call at intervals. Does not block. Ends the process if it finds a reason. */
+  CompletableFuture<Void> poll(MetaStore meta, boolean disowned) {
+    if (!disowned) {
+      checked = false;
+    }
+    return disowned && !checked
+        ? CompletableFuture.runAsync(() -> check(meta), executor)
+        : CompletableFuture.completedFuture(null);
+  }
+
+  private void check(MetaStore meta) {
     try {
-      if (disowned && !checked) {
-        refusal(meta).ifPresent(FatalExit::because);
-      }
-      checked = disowned;
+      refusal(meta).ifPresent(FatalExit::because);
+      checked = true;
     } catch (IOException e) {
       LOG.log(Level.DEBUG, "Cannot look for a cluster", e);
     }

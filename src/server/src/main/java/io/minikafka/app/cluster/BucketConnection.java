@@ -14,6 +14,7 @@ import io.minikafka.cluster.member.bucket.BucketRegistry;
 import io.minikafka.cluster.member.bucket.CachedRead;
 import io.minikafka.log.recoverypoint.store.ClusterMarker;
 import io.minikafka.log.recoverypoint.store.ClusterMarker.State;
+import io.minikafka.log.recoverypoint.store.Prefix;
 import io.minikafka.membership.ClockSample;
 import io.minikafka.membership.ClusterStatus;
 import java.io.IOException;
@@ -146,6 +147,12 @@ final class BucketConnection implements ClusterStorage {
 
   @Override
   public void beginTakeover() throws IOException {
+    // If the whole generation is deleted, only the recovery points show that there was a log.
+    if (rootStore().read().isEmpty() && !new Prefix(bucket).heads().isEmpty()) {
+      throw new IOException(
+          "the cluster has recovery points but no root record, %s/%sroot; see docs/recover/bucket-cluster.md"
+              .formatted(bucket, ClusterMarker.directory(generation)));
+    }
     ClusterMarker old = marker.get();
     marker.set(activate(old, old.takeovers() + (counted ? 0 : 1)));
     counted = true;

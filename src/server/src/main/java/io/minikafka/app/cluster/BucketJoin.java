@@ -41,6 +41,8 @@ final class BucketJoin {
   ClusterStorage attempt(String adminAddress, Consumer<String> fatal) throws IOException {
     try {
       if (!probed) {
+        // The probe has a new key each time, so each of its failures in an outage would be logged.
+        var _ = ClusterMarker.read(bucket);
         ConditionalWriteProbe.check(bucket);
         probed = true;
       }

@@ -83,7 +83,8 @@ public final class ClusterRestore {
       }
     }
     if (peers.isBlank()) {
-      throw new IllegalArgumentException("--cluster is empty, must be HOST[:PORT],...");
+      throw new IllegalArgumentException(
+          "--cluster is empty, must be HOST[:PORT],... or s3://NAME/PREFIX");
     }
     properties.forEach(System::setProperty);
     System.setProperty("minikafka.cluster.peers", peers);

@@ -133,7 +133,7 @@ public final class BrokerView {
                     words(one.getRole(), "ROLE_"),
                     one.getRole() == BrokerRole.BROKER_ROLE_LEADER ? Tone.GOOD : Tone.NEUTRAL))
         .number("Behind", one -> Cell.duration(one.getLagTime()))
-        .ifEmpty("Check that ZooKeeper can be reached.")
+        .ifEmpty("Check that ZooKeeper or the bucket can be reached.")
         .first(MAX_NODES);
   }
 

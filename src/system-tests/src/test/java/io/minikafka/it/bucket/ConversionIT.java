@@ -9,14 +9,17 @@ import io.minikafka.FreePorts;
 import io.minikafka.bucket.Bucket;
 import io.minikafka.bucket.BucketProxy;
 import io.minikafka.bucket.ConditionalBucket;
+import io.minikafka.bucket.Garage;
 import io.minikafka.bucket.Minio;
 import io.minikafka.bucket.S3Server;
 import io.minikafka.it.fixture.Launcher;
 import io.minikafka.suite.Chaos;
+import io.minikafka.suite.Upgrade;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -48,17 +51,18 @@ class ConversionIT {
   private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
 
   @TempDir Path root;
-  private Minio minio;
+  private S3Server server;
   private BucketProxy proxy;
   private ConditionalBucket bucket;
+  private String launcher = Launcher.path().toString();
   private final List<Broker> brokers = new ArrayList<>();
   private final List<String> acknowledged = new ArrayList<>();
 
   @BeforeEach
   void startMinio() throws Exception {
-    minio = Minio.start(root.resolve("minio"));
-    proxy = new BucketProxy(minio);
-    bucket = minio.open("events");
+    server = Minio.start(root.resolve("minio"));
+    proxy = new BucketProxy(server);
+    bucket = server.open("events");
   }
 
   @AfterEach
@@ -67,10 +71,10 @@ class ConversionIT {
       broker.kill();
       System.out.println("== " + broker.log.getFileName() + "\n" + Files.readString(broker.log));
     }
-    if (minio != null) {
+    if (server != null) {
       bucket.close();
       proxy.close();
-      minio.close();
+      server.close();
     }
   }
 
@@ -163,6 +167,13 @@ class ConversionIT {
     await(() -> run(0, "cluster", "status", leader.admin()).contains("healthy"));
     assertContains("has no storage nodes", run(1, "cluster", "decommission", "s4", leader.admin()));
 
+    assertContains("127.0.0.1:" + leader.httpPort, standby.get("/ui/broker").body());
+    String metrics = leader.get("/q/metrics").body();
+    assertContains("minikafka_cluster_standbys{cluster_id=\"minikafka\"} 1", metrics);
+    assertContains(
+        "minikafka_cluster_storage_nodes{cluster_id=\"minikafka\",state=\"missing\"} NaN", metrics);
+    assertContains("minikafka_cluster_clock_skew_seconds{cluster_id=\"minikafka\"} 0.", metrics);
+
     proxy.stall();
     for (Broker broker : List.of(leader, standby)) {
       await(() -> broker.health("ready") == 503);
@@ -181,6 +192,49 @@ class ConversionIT {
     standby.stop();
   }
 
+  @Test
+  void aDeletedLogIsNotTakenForANewCluster() throws Exception {
+    new Broker("a", "--cluster").serves().produce(5).stop();
+    for (String key : keys("cluster/1/")) {
+      bucket.delete(key);
+    }
+    Broker next = new Broker("a", "--cluster");
+    await(() -> next.hasPrinted("no root record") || next.hasPrinted(" serves: "));
+    assertFalse(next.hasPrinted(" serves: "));
+    next.stop();
+    run(0, "backup", "restore", "--bucket", URL, "--cluster", URL);
+    new Broker("a", "--cluster").serves().hasAllRecords();
+  }
+
+  @Test
+  void aServerWithoutConditionalWritesIsRefused() throws Exception {
+    stopAll();
+    server = Garage.start(root.resolve("garage"));
+    proxy = new BucketProxy(server);
+    new Broker("a", "--cluster").refuses("does not enforce conditional writes");
+  }
+
+  @Test
+  @Upgrade
+  void neitherTheCollectorNorTheLastReleaseDeletesTheLog() throws Exception {
+    String[] eager = {
+      "-Dminikafka.bucket.delete-delay-ms=1000", "-Dminikafka.bucket.recovery-point-interval-ms=500"
+    };
+    Broker leader =
+        new Broker("a", "--cluster", eager).serves().produce(5).prints("This broker owns");
+    List<String> log = keys("cluster/");
+    List<String> points = keys("recovery/");
+    run(0, "bucket", "erase-history", "--yes", leader.produce(5).admin());
+    await(() -> !keys("recovery/").containsAll(points));
+
+    launcher = System.getProperty("it.previous.launcher");
+    Broker old =
+        new Broker("old", "--bucket", eager).serves().prints("belongs to another data directory");
+    run(1, "bucket", "claim", "--yes", old.admin());
+    run(1, "backup", "restore", "--bucket", URL, "--data-dir=" + root.resolve("restored"));
+    assertTrue(keys("cluster/").containsAll(log));
+  }
+
   private static Broker leaderOf(List<Broker> candidates) throws Exception {
     await(
         () ->
@@ -197,7 +251,7 @@ class ConversionIT {
 
   private List<String> command(String... words) {
     List<String> command = S3Server.env(proxy.environment());
-    command.add(Launcher.path().toString());
+    command.add(launcher);
     command.addAll(List.of(words));
     return command;
   }
@@ -294,10 +348,13 @@ class ConversionIT {
     }
 
     int health(String probe) throws Exception {
+      return get("/q/health/" + probe).statusCode();
+    }
+
+    HttpResponse<String> get(String path) throws Exception {
       try (HttpClient http = HttpClient.newHttpClient()) {
-        URI uri = URI.create("http://127.0.0.1:%d/q/health/%s".formatted(httpPort, probe));
-        return http.send(HttpRequest.newBuilder(uri).build(), BodyHandlers.discarding())
-            .statusCode();
+        URI uri = URI.create("http://127.0.0.1:" + httpPort + path);
+        return http.send(HttpRequest.newBuilder(uri).build(), BodyHandlers.ofString());
       }
     }
 
