@@ -310,7 +310,7 @@
             </goals>
             <configuration>
               <skip>false</skip>
-              <forceCreation>${maven.test.skip}</forceCreation>
+              <forceCreation>true</forceCreation>
             </configuration>
           </execution>
         </executions>
