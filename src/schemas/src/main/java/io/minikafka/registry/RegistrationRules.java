@@ -22,13 +22,15 @@ final class RegistrationRules {
   private final RegistryIndex index;
   private final String subject;
   private final long nowMs;
+  private final boolean dryRun;
 
-  RegistrationRules(SchemaMatcher matcher, String subject, long nowMs) {
+  RegistrationRules(SchemaMatcher matcher, String subject, long nowMs, boolean dryRun) {
     this.matcher = matcher;
     this.reads = matcher.reads();
     this.index = reads.index;
     this.subject = subject;
     this.nowMs = nowMs;
+    this.dryRun = dryRun;
   }
 
   /**
@@ -48,11 +50,7 @@ final class RegistrationRules {
       throw SchemaMatcher.invalid(
           "the subject's next version is %d, not %d".formatted(number, version));
     }
-    for (Reference reference : candidate.schema().references()) {
-      if (matcher.target(reference).deleted()) {
-        throw SchemaMatcher.missing(reference);
-      }
-    }
+    requireLiveReferences(candidate);
     requireCompatible(candidate);
     Meaning meaning =
         index
@@ -60,7 +58,7 @@ final class RegistrationRules {
             .filter(entry -> entry.fingerprint == candidate.fingerprint() && !entry.isRetired())
             .findFirst()
             .map(SchemaEntry::meaning)
-            .orElseGet(() -> newMeaning(ids.next(index), candidate));
+            .orElseGet(() -> newMeaning(dryRun ? 0 : ids.next(index), candidate));
     // As in Confluent's registry, a soft-deleted schema moves to its new version.
     List<VersionRemoved> replaced =
         index.versions(subject, Scope.DELETED).stream()
@@ -79,13 +77,7 @@ final class RegistrationRules {
   Registration importAs(Candidate candidate, int id, int version) {
 
     SchemaEntry known = index.schema(id);
-    if (known == null
-        ? index.forgotten().contains(id)
-        : known.fingerprint != candidate.fingerprint()) {
-      throw RegistryError.NOT_PERMITTED.exception(
-          "The ID %d has been used for another schema, and clients may have cached that one"
-              .formatted(id));
-    }
+    requireIdFits(candidate, id);
     Optional<VersionEntry> existing =
         version != 0
             ? index.version(subject, version)
@@ -108,8 +100,27 @@ final class RegistrationRules {
         List.of());
   }
 
+  void requireIdFits(Candidate candidate, int id) {
+    SchemaEntry known = index.schema(id);
+    if (known == null
+        ? index.forgotten().contains(id)
+        : known.fingerprint != candidate.fingerprint()) {
+      throw RegistryError.NOT_PERMITTED.exception(
+          "The ID %d has been used for another schema, and clients may have cached that one"
+              .formatted(id));
+    }
+  }
+
+  void requireLiveReferences(Candidate candidate) {
+    for (Reference reference : candidate.schema().references()) {
+      if (matcher.target(reference).deleted()) {
+        throw SchemaMatcher.missing(reference);
+      }
+    }
+  }
+
   private Registration repeated(VersionEntry version, Candidate candidate) {
-    if (!version.schema().hasText()) {
+    if (!dryRun && !version.schema().hasText()) {
       reads.store.commit(index, List.of(new Text(version.schema().meaning(), candidate.schema())));
     }
     return new Registration(reads.stored(version), false);
@@ -163,6 +174,11 @@ final class RegistrationRules {
       throw RegistryError.LIMIT_REACHED.exception(
           "Subject '%s' can have no more versions; delete some permanently"
               .formatted(Echo.of(subject)));
+    }
+    if (dryRun) {
+      return new Registration(
+          new StoredSchema(subject, number, 0, meaning.guid(), candidate.schema(), false, nowMs),
+          true);
     }
     List<RegistryRecord> records = new ArrayList<>();
     SchemaEntry known = index.schema(meaning.id());

@@ -9,6 +9,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiFunction;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -25,6 +26,7 @@ public final class RegistryWrites {
   private final RegistryIndex index;
   private final IdAllocator ids;
   private final InstantSource clock;
+  private boolean dryRun;
 
   RegistryWrites(SchemaMatcher matcher, IdAllocator ids, InstantSource clock) {
     this.matcher = matcher;
@@ -36,6 +38,18 @@ public final class RegistryWrites {
 
   public RegistryReads reads() {
     return reads;
+  }
+
+  /** With true, the rest of the call makes its checks but stores nothing. */
+  public RegistryWrites dryRun(boolean enabled) {
+    dryRun |= enabled;
+    return this;
+  }
+
+  /** Tells what a registration would find, whatever the mode. The rest of the call is a dry run. */
+  public Verification.Outcome verify(Verification request) {
+    dryRun = true;
+    return request.run(matcher);
   }
 
   public StoredSchema find(String subject, Schema schema, boolean normalize, Scope scope) {
@@ -63,7 +77,7 @@ public final class RegistryWrites {
         id == 0
             ? matcher.candidate(subject, schema, normalize)
             : matcher.candidate(schema, normalize);
-    var rules = new RegistrationRules(matcher, subject, clock.millis());
+    var rules = new RegistrationRules(matcher, subject, clock.millis(), dryRun);
     if (id == 0) {
       return logged(rules.register(candidate, version, ids));
     }
@@ -83,7 +97,18 @@ public final class RegistryWrites {
     return done;
   }
 
+  private void commit(List<RegistryRecord> records) {
+    if (dryRun) {
+      reads.store.requireIntact();
+    } else {
+      reads.store.commit(index, records);
+    }
+  }
+
   private void log(String change, String subject) {
+    if (dryRun) {
+      return;
+    }
     String target = subject.isEmpty() ? "the schema registry" : "subject '" + subject + "'";
     LOG.log(
         System.Logger.Level.INFO,
@@ -145,8 +170,7 @@ public final class RegistryWrites {
 
   private List<Integer> delete(String subject, List<VersionEntry> versions, boolean permanent) {
     requireWritable(index, subject);
-    reads.store.commit(
-        index,
+    commit(
         permanent
             ? DeletionRules.permanent(index, subject, versions)
             : DeletionRules.soft(index, subject, versions));
@@ -184,6 +208,30 @@ public final class RegistryWrites {
    */
   public void setMode(String subject, Mode mode, boolean force) {
     Settings old = settingsToChange(subject);
+    requireMayEnter(subject, mode, force);
+    store(new Settings(subject, old.config(), Optional.of(mode)));
+  }
+
+  /** What a change starts from. The right to configure does not imply the right to read. */
+  public <T> T ownSettings(
+      String subject, BiFunction<Optional<Config>, Optional<Mode>, T> convert) {
+    Settings own = settingsToChange(subject);
+    return convert.apply(Optional.of(own.config()), own.mode());
+  }
+
+  /** Replaces both at once. A read-only config can change only together with the mode. */
+  public void replaceSettings(String subject, Config config, Optional<Mode> mode, boolean force) {
+    Settings old = settingsToChange(subject);
+    if (!config.equals(old.config())
+        && (mode.equals(old.mode())
+            || (!subject.isEmpty() && index.mode("") == Mode.READONLY_OVERRIDE))) {
+      requireWritable(index, subject);
+    }
+    mode.ifPresent(wanted -> requireMayEnter(subject, wanted, force));
+    store(new Settings(subject, config, mode));
+  }
+
+  private void requireMayEnter(String subject, Mode mode, boolean force) {
     if (mode == Mode.IMPORT && index.mode(subject) != Mode.IMPORT) {
       reads.require(Action.REGISTER, "");
       Stream<String> affected = subject.isEmpty() ? index.subjects().stream() : Stream.of(subject);
@@ -192,7 +240,6 @@ public final class RegistryWrites {
             "There are schemas already, so IMPORT mode needs force=true");
       }
     }
-    store(new Settings(subject, old.config(), Optional.of(mode)));
   }
 
   /** Returns the mode that was set. */
@@ -216,7 +263,7 @@ public final class RegistryWrites {
 
   private void store(Settings settings) {
     if (!settings.equals(index.settings(settings.subject()))) {
-      reads.store.commit(index, List.of(settings));
+      commit(List.of(settings));
       String subject = settings.subject();
       log(
           "Changed the settings (now %s, %s, normalize=%b)"
@@ -238,7 +285,7 @@ public final class RegistryWrites {
     }
   }
 
-  private static void requireValid(String subject) {
+  static void requireValid(String subject) {
     if (subject.startsWith(":.") || subject.startsWith(":*:")) {
       throw RegistryError.INVALID_SUBJECT.exception("Only the default context is supported");
     }

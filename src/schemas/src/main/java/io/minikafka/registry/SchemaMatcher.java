@@ -3,6 +3,7 @@ package io.minikafka.registry;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.minikafka.Timers;
+import io.minikafka.registry.RegistryRecord.Meaning;
 import io.minikafka.registry.SubjectAccess.Action;
 import io.minikafka.registry.format.Incompatibility;
 import io.minikafka.registry.format.InvalidSchemaException;
@@ -13,7 +14,10 @@ import io.minikafka.result.Echo;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -24,10 +28,19 @@ public final class SchemaMatcher {
   static final int MAX_NAME_CHARS = 1000;
   private static final int TIME_LIMIT_S = 5;
 
+  /** The assumed versions of a call may cost as much as this many schemas of the largest size. */
+  private static final int MAX_ASSUMED_PARSES = 32;
+
   private final RegistryReads reads;
   private final RegistryIndex index;
   private final int maxChars;
   private final Timers timers;
+
+  /** See {@link #assume}; oldest first. */
+  private final Map<VersionEntry, Schema> assumed = new LinkedHashMap<>();
+
+  private long assumedChars;
+  private Optional<CompatibilityLevel> assumedLevel = Optional.empty();
 
   SchemaMatcher(RegistryReads reads, int maxChars, Timers timers) {
     this.reads = reads;
@@ -62,6 +75,32 @@ public final class SchemaMatcher {
   /** See {@link ParsedSchema#formatted}. */
   public String formatted(StoredSchema stored, String format) {
     return parse(stored.schema()).formatted(format);
+  }
+
+  /** For the rest of a call that stores nothing, this version counts as the subject's newest. */
+  void assume(String subject, int version, Candidate candidate) {
+    assumedChars +=
+        candidate.schema().text().length() + new Imports(candidate.schema().references()).chars;
+    if (assumedChars > (long) MAX_ASSUMED_PARSES * maxChars) {
+      throw RegistryError.LIMIT_REACHED.exception(
+          "The new references are too large to check together; register some of them first");
+    }
+    var entry = new SchemaEntry(new Meaning(0, candidate.guid(), candidate.fingerprint()));
+    entry.references = candidate.schema().references();
+    assumed.put(new VersionEntry(subject, version, entry, false, 0), candidate.schema());
+  }
+
+  void assumeLevel(Optional<CompatibilityLevel> level) {
+    assumedLevel = level;
+  }
+
+  private Stream<VersionEntry> assumedVersions(String subject) {
+    return assumed.keySet().stream().filter(one -> one.subject().equals(subject));
+  }
+
+  private Schema text(VersionEntry version) {
+    return Objects.requireNonNullElseGet(
+        assumed.get(version), () -> reads.store.text(version.schema()));
   }
 
   Candidate candidate(String subject, Schema given, boolean normalize) {
@@ -115,6 +154,11 @@ public final class SchemaMatcher {
   VersionEntry target(Reference reference) {
     return reads
         .findEntry(reference.subject(), reference.version(), Scope.ALL)
+        .or(
+            () ->
+                assumedVersions(reference.subject())
+                    .filter(one -> one.number() == reference.version())
+                    .findFirst())
         .orElseThrow(() -> missing(reference));
   }
 
@@ -143,7 +187,10 @@ public final class SchemaMatcher {
 
   /** Against the versions that the subject's level selects. */
   List<Incompatibility> incompatibilities(String subject, Candidate candidate) {
-    List<VersionEntry> live = index.versions(subject, Scope.LIVE).reversed();
+    List<VersionEntry> live =
+        Stream.concat(index.versions(subject, Scope.LIVE).stream(), assumedVersions(subject))
+            .toList()
+            .reversed();
     return incompatibilities(
         subject,
         candidate,
@@ -173,7 +220,7 @@ public final class SchemaMatcher {
   }
 
   CompatibilityLevel level(String subject) {
-    return index.config(subject).compatibility().orElseThrow();
+    return assumedLevel.or(index.config(subject)::compatibility).orElseThrow();
   }
 
   private static List<Incompatibility> compare(
@@ -198,7 +245,7 @@ public final class SchemaMatcher {
           "Comparing the schema with the subject's versions takes over %d seconds; delete old versions"
               .formatted(TIME_LIMIT_S));
     }
-    return parse(reads.store.text(version.schema()));
+    return parse(text(version));
   }
 
   private ParsedSchema parse(Schema stored) {
@@ -230,10 +277,10 @@ public final class SchemaMatcher {
         throw tooManyReferences();
       }
       boolean isNewName = names.add(reference.name());
-      SchemaEntry entry = target(reference).schema();
-      entry.references.forEach(this::add);
+      VersionEntry version = target(reference);
+      version.schema().references.forEach(this::add);
       if (isNewName) {
-        String text = reads.store.text(entry).text();
+        String text = text(version).text();
         requireFits(text);
         chars += text.length();
         texts.add(new SchemaText(reference.name(), text));

@@ -10,6 +10,7 @@ import io.minikafka.broker.schema.SchemaRegistry;
 import io.minikafka.log.LogDirectory;
 import io.minikafka.monitoring.EngineGauges;
 import io.minikafka.registry.BuiltInRegistry;
+import io.minikafka.registry.RegisteredIds;
 import io.minikafka.security.Security;
 import io.minikafka.security.SubjectAcls;
 import io.minikafka.text.PasswordFile;
@@ -78,6 +79,7 @@ final class SchemaRegistrySetup {
     budget.lendUnused(
         MemoryBudget.Share.METADATA, () -> topics.memoryBytes() + registry.heapBytes());
     EngineGauges.registerSchemaRegistry(resources.around().registry(), registry::usage);
+    topics.validateSchemasWith(new RegisteredIds(registry));
     return Optional.of(registry);
   }
 

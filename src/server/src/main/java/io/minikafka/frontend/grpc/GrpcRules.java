@@ -48,9 +48,15 @@ import io.minikafka.admin.v1.RecordServiceReadRequest;
 import io.minikafka.admin.v1.RecordServiceResendRequest;
 import io.minikafka.admin.v1.RecordServiceSearchRequest;
 import io.minikafka.admin.v1.SchemaSelector;
+import io.minikafka.admin.v1.SchemaServiceDeleteRequest;
+import io.minikafka.admin.v1.SchemaServiceDescribeConfigRequest;
 import io.minikafka.admin.v1.SchemaServiceDescribeRequest;
 import io.minikafka.admin.v1.SchemaServiceEncodeRequest;
 import io.minikafka.admin.v1.SchemaServiceListRequest;
+import io.minikafka.admin.v1.SchemaServiceListVersionsRequest;
+import io.minikafka.admin.v1.SchemaServiceRegisterRequest;
+import io.minikafka.admin.v1.SchemaServiceUpdateConfigRequest;
+import io.minikafka.admin.v1.SchemaServiceVerifyRequest;
 import io.minikafka.admin.v1.TopicPartitions;
 import io.minikafka.admin.v1.TopicServiceAddPartitionsRequest;
 import io.minikafka.admin.v1.TopicServiceCreateRequest;
@@ -70,9 +76,11 @@ import io.minikafka.admin.v1.UserServiceListRequest;
 import io.minikafka.admin.v1.UserServiceSetPasswordRequest;
 import io.minikafka.broker.ControlPlane;
 import io.minikafka.broker.schema.Subjects;
+import io.minikafka.registry.SubjectAccess.Action;
 import io.minikafka.result.Refusal;
 import io.minikafka.security.Access;
 import io.minikafka.security.Operation;
+import io.minikafka.security.SubjectAcls;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -91,7 +99,8 @@ record GrpcRules(Access access, ControlPlane controls) {
       case TopicServiceListRequest _,
           GroupServiceListRequest _,
           TransactionServiceListRequest _,
-          SchemaServiceListRequest _ ->
+          SchemaServiceListRequest _,
+          SchemaServiceListVersionsRequest _ ->
           FILTERED;
       case TransactionServiceDescribeRequest r ->
           access.check(DESCRIBE, TRANSACTIONAL_ID, r.getTransactionalId());
@@ -119,6 +128,12 @@ record GrpcRules(Access access, ControlPlane controls) {
               .check(WRITE, TOPIC, r.getTopic())
               .or(() -> access.check(READ, TOPIC, r.getSearch().getTopic()));
       case SchemaServiceDescribeRequest r -> subject(r.getSubject());
+      case SchemaServiceVerifyRequest r -> subject(r.getSubject());
+      case SchemaServiceDescribeConfigRequest r ->
+          r.getSubject().isEmpty() ? Optional.empty() : subject(r.getSubject());
+      case SchemaServiceRegisterRequest r -> subject(Action.REGISTER, r.getSubject());
+      case SchemaServiceDeleteRequest r -> subject(Action.DELETE, r.getSubject());
+      case SchemaServiceUpdateConfigRequest r -> subject(Action.CONFIGURE, r.getSubject());
       case SchemaServiceEncodeRequest r -> encode(r.getTopic(), r.getSchema());
       case LogServiceVerifyRequest r -> oneOrAllTopics(READ, r.getTopic());
       case LogServiceFlushRequest r -> oneOrAllTopics(WRITE, r.getTopic());
@@ -184,7 +199,14 @@ record GrpcRules(Access access, ControlPlane controls) {
                     .findFirst());
   }
 
+  private Optional<Refusal> subject(Action action, String name) {
+    return new SubjectAcls(access).check(action, name);
+  }
+
   private Optional<Refusal> subject(String name) {
+    if (controls.registry().isPresent()) {
+      return subject(Action.READ, name);
+    }
     return Subjects.topicOf(name)
         .map(topic -> access.checkTopicOrCluster(DESCRIBE, topic))
         .orElseGet(() -> access.checkCluster(DESCRIBE));

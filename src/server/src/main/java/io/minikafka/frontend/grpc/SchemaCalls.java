@@ -8,11 +8,13 @@ import io.minikafka.broker.schema.RecordEncoder;
 import io.minikafka.broker.schema.SchemaRegistry;
 import io.minikafka.broker.schema.Subjects;
 import io.minikafka.codec.Bytes;
+import io.minikafka.registry.SubjectAccess;
 import io.minikafka.result.BrokerError;
 import io.minikafka.result.Refusal;
 import io.minikafka.result.Result;
 import io.minikafka.security.Access;
 import io.minikafka.security.Operation;
+import io.minikafka.security.SubjectAcls;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -35,7 +37,10 @@ final class SchemaCalls {
             Refusal.invalid("version", "version is %d, must be 0 or more".formatted(version)));
   }
 
-  static boolean sees(Access access, String subject) {
+  static boolean sees(ControlPlane controls, Access access, String subject) {
+    if (controls.registry().isPresent()) {
+      return new SubjectAcls(access).allows(SubjectAccess.Action.READ, subject);
+    }
     return access.allowsCluster(Operation.DESCRIBE)
         || Subjects.topicOf(subject).filter(access::seesTopic).isPresent();
   }
@@ -59,7 +64,7 @@ final class SchemaCalls {
             schema.getVersion(),
             schema.getMessageType(),
             Bytes.of(schema.getSameAs().toByteArray()),
-            subject -> sees(access, subject));
+            subject -> sees(controls, access, subject));
     return version(schema.getVersion())
         .flatMap(_ -> registry(controls))
         .compose(it -> it.encoder().encode(target, selector, json, stored));

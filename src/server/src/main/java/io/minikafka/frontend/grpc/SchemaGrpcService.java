@@ -1,22 +1,46 @@
 package io.minikafka.frontend.grpc;
 
+import com.google.protobuf.Message;
 import com.google.protobuf.UnsafeByteOperations;
 import io.minikafka.admin.v1.SchemaService;
+import io.minikafka.admin.v1.SchemaServiceDeleteRequest;
+import io.minikafka.admin.v1.SchemaServiceDeleteResponse;
+import io.minikafka.admin.v1.SchemaServiceDescribeConfigRequest;
+import io.minikafka.admin.v1.SchemaServiceDescribeConfigResponse;
 import io.minikafka.admin.v1.SchemaServiceDescribeRequest;
 import io.minikafka.admin.v1.SchemaServiceDescribeResponse;
 import io.minikafka.admin.v1.SchemaServiceEncodeRequest;
 import io.minikafka.admin.v1.SchemaServiceEncodeResponse;
 import io.minikafka.admin.v1.SchemaServiceListRequest;
 import io.minikafka.admin.v1.SchemaServiceListResponse;
+import io.minikafka.admin.v1.SchemaServiceListVersionsRequest;
+import io.minikafka.admin.v1.SchemaServiceListVersionsResponse;
+import io.minikafka.admin.v1.SchemaServiceRegisterRequest;
+import io.minikafka.admin.v1.SchemaServiceRegisterResponse;
+import io.minikafka.admin.v1.SchemaServiceUpdateConfigRequest;
+import io.minikafka.admin.v1.SchemaServiceUpdateConfigResponse;
+import io.minikafka.admin.v1.SchemaServiceVerifyRequest;
+import io.minikafka.admin.v1.SchemaServiceVerifyResponse;
+import io.minikafka.broker.ControlPlane;
 import io.minikafka.broker.schema.RecordEncoder;
 import io.minikafka.broker.schema.RegisteredSchema;
 import io.minikafka.broker.schema.Subjects;
 import io.minikafka.frontend.grpc.convert.LogMessages;
+import io.minikafka.frontend.grpc.convert.SchemaMessages;
+import io.minikafka.registry.BuiltInRegistry;
+import io.minikafka.registry.RegistryWrites;
+import io.minikafka.registry.SubjectAccess;
+import io.minikafka.result.BrokerError;
+import io.minikafka.result.Result;
 import io.minikafka.security.Access;
+import io.minikafka.security.SubjectAcls;
 import io.minikafka.serde.Role;
 import io.quarkus.grpc.GrpcService;
 import io.smallrye.mutiny.Uni;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
+import java.util.function.Function;
 
 /** Implements {@code minikafka.admin.v1.SchemaService}. Calls start on event loops. */
 @GrpcService
@@ -32,15 +56,20 @@ public class SchemaGrpcService implements SchemaService {
     return calls.withAccess(
         access ->
             calls.ask(
-                (controls, _) -> SchemaCalls.registry(controls).compose(it -> it.subjects().list()),
-                (List<String> subjects) -> visible(subjects, access)));
+                (controls, _) ->
+                    SchemaCalls.registry(controls)
+                        .compose(it -> it.subjects().list())
+                        .thenApply(names -> names.map(all -> visible(all, access, controls))),
+                Function.identity()));
   }
 
-  static SchemaServiceListResponse visible(List<String> subjects, Access access) {
-    var response = SchemaServiceListResponse.newBuilder();
+  static SchemaServiceListResponse visible(
+      List<String> subjects, Access access, ControlPlane controls) {
+    var response =
+        SchemaServiceListResponse.newBuilder().setBuiltIn(controls.registry().isPresent());
     for (String name : subjects) {
       String topic = Subjects.topicOf(name).orElse("");
-      if (SchemaCalls.sees(access, name)) {
+      if (SchemaCalls.sees(controls, access, name)) {
         response.addSubjectsBuilder().setName(name).setTopic(topic);
       }
     }
@@ -53,14 +82,18 @@ public class SchemaGrpcService implements SchemaService {
         (controls, _) ->
             SchemaCalls.version(request.getVersion())
                 .flatMap(_ -> SchemaCalls.registry(controls))
-                .compose(it -> it.subjects().describe(request.getSubject(), request.getVersion())),
-        SchemaGrpcService::message);
+                .compose(it -> it.subjects().describe(request.getSubject(), request.getVersion()))
+                .thenApply(
+                    found -> found.map(one -> message(one, controls.registry().isPresent()))),
+        Function.identity());
   }
 
-  private static SchemaServiceDescribeResponse message(Subjects.Description description) {
+  private static SchemaServiceDescribeResponse message(
+      Subjects.Description description, boolean builtIn) {
     RegisteredSchema schema = description.schema();
     var message =
         SchemaServiceDescribeResponse.newBuilder()
+            .setBuiltIn(builtIn)
             .setVersion(schema.version())
             .setId(schema.id())
             .setType(schema.type())
@@ -109,5 +142,73 @@ public class SchemaGrpcService implements SchemaService {
                 .addAllEncoded(
                     encoded.results().stream().map(UnsafeByteOperations::unsafeWrap).toList())
                 .build());
+  }
+
+  @Override
+  public Uni<SchemaServiceListVersionsResponse> listVersions(
+      SchemaServiceListVersionsRequest request) {
+    return builtIn(
+        (registry, who) ->
+            RegistryCalls.VERSION_PAGES
+                .name(request.getPageToken())
+                .compose(
+                    after ->
+                        BuiltInRegistry.result(
+                            registry.read(
+                                who,
+                                reads ->
+                                    RegistryCalls.listVersions(
+                                        reads, after, request.getIncludeSchemas())))));
+  }
+
+  @Override
+  public Uni<SchemaServiceVerifyResponse> verify(SchemaServiceVerifyRequest request) {
+    return write(
+        request,
+        (writes, _) -> SchemaMessages.outcome(writes.verify(SchemaMessages.verification(request))));
+  }
+
+  @Override
+  public Uni<SchemaServiceRegisterResponse> register(SchemaServiceRegisterRequest request) {
+    return write(request, RegistryCalls::register);
+  }
+
+  @Override
+  public Uni<SchemaServiceDeleteResponse> delete(SchemaServiceDeleteRequest request) {
+    return write(request, RegistryCalls::delete);
+  }
+
+  @Override
+  public Uni<SchemaServiceDescribeConfigResponse> describeConfig(
+      SchemaServiceDescribeConfigRequest request) {
+    return builtIn(
+        (registry, who) ->
+            BuiltInRegistry.result(
+                registry.read(
+                    who, reads -> RegistryCalls.describeConfig(reads, request.getSubject()))));
+  }
+
+  @Override
+  public Uni<SchemaServiceUpdateConfigResponse> updateConfig(
+      SchemaServiceUpdateConfigRequest request) {
+    return write(request, RegistryCalls::updateConfig);
+  }
+
+  private <Q extends Message, A> Uni<A> write(Q request, BiFunction<RegistryWrites, Q, A> call) {
+    return builtIn(
+        (registry, who) ->
+            BuiltInRegistry.result(
+                registry.write(
+                    who, request.getSerializedSize(), writes -> call.apply(writes, request))));
+  }
+
+  private <A> Uni<A> builtIn(
+      BiFunction<BuiltInRegistry, SubjectAccess, CompletableFuture<Result<A>>> call) {
+    return calls.ask(
+        (controls, caller) ->
+            controls.registry().isPresent()
+                ? call.apply(controls.registry().get(), SubjectAcls.of(controls.security(), caller))
+                : Result.<A>refusedFuture(BrokerError.NO_REGISTRY, BuiltInRegistry.OFF),
+        Function.identity());
   }
 }

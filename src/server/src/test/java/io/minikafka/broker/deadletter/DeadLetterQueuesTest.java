@@ -1,5 +1,10 @@
 package io.minikafka.broker.deadletter;
 
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.common.config.ConfigResource;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static io.minikafka.app.EngineBench.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -477,5 +482,26 @@ class DeadLetterQueuesTest {
       return value;
     }
     throw new AssertionError(result.get());
+  }
+
+
+  @Test
+  @Slow
+  void schemaValidationLosesNoLetter() throws Exception {
+    String validation = "confluent.value.schema.validation";
+    start();
+    broker.createTopic(DLQ, 1, ENABLE, "true", validation, "true");
+    produce("bad");
+    work("g", 1, AcknowledgeType.REJECT);
+    awaitProblem("schema validation");
+    alterTopic(validation, "false");
+    await(() -> lag("g") == 0);
+    deleteRecords(1);
+    try (var admin = broker.admin()) {
+      var enable = new AlterConfigOp(new ConfigEntry(validation, "true"), AlterConfigOp.OpType.SET);
+      admin.incrementalAlterConfigs(Map.of(new ConfigResource(ConfigResource.Type.TOPIC, "t"), List.of(enable))).all().get();
+    }
+    assertTrue(assertThrows(AssertionError.class, () -> redrive(true)).getMessage().contains("SCHEMA_NOT_REGISTERED"));
+    assertEquals(List.of(0, 0, 1), redrive(false));
   }
 }

@@ -289,6 +289,8 @@ class AuditTest extends GroupChangesBench {
             .filter(method -> LOOKING.stream().noneMatch(method.getName()::startsWith))
             .map(method -> method.getService().getName() + "/" + method.getName())
             .filter(name -> !WITHOUT.containsKey(name))
+            // This broker has no registry: see SchemaCommandsIT.
+            .filter(name -> !name.startsWith("SchemaService/"))
             .collect(Collectors.toCollection(TreeSet::new)),
         new TreeSet<>(changes().keySet()));
   }

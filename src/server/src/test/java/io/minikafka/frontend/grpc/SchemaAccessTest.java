@@ -109,7 +109,9 @@ class SchemaAccessTest {
             "security.enabled",
             "true",
             "security.admin-password-file",
-            password.toString())) {
+            password.toString(),
+            "schema-registry.url",
+            "http://127.0.0.1:1")) {
       Security security = broker.controls().security();
       TestAcls.set(
           security,
@@ -121,7 +123,9 @@ class SchemaAccessTest {
         Access access = security.access(new Caller(1, user.getKey(), "", "127.0.0.1"));
         assertEquals(
             user.getValue(),
-            SchemaGrpcService.visible(SUBJECTS, access).getSubjectsList().stream()
+            SchemaGrpcService.visible(SUBJECTS, access, broker.controls())
+                .getSubjectsList()
+                .stream()
                 .map(SchemaSubject::getName)
                 .toList());
         var rules = new GrpcRules(access, broker.controls());
