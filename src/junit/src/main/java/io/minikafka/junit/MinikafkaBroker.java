@@ -84,6 +84,11 @@ public final class MinikafkaBroker implements MinikafkaExtension.Resource {
     return HOST + ":" + httpPort;
   }
 
+  /** The {@code schema.registry.url} of the built-in schema registry, for a broker without TLS. */
+  public String schemaRegistryUrl() {
+    return "http://" + httpAddress();
+  }
+
   /** Everything that the broker has printed, across restarts. */
   public String output() {
     return unchecked(() -> read(log));

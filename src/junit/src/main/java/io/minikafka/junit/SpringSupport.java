@@ -45,15 +45,28 @@ final class SpringSupport implements ContextCustomizerFactory, TestExecutionList
     @Override
     public void customizeContext(
         ConfigurableApplicationContext context, MergedContextConfiguration configuration) {
-      String address =
+      MinikafkaBroker broker =
           MinikafkaExtension.running(configuration.getTestClass())
-              .orElseThrow(() -> new IllegalStateException("The test's broker is not running"))
-              .bootstrapServers();
-      Map<String, Object> properties = Map.of("spring.kafka.bootstrap-servers", address);
+              .orElseThrow(() -> new IllegalStateException("The test's broker is not running"));
+      Map<String, Object> properties =
+          Map.of(
+              "spring.kafka.bootstrap-servers",
+              broker.bootstrapServers(),
+              "minikafka.schema-registry-url",
+              broker.schemaRegistryUrl());
       context
           .getEnvironment()
           .getPropertySources()
           .addFirst(new MapPropertySource("minikafka", properties));
+      // Last, so that a test which names a mock or a container keeps using it.
+      context
+          .getEnvironment()
+          .getPropertySources()
+          .addLast(
+              new MapPropertySource(
+                  "minikafka-defaults",
+                  Map.of(
+                      "spring.kafka.properties.schema.registry.url", broker.schemaRegistryUrl())));
     }
   }
 }

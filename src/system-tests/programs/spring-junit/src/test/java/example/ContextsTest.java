@@ -3,6 +3,7 @@ package example;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.minikafka.junit.BootstrapServers;
+import io.minikafka.junit.MinikafkaBroker;
 import io.minikafka.junit.MinikafkaTest;
 import java.util.List;
 import java.util.Set;
@@ -40,7 +41,10 @@ class ContextsTest {
     @BootstrapServers String servers;
 
     @Test
-    void getsItsBrokersAddress() {
+    void getsItsBrokersAddress(MinikafkaBroker broker) {
+      assertEquals(
+          broker.schemaRegistryUrl(),
+          kafka.getProducerFactory().getConfigurationProperties().get("schema.registry.url"));
       assertEquals(servers, addressOf(kafka));
       CONTEXTS.add(context);
     }
