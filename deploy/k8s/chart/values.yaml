@@ -134,6 +134,8 @@ apply:
   # file:
   #   topics:
   #     - {name: orders, partitions: 6}
+  # The contents of the schema files that it names, by file name.
+  schemaFiles: {}
   flags: []
   # Secrets with passwords. The Job sees each key as /secrets/SECRET/KEY.
   secrets: []

@@ -9,7 +9,7 @@
 apiVersion: v1
 kind: ConfigMap
 {{ include "minikafka.metadata" (list $ "-apply") }}
-data: {{- dict "minikafka.yaml" (kindIs "string" . | ternary . (toYaml .)) | toYaml | nindent 2 }}
+data: {{- merge (dict "minikafka.yaml" (kindIs "string" . | ternary . (toYaml .))) ($.Values.apply.schemaFiles | default dict) | toYaml | nindent 2 }}
 ---
 apiVersion: batch/v1
 kind: Job

@@ -15,6 +15,7 @@ import io.minikafka.cli.group.LagCommand;
 import io.minikafka.cli.importer.ImportCommand;
 import io.minikafka.cli.log.LogCommand;
 import io.minikafka.cli.produce.ProduceCommand;
+import io.minikafka.cli.schema.SchemaCommand;
 import io.minikafka.cli.security.AclCommand;
 import io.minikafka.cli.security.QuotaCommand;
 import io.minikafka.cli.security.UserCommand;
@@ -47,6 +48,7 @@ public final class Commands {
     all.put("consume", ConsumeCommand.class);
     all.put("search", SearchCommand.class);
     all.put("offsets", OffsetsCommand.class);
+    all.put("schema", SchemaCommand.class);
     all.put("apply", ApplyCommand.class);
     all.put("export", ExportCommand.class);
     all.put("backup", BackupCommand.class);

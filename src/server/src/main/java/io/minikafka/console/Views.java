@@ -2,6 +2,7 @@ package io.minikafka.console;
 
 import io.minikafka.console.http.Routes;
 import io.minikafka.console.records.RecordRoutes;
+import io.minikafka.console.schemas.SchemaActions;
 import io.minikafka.console.schemas.SchemaViews;
 import io.minikafka.console.security.AclForms;
 import io.minikafka.console.security.AclViews;
@@ -35,7 +36,12 @@ final class Views {
       case "" -> routes.get("", OverviewView::show);
       case "topics" -> RecordRoutes.addTo(topics(routes));
       case "schemas" ->
-          routes.get("schemas", SchemaViews::list).get("schemas/subject", SchemaViews::subject);
+          routes
+              .get("schemas", SchemaViews::list)
+              .get("schemas/subject", SchemaViews::subject)
+              .action("schemas/register", SchemaActions::askRegister, SchemaActions::register)
+              .action("schemas/compatibility", SchemaActions::askLevel, SchemaActions::setLevel)
+              .action("schemas/delete", SchemaActions::askDelete, SchemaActions::delete);
       case "groups" -> groups(routes);
       case "transactions" ->
           routes

@@ -73,7 +73,7 @@ class ChartTest {
         """
         image: {tag: 20270101}
         settings: {MINIKAFKA_LOG_RETENTION_MS: 2592000000, MINIKAFKA_SHUTDOWN_DELAY_MS: 0, TEXT: 'a: "{{ b }}" #c'}
-        apply: {file: {quotas: [{produce: 1099511627776}]}}
+        apply: {file: {quotas: [{produce: 1099511627776}]}, schemaFiles: {a.avsc: '{"type": "int"}'}}
         """;
     var resources = Chart.offline(dir).render("", valuesFile(values));
     JsonNode brokers = resources.get(BROKERS);
@@ -83,7 +83,7 @@ class ChartTest {
     assertEquals("a: \"{{ b }}\" #c", variable(brokers, "TEXT"));
     assertEquals(
         "quotas:\n- produce: 1099511627776",
-        resources.get("ConfigMap/minikafka-apply").at("/data/minikafka.yaml").asText());
+        resources.get("ConfigMap/minikafka-apply").at("/data/minikafka.yaml").asText()); assertEquals("{\"type\": \"int\"}", resources.get("ConfigMap/minikafka-apply").at("/data/a.avsc").asText());
   }
 
   @Test

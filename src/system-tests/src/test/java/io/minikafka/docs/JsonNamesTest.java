@@ -14,6 +14,7 @@ import io.minikafka.admin.v1.GroupServiceProto;
 import io.minikafka.admin.v1.LogServiceProto;
 import io.minikafka.admin.v1.QuotaServiceProto;
 import io.minikafka.admin.v1.RecordServiceProto;
+import io.minikafka.admin.v1.SchemaServiceProto;
 import io.minikafka.admin.v1.TopicServiceProto;
 import io.minikafka.admin.v1.TransactionServiceProto;
 import io.minikafka.admin.v1.UserServiceProto;
@@ -45,6 +46,7 @@ class JsonNamesTest {
           LogServiceProto.getDescriptor(),
           QuotaServiceProto.getDescriptor(),
           RecordServiceProto.getDescriptor(),
+          SchemaServiceProto.getDescriptor(),
           TransactionServiceProto.getDescriptor(),
           UserServiceProto.getDescriptor());
 
@@ -85,7 +87,10 @@ class JsonNamesTest {
 
   private static boolean writesJson(Path source) {
     return Files.isRegularFile(source)
-        && !source.getFileName().toString().matches("Commands.java|.*Section.java|Bench.*");
+        && !source
+            .getFileName()
+            .toString()
+            .matches("Commands.java|.*Section.java|SchemaExport.java|Bench.*");
   }
 
   /** The first column of the table of other names. */

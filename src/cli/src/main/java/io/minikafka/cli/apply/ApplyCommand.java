@@ -21,7 +21,7 @@ import picocli.CommandLine.Option;
 /** Parses the file, has the broker validate every change, and only then makes the changes. */
 @Command(
     name = "apply",
-    description = "Make topics, group configs, users, ACLs and quotas match a YAML file.",
+    description = "Make topics, schemas, group configs, users, ACLs and quotas match a YAML file.",
     footer = {
       "",
       "With --dry-run, the exit code is 3 if the broker differs from the file.",

@@ -14,7 +14,8 @@ import picocli.CommandLine.Command;
 /** Reads everything before it prints, so that a failure leaves no partial file to prune by. */
 @Command(
     name = "export",
-    description = "Print topics, group configs, users, ACLs and quotas as a file for apply.",
+    description =
+        "Print topics, schemas, group configs, users, ACLs and quotas as a file for apply.",
     footer = {
       "",
       "The file has no passwords, records or offsets.",
@@ -32,6 +33,8 @@ public final class ExportCommand extends AdminCommand {
         sections.put(section.getKey(), section.getValue().export(warnings::add));
       }
     }
+    // With an empty section, --prune would delete the subjects that serializers register later.
+    sections.remove("schemas", List.of());
     if (output.isJson()) {
       jsonObject(sections).print();
     } else {

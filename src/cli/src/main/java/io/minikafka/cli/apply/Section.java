@@ -13,6 +13,8 @@ interface Section {
   /** Empty sections by their keys in the file, in the order in which they are applied. */
   static Map<String, Section> all(AdminOption admin, Path directory) {
     Map<String, Section> all = new LinkedHashMap<>();
+    // A schema exists before a topic requires it.
+    all.put("schemas", new SchemaSection(admin, directory));
     // A dead-letter topic exists before a group uses it, and limits before their user can log in.
     all.put("topics", new TopicSection(admin));
     all.put("groups", new GroupSection(admin));

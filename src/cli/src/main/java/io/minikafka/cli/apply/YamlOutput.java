@@ -15,6 +15,11 @@ final class YamlOutput {
       Pattern.compile(
           "(?!(?i:y|n|yes|no|on|off|true|false|null)$)_*[A-Za-z][\\w.-]*|[1-9][0-9]*(?:[dhms]|[KMGT]iB)");
 
+  /** The texts of schemas, which would be unreadable with escapes. */
+  private static final Pattern LINES = Pattern.compile("[!-~][ -~\\n]*[!-~]\\n");
+
+  private static final Pattern JSON_OBJECT = Pattern.compile("\\{\"[ -~]*");
+
   private YamlOutput() {}
 
   static List<String> lines(Map<String, List<Map<String, Object>>> sections) {
@@ -34,6 +39,9 @@ final class YamlOutput {
       if (entry.getValue() instanceof Map<?, ?> nested) {
         lines.add(prefix + entry.getKey() + ":");
         addMapping(lines, indent + "  ", nested);
+      } else if (entry.getValue() instanceof String text && LINES.matcher(text).matches()) {
+        lines.add(prefix + entry.getKey() + ": |");
+        text.lines().forEach(line -> lines.add(line.isEmpty() ? "" : indent + "  " + line));
       } else {
         lines.add(prefix + entry.getKey() + ": " + inline(entry.getValue()));
       }
@@ -45,6 +53,12 @@ final class YamlOutput {
     return switch (value) {
       case List<?> list ->
           list.stream().map(YamlOutput::inline).collect(Collectors.joining(", ", "[", "]"));
+      case Map<?, ?> map ->
+          map.entrySet().stream()
+              .map(entry -> entry.getKey() + ": " + inline(entry.getValue()))
+              .collect(Collectors.joining(", ", "{", "}"));
+      case String text when JSON_OBJECT.matcher(text).matches() ->
+          "'" + text.replace("'", "''") + "'";
       case String text when !PLAIN.matcher(text).matches() ->
           text.codePoints()
               .mapToObj(YamlOutput::escape)

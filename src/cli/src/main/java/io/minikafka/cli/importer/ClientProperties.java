@@ -77,7 +77,7 @@ final class ClientProperties {
     return new HashMap<>(settings);
   }
 
-  private static SortedMap<String, String> parse(Path file) throws IOException {
+  static SortedMap<String, String> parse(Path file) throws IOException {
     Properties properties = new Properties();
     try {
       properties.load(new StringReader(TextInput.read(file)));

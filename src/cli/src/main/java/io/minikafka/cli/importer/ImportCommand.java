@@ -1,15 +1,18 @@
 package io.minikafka.cli.importer;
 
+import io.minikafka.cli.command.AdminOption;
 import io.minikafka.cli.command.BaseCommand;
 import io.minikafka.cli.command.Failures;
 import io.minikafka.cli.importer.Scope.Part;
 import io.minikafka.cli.option.BrokerOption;
+import io.minikafka.cli.schema.SchemaClient;
 import io.minikafka.client.Admin;
 import io.minikafka.client.ClientSettings;
 import io.minikafka.client.ServerAddress;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -28,7 +31,7 @@ import picocli.CommandLine.Option;
 /** Copies a running Kafka into this broker, with the same offsets. */
 @Command(
     name = "import",
-    description = "Copy topics, records and groups from Kafka, keeping their offsets.",
+    description = "Copy topics, records, groups and schemas from Kafka, keeping offsets and IDs.",
     footer = {
       "",
       "Run it again to continue after an interruption. It only reads from the source. LAG counts"
@@ -38,7 +41,8 @@ import picocli.CommandLine.Option;
       "Examples:",
       "  minikafka import --from kafka:9092 --dry-run",
       "  minikafka import --from kafka:9093 --from-config client.properties --copy acls --follow",
-      "  minikafka import --from kafka:9092 --pattern 'orders.*' --verify"
+      "  minikafka import --from kafka:9092 --pattern 'orders.*' --verify",
+      "  minikafka import --from-registry http://registry:8081"
     })
 public final class ImportCommand extends BaseCommand {
   /** Within the 30 s after which Kubernetes kills a pod. */
@@ -46,7 +50,6 @@ public final class ImportCommand extends BaseCommand {
 
   @Option(
       names = "--from",
-      required = true,
       split = ",",
       paramLabel = "HOST:PORT",
       converter = BrokerOption.Address.class,
@@ -54,9 +57,15 @@ public final class ImportCommand extends BaseCommand {
   List<ServerAddress> from = List.of();
 
   @Option(
+      names = "--from-registry",
+      paramLabel = "URL",
+      description = "The source's schema registry. Without --from, only schemas are copied.")
+  @Nullable String fromRegistry;
+
+  @Option(
       names = "--from-config",
       paramLabel = "FILE",
-      description = "Kafka client properties with the source's TLS and SASL settings.")
+      description = "Kafka client properties with the source's TLS, SASL and registry settings.")
   @Nullable Path fromConfig;
 
   @Option(
@@ -84,6 +93,12 @@ public final class ImportCommand extends BaseCommand {
   String excludeGroups = "(?!)";
 
   @Option(
+      names = "--exclude-subjects",
+      paramLabel = "REGEX",
+      description = "Leave out subjects whose whole name matches.")
+  String excludeSubjects = "";
+
+  @Option(
       names = "--copy",
       split = ",",
       paramLabel = "PART",
@@ -95,7 +110,7 @@ public final class ImportCommand extends BaseCommand {
       split = ",",
       paramLabel = "PART",
       description =
-          "Accept that the target lacks acls, quotas, users, group-configs or expired (records"
+          "Accept that the target lacks acls, quotas, users, group-configs, schema-rules, schema-contexts, schema-guids or expired (records"
               + " past their retention that only the source still has).")
   List<Part> skip = List.of();
 
@@ -112,6 +127,16 @@ public final class ImportCommand extends BaseCommand {
 
   @Mixin BrokerOption broker;
 
+  @Option(
+      names = "--admin",
+      order = 92,
+      paramLabel = "HOST:PORT",
+      defaultValue = "${env:MINIKAFKA_ADMIN}",
+      converter = BrokerOption.Address.class,
+      description =
+          "The broker's HTTP port, for schemas. Default: $MINIKAFKA_ADMIN, or localhost:8080 if --broker is localhost:9092.")
+  @Nullable ServerAddress adminAddress;
+
   final CountDownLatch cutover = new CountDownLatch(1);
 
   /** A field, because the level of an unreferenced logger is lost. */
@@ -119,6 +144,7 @@ public final class ImportCommand extends BaseCommand {
 
   @Override
   public Integer call() throws Exception {
+    checkSources();
     if ((follow && verify) || (dryRun && (follow || verify))) {
       throw usageError("--follow, --verify and --dry-run cannot be combined");
     }
@@ -135,11 +161,28 @@ public final class ImportCommand extends BaseCommand {
             matcher("--pattern", pattern).and(matcher("--exclude", exclude).negate()),
             matcher("--group-pattern", groupPattern)
                 .and(matcher("--exclude-groups", excludeGroups).negate()),
+            matcher("--exclude-subjects", excludeSubjects).negate(),
+            fromRegistry != null,
             Set.copyOf(copy),
             Set.copyOf(skip));
     kafkaLog = Logger.getLogger("org.apache.kafka");
     kafkaLog.setLevel(Level.OFF);
     return follow ? runUntilSignal(scope) : run(scope);
+  }
+
+  private void checkSources() {
+    if (fromRegistry == null) {
+      if (from.isEmpty()) {
+        throw usageError("give --from, --from-registry or both");
+      }
+    } else if (!fromRegistry.matches("https?://[\\w.:\\[\\]-]+(/[\\w./~%-]*)?")) {
+      throw usageError(
+          "--from-registry must be one URL such as http://registry:8081; credentials go into --from-config");
+    } else if (adminAddress == null && !broker.address.equals(new BrokerOption().address)) {
+      throw usageError("--from-registry needs --admin, the HTTP port of " + broker.address);
+    } else if (from.isEmpty() && !copy.isEmpty()) {
+      throw usageError("--copy needs --from");
+    }
   }
 
   private Predicate<String> matcher(String option, String regex) {
@@ -151,6 +194,53 @@ public final class ImportCommand extends BaseCommand {
   }
 
   private int run(Scope scope) throws IOException, InterruptedException {
+    Report report = new Report(err(), verify ? "compared" : "copied");
+    if (fromRegistry == null) {
+      runForTopics(scope, report, () -> {});
+    } else {
+      var source =
+          new RegistryEndpoint(fromRegistry, fromConfig, broker.settings().connectTimeoutMs());
+      var target =
+          new SchemaClient(
+              AdminOption.beside(
+                  broker, Objects.requireNonNullElse(adminAddress, new AdminOption().address)));
+      try (var schemas = new SchemaImport(source, target, scope, report, follow)) {
+        runWithSchemas(schemas, scope, report);
+      }
+    }
+    if (output.isJson()) {
+      report.printJson(dryRun);
+    } else {
+      report.printText(out(), dryRun);
+    }
+    return report.hasFindings() ? ExitCode.SOFTWARE : ExitCode.OK;
+  }
+
+  private void runWithSchemas(SchemaImport schemas, Scope scope, Report report)
+      throws IOException, InterruptedException {
+    Mode mode = verify ? Mode.VERIFY : dryRun ? Mode.DRY_RUN : Mode.COPY;
+    schemas.pass(mode);
+    if (mode == Mode.COPY && report.hasFindings()) {
+      // Records would be decoded with the wrong schemas.
+      report.say("stopped; resolve the problems above and run the import again");
+      return;
+    }
+    if (!from.isEmpty()) {
+      runForTopics(scope, report, schemas::poll);
+    } else if (follow) {
+      do {
+        schemas.poll();
+        report.caughtUp();
+      } while (!cutover.await(1, TimeUnit.SECONDS));
+    }
+    if (mode == Mode.COPY && (follow || !from.isEmpty())) {
+      // The last records may use a schema that is newer than the previous pass.
+      schemas.pass(mode);
+    }
+  }
+
+  private void runForTopics(Scope scope, Report report, Runnable whileFollowing)
+      throws IOException, InterruptedException {
     ClientSettings settings = broker.settings();
     Endpoint source = Endpoint.source(from, fromConfig, settings.connectTimeoutMs());
     int maxFrameBytes;
@@ -159,24 +249,18 @@ public final class ImportCommand extends BaseCommand {
       maxFrameBytes = admin.server().maxFrameBytes();
     }
     Endpoint target = Endpoint.target(settings, broker.tlsServerName());
-    Report report = new Report(err(), verify ? "compared" : "copied");
+
     try (Sides sides = new Sides(source, target, scope, report)) {
       if (verify) {
         new Verifier(sides).run();
       } else if (follow) {
-        new Importer(sides, maxFrameBytes, false).follow(cutover);
+        new Importer(sides, maxFrameBytes, false).follow(cutover, whileFollowing);
       } else {
         new Importer(sides, maxFrameBytes, dryRun).once();
       }
     } finally {
       report.endProgress();
     }
-    if (output.isJson()) {
-      report.printJson(dryRun);
-    } else {
-      report.printText(out(), dryRun);
-    }
-    return report.hasFindings() ? ExitCode.SOFTWARE : ExitCode.OK;
   }
 
   /** A signal is the normal end here, so the exit code is that of the last pass if it finishes. */

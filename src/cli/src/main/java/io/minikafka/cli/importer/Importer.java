@@ -74,7 +74,7 @@ final class Importer {
   }
 
   /** Makes its last pass after the latch has opened. */
-  void follow(CountDownLatch cutover) throws IOException, InterruptedException {
+  void follow(CountDownLatch cutover, Runnable afterPass) throws IOException, InterruptedException {
     long reviewedNanos = System.nanoTime();
     do {
       if (System.nanoTime() - reviewedNanos > REVIEW.toNanos()) {
@@ -83,10 +83,8 @@ final class Importer {
       }
       sides.retry(() -> pass(Pass.FOLLOWING), () -> cutover.getCount() > 0, this::onInterruption);
       report.progress(0);
-      report.note(
-          report.hasFindings()
-              ? "caught up, except for the problems above"
-              : "caught up; at the cutover, stop the applications and then press Ctrl-C");
+      afterPass.run();
+      report.caughtUp();
     } while (!cutover.await(PAUSE.toMillis(), TimeUnit.MILLISECONDS));
     review();
     sides.retry(() -> pass(Pass.CUTOVER), () -> false, this::onInterruption);
@@ -198,6 +196,9 @@ final class Importer {
             .filter(name -> !configs.containsKey(name) && !report.hasFailed(name))
             .toList();
     var read = new TreeMap<>(TopicConfig.read(source, unread, report));
+    if (!sides.scope.withSchemas()) {
+      read.replaceAll((_, config) -> config.withoutValidation());
+    }
     configs.putAll(read);
     Map<String, List<String>> ignored = new TreeMap<>();
     read.forEach(
@@ -210,7 +211,9 @@ final class Importer {
             report.note(
                 (name.equals("remote.storage.enable")
                         ? "%s is not copied: all records stay on the target's disk unless it has a bucket (%s)"
-                        : "%s has no effect here and is not copied (%s)")
+                        : TopicConfig.VALIDATIONS.contains(name)
+                            ? "%s is not copied: it needs --from-registry and TopicNameStrategy (%s)"
+                            : "%s has no effect here and is not copied (%s)")
                     .formatted(name, Listing.of(users, 3))));
   }
 

@@ -14,6 +14,7 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -42,6 +43,13 @@ final class Report {
   private long records;
   private long bytes;
   private int groups;
+  private Optional<Schemas> schemas = Optional.empty();
+
+  /** Kept apart, because the registry is compared on its own schedule. */
+  private final Set<String> schemaProblems = new LinkedHashSet<>();
+
+  /** Counts of schema versions. */
+  record Schemas(int onSource, int copied, int missing) {}
 
   private static final class Row {
     int partitions;
@@ -143,6 +151,26 @@ final class Report {
     note(problem);
   }
 
+  void failSchemas(String problem) {
+    schemaProblems.add(problem);
+    note("schemas: " + problem);
+  }
+
+  void clearSchemaFindings() {
+    schemaProblems.clear();
+  }
+
+  void setSchemas(Schemas counts) {
+    schemas = Optional.of(counts);
+  }
+
+  void caughtUp() {
+    note(
+        hasFindings()
+            ? "caught up, except for the problems above"
+            : "caught up; at the cutover, stop the applications and then press Ctrl-C");
+  }
+
   boolean hasFailed(String topic) {
     return failedTopics.contains(topic);
   }
@@ -155,7 +183,11 @@ final class Report {
   }
 
   boolean hasFindings() {
-    return !findings.isEmpty();
+    return findingCount() > 0;
+  }
+
+  private int findingCount() {
+    return findings.size() + schemaProblems.size();
   }
 
   /** Shows a line, unless it has been shown before. */
@@ -224,6 +256,18 @@ final class Report {
   }
 
   void printText(PrintWriter out, boolean dryRun) {
+    if (schemas.orElse(null) instanceof Schemas(int onSource, int copied, int missing)) {
+      out.println(
+          "%s on the source, %d copied, %d missing; %s"
+              .formatted(
+                  Counted.of(onSource, "schema version"),
+                  copied,
+                  missing,
+                  Counted.of(schemaProblems.size(), "problem")));
+      if (rows.isEmpty()) {
+        return;
+      }
+    }
     Table table = new Table("TOPIC", "PARTITIONS", "RECORDS", "LAG");
     rows.forEach(
         (topic, row) ->
@@ -234,7 +278,7 @@ final class Report {
             .formatted(
                 dryRun ? "no changes made" : totals(),
                 Counted.of(groups, "group"),
-                Counted.of(findings.size(), "problem")));
+                Counted.of(findingCount(), "problem")));
   }
 
   void printJson(boolean dryRun) {
@@ -254,11 +298,20 @@ final class Report {
           .put("problem", finding.problem)
           .print();
     }
-    new JsonObject()
+    schemaProblems.forEach(
+        problem -> new JsonObject().put("finding", "schema").put("problem", problem).print());
+    var summary = new JsonObject();
+    schemas.ifPresent(
+        counts ->
+            summary
+                .put("schemaCount", counts.onSource)
+                .put("copiedSchemaCount", counts.copied)
+                .put("missingSchemaCount", counts.missing));
+    summary
         .put("recordCount", records)
         .put("sizeBytes", bytes)
         .put("groupCount", groups)
-        .put("findingCount", findings.size())
+        .put("findingCount", findingCount())
         .put("dryRun", dryRun)
         .print();
   }

@@ -9,7 +9,12 @@ import java.util.function.Predicate;
  * problem, unless it is skipped.
  */
 record Scope(
-    Predicate<String> topics, Predicate<String> groups, Set<Part> copied, Set<Part> skipped) {
+    Predicate<String> topics,
+    Predicate<String> groups,
+    Predicate<String> subjects,
+    boolean withSchemas,
+    Set<Part> copied,
+    Set<Part> skipped) {
 
   /** The values of {@code --copy} and {@code --skip}. */
   enum Part {
@@ -17,6 +22,9 @@ record Scope(
     QUOTAS,
     USERS,
     GROUP_CONFIGS,
+    SCHEMA_RULES,
+    SCHEMA_CONTEXTS,
+    SCHEMA_GUIDS,
     /** Records that the target has deleted by age, although the source still has them. */
     EXPIRED;
 

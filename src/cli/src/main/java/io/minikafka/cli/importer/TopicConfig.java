@@ -51,7 +51,11 @@ record TopicConfig(Map<String, String> copied, List<String> ignored) {
           "flush.messages",
           "flush.policy",
           "flush.interval.ms",
+          "deletion.protection.enable",
           "errors.deadletterqueue.group.enable");
+
+  static final Set<String> VALIDATIONS =
+      Set.of("confluent.key.schema.validation", "confluent.value.schema.validation");
 
   /** What may remove records. The limits are -1 if there are none. */
   record Cleanup(boolean compacts, long retentionMs, long retentionBytes) {}
@@ -92,7 +96,8 @@ record TopicConfig(Map<String, String> copied, List<String> ignored) {
     for (ConfigEntry entry : config.entries()) {
       boolean set = entry.source() == ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG;
       if (entry.value() != null
-          && (ALWAYS.contains(entry.name()) || (set && isCopiedIfSet(entry)))) {
+          && (ALWAYS.contains(entry.name())
+              || (set && (isCopiedIfSet(entry) || validatesByTopicName(entry, config))))) {
         copied.put(entry.name(), entry.value());
       } else if (set) {
         ignored.add(entry.name());
@@ -105,6 +110,26 @@ record TopicConfig(Map<String, String> copied, List<String> ignored) {
   private static boolean isCopiedIfSet(ConfigEntry entry) {
     return IF_SET.contains(entry.name())
         || (entry.name().equals("remote.storage.enable") && "false".equals(entry.value()));
+  }
+
+  /** Under another strategy, the target would refuse every record. */
+  private static boolean validatesByTopicName(ConfigEntry entry, Config config) {
+    ConfigEntry strategy =
+        config.get(entry.name().replace("schema.validation", "subject.name.strategy"));
+    return VALIDATIONS.contains(entry.name())
+        && (strategy == null || String.valueOf(strategy.value()).endsWith(".TopicNameStrategy"));
+  }
+
+  /** For a target that does not get the source's schemas. */
+  TopicConfig withoutValidation() {
+    Map<String, String> rest = new TreeMap<>(copied);
+    List<String> dropped = new ArrayList<>(ignored);
+    for (String name : VALIDATIONS) {
+      if (Boolean.parseBoolean(rest.remove(name))) {
+        dropped.add(name);
+      }
+    }
+    return new TopicConfig(rest, dropped);
   }
 
   /** No size limit applies until the copy's size is known. */

@@ -102,7 +102,7 @@ record SchemaListing(String title, String summary, List<Part> parts) implements 
   }
 
   /** Registries return Avro and JSON schemas on one line. */
-  private static String text(SchemaServiceDescribeResponse schema) {
+  static String text(SchemaServiceDescribeResponse schema) {
     var indenter = new DefaultIndenter("  ", "\n");
     var layout =
         new DefaultPrettyPrinter(

@@ -17,6 +17,7 @@ import io.minikafka.console.ui.Cell;
 import io.minikafka.console.ui.EmptyState;
 import io.minikafka.console.ui.Facts;
 import io.minikafka.console.ui.Field;
+import io.minikafka.console.ui.Link;
 import io.minikafka.console.ui.Page;
 import io.minikafka.console.ui.Table;
 import io.minikafka.console.ui.Tone;
@@ -27,7 +28,7 @@ import java.util.Optional;
 
 /** The subjects of the registry, and one version of a subject. */
 public final class SchemaViews {
-  private static final Url SCHEMAS = Url.of("schemas");
+  static final Url SCHEMAS = Url.of("schemas");
   private static final Url SUBJECT = Url.of("schemas/subject");
 
   private SchemaViews() {}
@@ -55,19 +56,22 @@ public final class SchemaViews {
 
   public static Page list(Request request) {
     Page page = new Page("Schemas");
-    return fill(
-        page,
-        () ->
-            page.add(
-                new Table<>(
-                        "subjects",
-                        SchemaServiceGrpc.newBlockingStub(request.admin())
-                            .list(SchemaServiceListRequest.getDefaultInstance())
-                            .getSubjectsList())
-                    .text("Subject", it -> Cell.text(it.getName()).linkedTo(url(it.getName(), 0)))
-                    .text("Topic", SchemaViews::topic)
-                    .ifEmpty("Serializers register a subject when they write their first record.")
-                    .paged(request.url())));
+    return fill(page, () -> addSubjects(page, request));
+  }
+
+  private static void addSubjects(Page page, Request request) {
+    var listing =
+        SchemaServiceGrpc.newBlockingStub(request.admin())
+            .list(SchemaServiceListRequest.getDefaultInstance());
+    if (listing.getBuiltIn()) {
+      page.action(Link.action("Register schema", SchemaActions.REGISTER).primary());
+    }
+    page.add(
+        new Table<>("subjects", listing.getSubjectsList())
+            .text("Subject", it -> Cell.text(it.getName()).linkedTo(url(it.getName(), 0)))
+            .text("Topic", SchemaViews::topic)
+            .ifEmpty("Serializers register a subject when they write their first record.")
+            .paged(request.url()));
   }
 
   /** The console's error page would blame the broker for a problem of the registry. */
@@ -90,7 +94,7 @@ public final class SchemaViews {
     return page;
   }
 
-  private static Url url(String subject, int version) {
+  static Url url(String subject, int version) {
     return SUBJECT.with("subject", subject).with("version", version == 0 ? "" : version);
   }
 
@@ -120,6 +124,9 @@ public final class SchemaViews {
                 "Compatibility",
                 Cell.text(schema.getCompatibility()).when(!schema.getCompatibility().isEmpty()))
             .add("Topic", topic(schema.getSubject())));
+    if (schema.getBuiltIn()) {
+      SchemaActions.offer(page, request, schema.getVersion());
+    }
     if (versions.size() > 1) {
       page.add(picker(request, schema.getVersion(), versions));
     }
@@ -138,7 +145,7 @@ public final class SchemaViews {
         .map(text -> Request.smallNumber("The version", text));
   }
 
-  private static SchemaServiceDescribeResponse describe(Request request, int version) {
+  static SchemaServiceDescribeResponse describe(Request request, int version) {
     return SchemaServiceGrpc.newBlockingStub(request.admin())
         .describe(
             SchemaServiceDescribeRequest.newBuilder()
