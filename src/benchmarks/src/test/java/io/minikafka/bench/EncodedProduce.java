@@ -47,12 +47,14 @@ final class EncodedProduce implements Load {
   }
 
   /** Requests that together carry one batch for each partition. */
-  static List<ByteBuffer> requests(String topic, int partitions, Optional<Certificate> tls) {
+  static List<ByteBuffer> requests(String topic, int partitions, Optional<Certificate> tls) { return requests(topic, partitions, tls, BATCH); }
+
+static List<ByteBuffer> requests(String topic, int partitions, Optional<Certificate> tls, MemoryRecords batch) {
     List<ByteBuffer> requests = new ArrayList<>();
     for (int first = 0; first < partitions; first += PARTITIONS_PER_REQUEST) {
       var data = new TopicProduceData().setName(topic);
       for (int i = first; i < Math.min(partitions, first + PARTITIONS_PER_REQUEST); i++) {
-        data.partitionData().add(new PartitionProduceData().setIndex(i).setRecords(BATCH));
+        data.partitionData().add(new PartitionProduceData().setIndex(i).setRecords(batch));
       }
       var request = new ProduceRequestData().setAcks((short) -1).setTimeoutMs(60_000);
       request.topicData().add(data);

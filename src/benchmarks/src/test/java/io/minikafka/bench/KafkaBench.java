@@ -25,7 +25,7 @@ import picocli.CommandLine.Command;
       RetainedData.class,
       ClusterRestart.class,
       CompareClusterIds.class,
-      BucketCost.class,
+      BucketCost.class, ValidationCost.class,
       BucketClusterCosts.class
     })
 final class KafkaBench {
